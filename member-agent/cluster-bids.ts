@@ -4,6 +4,7 @@ import { loadOnce } from '../actors/node-links/feeds/follow-type.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { Random } from '../runtime/process/random.js';
 import type { CallForClusterBids, ClusterAward, ClusterBid } from '../schemas/federation/bid.js';
+import { type MemberCapacity, sumCapacity } from '../schemas/federation/member-capacity.js';
 import type { ResourceQuota } from '../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject, Node, ObjectKey, Pod } from '../schemas/meta/object.js';
 import type { MemberApi } from './member-api.js';
@@ -37,6 +38,12 @@ export class ClusterBids {
     if (rejection !== undefined) return { fits: 0, reason: rejection, exists };
     const state = { nodes: [...nodes.values()], pods: [...pods.values()], quotas: [...quotas.values()] };
     return { ...this.#bidder.bid(call, state), exists };
+  }
+
+  /** Undefined if the nodes cannot be read. */
+  async capacity(): Promise<MemberCapacity | undefined> {
+    const nodes = await this.#nodes().catch(() => undefined);
+    return nodes && sumCapacity(nodes.values());
   }
 
   award(award: ClusterAward): void {

@@ -68,7 +68,7 @@ export class MemberAgent implements MemberDownProtocol {
   readonly #timers = new Map<'heartbeat' | 'check' | 'resync', Timer>();
   readonly #subscriptions: Subscription[] = [];
   #loaded: { readonly works: AcceptedWorks; readonly applier: WorkApplier } | undefined;
-  #health: Pick<MemberHeartbeat, 'apiError' | 'kubernetesVersion'> = {};
+  #health: Pick<MemberHeartbeat, 'apiError' | 'kubernetesVersion' | 'capacity'> = {};
   #heartbeat: 'idle' | 'early' | 'sending' | 'sending, then early' = 'idle';
 
   constructor(private readonly deps: MemberAgentDependencies) {
@@ -127,7 +127,8 @@ export class MemberAgent implements MemberDownProtocol {
     const before = this.#health;
     try {
       await (this.#loaded ? this.#store.readMark() : this.#load());
-      this.#health = { kubernetesVersion: before.kubernetesVersion ?? (await this.deps.api.version()) };
+      const kubernetesVersion = before.kubernetesVersion ?? (await this.deps.api.version());
+      this.#health = { kubernetesVersion, capacity: await this.#bids.capacity() };
     } catch (error) {
       this.#health = { apiError: messageOf(error) };
       if (before.apiError === undefined)

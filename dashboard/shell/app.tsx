@@ -13,7 +13,7 @@ import { DisconnectedBanner } from './connection-state.js';
 import { closeDetails, formatRef, parseRef } from './details.js';
 import { DialogHost } from './dialogs.js';
 import { Dock } from './dock.js';
-import { usePaletteKey } from './global-shortcuts.js';
+import { usePaletteKey, useScreenKeys } from './global-shortcuts.js';
 import { useNamespacesInUrl } from './namespaces.js';
 import { lazyComponent, screenAt } from './screens.js';
 import { Sidebar } from './sidebar.js';
@@ -27,6 +27,7 @@ export function App(): ReactElement {
   const { phase } = useConnection();
   useNamespacesInUrl();
   usePaletteKey();
+  useScreenKeys();
   // Discovery stays loaded, since nearly every view needs it.
   useDiscovery();
   return (

@@ -8,7 +8,7 @@ import { themePreference } from '../ui/theme.js';
 import { openDetails } from './details.js';
 import { openCreate } from './editor.js';
 import { setNamespaces, useNamespaces } from './namespaces.js';
-import { SCREENS } from './screens.js';
+import { type Screen, useScreens } from './screens.js';
 
 export interface PaletteItem {
   readonly id: string;
@@ -24,8 +24,8 @@ const MATCHES_MAX = 8;
 const OBJECTS_PER_KIND = 5;
 const TYPING_PAUSE_MS = 150;
 
-const ALWAYS: readonly PaletteItem[] = [
-  ...SCREENS.map(({ title, icon, path }) => ({
+const fixedItems = (screens: readonly Screen[]): PaletteItem[] => [
+  ...screens.map(({ title, icon, path }) => ({
     id: path,
     label: title,
     hint: 'Screen',
@@ -126,8 +126,9 @@ export function usePaletteItems(typed: string): PaletteItem[] {
     ...useObjectItems(common('nodes'), query),
     ...useObjectItems(common('pods'), query),
   ];
-  if (query === '') return [...ALWAYS];
-  const matches = [...ALWAYS, ...kinds.map(kindItem), ...namespaces.map(namespaceItem), ...THEMES].filter(
+  const fixed = fixedItems(useScreens());
+  if (query === '') return fixed;
+  const matches = [...fixed, ...kinds.map(kindItem), ...namespaces.map(namespaceItem), ...THEMES].filter(
     (item) => rank(item, query) !== undefined,
   );
   return [...matches.sort((a, b) => rank(a, query)! - rank(b, query)!).slice(0, MATCHES_MAX), ...objects];

@@ -1,5 +1,6 @@
 import { type ComponentType, lazy } from 'react';
 import { connection } from '../api/connection.js';
+import { useUserNamespaces } from '../data/use-user-namespaces.js';
 import type { IconName } from '../ui/icon.js';
 
 export interface Screen {
@@ -11,6 +12,8 @@ export interface Screen {
   readonly key: string;
   /** Starts a new group in the sidebar. */
   readonly heading?: string;
+  /** Listed only for users of a federation. Its path works for all. */
+  readonly needsFederation?: boolean;
   readonly component: ComponentType;
 }
 
@@ -36,7 +39,7 @@ export function lazyComponent<Props extends object>(load: () => Promise<Componen
 }
 
 /** All screens, in the order of the sidebar. Each is a chunk of its own. */
-export const SCREENS: readonly Screen[] = [
+const SCREENS: readonly Screen[] = [
   {
     title: 'Overview',
     path: '/',
@@ -90,6 +93,14 @@ export const SCREENS: readonly Screen[] = [
     component: lazyComponent(async () => (await import('../screens/network/network-screen.js')).NetworkScreen),
   },
   {
+    title: 'Federation',
+    path: '/federation',
+    icon: 'federation',
+    key: 'f',
+    needsFederation: true,
+    component: lazyComponent(async () => (await import('../screens/federation/federation-screen.js')).FederationScreen),
+  },
+  {
     title: 'Actors',
     path: '/actors',
     icon: 'actors',
@@ -112,6 +123,11 @@ export const SCREENS: readonly Screen[] = [
     component: lazyComponent(async () => (await import('../screens/access/access-screen.js')).AccessScreen),
   },
 ];
+
+const COMMON_SCREENS = SCREENS.filter(({ needsFederation }) => !needsFederation);
+
+/** The screens to offer. The array changes only with them. */
+export const useScreens = (): readonly Screen[] => (useUserNamespaces().data?.hasFederation ? SCREENS : COMMON_SCREENS);
 
 export function screenAt(location: string): Screen | undefined {
   return SCREENS.find(({ path }) => location === path || location.startsWith(`${path}/`));

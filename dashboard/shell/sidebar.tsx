@@ -1,14 +1,15 @@
 import { Fragment, type ReactElement } from 'react';
 import { Link, useLocation } from 'wouter';
 import { Icon } from '../ui/icon.js';
-import { SCREENS, screenAt } from './screens.js';
+import { screenAt, useScreens } from './screens.js';
 
 /** On a phone it is a strip below the top bar. */
 export function Sidebar(): ReactElement {
   const current = screenAt(useLocation()[0]);
+  const screens = useScreens();
   return (
     <nav className="sidebar" aria-label="Screens">
-      {SCREENS.map((screen) => (
+      {screens.map((screen) => (
         <Fragment key={screen.path}>
           {screen.heading && <div className="sidebar-heading wide-only">{screen.heading}</div>}
           <Link

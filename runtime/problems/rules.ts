@@ -2,6 +2,7 @@
 import type { CacheEntry } from '../views/resource-cache.js';
 import { controllerOf, type KubeObject, type Pod } from '../../schemas/meta/object.js';
 import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
+import { findInMember, findInPlacement, withPropagation } from './federation-findings.js';
 import { type Finding, MINUTE } from './finding.js';
 import { findInManifestFile } from './manifest-findings.js';
 import { findInHelmChart } from './helm-findings.js';
@@ -34,15 +35,15 @@ const sinkRules = [
 export const rules: readonly Rule[] = [
   { type: 'nodes', find: findInNode },
   { type: 'pods', find: (pod) => findInPod(pod as Pod) },
-  { type: 'deployments.apps', find: findInDeployment },
+  { type: 'deployments.apps', find: withPropagation(findInDeployment) },
   {
     type: 'replicasets.apps',
     find: findReplicaFailure,
     concerns: ({ ties }) => controllerOf({ metadata: ties })?.kind !== 'Deployment',
   },
   { type: 'replicationcontrollers', find: findReplicaFailure },
-  { type: 'statefulsets.apps', find: findInStatefulSet },
-  { type: 'daemonsets.apps', find: findInDaemonSet },
+  { type: 'statefulsets.apps', find: withPropagation(findInStatefulSet) },
+  { type: 'daemonsets.apps', find: withPropagation(findInDaemonSet) },
   { type: 'jobs.batch', find: findInJob },
   { type: 'horizontalpodautoscalers.autoscaling', find: findInAutoscaler },
   { type: 'persistentvolumeclaims', find: findInClaim },
@@ -61,6 +62,8 @@ export const rules: readonly Rule[] = [
       2 * MINUTE,
     ),
   },
+  { type: 'clusterprofiles.multicluster.x-k8s.io', find: findInMember },
+  { type: 'placements.troupe.dev', find: findInPlacement },
   { type: 'manifestfiles.troupe.dev', find: findInManifestFile },
   { type: 'helmcharts.helm.troupe.dev', find: findInHelmChart },
   { type: 'logsinks.troupe.dev', find: (sink) => sinkRules.flatMap((rule) => rule(sink)) },

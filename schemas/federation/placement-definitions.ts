@@ -98,7 +98,8 @@ const placementStatus = {
   reachableClusters: integer,
   objects: integer,
   readyObjects: integer,
-  pending: list(object({ object: string, reason: string, message: string })),
+  pending: list(object({ object: string, reason: string, message: string, stage: string })),
+  stages: list(object({ name: string, clusters: integer, reachableClusters: integer })),
   conditions: list(object(condition, ['type', 'status'])),
 };
 

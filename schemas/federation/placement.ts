@@ -57,14 +57,30 @@ export interface PlacementProblem {
   readonly message: string;
 }
 
+export interface PendingObject extends PlacementProblem {
+  /** `Kind/name`. */
+  readonly object: string;
+  /** The stage that its rollout has reached, or in which it has halted. */
+  readonly stage?: string;
+}
+
+export interface PlacementStage {
+  /** Empty for the members without the label. */
+  readonly name: string;
+  readonly clusters: number;
+  readonly reachableClusters: number;
+}
+
 export interface PlacementStatus {
   readonly observedGeneration?: number;
   readonly clusters?: number;
   readonly reachableClusters?: number;
   readonly objects?: number;
   readonly readyObjects?: number;
-  /** The first few objects that are not ready. `object` is `Kind/name`. */
-  readonly pending?: readonly (PlacementProblem & { readonly object: string })[];
+  /** The first few objects that are not ready. */
+  readonly pending?: readonly PendingObject[];
+  /** The first stages of `rollout.stagesBy`, in order. */
+  readonly stages?: readonly PlacementStage[];
   readonly conditions?: readonly Condition[];
 }
 

@@ -69,6 +69,9 @@ const checks: Readonly<Record<keyof MemberUpProtocol, Check>> = {
     differingWorks: optional(list(workName, memberLimits.differingWorksMax)),
     apiError: optional(message),
     kubernetesVersion: optional(word),
+    capacity: optional(
+      object({ nodes: nonNegativeInteger, cpuMillis: nonNegativeInteger, memoryBytes: nonNegativeInteger }),
+    ),
   }),
   report: object({
     session: word,

@@ -2,6 +2,7 @@
  * The messages between a member's agent and its actor at the hub, `member-link/<member>`. A member's Works are a feed
  * (node-link-feeds.ts). Its messages travel as requests, because a Work may be larger than any event.
  */
+import type { MemberCapacity } from '../federation/member-capacity.js';
 import { createHash } from 'node:crypto';
 import type { CallForClusterBids, ClusterAward, ClusterBid } from '../federation/bid.js';
 import type { MemberMetrics, MetricsRequest } from '../federation/member-metrics.js';
@@ -65,6 +66,7 @@ export interface MemberHeartbeat {
   /** Why the agent cannot use the member's API. */
   readonly apiError?: string | undefined;
   readonly kubernetesVersion?: string | undefined;
+  readonly capacity?: MemberCapacity | undefined;
 }
 
 export interface MemberHeartbeatReply {

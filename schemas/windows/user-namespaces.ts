@@ -8,6 +8,8 @@ export interface UserNamespaces {
   readonly namespaces: readonly string[];
   /** Whether the user may list namespaces. If not, a webhook authorizer may allow some that are not listed here. */
   readonly isComplete: boolean;
+  /** Whether `namespaces` include a federated one, or that of a hub's members. */
+  readonly hasFederation?: true;
   /** Changes whenever the user's RBAC rules do. */
   readonly rulesDigest: string;
 }

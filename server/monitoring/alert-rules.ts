@@ -121,6 +121,12 @@ const controlPlane = [
     'LogSink <sink> does not deliver. See `kubectl describe logsink`.'),
   rule('LogSinkLagging', 'warning', '10m', `${state('troupe_log_sink_lag_seconds')} > 120`,
     'LogSink <sink> is more than two minutes behind.'),
+  rule('ClusterUnreachable', 'critical', '5m', `${state('troupe_federation_member_status', 'status=~"Unreachable|NoAPI"')} == 1`,
+    'Member <member> of the federation takes no changes (<status>). See `troupe federation status`.'),
+  rule('ClusterHeld', 'warning', '5m', `${state('troupe_federation_member_status', 'status="Held"')} == 1`,
+    'Member <member> runs changes that the hub has lost. See `troupe federation status`.'),
+  rule('RolloutHalted', 'warning', '1m', `${state('troupe_placement_halted_rollouts')} > 0`,
+    'A rollout of Placement <namespace>/<placement> has halted. See `troupe problems`.'),
 ];
 
 export const alertRules = (): RuleFile => ({

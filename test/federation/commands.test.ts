@@ -77,7 +77,7 @@ test('a cluster joins with one line, and the hub holds only its public key', asy
     t.regex((await federation(eu, 'join', usedToken, ...flags)).stderr, /Joined as eu\.$/m, 'it can be repeated');
   t.regex(await failure(eu, 'status', '--context', 'us'), /has no context "us"/);
   await until(health, (statuses) => statuses === 'True True');
-  t.regex((await federation(hub, 'status')).stdout, /^eu +Ready +\S+ +v1\.\S+ +0\/0 +region=eu$/m);
+  t.regex((await federation(hub, 'status')).stdout, /^eu +Ready +\S+ +v1\.\S+ +0\/0 +\d+ +region=eu$/m);
   const { data } = await eu.kubectl.get('secret membership -n troupe-federation-agent');
   const { seed } = JSON.parse(atob(data.record));
   const stored = await hub.kubectl.get('secrets,clusterprofiles -A');

@@ -23,6 +23,7 @@ export interface ObjectResult {
   readonly problems: readonly PlacementProblem[];
   /** Describes what is not ready yet. Undefined if the object is ready in all reachable members. */
   readonly progress: string | undefined;
+  readonly stage?: string | undefined;
   readonly recheckMs?: number;
 }
 

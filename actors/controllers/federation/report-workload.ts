@@ -123,6 +123,6 @@ export async function reportWorkload(
   const described = type.endsWith('.batch') ? 'waiting for its member' : describeRollout(report);
   const progress = report.isComplete
     ? undefined
-    : `${stage === undefined ? '' : `stage ${stage}: `}${described}${retryNoteOf(active)}`;
-  return { problems: [...report.problems, ...invalid], progress, recheckMs: memory.recheckMs };
+    : `${stage ? `stage ${stage}: ` : ''}${described}${retryNoteOf(active)}`;
+  return { problems: [...report.problems, ...invalid], progress, stage, recheckMs: memory.recheckMs };
 }

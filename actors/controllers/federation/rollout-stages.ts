@@ -18,14 +18,17 @@ export interface RolloutStep {
   readonly admitted: ReadonlySet<string>;
   /** The version has passed all stages, so unreachable and future members get it too. */
   readonly isApproved: boolean;
-  /** The stage in progress, if there are stages. */
+  /** The stage that is in progress or has failed, if there are stages. Empty for members without the label. */
   readonly stage?: string | undefined;
   readonly problems: readonly PlacementProblem[];
 }
 
 const natural = new Intl.Collator('en', { numeric: true });
 
-function stagesOf(candidates: readonly Candidate[], { stagesBy, order = [] }: RolloutPolicy) {
+export function stagesOf<T extends Pick<Candidate, 'member'>>(
+  candidates: readonly T[],
+  { stagesBy, order = [] }: RolloutPolicy,
+) {
   const stages = Map.groupBy(candidates, ({ member }) => (stagesBy ? member.labels[stagesBy] : undefined));
   const rank = (stage: string | undefined) =>
     stage === undefined ? order.length + 1 : order.includes(stage) ? order.indexOf(stage) : order.length;
@@ -42,6 +45,9 @@ export function nextRolloutStep(candidates: readonly Candidate[], size: number, 
     return {
       admitted,
       isApproved: false,
+      stage:
+        policy.stagesBy &&
+        (candidates.find(({ member }) => member.name === failures[0]![0])!.member.labels[policy.stagesBy] ?? ''),
       problems: problemWithCause('RolloutHalted', failures, 'the rollout failed in'),
     };
   const active = candidates.filter(({ member }) => member.isActive);
@@ -51,5 +57,5 @@ export function nextRolloutStep(candidates: readonly Candidate[], size: number, 
   const updating = active.filter(({ isUpdated, isComplete }) => isUpdated && !isComplete).length;
   const room = Math.max(1, scaled(policy.maxUnavailable ?? '100%', size, false)) - updating;
   for (const { member, isUpdated } of members) if (!isUpdated && admitted.size < room) admitted.add(member.name);
-  return { admitted, isApproved: false, stage, problems: [] };
+  return { admitted, isApproved: false, stage: policy.stagesBy && (stage ?? ''), problems: [] };
 }

@@ -1,5 +1,6 @@
 /** Computes a ClusterProfile's status from its agent's heartbeats. It changes only on transitions. Pure. */
 import { type ClusterProfileStatus, SILENT_SINCE_RESTART } from '../../../schemas/federation/cluster-profile.js';
+import { withCapacity } from '../../../schemas/federation/member-capacity.js';
 import { type HubMark, MEMBER_SILENCE_MS, type MemberHeartbeat } from '../../../schemas/messages/member-link.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition } from '../../../schemas/meta/object.js';
@@ -38,11 +39,12 @@ export function silentStatus(
 /** `storeGeneration` is the hub's. A member becomes healthy only when it has reported its Works for that generation. */
 export function reportedStatus(
   before: ClusterProfileStatus,
-  { apiError, kubernetesVersion, checkedGeneration, differingWorks, accepted }: MemberHeartbeat,
+  { apiError, kubernetesVersion, capacity, checkedGeneration, differingWorks, accepted }: MemberHeartbeat,
   storeGeneration: number,
   now: string,
 ): ClusterProfileStatus {
-  const status = kubernetesVersion ? { ...before, version: { kubernetes: kubernetesVersion } } : before;
+  const measured = capacity ? withCapacity(before, capacity) : before;
+  const status = kubernetesVersion ? { ...measured, version: { kubernetes: kubernetesVersion } } : measured;
   if (apiError !== undefined)
     return withCondition(status, condition(HEALTHY, 'False', 'APIUnavailable', apiError), now);
   if (checkedGeneration !== storeGeneration) return status;

@@ -1,16 +1,16 @@
-/** Summarizes a hub's members, Works and Placements. Pure. */
+/** The report of `troupe federation status` on a hub, and its text. Pure. */
+import { type ClusterProfile, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
 import {
-  type ClusterProfile,
-  conditionOf,
-  isFenced,
-  isHeld,
-  NAME_LABEL,
-  workNamespaceOf,
-} from '../../../schemas/federation/cluster-profile.js';
+  memberProblemOf,
+  type MemberReport,
+  memberReportOf,
+  type WorkReport,
+  workReportOf,
+} from '../../../schemas/federation/federation-report.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
 import type { Work } from '../../../schemas/federation/work.js';
 import { formatLabels } from '../../../schemas/meta/label-selector.js';
-import { keyOf, keyOfObject } from '../../../schemas/meta/object.js';
+import { keyOfObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { ageText } from '../../output/age-text.js';
@@ -19,71 +19,17 @@ import { columnsOf } from '../../output/table.js';
 
 const LINES_MAX = 20;
 
-interface MemberReport {
-  readonly name: string;
-  readonly state: 'Ready' | 'Joining' | 'Unreachable' | 'NoAPI' | 'Held';
-  readonly isFenced: boolean;
-  readonly since: string;
-  readonly version: string | undefined;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly works: number;
-  readonly appliedWorks: number;
-}
-
 export interface FederationReport {
-  readonly members: readonly MemberReport[];
+  readonly members: readonly (MemberReport & { readonly works: number; readonly appliedWorks: number })[];
   readonly placements: readonly (NonNullable<Placement['status']> & { readonly name: string })[];
   readonly problems: readonly { readonly subject: string; readonly message: string }[];
 }
 
-function stateOf(profile: ClusterProfile): MemberReport['state'] {
-  const health = conditionOf(profile, 'ControlPlaneHealthy')?.status;
-  if (health === 'True') return isHeld(profile) ? 'Held' : 'Ready';
-  return health === undefined ? 'Joining' : health === 'False' ? 'NoAPI' : 'Unreachable';
-}
-
-function currentCondition(work: Work) {
-  const isCurrent = work.status?.observedGeneration === work.metadata.generation;
-  return isCurrent ? conditionOf(work, work.spec.tombstone ? 'Deleted' : 'Applied') : undefined;
-}
-
-function memberOf(profile: ClusterProfile, works: readonly Work[]): MemberReport {
-  const { name, creationTimestamp, labels: all = {} } = profile.metadata;
-  const { [NAME_LABEL]: _, 'x-k8s.io/cluster-manager': __, ...labels } = all;
-  const state = stateOf(profile);
-  return {
-    name,
-    state,
-    isFenced: isFenced(profile),
-    since:
-      conditionOf(profile, state === 'Held' ? 'Synced' : 'ControlPlaneHealthy')?.lastTransitionTime ??
-      creationTimestamp,
-    version: profile.status?.version?.kubernetes,
-    labels,
-    works: works.length,
-    appliedWorks: works.filter((work) => currentCondition(work)?.status === 'True').length,
-  };
-}
-
-function problemsOf(profile: ClusterProfile, works: readonly Work[]): string[] {
-  const { name } = profile.metadata;
-  const message = conditionOf(profile, 'ControlPlaneHealthy')?.message;
-  switch (stateOf(profile)) {
-    case 'Unreachable':
-      return [`${message} Check that it runs and can reach the hub.`];
-    case 'NoAPI':
-      return [`The agent cannot use the member's API: ${message}`];
-    case 'Held':
-      return [
-        `The hub has lost changes that the member runs (Works: ${profile.status?.differingWorks?.join(', ')}). Apply them again, or overwrite them with \`${commandLine('federation', ['resume', name])}\`.`,
-      ];
-    default:
-      return works.flatMap((work) => {
-        const [condition, manifest] = [currentCondition(work), work.spec.workload.manifests[0]];
-        if (!condition?.message || condition.status === 'True' || !manifest) return [];
-        return [`${manifest.kind} ${keyOf(manifest.metadata.namespace, manifest.metadata.name)}: ${condition.message}`];
-      });
-  }
+function problemsOf(profile: ClusterProfile, works: readonly WorkReport[]): string[] {
+  const problem = memberProblemOf(profile);
+  if (!problem) return works.flatMap(({ object, message }) => (message ? [`${object}: ${message}`] : []));
+  const { cause, advice, command } = problem;
+  return [`${cause} ${command ? `${advice.slice(0, -1)}: \`${commandLine('federation', command)}\`` : advice}`];
 }
 
 export function reportOf(
@@ -92,12 +38,19 @@ export function reportOf(
   placements: readonly Placement[],
 ): FederationReport {
   const byNamespace = Map.groupBy(works, ({ metadata }) => metadata.namespace);
-  const worksOf = ({ metadata }: ClusterProfile) => byNamespace.get(workNamespaceOf(metadata.name)) ?? [];
+  const members = profiles.map((profile) => ({
+    profile,
+    own: (byNamespace.get(workNamespaceOf(profile.metadata.name)) ?? []).map(workReportOf),
+  }));
   return {
-    members: profiles.map((profile) => memberOf(profile, worksOf(profile))),
+    members: members.map(({ profile, own }) => ({
+      ...memberReportOf(profile),
+      works: own.length,
+      appliedWorks: own.filter(({ state }) => state === 'Applied').length,
+    })),
     placements: placements.map((placement) => ({ name: keyOfObject(placement), ...placement.status })),
-    problems: profiles.flatMap((profile) =>
-      problemsOf(profile, worksOf(profile)).map((message) => ({ subject: profile.metadata.name, message })),
+    problems: members.flatMap(({ profile, own }) =>
+      problemsOf(profile, own).map((message) => ({ subject: profile.metadata.name, message })),
     ),
   };
 }
@@ -117,6 +70,7 @@ export function statusLines({ members, placements, problems }: FederationReport,
     ageText(Math.max(0, nowMs - parseTime(member.since))),
     member.version ?? '<unknown>',
     `${member.appliedWorks}/${member.works}`,
+    String(member.capacity?.nodes ?? '<unknown>'),
     formatLabels(member.labels),
   ]);
   const placementRows = placements.map(
@@ -130,7 +84,7 @@ export function statusLines({ members, placements, problems }: FederationReport,
     objects.map(({ object, reason, message }) => `${name}: ${object}: ${reason}: ${message}`),
   );
   return [
-    ...columnsOf([['MEMBER', 'STATUS', 'SINCE', 'VERSION', 'APPLIED', 'LABELS'], ...memberRows]),
+    ...columnsOf([['MEMBER', 'STATUS', 'SINCE', 'VERSION', 'APPLIED', 'NODES', 'LABELS'], ...memberRows]),
     ...(placementRows.length > 0 ? ['', ...columnsOf([['PLACEMENT', 'REACHABLE', 'READY'], ...placementRows])] : []),
     ...section('Not rolled out yet:', pending),
     ...section(

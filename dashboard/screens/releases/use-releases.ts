@@ -5,8 +5,8 @@ import type { HelmRollback } from '../../../schemas/helm/helm-rollback.js';
 import type { ApiError } from '../../api/api-error.js';
 import type { Live } from '../../data/live.js';
 import { type Resource, resources } from '../../data/resource.js';
+import { useBundledList } from '../../data/use-bundled-list.js';
 import { useList } from '../../data/use-list.js';
-import { useWindow } from '../../data/use-window.js';
 import type { ObjectList } from '../../data/watched-list.js';
 import { groupReleases, type Release } from './release.js';
 
@@ -19,13 +19,6 @@ export interface Releases {
   readonly isTruncated: boolean;
   /** Why only the releases of HelmCharts are known, and none of their revisions. */
   readonly secretsError: ApiError | undefined;
-}
-
-/** Listing one of these types installs their CRDs on a cluster that has never used them. Counting does not. */
-function useHelmObjects<T>(resource: Resource, namespaces: readonly string[]): Live<ObjectList<T>> {
-  const count = useWindow({ resource, namespaces, limit: 0 });
-  const list = useList<T>(count.data?.total ? resource : undefined, { namespaces });
-  return { ...list, isLoading: count.isLoading || list.isLoading };
 }
 
 /**
@@ -41,7 +34,7 @@ export function useReleases(namespaces: readonly string[], name?: string): Live<
     limit: SECRETS_MAX,
   });
   // A HelmChart can be in another namespace than its release.
-  const charts = useHelmObjects<HelmChart>(HELM_CHARTS, []);
+  const charts = useBundledList<HelmChart>(HELM_CHARTS, {});
   const data = useMemo(() => {
     const own = (charts.data?.items ?? []).filter((chart) => {
       const release = releaseOfChart(chart);
@@ -64,7 +57,7 @@ export function useReleases(namespaces: readonly string[], name?: string): Live<
 export function useLastRollback({ namespace, name }: ReleaseName): HelmRollback | undefined {
   const isFinished = ({ status }: HelmRollback) => Boolean(status?.completionTime);
   const order = (rollback: HelmRollback) => `${rollback.metadata.creationTimestamp} ${isFinished(rollback) ? 0 : 1}`;
-  return useHelmObjects<HelmRollback>(HELM_ROLLBACKS, [namespace])
+  return useBundledList<HelmRollback>(HELM_ROLLBACKS, { namespaces: [namespace] })
     .data?.items.filter(({ spec }) => spec.releaseName === name)
     .sort((a, b) => (order(a) < order(b) ? -1 : 1))
     .at(-1);

@@ -6,11 +6,12 @@ import { labelText } from '../../../runtime/metrics/prometheus-text.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import type { GatewayDependencies } from '../../resource-call.js';
 import { clusterStates } from './cluster-state.js';
+import { federationStates } from './federation-state.js';
 import { podState } from './pod-state.js';
 import type { StateKind } from './state-family.js';
 import { workloadStates } from './workload-state.js';
 
-const KINDS: readonly StateKind[] = [podState, ...workloadStates, ...clusterStates];
+const KINDS: readonly StateKind[] = [podState, ...workloadStates, ...clusterStates, ...federationStates];
 /** Requests are served between batches, each of which takes a few milliseconds. */
 const BATCH_OBJECTS = 100;
 

@@ -1,5 +1,7 @@
 /** GET /troupe/v1/namespaces. It reveals only the user's own permissions, so it needs those of a rules review. */
 import { createHash } from 'node:crypto';
+import { FEDERATION_NAMESPACE } from '../../../schemas/federation/cluster-profile.js';
+import { FEDERATED_LABEL } from '../../../schemas/federation/federated-namespace.js';
 import type { UserNamespaces } from '../../../schemas/windows/user-namespaces.js';
 import type { ApiResponse } from '../../api-request.js';
 import { authorizeWhole } from '../pod-scope.js';
@@ -44,5 +46,9 @@ async function findNamespaces({ deps, attributes }: QueryCall): Promise<UserName
   const question = { ...attributes, verb: 'list', group: '', resource: 'namespaces', namespace: undefined };
   const isComplete = (await decideList(deps, { ...question, isQuestion: true })).decision.allowed;
   const rulesDigest = digest.digest('hex').slice(0, 16);
-  return { kind: 'UserNamespaces', namespaces: isComplete ? all : bound, isComplete, rulesDigest };
+  const [namespaces, entries] = [isComplete ? all : bound, await deps.caches.of('namespaces')];
+  const hasFederation = namespaces.some(
+    (name) => name === FEDERATION_NAMESPACE || entries.get(name)?.labels?.[FEDERATED_LABEL] !== undefined,
+  );
+  return { kind: 'UserNamespaces', namespaces, isComplete, ...(hasFederation && { hasFederation }), rulesDigest };
 }

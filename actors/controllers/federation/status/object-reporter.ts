@@ -19,7 +19,7 @@ export class ObjectReporter {
     private readonly onChange: (namespace: string) => void,
   ) {}
 
-  report({ source, scope }: ObjectState, { problems, progress }: ObjectResult): void {
+  report({ source, scope }: ObjectState, { problems, progress, stage }: ObjectResult): void {
     const { id, namespace, name, kind, object } = source;
     const problem = problems.find(({ reason }) => reason !== UNREACHABLE);
     const pending =
@@ -40,7 +40,7 @@ export class ObjectReporter {
         object: `${kind.kind}/${name}`,
         placements: namesOf(scope.placements),
         overruled: namesOf(scope.overruled),
-        pending,
+        pending: pending && stage !== undefined ? { ...pending, stage } : pending,
       };
     };
     const changed = this.reports.replace(id, new Map(homes.map((home) => [home, reportIn(home)])));

@@ -1,13 +1,21 @@
 /** Collects the outcomes of each namespace's objects, and computes the status of its Placements from them. */
-import type { Placement, PlacementProblem, PlacementStatus } from '../../../../schemas/federation/placement.js';
+import type {
+  PendingObject,
+  Placement,
+  PlacementStage,
+  PlacementStatus,
+  RolloutPolicy,
+} from '../../../../schemas/federation/placement.js';
 import { setCondition } from '../../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Condition } from '../../../../schemas/meta/object.js';
 import type { Member } from '../members.js';
 import { listNames } from '../problems.js';
+import { stagesOf } from '../rollout-stages.js';
 import { unusedSettingsOf } from './unused-settings.js';
 
 const PENDING_MAX = 20;
+const STAGES_MAX = 100;
 
 export interface ObjectReport {
   /** `Kind/name`. */
@@ -16,7 +24,7 @@ export interface ObjectReport {
   readonly placements: readonly string[];
   readonly overruled: readonly string[];
   /** Absent if the object is ready. */
-  readonly pending: PlacementProblem | undefined;
+  readonly pending: Omit<PendingObject, 'object'> | undefined;
 }
 
 export class PlacementReports {
@@ -84,6 +92,7 @@ export class PlacementReports {
       objects: own.length,
       readyObjects: own.length - pending.length,
       ...(pending.length > 0 && { pending: pending.slice(0, PENDING_MAX) }),
+      ...(spec.rollout?.stagesBy && { stages: countStages(members, spec.rollout) }),
       conditions: next.reduce(
         (list, one) => setCondition(list, { ...one, observedGeneration }, now),
         status?.conditions ?? [],
@@ -99,12 +108,24 @@ const condition = (type: string, isTrue: boolean, reasons: readonly [string, str
   message,
 });
 
+const countStages = (members: readonly Member[], policy: RolloutPolicy): PlacementStage[] =>
+  stagesOf(
+    members.map((member) => ({ member })),
+    policy,
+  )
+    .slice(0, STAGES_MAX)
+    .map(([name = '', all]) => ({
+      name,
+      clusters: all.length,
+      reachableClusters: all.filter(({ member }) => member.isActive).length,
+    }));
+
 function noneSelected({ sites }: Placement['spec']): Condition {
   const message = sites ? 'no Site matches spec.sites' : 'no member that the namespace may use matches spec.clusters';
   return condition('Ready', false, ['', 'NoClusters'], message);
 }
 
-function readyCondition(objects: number, first: (PlacementProblem & { object: string }) | undefined, unused: string) {
+function readyCondition(objects: number, first: PendingObject | undefined, unused: string) {
   const message = first
     ? `${first.object}: ${first.message}`
     : `all ${objects} objects are ready${unused && `, but ${unused}`}`;

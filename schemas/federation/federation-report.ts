@@ -1,0 +1,108 @@
+/** Summarizes members and Placements for `troupe federation status`, the dashboard, problems and metrics. Pure. */
+import { keyOf } from '../meta/object.js';
+import { type ClusterProfile, conditionOf, isFenced, isHeld, NAME_LABEL } from './cluster-profile.js';
+import { capacityIn, type MemberCapacity } from './member-capacity.js';
+import type { PendingObject, Placement } from './placement.js';
+import type { Work } from './work.js';
+
+export const MEMBER_STATES = ['Ready', 'Joining', 'Unreachable', 'NoAPI', 'Held'] as const;
+
+export interface MemberReport {
+  readonly name: string;
+  readonly state: (typeof MEMBER_STATES)[number];
+  readonly isFenced: boolean;
+  readonly since: string;
+  readonly version: string | undefined;
+  readonly capacity: MemberCapacity | undefined;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** Members supply some of the text. */
+export interface MemberProblem {
+  readonly cause: string;
+  readonly advice: string;
+  /** The arguments of the `troupe federation` command that the advice ends with. */
+  readonly command?: readonly string[];
+}
+
+export function memberStateOf(profile: ClusterProfile): MemberReport['state'] {
+  const health = conditionOf(profile, 'ControlPlaneHealthy')?.status;
+  if (health === 'True') return isHeld(profile) ? 'Held' : 'Ready';
+  return health === undefined ? 'Joining' : health === 'False' ? 'NoAPI' : 'Unreachable';
+}
+
+export function memberReportOf(profile: ClusterProfile): MemberReport {
+  const { name, creationTimestamp, labels: all = {} } = profile.metadata;
+  const { [NAME_LABEL]: _, 'x-k8s.io/cluster-manager': __, ...labels } = all;
+  const state = memberStateOf(profile);
+  const condition = conditionOf(profile, state === 'Held' ? 'Synced' : 'ControlPlaneHealthy');
+  return {
+    name,
+    state,
+    isFenced: isFenced(profile),
+    since: condition?.lastTransitionTime ?? creationTimestamp,
+    version: profile.status?.version?.kubernetes,
+    capacity: capacityIn(profile.status),
+    labels,
+  };
+}
+
+/** Why the member takes no changes. While there is such a problem, the statuses of its Works are outdated. */
+export function memberProblemOf(profile: ClusterProfile): MemberProblem | undefined {
+  const message = conditionOf(profile, 'ControlPlaneHealthy')?.message ?? '';
+  switch (memberStateOf(profile)) {
+    case 'Unreachable':
+      return { cause: message || 'The agent is silent.', advice: 'Check that it runs and can reach the hub.' };
+    case 'NoAPI':
+      return {
+        cause: `The agent cannot use the member's API: ${message.replace(/\.$/, '')}.`,
+        advice: "Check the member's control plane and the agent's permissions.",
+      };
+    case 'Held':
+      return {
+        cause: `The hub has lost changes that the member runs (Works: ${profile.status?.differingWorks?.join(', ')}).`,
+        advice: "Apply them again, or overwrite them with the hub's version.",
+        command: ['resume', profile.metadata.name],
+      };
+    default:
+      return undefined;
+  }
+}
+
+export interface WorkReport {
+  /** `Kind namespace/name` of the first manifest. */
+  readonly object: string;
+  readonly state: 'Applied' | 'Pending' | 'Deleting' | 'Failed';
+  /** Why it has failed. */
+  readonly message: string | undefined;
+}
+
+export function workReportOf(work: Work): WorkReport {
+  const { metadata, spec, status } = work;
+  const isCurrent = status?.observedGeneration === metadata.generation;
+  const condition = isCurrent ? conditionOf(work, spec.tombstone ? 'Deleted' : 'Applied') : undefined;
+  const [manifest, message] = [spec.workload.manifests[0], condition?.status === 'True' ? '' : condition?.message];
+  const progress = spec.tombstone ? 'Deleting' : condition?.status === 'True' ? 'Applied' : 'Pending';
+  return {
+    object: manifest ? `${manifest.kind} ${keyOf(manifest.metadata.namespace, manifest.metadata.name)}` : metadata.name,
+    state: message ? 'Failed' : progress,
+    message: message || undefined,
+  };
+}
+
+export const isHalt = ({ reason }: { readonly reason?: string | undefined }): boolean => reason === 'RolloutHalted';
+
+/** Whether the reason needs action. An unreachable member is reported by itself. */
+export const isFailure = ({ reason = '' }: { readonly reason?: string | undefined }): boolean =>
+  !['', 'Progressing', 'ClustersUnreachable'].includes(reason);
+
+export const pendingOf = ({ status }: Placement): readonly PendingObject[] => status?.pending ?? [];
+
+export function placementStateOf(placement: Placement): 'Ready' | 'Progressing' | 'Halted' | 'Failing' | 'NoClusters' {
+  const [ready, pending] = [conditionOf(placement, 'Ready'), pendingOf(placement)];
+  if (pending.some(isHalt)) return 'Halted';
+  if (ready?.reason === 'NoClusters') return 'NoClusters';
+  if (pending.some(isFailure)) return 'Failing';
+  const isCurrent = placement.status?.observedGeneration === placement.metadata.generation;
+  return isCurrent && ready?.status === 'True' ? 'Ready' : 'Progressing';
+}
