@@ -4,7 +4,7 @@ import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { ClusterProcesses, type RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
 import { findKubectl } from '../harness/kubectl.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
-import { noUpstream } from '../harness/troupe-process.js';
+import { noUpstream, runTroupe } from '../harness/troupe-process.js';
 
 const found = findKubectl();
 const why = whyNoCluster() ?? (found.binary === undefined ? found.why : undefined);
@@ -118,6 +118,8 @@ test('unchanged manifests run once in each site, with its overrides, hostnames a
   ]);
   t.regex(items[3].status.conditions.at(-1).message, /4 of 4 replicas are updated and 4 are available/);
   await kubectl.ok('logs deployment/web');
+  const { stdout } = await runTroupe(['federation', 'status', '--kubeconfig', cluster.kubeconfig]);
+  t.regex(stdout, /^shop\/default +3\/3 +6\/6$/m);
 });
 
 test('a site that is offline keeps its pods, is skipped by a rollout, and catches up', async (t) => {
@@ -165,8 +167,23 @@ test('a Placement is rejected if it has settings that do not apply to sites', as
   t.regex(await rejection(placement(), kubectl.in('default')), /troupe\.dev\/federated=sites/);
 });
 
+test('a selector that matches nothing removes nothing, but the last site can leave by its label', async (t) => {
+  await kubectl.apply(workload('Deployment', 'local', { nodeSelector: { 'troupe.dev/site': 'a' } }));
+  await untilPlaced('local', ['a local:1']);
+  await kubectl.apply(placement({ sites: { matchLabels: { rign: '0' } } }));
+  await kubectl.ok('wait placement/default --for=jsonpath={.status.conditions[0].reason}=NoClusters');
+  t.deepEqual(await placed('web'), ['a web:2', 'b web:2']);
+  await kubectl.apply(placement({ sites: { matchLabels: { ring: '0' } } }));
+  await untilPlaced('web', ['a web:2']);
+  await kubectl.ok('label site a ring-');
+  await untilPlaced('web', []);
+  await kubectl.ok('wait configmap/settings--a --for=delete');
+  await kubectl.ok('label site a ring=0');
+  await untilPlaced('web', ['a web:2']);
+});
+
 test('deleting the originals deletes their copies and pods', async (t) => {
-  await kubectl.ok('delete deployment/web statefulset/db job/setup daemonset/agent');
+  await kubectl.ok('delete deployment/web deployment/local statefulset/db job/setup daemonset/agent');
   const left = () => kubectl.ok('get deployments,replicasets,statefulsets,jobs,pods -o name');
   t.is(await until(left, (names) => names === ''), '');
 });

@@ -18,6 +18,7 @@ import { printable } from '../../output/printable.js';
 import { columnsOf } from '../../output/table.js';
 
 const LINES_MAX = 20;
+const MEMBER_HEADINGS = ['MEMBER', 'STATUS', 'SINCE', 'VERSION', 'APPLIED', 'NODES', 'LABELS'];
 
 export interface FederationReport {
   readonly members: readonly (MemberReport & { readonly works: number; readonly appliedWorks: number })[];
@@ -62,8 +63,7 @@ function section(title: string, lines: readonly string[]): string[] {
 
 /** Members supply some of the text, so all of it is made printable. */
 export function statusLines({ members, placements, problems }: FederationReport, nowMs: number): string[] {
-  if (members.length === 0)
-    return [`The federation has no members. \`${commandLine('federation', ['token'])}\` invites one.`];
+  const noMembers = `The federation has no members. \`${commandLine('federation', ['token'])}\` invites one.`;
   const memberRows = members.map((member) => [
     member.name,
     member.isFenced ? `${member.state},Fenced` : member.state,
@@ -84,7 +84,7 @@ export function statusLines({ members, placements, problems }: FederationReport,
     objects.map(({ object, reason, message }) => `${name}: ${object}: ${reason}: ${message}`),
   );
   return [
-    ...columnsOf([['MEMBER', 'STATUS', 'SINCE', 'VERSION', 'APPLIED', 'NODES', 'LABELS'], ...memberRows]),
+    ...(members.length > 0 ? columnsOf([MEMBER_HEADINGS, ...memberRows]) : [noMembers]),
     ...(placementRows.length > 0 ? ['', ...columnsOf([['PLACEMENT', 'REACHABLE', 'READY'], ...placementRows])] : []),
     ...section('Not rolled out yet:', pending),
     ...section(

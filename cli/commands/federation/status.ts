@@ -2,6 +2,7 @@
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
 import { FEDERATION_NAMESPACE, MULTICLUSTER_VERSION } from '../../../schemas/federation/cluster-profile.js';
+import { FEDERATED_LABEL } from '../../../schemas/federation/federated-namespace.js';
 import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
 import type { Work } from '../../../schemas/federation/work.js';
@@ -16,12 +17,17 @@ export interface StatusOptions extends ConnectOptions {
 }
 
 export async function readReport(api: HttpMemberApi): Promise<FederationReport | undefined> {
-  // Listing the types would install them in a cluster that is not a hub.
-  if (!(await api.get({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FEDERATION_NAMESPACE } })))
-    return undefined;
+  // Listing the types would install them in a cluster that does not use them.
+  const isHub = Boolean(
+    await api.get({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: FEDERATION_NAMESPACE } }),
+  );
+  const federated = isHub
+    ? []
+    : await api.list({ apiVersion: 'v1', kind: 'Namespace', label: FEDERATED_LABEL }).catch(() => []);
+  if (!isHub && federated.length === 0) return undefined;
   const [profiles, works, placements] = await Promise.all([
-    listProfiles(api),
-    api.list({ apiVersion: MULTICLUSTER_VERSION, kind: 'Work' }),
+    isHub ? listProfiles(api) : [],
+    isHub ? api.list({ apiVersion: MULTICLUSTER_VERSION, kind: 'Work' }) : [],
     api.list({ apiVersion: 'troupe.dev/v1', kind: 'Placement' }),
   ]);
   return reportOf(profiles, works as Work[], placements as Placement[]);

@@ -58,7 +58,7 @@ const MEMBER_COLUMNS: readonly Column<Member>[] = [
 ];
 
 const PLACEMENT_COLUMNS: readonly Column<Placement>[] = [
-  { header: 'Name', cell: (placement) => <NameLink path="placements" name={keyOfObject(placement)} /> },
+  { header: 'Name', width: '35%', cell: (placement) => <NameLink path="placements" name={keyOfObject(placement)} /> },
   {
     header: 'Status',
     cell: (placement) => {

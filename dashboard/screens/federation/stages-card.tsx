@@ -30,6 +30,8 @@ function rowsOf(placement: Placement): Row[] {
     if (here.some(isHalt)) return row('error', 'Halted', here.filter(isHalt));
     if (here.length > 0) return row('progress', 'Updating', here);
     if (stage.reachableClusters === 0) return row('neutral', 'Skipped');
+    const unstaged = pending.filter((one) => one.stage === undefined);
+    if (earlier.length === 0 && unstaged.length > 0) return row('progress', 'Not ready', unstaged);
     return earlier.length > 0 ? row('neutral', 'Waiting', earlier) : row('ok', 'Up to date');
   });
 }

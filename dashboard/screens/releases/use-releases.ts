@@ -7,7 +7,6 @@ import type { Live } from '../../data/live.js';
 import { type Resource, resources } from '../../data/resource.js';
 import { useBundledList } from '../../data/use-bundled-list.js';
 import { useList } from '../../data/use-list.js';
-import type { ObjectList } from '../../data/watched-list.js';
 import { groupReleases, type Release } from './release.js';
 
 const HELM_CHARTS: Resource = { group: HELM_GROUP, version: 'v1', plural: 'helmcharts' };

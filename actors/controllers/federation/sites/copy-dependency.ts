@@ -9,12 +9,13 @@ import type { Member } from '../members.js';
 import { deliveryProblems, type ObjectResult, renderFor } from '../object-plan.js';
 import { objectStatusOf } from '../status/object-status.js';
 import { writeStatus } from '../status/write-status.js';
-import { asWorks, type CopyState, isDeselected, writeCopies } from './copy-plan.js';
+import { asWorks, type CopyState, writeCopies } from './copy-plan.js';
+import type { Copy } from './copy-view.js';
 
 const RUN_ONCE = `if that is intended, annotate the autoscaler with ${HUB_ONLY_ANNOTATION}=true`;
 
 export async function copyDependency(state: CopyState, client: ResourceClient): Promise<ObjectResult> {
-  const { source, scope, renderer, copies } = state;
+  const { source, scope, renderer, copies, views } = state;
   const scaled = scaledSitesOf(state);
   // A copy that has lost its override is still updated, because running pods may use it.
   const needsCopy = ({ name, labels }: Member) =>
@@ -27,9 +28,12 @@ export async function copyDependency(state: CopyState, client: ResourceClient): 
     rendered: renderFor(renderer, member),
     hasCopy: () => false,
   }));
-  const isRemoved = (site: string) =>
-    source.type !== CLAIM_TYPE && (scaled?.has(site) === false || isDeselected(state, site));
-  const removed = [...copies.values()].filter(({ site }) => isRemoved(site));
+  // A site keeps the data of its claims, and what its remaining workloads may need.
+  const isRemoved = ({ site }: Copy) =>
+    scaled
+      ? !scaled.has(site)
+      : source.type !== CLAIM_TYPE && !scope.members.has(site) && !views.runsWorkloads(source.namespace, site);
+  const removed = [...copies.values()].filter(isRemoved);
   const recheckMs = await writeCopies(state, targets, removed, client);
   const described = asWorks(state);
   const reported = members.flatMap(({ name, isActive }) => (isActive && described.works.get(name)) || []);

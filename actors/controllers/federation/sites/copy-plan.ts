@@ -1,19 +1,23 @@
 /** What the reconciles of all copied types share: the copies in the form of Works, and the writes that follow. */
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { targetsObject } from '../../../../schemas/federation/apply-override.js';
+import type { Placement } from '../../../../schemas/federation/placement.js';
 import { CLAIM_TYPE } from '../../../../schemas/federation/site-copies.js';
+import type { Manifest } from '../../../../schemas/federation/work.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
-import { matchesSelector } from '../../../../schemas/meta/label-selector.js';
+import { matchesSelector, selectorText } from '../../../../schemas/meta/label-selector.js';
 import { keyOf } from '../../../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { inBatches } from '../../in-batches.js';
 import { unlessGone } from '../../write-errors.js';
 import type { Member } from '../members.js';
 import type { ObjectState } from '../object-plan.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
+import type { Scope } from '../scope.js';
 import type { Copy } from './copy-view.js';
 import { type CopyTarget, type CopyWriter, deleteCopy } from './copy-writer.js';
-import type { HasCopy } from './site-copy.js';
+import { type HasCopy, podSpecOf } from './site-copy.js';
 import type { SiteViews } from './site-views.js';
 
 export interface CopyState extends Pick<ObjectState, 'source' | 'scope' | 'renderer'> {
@@ -24,6 +28,14 @@ export interface CopyState extends Pick<ObjectState, 'source' | 'scope' | 'rende
   readonly epoch: number;
   readonly views: SiteViews;
   readonly kinds: readonly KindDefinition[];
+}
+
+/** A workload whose own node selector names a site runs only there. */
+export function withinNodeSelector(scope: Scope, manifest: Manifest): Scope {
+  const site = podSpecOf(manifest)?.nodeSelector?.[SITE_LABEL];
+  return site === undefined
+    ? scope
+    : { ...scope, members: new Map([...scope.members].filter(([name]) => name === site)) };
 }
 
 /** Describes each selected site's copy as a member's Work, so that stages and statuses follow the same rules. */
@@ -73,10 +85,13 @@ export function hasCopyIn({ source, views, kinds }: CopyState, { name: site, lab
 
 /**
  * Only a user's change removes a copy: the site is no longer selected, or has neither a Site nor nodes. Without a
- * Placement, or if it selects nothing, all sites keep what they have.
+ * Placement, all sites keep what they have. So they do if its selector has changed to match nothing, as after a typo.
  */
-export function isDeselected({ scope, views }: CopyState, site: string): boolean {
-  return views.member(site) ? scope.members.size > 0 && !scope.members.has(site) : !views.hasNodes(site);
+export function isDeselected({ scope, views }: CopyState, { site, selector }: Copy): boolean {
+  const member = views.member(site);
+  if (!member) return !views.hasNodes(site);
+  const isDeliberate = (one: Placement) => views.selectedBy(one).size > 0 || selectorText(one.spec.sites!) === selector;
+  return !scope.members.has(site) && scope.placements.some(isDeliberate);
 }
 
 /** Returns the delay after which the object must be reconciled again, or Infinity. */

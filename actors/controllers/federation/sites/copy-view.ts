@@ -12,6 +12,8 @@ import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 export const REVISION_ANNOTATION = 'troupe.dev/copy-revision';
 /** Under a staged rollout, the approved revision when the copy was written. */
 export const APPROVED_ANNOTATION = 'troupe.dev/approved-revision';
+/** The Placement's `sites` when a workload's copy was written. */
+export const SELECTOR_ANNOTATION = 'troupe.dev/selected-by';
 
 export interface Copy {
   readonly key: ObjectKey;
@@ -22,6 +24,7 @@ export interface Copy {
   readonly originalUid: string | undefined;
   readonly revision: string;
   readonly approvedRevision: string | undefined;
+  readonly selector: string;
   readonly fingerprint: string;
   readonly isTerminating: boolean;
   readonly object: MemberObject;
@@ -72,6 +75,7 @@ export function copyOf(type: string, object: KubeObject): Copy | undefined {
     originalUid: owner?.uid,
     revision: annotations![REVISION_ANNOTATION] ?? '',
     approvedRevision: annotations![APPROVED_ANNOTATION],
+    selector: annotations![SELECTOR_ANNOTATION] ?? '',
     fingerprint: fingerprintOf(type, object),
     isTerminating: deletionTimestamp !== undefined,
     object: { generation, replicas: object['spec']?.replicas, status: object['status'] },
@@ -80,7 +84,7 @@ export function copyOf(type: string, object: KubeObject): Copy | undefined {
 
 const specs = new Map<string, ViewSpec<CopiedTypeItem>>();
 
-/** `originals` indexes the originals by namespace, and `copies` the copies by their original's key. */
+/** `originals` indexes the originals by namespace, `copies` the copies by their original's key, and `site` by `namespace/site`. */
 export function copiedTypeView(type: string): ViewSpec<CopiedTypeItem> {
   const spec = specs.get(type) ?? {
     type,
@@ -93,6 +97,7 @@ export function copiedTypeView(type: string): ViewSpec<CopiedTypeItem> {
     indexes: {
       originals: (item) => (item.isOriginal ? [item.namespace] : []),
       copies: ({ copy }) => (copy ? [copy.originalKey] : []),
+      site: ({ namespace, copy }) => (copy ? [keyOf(namespace, copy.site)] : []),
     },
   };
   specs.set(type, spec);

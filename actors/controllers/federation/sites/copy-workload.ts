@@ -2,6 +2,7 @@
 import type { Clock } from '../../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
+import { selectorText } from '../../../../schemas/meta/label-selector.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { allocationOf, commitAllocation } from '../allocation/allocation-record.js';
 import type { Assignment } from '../allocation/assignment.js';
@@ -59,7 +60,7 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   const targets = members
     .filter(({ isActive }) => isActive)
     .map((member) => copyTargetOf(state, member, wanted.get(member.name)!, latest));
-  const removed = [...copies.values()].filter(({ site }) => isDeselected(state, site));
+  const removed = [...copies.values()].filter((copy) => isDeselected(state, copy));
   memory.recheckAfter(await writeCopies(state, targets, removed, client));
   const after = describe();
   // A rejection changes no view, but may halt the rollout.
@@ -99,6 +100,7 @@ function copyTargetOf(state: CopyState, member: Member, target: Target, latest: 
     rendered: target.rendered ?? (isAbandoned ? undefined : approved),
     replicas: (target.memberOwnsReplicas && copy?.object.replicas) || target.replicas,
     approvedRevision: approved?.revision,
+    selector: selectorText(state.scope.placements[0]!.spec.sites!),
     hasCopy: hasCopyIn(state, member),
   };
 }

@@ -7,8 +7,15 @@ import { controllerRef, type KubeObject } from '../../../../schemas/meta/object.
 import { isAlreadyExists, isNamespaceTerminating, unlessGone } from '../../write-errors.js';
 import type { Rendered } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
-import { APPROVED_ANNOTATION, type Copy, copyOf, fingerprintOf, REVISION_ANNOTATION } from './copy-view.js';
-import { type HasCopy, siteCopyOf, updatedCopyOf } from './site-copy.js';
+import {
+  APPROVED_ANNOTATION,
+  type Copy,
+  copyOf,
+  fingerprintOf,
+  REVISION_ANNOTATION,
+  SELECTOR_ANNOTATION,
+} from './copy-view.js';
+import { findCopyError, type HasCopy, siteCopyOf, updatedCopyOf } from './site-copy.js';
 
 const RETRY_FIRST_MS = 500;
 const RETRY_MAX_MS = 60_000;
@@ -21,6 +28,7 @@ export interface CopyTarget {
   readonly rendered: Rendered | undefined;
   readonly replicas?: number | undefined;
   readonly approvedRevision?: string | undefined;
+  readonly selector?: string;
   readonly hasCopy: HasCopy;
 }
 
@@ -62,7 +70,7 @@ export class CopyWriter {
    * The write throws ConflictError if the copy has changed meanwhile.
    */
   plan(source: Source, target: CopyTarget, copy: Copy | undefined, epoch: number) {
-    const { site, rendered, replicas } = target;
+    const { site, rendered, replicas, selector = '' } = target;
     const isScaled = replicas === undefined || replicas === copy?.object.replicas;
     const revision = rendered?.revision ?? copy?.revision;
     const inputs = [revision, replicas, epoch].join();
@@ -71,7 +79,11 @@ export class CopyWriter {
     if (known?.rejection && known.rejection.retryAtMs > this.clock.monotonic()) return undefined;
     if (revision === undefined || copy?.isTerminating || (!rendered && isScaled))
       return void this.#attempts.delete(site);
-    const isCurrent = isScaled && copy?.revision === revision && copy.originalUid === source.object.metadata.uid;
+    const isCurrent =
+      isScaled &&
+      copy?.revision === revision &&
+      copy.selector === selector &&
+      copy.originalUid === source.object.metadata.uid;
     if (isCurrent && known?.fingerprint === copy.fingerprint) return undefined;
     return async (client: ResourceClient): Promise<void> => {
       try {
@@ -91,14 +103,14 @@ export class CopyWriter {
 }
 
 function wantedCopyOf({ type, object }: Source, target: CopyTarget, { manifest, revision }: Rendered): KubeObject {
-  const { site, replicas, approvedRevision, hasCopy } = target;
-  // An override could otherwise turn a Secret into a request for a service account's token.
-  if (manifest['type'] !== object['type']) throw new StatusError(422, 'Invalid', 'an override may not change the type');
+  const { site, replicas, approvedRevision, selector, hasCopy } = target;
+  const error = findCopyError(object, manifest, site);
+  if (error) throw new StatusError(422, 'Invalid', error);
   let copy: KubeObject;
   try {
     copy = siteCopyOf(type, manifest, site, hasCopy);
-  } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
+  } catch (cause) {
+    if (!(cause instanceof TypeError)) throw cause;
     throw new StatusError(422, 'Invalid', 'an override removes a required field');
   }
   if (replicas !== undefined) copy['spec'].replicas = replicas;
@@ -106,6 +118,7 @@ function wantedCopyOf({ type, object }: Source, target: CopyTarget, { manifest, 
   copy.metadata.annotations = {
     ...copy.metadata.annotations,
     [REVISION_ANNOTATION]: revision,
+    ...(selector && { [SELECTOR_ANNOTATION]: selector }),
     ...(approvedRevision && { [APPROVED_ANNOTATION]: approvedRevision }),
   };
   return copy;

@@ -13,6 +13,23 @@ export type HasCopy = (type: string, name: string) => boolean;
 /** These name the original, or would make `kubectl apply --prune` delete the copy. */
 const ORIGINAL_LABELS = ['job-name', 'batch.kubernetes.io/job-name', 'applyset.kubernetes.io/part-of'];
 
+export function podSpecOf(manifest: Manifest): PodSpec | undefined {
+  const { spec } = manifest as KubeObject;
+  return (spec?.jobTemplate?.spec ?? spec)?.template?.spec;
+}
+
+/** Why a rendered object cannot be copied for the site, if so. */
+export function findCopyError(original: KubeObject, manifest: Manifest, site: string): string | undefined {
+  // An override could otherwise turn a Secret into a request for a service account's token.
+  if (manifest['type'] !== original['type']) return 'an override may not change the type';
+  const { nodeName, nodeSelector: { [SITE_LABEL]: selected = site } = {} } = podSpecOf(manifest) ?? {};
+  if (selected !== site) return `an override sets the node selector to the site ${selected}`;
+  const isPinned = nodeName && nodeName === podSpecOf(original)?.nodeName;
+  return isPinned && !podSpecOf(original)?.nodeSelector?.[SITE_LABEL]
+    ? `the pods of all sites would run on the node ${nodeName}: remove nodeName, or set it in an override`
+    : undefined;
+}
+
 function label(holder: { metadata?: Partial<ObjectMeta> }, site: string): void {
   const kept = Object.entries(holder.metadata?.labels ?? {}).filter(([name]) => !ORIGINAL_LABELS.includes(name));
   holder.metadata = { ...holder.metadata, labels: { ...Object.fromEntries(kept), [SITE_LABEL]: site } };

@@ -19,8 +19,8 @@ import { ObjectReporter } from '../status/object-reporter.js';
 import { PlacementReports } from '../status/placement-reports.js';
 import { writeStatus } from '../status/write-status.js';
 import { copyDependency } from './copy-dependency.js';
-import { asWorks, type CopyState, removeCopies } from './copy-plan.js';
-import { isOriginal } from './copy-view.js';
+import { asWorks, type CopyState, removeCopies, withinNodeSelector } from './copy-plan.js';
+import { type Copy, isOriginal } from './copy-view.js';
 import { copyWorkload } from './copy-workload.js';
 import { CopyWriter } from './copy-writer.js';
 import { SiteTriggers } from './site-triggers.js';
@@ -88,14 +88,18 @@ export class SitePlacer {
 
   #stateOf(source: Source): CopyState {
     const [views, kinds, { id, type, key, namespace, name, kind, manifest }] = [this.#views, this.kinds.stored, source];
-    const scope = scopeOf(source, views, kinds);
+    const scope = withinNodeSelector(scopeOf(source, views, kinds), manifest);
     const [known, version] = [this.#originals.get(id), { manifest, overrides: scope.overrides }];
     const renderer = known && deepEqual(known.renderer.version, version) ? known.renderer : new Renderer(kind, version);
     const writer = known?.writer ?? new CopyWriter(this.context.clock);
     this.#originals.set(id, { renderer, writer });
     // An object that a user has cloned from a copy has its annotations, but another name.
     const own = views.copiesOf(type, key).filter((copy) => copy.key === keyOf(namespace, copyNameOf(name, copy.site)));
-    const copies = new Map(own.map((copy) => [copy.site, copy]));
+    // The garbage collector is about to delete the copies of an earlier object of this name.
+    const isStale = ({ originalUid = source.object.metadata.uid }: Copy) => originalUid !== source.object.metadata.uid;
+    const copies = new Map(
+      own.map((copy) => [copy.site, isStale(copy) ? { ...copy, isTerminating: true, object: {} } : copy]),
+    );
     return { source, scope, renderer, copies, writer, views, kinds, epoch: this.#triggers.epochOf(namespace!) };
   }
 

@@ -140,6 +140,7 @@ export class SiteTriggers {
     if (before?.isOriginal || after?.isOriginal) context.enqueue(idOf(type, key));
     if (copy) {
       this.#enqueueBatched(idOf(type, copy.originalKey));
+      if (!after && !views.runsWorkloads(namespace, copy.site)) this.#enqueueBatched(idOf('namespaces', namespace));
       const target = `${this.kinds.byType(type)!.kind}/${copy.originalKey}`;
       for (const autoscaler of before && after ? [] : views.by('autoscalers', 'target', target))
         this.#enqueueBatched(idOf(AUTOSCALER_TYPE, autoscaler.key));

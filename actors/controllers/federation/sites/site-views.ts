@@ -3,10 +3,10 @@ import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import type { View, Views, ViewSpec } from '../../../../runtime/views/view.js';
 import { isForSites } from '../../../../schemas/federation/federated-namespace.js';
 import type { Placement } from '../../../../schemas/federation/placement.js';
-import { COPIED_TYPES } from '../../../../schemas/federation/site-copies.js';
+import { COPIED_TYPES, COPIED_WORKLOAD_TYPES } from '../../../../schemas/federation/site-copies.js';
 import { withSitesAsClusters } from '../../../../schemas/federation/site-placement.js';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
-import type { Node, ObjectKey } from '../../../../schemas/meta/object.js';
+import { keyOf, type Node, type ObjectKey } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL, SITE_TYPE, siteOfNode } from '../../../../schemas/sites/site.js';
 import { type Autoscaler, AUTOSCALER_TYPE, HubViews, memberSpecs } from '../hub-views.js';
 import type { Member } from '../members.js';
@@ -87,6 +87,10 @@ export class SiteViews extends HubViews {
 
   hasNodes(site: string): boolean {
     return this.nodes.by('site', site).next().done === false;
+  }
+
+  runsWorkloads(namespace: string | undefined, site: string): boolean {
+    return COPIED_WORKLOAD_TYPES.some((type) => !this.copied.get(type)!.by('site', keyOf(namespace, site)).next().done);
   }
 
   isForSites(namespace = ''): boolean {
