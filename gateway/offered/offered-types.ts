@@ -24,11 +24,14 @@ export interface OfferedTypesDependencies {
 const SERVED_WITHIN_MS = 15_000;
 const CHECK_INTERVAL_MS = 20;
 
-/** Returns the CRDs to install: none if any existing one is from another version or channel. */
+/**
+ * Returns the CRDs to install: none if any existing one is from another version or channel. One that is not established
+ * yet counts as missing, so that it stays in discovery and requests wait for it, whichever gateway has created it.
+ */
 function missingOf(bundle: Bundle, defined: ReadonlyMap<string, CustomType>) {
   const known = bundle.names.flatMap(({ metadata }) => defined.get(metadata.name)?.definition ?? []);
   const isOurs = known.every((installed) => bundle.isOurs(installed));
-  return isOurs ? bundle.names.filter(({ metadata }) => !defined.has(metadata.name)) : [];
+  return isOurs ? bundle.names.filter(({ metadata }) => !defined.get(metadata.name)?.served.length) : [];
 }
 
 export class OfferedTypes {

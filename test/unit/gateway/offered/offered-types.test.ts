@@ -57,6 +57,15 @@ test('creating a route in a new cluster installs the Gateway API CRDs on demand'
   t.is((await api.request('GET', `${GROUP}/namespaces/default/nothing`)).status, 404);
 });
 
+test('a bundled type stays in discovery while its CRD is not established yet', async (t) => {
+  const api = await ApiStage.start(t, { controllers: [], isOffering: true });
+  const before = await api.ok('GET', GROUP);
+  for (const definition of gatewayApiDefinitions().filter(({ spec }) => spec.names.kind === 'Gateway'))
+    await api.ok('POST', DEFINITIONS, definition);
+  await api.until(() => api.stage.controlPlane.kinds.customType('gateways.gateway.networking.k8s.io') !== undefined);
+  t.deepEqual(await api.ok('GET', GROUP), before);
+});
+
 test('bundled Gateway API CRDs are not installed if the user has installed their own', async (t) => {
   const api = await started(t);
   const gateways = gatewayApiDefinitions().find(({ spec }) => spec.names.kind === 'Gateway')!;
