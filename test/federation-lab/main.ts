@@ -81,5 +81,5 @@ try {
   await main(process.argv.slice(2));
 } catch (error) {
   progress.print(`troupe: ${describe(error)}`);
-  process.exitCode = 1;
+  process.exit(1); // Concurrent steps may still be polling the clusters that have been removed.
 }
