@@ -18,6 +18,7 @@ import { objectsView } from '../object-view.js';
 import { replicaSetsView } from '../workloads/replica-set-workload.js';
 import { type Member, membersView, selectionOf } from './members.js';
 import { worksView } from './objects/work-view.js';
+import { Selection } from './selection.js';
 
 export const AUTOSCALER_TYPE = 'horizontalpodautoscalers.autoscaling';
 
@@ -84,8 +85,8 @@ export class HubViews {
   /** The metadata of all types that can go to members. */
   readonly objects = new Map<string, View<OwnershipInfo>>();
   readonly #named = new Map<ViewName, View<unknown>>();
-  /** The names of the selected members, by Placement. */
-  readonly #selections = new Map<ObjectKey, ReadonlySet<string>>();
+  /** By Placement. */
+  readonly #selections = new Map<ObjectKey, Selection>();
 
   constructor(
     private readonly views: Views,
@@ -136,19 +137,26 @@ export class HubViews {
     return this.get('namespaces', metadata.namespace ?? '');
   }
 
-  /** In the order of their names. */
-  selectedBy(placement: Placement): ReadonlySet<string> {
+  selection(placement: Placement): Selection {
     const key = keyOfObject(placement);
-    const known = this.#selections.get(key);
-    if (known) return known;
-    const matches = selectionOf(placement, this.namespaceOf(placement));
-    const names = this.all('members').flatMap(({ name, labels }) => (matches(labels) ? [name] : []));
-    const selected = new Set(names.sort());
-    this.#selections.set(key, selected);
-    return selected;
+    const selection =
+      this.#selections.get(key) ??
+      new Selection(selectionOf(placement, this.namespaceOf(placement)), this.all('members'));
+    this.#selections.set(key, selection);
+    return selection;
   }
 
-  /** Call when a Placement, or without a key, a namespace's annotation or a member's labels have changed. */
+  /** In the order of their names. */
+  selectedBy(placement: Placement): ReadonlyMap<string, Member> {
+    return this.selection(placement).members;
+  }
+
+  /** Call with each change of a member. */
+  updateSelections(name: string, member: Member | undefined): void {
+    for (const selection of this.#selections.values()) selection.update(name, member);
+  }
+
+  /** Call when a Placement or its namespace's annotation has changed. Without a key, it applies to all. */
   forgetSelections(placement?: ObjectKey): void {
     if (placement) this.#selections.delete(placement);
     else this.#selections.clear();

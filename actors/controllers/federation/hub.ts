@@ -42,6 +42,7 @@ export class Hub {
   readonly #reports = new PlacementReports();
   readonly #renderers = new Map<string, Renderer>();
   readonly #sizes = new Map<string, number>();
+  readonly #running = new Set<string>();
   readonly #reporter: ObjectReporter;
   #opening: { readonly kinds: readonly KindDefinition[]; readonly opened: Promise<void> } | undefined;
 
@@ -54,10 +55,10 @@ export class Hub {
     const sources = (this.#sources = new Sources(kinds));
     const auctions = (this.#auctions = new Auctions(bids, clock));
     const timers = new FailoverTimers(views, clock);
-    const [reports, sizes] = [this.#reports, this.#sizes];
+    const [reports, sizes, running] = [this.#reports, this.#sizes, this.#running];
     this.#reporter = new ObjectReporter(reports, context.events, (home) => this.#triggers.enqueuePlacements(home));
     const { pending } = this.#reporter;
-    this.#triggers = new Triggers({ context, kinds, views, sources, timers, reports, sizes, pending });
+    this.#triggers = new Triggers({ context, kinds, views, sources, timers, reports, sizes, pending, running });
     this.#workloads = new WorkloadReconciler({ views, auctions, timers, clock, storeGenerationOf });
     this.#dependencies = new DependencyReconciler(views, kinds);
   }
@@ -103,6 +104,7 @@ export class Hub {
     const works = new Map(own.map((work) => [work.member, work]));
     const state: ObjectState = { source, scope, renderer: this.#rendererOf(source, scope), works, allWorks };
     this.#sizes.set(id, allWorks.length);
+    this.#running.add(id);
     try {
       const reconciler = workloadClassOfKind(source.kind) ? this.#workloads : this.#dependencies;
       const result = await reconciler.reconcile(state, client);
@@ -113,6 +115,8 @@ export class Hub {
       const problems = [{ reason: 'ReconcileFailed', message: quote(messageOf(error)) }];
       if (!isRoutine(error)) this.#reporter.report(state, { problems, progress: undefined });
       throw error;
+    } finally {
+      this.#running.delete(id);
     }
   }
 
@@ -150,7 +154,7 @@ export class Hub {
   async #reportPlacement(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const placement = this.#views.get('placements', key);
     if (!placement) return done;
-    const members = Array.from(this.#views.selectedBy(placement), (name) => this.#views.member(name)!);
+    const members = [...this.#views.selectedBy(placement).values()];
     const status = this.#reports.statusOf(placement, members, formatTime(this.context.clock.now()));
     if (status) await writeStatus(client, this.deps.kinds.byType(PLACEMENT_TYPE)!, placement, { ...placement, status });
     return done;

@@ -7,6 +7,7 @@ import { type LabelSelector, matchesSelector } from '../../../schemas/meta/label
 import type { HubViews } from './hub-views.js';
 import type { Member } from './members.js';
 import type { Source } from './objects/sources.js';
+import { sortedByName } from './selection.js';
 
 export interface Scope {
   /** Oldest first. A workload has at most one. */
@@ -41,14 +42,14 @@ function matchingPlacements(source: Source, views: HubViews, kinds: readonly Kin
 export function scopeOf(source: Source, views: HubViews, kinds: readonly KindDefinition[]): Scope {
   const placements = matchingPlacements(source, views, kinds).sort(byAge);
   const overruled = workloadClassOfKind(source.kind) ? placements.splice(1) : [];
-  const names = placements.flatMap((placement) => [...views.selectedBy(placement)]);
-  if (placements.length > 1) names.sort();
+  const selections = placements.map((placement) => views.selectedBy(placement));
+  const members = selections.length === 1 ? selections[0]! : sortedByName(new Map(selections.flatMap((one) => [...one])));
   const overrides = placements.flatMap(({ spec }) =>
     (spec.overrides ?? [])
       .filter((override) => targetsObject(override, kinds, source))
       .map((override) => (placements.length > 1 ? limitedTo(spec.clusters, override) : override)),
   );
-  return { placements, overruled, members: new Map(names.map((name) => [name, views.member(name)!])), overrides };
+  return { placements, overruled, members, overrides };
 }
 
 /** An override must not reach the members that only another Placement selects. */

@@ -18,7 +18,7 @@ import {
 import { batchingDelayMs } from '../batching-delay.js';
 import type { FailoverTimers } from './allocation/failover-timers.js';
 import { AUTOSCALER_TYPE, type HubViews, type ItemOf, type ViewName } from './hub-views.js';
-import { type Member, permittedClustersOf, selectionOf } from './members.js';
+import { type Member, permittedClustersOf } from './members.js';
 import { addressOf, idOf } from './objects/object-id.js';
 import type { Sources } from './objects/sources.js';
 import type { WorkItem } from './objects/work-view.js';
@@ -38,8 +38,10 @@ interface Dependencies {
   readonly reports: PlacementReports;
   /** The number of members that each object had at its last reconcile. */
   readonly sizes: ReadonlyMap<string, number>;
-  /** The objects that are not ready, which any member's return may help. */
+  /** The objects that are not ready, which any selected member's return may help. */
   readonly pending: ReadonlySet<string>;
+  /** The objects that are being reconciled, and may turn out to be pending. */
+  readonly running: ReadonlySet<string>;
 }
 
 export class Triggers {
@@ -92,13 +94,17 @@ export class Triggers {
   }
 
   #objectChanged(type: string, namespace: string | undefined, key: ObjectKey): string[] {
-    const { views, kinds, sources } = this.deps;
-    sources.invalidate(idOf(type, key));
+    const [{ views, kinds, sources, pending }, id] = [this.deps, idOf(type, key)];
+    sources.invalidate(id);
     const isSent =
       namespace || type === 'namespaces'
         ? this.#isFederated(namespace ?? key)
         : views.has('placements', 'resource', `${kinds.byType(type)?.kind}/${key}`);
-    return isSent || views.has('works', 'source', idOf(type, key)) ? [idOf(type, key)] : [];
+    if (!isSent && !views.has('works', 'source', id)) return [];
+    if (!pending.has(id)) return [id];
+    // During a rollout, most changes are the controller's own status writes, each of which would cause the next.
+    this.#enqueueBatched(id);
+    return [];
   }
 
   enqueuePlacements(namespace: string): void {
@@ -115,36 +121,40 @@ export class Triggers {
   }
 
   /** A reconcile visits all members of its object, so the reports of many members share one. */
-  #enqueueBatched(id: string): void {
-    this.deps.context.enqueue(id, batchingDelayMs(this.deps.sizes.get(id) ?? 0));
+  #enqueueBatched(id: string, minDelayMs = 0): void {
+    this.deps.context.enqueue(id, Math.max(minDelayMs, batchingDelayMs(this.deps.sizes.get(id) ?? 0)));
   }
 
-  #enqueueNamespace(namespace: string, placements = this.deps.views.by('placements', 'namespace', namespace)): void {
+  /** With `minDelayMs`, the reconciles are batched. */
+  #enqueueNamespace(
+    namespace: string,
+    { placements = this.deps.views.by('placements', 'namespace', namespace), minDelayMs = 0 } = {},
+  ): void {
     const { views, kinds, reports } = this.deps;
+    const enqueue = (type: string | undefined, key: ObjectKey) =>
+      type && minDelayMs > 0 ? this.#enqueueBatched(idOf(type, key), minDelayMs) : this.#enqueue(type, key);
     for (const [type, view] of views.objects)
       for (const { key } of view.by('namespace', namespace)) {
         reports.expect(namespace, idOf(type, key));
-        this.#enqueue(type, key);
+        enqueue(type, key);
       }
-    this.#enqueue('namespaces', namespace);
+    enqueue('namespaces', namespace);
     for (const reference of placements.flatMap(({ spec }) => spec.clusterResources ?? []))
-      this.#enqueue(resolveKind(kinds.stored, reference)?.type, reference.name);
+      enqueue(resolveKind(kinds.stored, reference)?.type, reference.name);
     this.enqueuePlacements(namespace);
   }
 
   #namespaceChanged({ key, before, after }: Change<Namespace>): void {
     if (!isFederated((after ?? before)!.metadata) || permittedClustersOf(before) === permittedClustersOf(after)) return;
-    this.deps.views.forgetSelections();
+    const { views } = this.deps;
+    for (const placement of views.by('placements', 'namespace', key)) views.forgetSelections(keyOfObject(placement));
     this.#enqueueNamespace(key);
   }
 
   #placementChanged({ key, before, after }: Change<Placement>): void {
     if (before?.metadata.uid === after?.metadata.uid && deepEqual(before?.spec, after?.spec)) return;
     this.deps.views.forgetSelections(key);
-    this.#enqueueNamespace(
-      splitKey(key).namespace!,
-      [before, after].filter((one) => one !== undefined),
-    );
+    this.#enqueueNamespace(splitKey(key).namespace!, { placements: [before, after].filter((one) => one !== undefined) });
   }
 
   /** Enqueues each object once, instead of once for each member. */
@@ -157,19 +167,27 @@ export class Triggers {
 
   #memberChanged({ key, before, after }: Change<Member>): void {
     if (deepEqual(before, after)) return;
-    const { views, timers, pending, context } = this.deps;
+    const { views, timers, pending, running } = this.deps;
     const { name } = splitKey(key);
-    const isRelabeled = !deepEqual(before?.labels, after?.labels);
     timers.observe(name, after);
-    if (isRelabeled) views.forgetSelections();
+    views.updateSelections(name, after);
+    const selecting = new Set<string>();
     for (const placement of views.all('placements')) {
-      const [matches, { namespace = '' }] = [selectionOf(placement, views.namespaceOf(placement)), placement.metadata];
-      if (![before, after].some((member) => member && matches(member.labels))) continue;
-      if (isRelabeled) this.#enqueueNamespace(namespace);
-      else this.enqueuePlacements(namespace);
+      const [{ matches }, { namespace = '' }] = [views.selection(placement), placement.metadata];
+      const [wasSelected, isSelected] = [before, after].map((member) => member !== undefined && matches(member.labels));
+      if (wasSelected || isSelected) selecting.add(namespace);
+      if (wasSelected !== isSelected) this.#enqueueNamespace(namespace, { minDelayMs: BATCH_MS });
     }
-    for (const id of [...views.by('works', 'member', name).map((work) => work.id), ...pending])
-      context.enqueue(id, BATCH_MS);
+    // A fence also frees the workloads that were allocated to the member while it was still selected.
+    const isFenceChanged = (before?.isFenced ?? false) !== (after?.isFenced ?? false);
+    for (const id of [...pending, ...running]) {
+      const { namespace } = addressOf(id);
+      if (!namespace || selecting.has(namespace) || isFenceChanged) this.#enqueueBatched(id, BATCH_MS);
+    }
+    // Every member reports a new store generation after a restart of the hub. Only pending objects wait for that.
+    if (before && after && deepEqual({ ...before, storeGeneration: 0 }, { ...after, storeGeneration: 0 })) return;
+    for (const namespace of selecting) this.enqueuePlacements(namespace);
+    for (const { id } of views.by('works', 'member', name)) this.#enqueueBatched(id, BATCH_MS);
   }
 
   #workChanged({ before, after }: Change<WorkItem>): void {

@@ -13,8 +13,8 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   [
     'a silent member is no longer selected',
     `${HUB}scope.js`,
-    '[...views.selectedBy(placement)]',
-    '[...views.selectedBy(placement)].filter((name) => !views.member(name).isSilent)',
+    'views.selectedBy(placement)',
+    'new Map([...views.selectedBy(placement)].filter(([, member]) => !member.isSilent))',
   ],
   [
     'an agent deletes what the hub no longer has',
