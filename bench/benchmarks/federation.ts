@@ -41,7 +41,8 @@ export async function federation(say: (text: string) => void): Promise<readonly 
     try {
       const bare = await connectBaseline(sender, receiver, size);
       const run = { federation: started, size, mix: mixOf(workloads, size), bare, say };
-      for (const figure of await measure(run)) figures.push({ ...figure, name: `${count(size)} members: ${figure.name}` });
+      for (const figure of await measure(run))
+        figures.push({ ...figure, name: `${count(size)} members: ${figure.name}` });
     } finally {
       await Promise.all([started.stop(), sender.stop(), receiver.stop()]);
     }
@@ -55,7 +56,9 @@ async function connectBaseline(sender: Subprocess, receiver: Subprocess, size: n
   return async (text, members) => {
     const startMs = monotonicMs();
     await sender.ask({ kind: 'send', text, count: members } satisfies BroadcastCommand);
-    return (await receiver.ask<Arrived>({ kind: 'arrived', count: members } satisfies BroadcastCommand)).lastMs - startMs;
+    return (
+      (await receiver.ask<Arrived>({ kind: 'arrived', count: members } satisfies BroadcastCommand)).lastMs - startMs
+    );
   };
 }
 
@@ -122,7 +125,8 @@ async function measureChanges(run: Run, idle: Usage, reach: Reach, name: string,
   const used = await usageOf(run, async () => {
     for (let round = 0; round < times; round++) {
       const [workload, visit] = [candidates[round % candidates.length]!, 1 + Math.floor(round / candidates.length)];
-      const [replicas, version] = reach === 'divided' ? [replicasOf(workload) + visit, 0] : [replicasOf(workload), visit];
+      const [replicas, version] =
+        reach === 'divided' ? [replicasOf(workload) + visit, 0] : [replicasOf(workload), visit];
       const { reachedMs, rolledOutMs } = await run.federation.change(workload, replicas, version, members);
       reached.push(reachedMs);
       rolledOut.push(rolledOutMs);

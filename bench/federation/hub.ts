@@ -54,7 +54,8 @@ export class Hub {
     this.#metricsPath ??= /\/metrics\/hosts\/[^/"]+/.exec(await this.#text('/metrics/targets'))![0];
     const leases = async () => {
       const list = await answerOf(this.connection, '/apis/coordination.k8s.io/v1/leases?limit=1');
-      return decodeResourceVersion((list as { metadata: { resourceVersion: string } }).metadata.resourceVersion)!.revision;
+      return decodeResourceVersion((list as { metadata: { resourceVersion: string } }).metadata.resourceVersion)!
+        .revision;
     };
     for (;;) {
       const [before, metrics] = [await leases(), await this.#text(this.#metricsPath)];

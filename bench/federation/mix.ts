@@ -25,7 +25,8 @@ export const labelsOfMember = (index: number) => ({ region: `region-${index % RE
 export const replicasOf = ({ reach }: Workload): number => (reach === 'divided' ? 6 : 2);
 
 /** Of each hundred namespaces, one goes to all members, nine are divided, and ninety go to a few. */
-const reachOf = (index: number): Reach => (index % 100 === 0 ? 'all' : index % 10 === 1 && index % 100 < 90 ? 'divided' : 'few');
+const reachOf = (index: number): Reach =>
+  index % 100 === 0 ? 'all' : index % 10 === 1 && index % 100 < 90 ? 'divided' : 'few';
 
 function placementOf(index: number, members: number): object {
   const reach = reachOf(index);

@@ -43,7 +43,8 @@ export function scopeOf(source: Source, views: HubViews, kinds: readonly KindDef
   const placements = matchingPlacements(source, views, kinds).sort(byAge);
   const overruled = workloadClassOfKind(source.kind) ? placements.splice(1) : [];
   const selections = placements.map((placement) => views.selectedBy(placement));
-  const members = selections.length === 1 ? selections[0]! : sortedByName(new Map(selections.flatMap((one) => [...one])));
+  const members =
+    selections.length === 1 ? selections[0]! : sortedByName(new Map(selections.flatMap((one) => [...one])));
   const overrides = placements.flatMap(({ spec }) =>
     (spec.overrides ?? [])
       .filter((override) => targetsObject(override, kinds, source))

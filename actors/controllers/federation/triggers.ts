@@ -154,7 +154,9 @@ export class Triggers {
   #placementChanged({ key, before, after }: Change<Placement>): void {
     if (before?.metadata.uid === after?.metadata.uid && deepEqual(before?.spec, after?.spec)) return;
     this.deps.views.forgetSelections(key);
-    this.#enqueueNamespace(splitKey(key).namespace!, { placements: [before, after].filter((one) => one !== undefined) });
+    this.#enqueueNamespace(splitKey(key).namespace!, {
+      placements: [before, after].filter((one) => one !== undefined),
+    });
   }
 
   /** Enqueues each object once, instead of once for each member. */
