@@ -117,7 +117,7 @@ export class SitePlacer {
   async #reportPlacement(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const placement = this.#views.get('placements', key);
     if (!placement || this.#triggers.isDue(placement.metadata.namespace!)) return done;
-    const members = Array.from(this.#views.selectedBy(placement), (name) => this.#views.member(name)!);
+    const members = [...this.#views.selectedBy(placement).values()];
     const status = this.#reports.statusOf(placement, members, formatTime(this.context.clock.now()));
     if (status) await writeStatus(client, this.kinds.byType(PLACEMENT_TYPE)!, placement, { ...placement, status });
     return done;
