@@ -139,9 +139,10 @@ export class HubViews {
 
   selection(placement: Placement): Selection {
     const key = keyOfObject(placement);
-    const selection =
-      this.#selections.get(key) ??
-      new Selection(selectionOf(placement, this.namespaceOf(placement)), this.all('members'));
+    const known = this.#selections.get(key);
+    if (known) return known;
+    const members = this.all('members').map(({ name }) => this.member(name)!);
+    const selection = new Selection(selectionOf(placement, this.namespaceOf(placement)), members);
     this.#selections.set(key, selection);
     return selection;
   }

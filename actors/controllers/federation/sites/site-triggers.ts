@@ -115,8 +115,10 @@ export class SiteTriggers {
 
   #nodeChanged(site: string): void {
     const { views } = this;
+    const member = views.member(site);
+    views.updateSelections(site, member);
     for (const placement of views.all('placements'))
-      if (!views.member(site) || views.selectedBy(placement).has(site))
+      if (!member || views.selection(placement).matches(member.labels))
         this.#enqueueBatched(idOf('namespaces', placement.metadata.namespace!));
   }
 
