@@ -1,6 +1,6 @@
-/** Cases after other federations' bug reports, in which a change was lost, repeated or undone. */
+/** Cases in which a change could be lost, repeated or undone. Most follow other federations' bug reports. */
 import { BAD_IMAGE } from './member-workloads.js';
-import { type Case, only } from './trap-cases.js';
+import { type Case, DIVIDE, only } from './trap-cases.js';
 
 export const changeCases: Readonly<Record<string, Case>> = {
   /** karmada#3171 and ocm#1203. */
@@ -47,6 +47,29 @@ export const changeCases: Readonly<Record<string, Case>> = {
       s.members.flatMap(({ api }) => api.all('ConfigMap')),
       [],
     );
+  },
+
+  /** The winner's first reconcile after the restart waits for a bid, so only its Allocation can protect its award. */
+  async 'a restarted hub sells nothing that it has awarded'(s, rule) {
+    const [a, b] = await s.join(0, {}, {});
+    a.workloads.setCpus(3);
+    await s.place(DIVIDE);
+    await s.run('Deployment', 'loser', 1);
+    await s.rolledOut('loser');
+    const failFor = (verbs: readonly string[]) => (verb: string, _: unknown, name?: string) =>
+      name === 'winner' && verbs.includes(verb) ? new Error('connection reset') : undefined;
+    a.failRequest = failFor(['apply']);
+    for (const name of ['winner', 'loser']) {
+      await (name === 'winner' ? s.run('Deployment', name, 3) : s.patch('Deployment', name, { spec: { replicas: 3 } }));
+      await s.until(rule, () => s.condition('Deployment', name, 'Propagated')?.reason === 'Unschedulable');
+    }
+    a.failRequest = failFor(['apply', 'dryRun']);
+    b.isCut = true;
+    s.hub.crash();
+    a.restartAgent();
+    await s.holdsFor(20_000, rule, () => s.total('loser') === 1);
+    a.failRequest = () => undefined;
+    await s.untilRunning(rule, 'winner', [2, 0]);
   },
 
   /** karmada#1273, for a scaler that the hub does not know. */

@@ -19,7 +19,7 @@ export class SimMember {
   /** Messages in both directions are lost. */
   isCut = false;
   /** Returns the error with which the member's API fails a request. */
-  failRequest: (verb: string, kind: string | undefined) => Error | undefined = () => undefined;
+  failRequest: (verb: string, kind: string | undefined, name?: string) => Error | undefined = () => undefined;
   /** How long the member's API takes to store a workload. */
   applyMs = 0;
   /** Called after each change. `object` is undefined if `before` was removed. */
@@ -48,7 +48,7 @@ export class SimMember {
     };
     this.api.intercept = async (verb, ref) => {
       await sleep(clock, random.next() * 5 + (verb === 'apply' && ref?.kind === 'Deployment' ? this.applyMs : 0));
-      const error = this.failRequest(verb, ref?.kind);
+      const error = this.failRequest(verb, ref?.kind, ref?.metadata.name);
       if (error) throw error;
       const isDeleting = verb === 'delete' && ref?.metadata.namespace === NAMESPACE;
       const deleted = isDeleting && this.find(ref.kind, ref.metadata.name);

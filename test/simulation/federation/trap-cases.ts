@@ -107,10 +107,11 @@ export const trapCases: Readonly<Record<string, Case>> = {
     for (const kind of ['Pod', 'Job']) owner.api.remove(owner.api.all(kind)[0]!);
     owner.restartAgent();
     await s.holdsFor(20_000, rule, hasRunOnce);
+    await s.annotate(owner, FENCE);
+    await s.holdsFor(20_000, rule, hasRunOnce);
+    await s.annotate(owner, { 'troupe.dev/fenced': null });
     const works = `/apis/multicluster.x-k8s.io/v1alpha1/namespaces/troupe-member-${owner.name}/works`;
     await s.request('DELETE', `${works}/${workNameOf('jobs.batch', 'shop/migrate')}`);
-    await s.holdsFor(20_000, rule, hasRunOnce);
-    await s.annotate(owner, FENCE);
     await s.holdsFor(20_000, rule, hasRunOnce);
     s.expect(rule, s.hub.get('allocations.troupe.dev', 'shop/job-migrate')!['spec'].clusters[0].name, owner.name);
   },
