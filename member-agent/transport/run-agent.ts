@@ -105,12 +105,15 @@ export async function runSession(
       .apply({ ...membershipRef, data: recordData({ ...current(), caPem }) })
       .catch((error: Error) => logger.warn({ error: error.message }, "failed to save the hub's new CA"));
   });
-  bus.subscribe(memberDisplacedSubject, () =>
+  const warnOfCopy = async () => {
+    await options.beforeDial?.(); // Ends the session if the other agent is in this cluster.
+    if (signal.aborted) return;
     logger.warn(
       { member: name },
       `another agent has connected with this member's key; if it runs in a copy of this cluster, delete the namespace ${AGENT_NAMESPACE} there`,
-    ),
-  );
+    );
+  };
+  bus.subscribe(memberDisplacedSubject, () => void warnOfCopy());
   signal.addEventListener('abort', () => {
     agent.stop();
     void bus.close();

@@ -239,7 +239,7 @@ test("any gateway proxies to a member, only as the prefixed user, and without th
   t.deepEqual(nats.log.match(/.*Permissions Violation.*|.*(Publish|Subscription) Violation.*/g), null);
 });
 
-test('a member gets and reports its Works after its gateway has died, and then its host', async (t) => {
+test('a member gets and reports its Works after its gateway has died, then its host, and then NATS', async (t) => {
   const membership = { ...(await join('survives')), places: gateways.map(({ place }) => place) };
   const api = new ModelledMember();
   api.put({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } });
@@ -247,9 +247,9 @@ test('a member gets and reports its Works after its gateway has died, and then i
   t.teardown(() => stopping.abort());
   const endpoint = () => Promise.reject(new Error('unused'));
   void runSession(() => membership, api, { ...ports, endpoint, proxy: undefined, isBuiltIn: false }, stopping.signal);
-  const connectedTo = () => recordIn<HubConnection>(api.find('Secret', AGENT_NAMESPACE, 'hub-connection'))?.connectedTo;
-  await waitFor(connectedTo);
-  const dying = membership.places.indexOf(connectedTo()!);
+  const connection = () => recordIn<HubConnection>(api.find('Secret', AGENT_NAMESPACE, 'hub-connection'));
+  await waitFor(() => connection()?.connectedTo);
+  const dying = membership.places.indexOf(connection()!.connectedTo!);
   const deliver = async (name: string) => {
     await waitFor(() =>
       putWork('survives', {}, name, 1 - dying).then(
@@ -267,4 +267,8 @@ test('a member gets and reports its Works after its gateway has died, and then i
   await firstHost.stop('SIGKILL');
   await startHost('host-2');
   await deliver('third');
+  await nats.kill();
+  await waitFor(() => connection()?.errors?.some((error) => error.includes('has lost NATS')));
+  await nats.startAgain();
+  await deliver('fourth');
 });
