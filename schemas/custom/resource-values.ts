@@ -14,6 +14,13 @@ const withFields = (fields: Readonly<Record<string, ValueSchema>>): ValueSchema 
   return { ownership: 'granular', fieldOf: (name) => byName.get(name) };
 };
 
+const FLAG = atomic('boolean');
+const OWNER: ValueSchema = {
+  ...withFields({ apiVersion: TEXT, kind: TEXT, name: TEXT, uid: TEXT, controller: FLAG, blockOwnerDeletion: FLAG }),
+  ownership: 'atomic',
+  json: 'map',
+};
+
 const METADATA = withFields({
   name: TEXT,
   generateName: TEXT,
@@ -27,7 +34,7 @@ const METADATA = withFields({
   deletionGracePeriodSeconds: NUMBER,
   labels: TEXTS,
   annotations: TEXTS,
-  ownerReferences: { ownership: 'map', keys: [{ name: 'uid' }], items: atomic('map'), fieldOf: () => undefined },
+  ownerReferences: { ownership: 'map', keys: [{ name: 'uid' }], items: OWNER, fieldOf: () => undefined },
   finalizers: { ownership: 'set', items: TEXT, fieldOf: () => undefined },
   managedFields: atomic('list'),
 });
