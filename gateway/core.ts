@@ -223,7 +223,7 @@ export class ApiServer implements RequestHandler {
     warnings: string[],
   ): Routed | Promise<Routed> {
     const definition = this.deps.catalog.byResource(path.group, path.version, path.resource);
-    const offered = definition ? undefined : this.deps.offered?.ensureDefined(path.group);
+    const offered = definition ? undefined : this.deps.offered?.ensureDefined(path);
     if (offered) return offered.then(() => this.#actionFor(user, request, path, query, warnings));
     if (!definition) throw this.#isBuiltIn(path) ? new UnknownPathError() : new NoPageError();
     const own = actionOf(definition, request.method, path, query);

@@ -17,10 +17,13 @@ import {
   type MemberUpProtocol,
   type WorkUpdate,
 } from '../schemas/messages/member-link.js';
+import type { ServiceLinkState } from '../schemas/messages/member-services.js';
 import { AcceptedWorks } from './accepted-works.js';
 import { ClusterBids } from './cluster-bids.js';
 import type { MemberApi } from './member-api.js';
 import { measurePods } from './pod-metrics.js';
+import { MemberServices } from './services/member-services.js';
+import type { OpenGateway } from './services/service-gateway.js';
 import { StatusReporter } from './status-reporter.js';
 import { WorkApplier } from './work-applier.js';
 import { messageOf } from './work-status.js';
@@ -40,6 +43,8 @@ export interface MemberAgentDependencies {
   readonly random: Random;
   readonly turn: Turn;
   readonly logger: Logger;
+  /** Without it, the member takes no part in multi-cluster Services. */
+  readonly openGateway?: OpenGateway | undefined;
 }
 
 /** Makes one attempt. */
@@ -68,6 +73,7 @@ export class MemberAgent implements MemberDownProtocol {
   readonly #timers = new Map<'heartbeat' | 'check' | 'resync', Timer>();
   readonly #subscriptions: Subscription[] = [];
   #loaded: { readonly works: AcceptedWorks; readonly applier: WorkApplier } | undefined;
+  #services: MemberServices | undefined;
   #health: Pick<MemberHeartbeat, 'apiError' | 'kubernetesVersion' | 'capacity'> = {};
   #heartbeat: 'idle' | 'early' | 'sending' | 'sending, then early' = 'idle';
 
@@ -84,11 +90,16 @@ export class MemberAgent implements MemberDownProtocol {
 
   /** Returns at once. The agent waits for its cluster and for the hub independently. */
   start(): void {
-    const { bus, name } = this.deps;
+    const { bus, name, openGateway } = this.deps;
+    const { signal } = this.#stopping;
+    this.#services =
+      openGateway &&
+      new MemberServices({ ...this.deps, openGateway, signal, send: (sync) => askHub(this.deps, 'services', sync) });
     this.#subscriptions.push(
       bus.serve(memberAskSubject(name), async ({ method, message }) => {
         if (method === 'measure') return this.measure(message as MetricsRequest);
         if (method === 'works' || method === 'bid' || method === 'award') return this[method](message as never);
+        if (method === 'services') return this.services(message as never);
         throw new BadRequestError(`the agent of ${name} has no method ${method}: upgrade it`);
       }),
       bus.onConnection((isConnected) => isConnected && this.#heartbeatSoon()),
@@ -121,6 +132,10 @@ export class MemberAgent implements MemberDownProtocol {
 
   measure(request: MetricsRequest): ReturnType<MemberDownProtocol['measure']> {
     return measurePods(this.deps.api, request);
+  }
+
+  async services(state: ServiceLinkState): Promise<void> {
+    this.#services?.handleHub(state);
   }
 
   async #checkApi(): Promise<void> {
@@ -194,6 +209,7 @@ export class MemberAgent implements MemberDownProtocol {
       this.#retries.reset();
       works?.handleReply(heartbeat.accepted, reply);
       this.#reporter.retry();
+      this.#services?.handleHub(reply.services);
     } else this.deps.bus.publish(memberHelloSubject(this.deps.name), {});
     const isEarly = this.#heartbeat !== 'sending';
     this.#heartbeat = 'idle';

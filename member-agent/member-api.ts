@@ -30,7 +30,10 @@ export interface MemberApi {
   /** Any GET, for the metrics APIs. `path` includes the query. */
   read(path: string): Promise<unknown>;
   /** A forced server-side apply. A `uid` or `resourceVersion` in the manifest is a precondition. */
-  apply(manifest: Manifest, options?: { readonly dryRun?: boolean }): Promise<KubeObject>;
+  apply(
+    manifest: Manifest,
+    options?: { readonly dryRun?: boolean; readonly subresource?: 'status' },
+  ): Promise<KubeObject>;
   /** Deletes in the foreground, so the object remains until its pods are gone. Succeeds if it does not exist. */
   delete(ref: ObjectRef, uid?: string): Promise<void>;
   /**

@@ -113,7 +113,8 @@ export class Discovery {
 
   async #openApi(request: ApiRequest, path: string, query: Query): Promise<ApiResponse> {
     const document = path.slice('/openapi/v3/'.length);
-    await this.others.offered?.ensureDefined(document.split('/')[1] ?? '');
+    const [, group = '', version = ''] = document.split('/');
+    await this.others.offered?.ensureDefined({ group, version });
     return openApiV3(request, document, query, this.#documents);
   }
 

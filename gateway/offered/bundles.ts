@@ -4,6 +4,7 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { multiclusterDefinitions } from '../../schemas/federation/multicluster-definitions.js';
 import { placementDefinitions } from '../../schemas/federation/placement-definitions.js';
+import { serviceDefinitions } from '../../schemas/federation/service-definitions.js';
 import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import { manifestFileDefinition } from '../../schemas/manifests/manifest-file.js';
@@ -14,7 +15,7 @@ import { prometheusMetricDefinition } from '../../schemas/monitoring/prometheus-
 import { siteDefinition } from '../../schemas/sites/site-definition.js';
 import { gatewayApiNames } from './gateway-api-names.js';
 
-/** The CRDs of one API group, which are installed together. */
+/** CRDs of one API group that are installed together. */
 export interface Bundle {
   /** The subject of an error message. */
   readonly title: string;
@@ -78,4 +79,11 @@ const multicluster: Bundle = {
   load: async () => structuredClone(multiclusterDefinitions),
 };
 
-export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm, multicluster];
+const multiclusterServices: Bundle = {
+  title: 'the Multi-Cluster Services API',
+  names: serviceDefinitions,
+  isOurs: () => true,
+  load: async () => structuredClone(serviceDefinitions),
+};
+
+export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm, multicluster, multiclusterServices];

@@ -9,6 +9,7 @@ import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { customKinds } from '../../schemas/custom/custom-kinds.js';
+import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import { type Bundle, bundles } from './bundles.js';
@@ -18,6 +19,12 @@ export interface OfferedTypesDependencies {
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;
   readonly clock: Clock;
+}
+
+interface OfferedPath {
+  readonly group: string;
+  readonly version: string;
+  readonly resource?: string;
 }
 
 /** The timeout for the new CRDs to be served, which usually takes a second or two. */
@@ -35,23 +42,31 @@ function missingOf(bundle: Bundle, defined: ReadonlyMap<string, CustomType>) {
 }
 
 export class OfferedTypes {
-  /** The installations in progress, by group. */
-  readonly #defining = new Map<string, Promise<void>>();
+  /** The installations in progress. */
+  readonly #defining = new Map<Bundle, Promise<void>>();
 
   constructor(private readonly deps: OfferedTypesDependencies) {
     deps.catalog.offer((defined) => bundles.flatMap((bundle) => missingOf(bundle, defined)).flatMap(customKinds));
   }
 
   /**
-   * Installs the group's missing CRDs and resolves once they are served. Returns undefined if there is nothing to do.
+   * Installs the missing CRDs of the resource's bundle, or else of all bundles that serve the group's version, and
+   * resolves once they are served. Returns undefined if there is nothing to do.
    */
-  ensureDefined(group: string): Promise<void> | undefined {
-    const bundle = bundles.find(({ names }) => names[0]!.spec.group === group);
-    if (bundle && !this.#defining.has(group) && missingOf(bundle, this.deps.catalog.customTypes).length > 0) {
-      const defining = this.#define(bundle).finally(() => this.#defining.delete(group));
-      this.#defining.set(group, defining);
+  ensureDefined({ group, version, resource }: OfferedPath): Promise<unknown> | undefined {
+    const isWanted = ({ spec }: CustomResourceDefinition) =>
+      spec.group === group &&
+      (resource === undefined ? spec.versions.some(({ name }) => name === version) : spec.names.plural === resource);
+    const pending = bundles.flatMap((bundle) => (bundle.names.some(isWanted) && this.#ensure(bundle)) || []);
+    return pending.length > 0 ? Promise.all(pending) : undefined;
+  }
+
+  #ensure(bundle: Bundle): Promise<void> | undefined {
+    if (!this.#defining.has(bundle) && missingOf(bundle, this.deps.catalog.customTypes).length > 0) {
+      const defining = this.#define(bundle).finally(() => this.#defining.delete(bundle));
+      this.#defining.set(bundle, defining);
     }
-    return this.#defining.get(group);
+    return this.#defining.get(bundle);
   }
 
   async #define(bundle: Bundle): Promise<void> {

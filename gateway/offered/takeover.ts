@@ -1,9 +1,9 @@
 /**
- * Lets users install their own release of the Gateway API over the bundled CRDs, which a mere read creates. A bundled
- * CRD that holds none of the user's objects is treated as if it were absent.
+ * Lets users install their own release of a Kubernetes SIG's API over the bundled CRDs, which a mere read creates. A
+ * bundled CRD that holds none of the user's objects is treated as if it were absent.
  */
 import type { Draft } from '../../runtime/writes/resource-client.js';
-import { isBundledDefinition, isGatewayApiDefinitionName } from '../../schemas/apply/bundled-definitions.js';
+import { isBundledDefinition, isUpstreamDefinitionName } from '../../schemas/apply/bundled-definitions.js';
 import { parseManagedFields } from '../../schemas/apply/managed-fields.js';
 import { managedFieldsForCreate } from '../../schemas/apply/managers.js';
 import { AlreadyExistsError, NotFoundError } from '../../schemas/errors.js';
@@ -19,9 +19,9 @@ import { aboutCall, type ResourceCall, type Verb } from '../resource-call.js';
 
 const OWN_CLASS = 'troupe';
 
-/** True if the call is about one of the Gateway API's CRDs. */
+/** True if the call is about a bundled CRD that users may also install themselves. */
 export const mayTakeOver = ({ definition }: Pick<ResourceCall, 'definition'>, name: string | undefined): boolean =>
-  definition.type === customResourceDefinition.type && isGatewayApiDefinitionName(name);
+  definition.type === customResourceDefinition.type && isUpstreamDefinitionName(name);
 
 /** Returns the stored CRD if it is a bundled one without objects, apart from Troupe's own GatewayClass. */
 async function unusedDefinition({ deps }: ResourceCall, name: string): Promise<KubeObject | undefined> {

@@ -58,14 +58,14 @@ export class HttpMemberApi implements MemberApi {
     return this.requests.json('GET', path);
   }
 
-  async apply(manifest: Manifest, { dryRun = false } = {}): Promise<KubeObject> {
+  async apply(manifest: Manifest, { dryRun = false, subresource = '' } = {}): Promise<KubeObject> {
     const query = `fieldManager=${FIELD_MANAGER}&force=true&fieldValidation=Strict${dryRun ? '&dryRun=All' : ''}`;
     const call = { body: manifest, contentType: 'application/apply-patch+yaml' };
     const [path, { namespace }] = [await this.#pathOf(manifest), manifest.metadata];
     // Otherwise a kind that is namespaced only at the hub would let a namespace's users write to the whole member.
     if (namespace && !path.includes(`/namespaces/${segment(namespace)}/`))
       throw new StatusError(422, 'Invalid', `${manifest.kind} is cluster-scoped in this member, but has a namespace`);
-    return this.requests.json('PATCH', `${path}?${query}`, call);
+    return this.requests.json('PATCH', `${path}${subresource && `/${subresource}`}?${query}`, call);
   }
 
   async delete(ref: ObjectRef, uid?: string): Promise<void> {

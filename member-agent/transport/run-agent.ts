@@ -16,6 +16,7 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { AgentClaim } from '../agent-claim.js';
 import { MemberAgent, type MemberAgentDependencies } from '../member-agent.js';
 import type { MemberApi } from '../member-api.js';
+import type { OpenGateway } from '../services/service-gateway.js';
 import type { ApiEndpoint } from './api-endpoint.js';
 import { HttpMemberApi } from './http-member-api.js';
 import { keepConnected } from './keep-connected.js';
@@ -43,7 +44,9 @@ export async function runAgent(options: AgentOptions, signal: AbortSignal): Prom
     const membership = stored?.isBuiltIn === isBuiltIn && !signal.aborted ? stored : undefined;
     if (stored && !membership && !isBuiltIn)
       logger.warn({}, "the cluster's control plane runs the agent, so this one waits");
-    if (session && session.membership.seed === membership?.seed) return void (session.membership = membership);
+    const isSame = membership?.isWithoutServices === session?.membership.isWithoutServices;
+    if (session && isSame && session.membership.seed === membership?.seed)
+      return void (session.membership = membership);
     session?.ending.abort();
     const next = membership && { membership, ending: new AbortController() };
     session = next;
@@ -96,7 +99,9 @@ export async function runSession(
   const { logger } = options;
   const { name } = current();
   const { bus, connection } = createPeerBus('agent', options, (problem) => logger.warn({}, problem));
-  const agent = new MemberAgent({ ...options, name, bus, api });
+  const openGateway: OpenGateway = async (rules) =>
+    new (await import('./gateway/tls-gateway.js')).TlsGateway(rules, options);
+  const agent = new MemberAgent({ ...options, name, bus, api, ...(!current().isWithoutServices && { openGateway }) });
   agent.start();
   serveProxy(bus, name, options.endpoint);
   bus.subscribe(memberTrustSubject, (caPem) => {

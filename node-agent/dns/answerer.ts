@@ -20,6 +20,8 @@ export interface Zone {
   readonly domain: string;
   /** The addresses of the cluster DNS itself. */
   readonly addresses: readonly string[];
+  /** The version of the zone's specification, if it is not that of the cluster's own. */
+  readonly schemaVersion?: string;
 }
 
 /** Clients are not notified of changes, so this bounds how stale their view can be. */
@@ -82,7 +84,7 @@ function lookUp(records: ClusterRecords, zone: Zone, name: string): NameRecords 
   const [kind, namespace, service, ...below] = labels;
   if (kind === 'dns') return namespace === undefined ? noRecords : serverRecords(zone, labels);
   if (kind === 'dns-version' && labels.length === 1)
-    return { addresses: [], others: [{ name, type: 'TXT', text: SCHEMA_VERSION }] };
+    return { addresses: [], others: [{ name, type: 'TXT', text: zone.schemaVersion ?? SCHEMA_VERSION }] };
   if (kind !== 'svc' && kind !== 'pod') return undefined;
   if (namespace === undefined) return noRecords;
   if (service === undefined) return records.hasNamespace(namespace) ? noRecords : undefined;
@@ -103,7 +105,7 @@ function podRecords(label: string): NameRecords | undefined {
 }
 
 /**
- * `below` holds the labels before the Service name, from right to left: none, an endpoint's label, or `_tcp`, `_http`.
+ * `below` holds the labels before the Service name, from right to left: none, an endpoint's name, or `_tcp`, `_http`.
  */
 function serviceRecords(service: NamedService, full: string, below: readonly string[]): NameRecords | undefined {
   if (service.externalName !== undefined)
@@ -111,8 +113,11 @@ function serviceRecords(service: NamedService, full: string, below: readonly str
       ? { addresses: [], alias: service.externalName }
       : undefined;
   if (below.length > 2) return undefined;
-  const isWanted = below.length === 2 ? portFilter(below[0]!, below[1]!) : () => true;
-  const endLabel = below.length === 1 ? below[0] : undefined;
+  const relative = below.toReversed().join('.');
+  const isInCluster = below.length === 2 && service.endpoints.some((end) => labelOf(end) === relative);
+  const endLabel = below.length === 1 || isInCluster ? relative : undefined;
+  const isForPort = below.length === 2 && !isInCluster;
+  const isWanted = isForPort ? portFilter(below[0]!, below[1]!) : () => true;
   if (service.addresses.length > 0 && endLabel === undefined) {
     const ports = service.ports.filter(isWanted);
     if (ports.length === 0 && below.length > 0) return undefined;
@@ -123,7 +128,7 @@ function serviceRecords(service: NamedService, full: string, below: readonly str
   const isExact = endLabel === undefined || service.endpoints.some((end) => labelOf(end) === endLabel);
   const label = isExact ? endLabel : hostnameOfCopiedPod(endLabel);
   const endpoints = service.endpoints.filter(
-    (end) => (label === undefined || labelOf(end) === label) && (below.length < 2 || end.ports.some(isWanted)),
+    (end) => (label === undefined || labelOf(end) === label) && (!isForPort || end.ports.some(isWanted)),
   );
   return endpoints.length > 0 ? endpointRecords(endpoints, full, isWanted) : undefined;
 }

@@ -12,6 +12,8 @@ export interface NamedPort {
 export interface NamedEndpoint {
   readonly address: string;
   readonly hostname?: string;
+  /** In `clusterset.local`, the endpoint's name is below that of its cluster. */
+  readonly cluster?: string | undefined;
   readonly ports: readonly NamedPort[];
 }
 
@@ -32,9 +34,12 @@ export interface ClusterRecords {
   withAddress(address: string): readonly NamedService[];
   /** The SOA serial: the time of the last change, in seconds since the epoch. */
   readonly serial: number;
+  /** The records of `clusterset.local`, if this server answers for that zone. */
+  readonly clusterSet?: ClusterRecords | undefined;
 }
 
-/** Returns the DNS label of an endpoint below its Service's name. */
-export function labelOf({ hostname, address }: NamedEndpoint): string {
-  return hostname ?? address.replaceAll(/[.:]/g, '-');
+/** Returns the name of an endpoint relative to its Service's name. */
+export function labelOf({ hostname, address, cluster }: NamedEndpoint): string {
+  const label = hostname ?? address.replaceAll(/[.:]/g, '-');
+  return cluster === undefined ? label : `${label}.${cluster}`;
 }

@@ -2,6 +2,7 @@
  * Provides the cluster's DNS records from the feeds of Services and endpoints. Nothing is copied; each answer is
  * assembled on demand.
  */
+import { derivedNameOf } from '../../schemas/multicluster/multicluster-service.js';
 import type { EndpointSliceItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { SlicesByService } from '../../networking/services/slices-by-service.js';
 import type { ClusterRecords, NamedEndpoint, NamedPort, NamedService } from './cluster-records.js';
@@ -22,6 +23,8 @@ export interface RecordFeeds {
 export class FeedRecords implements ClusterRecords {
   readonly #slicesOf: SlicesByService;
   #serial: number;
+  /** The keys of the Services that were derived for imports. */
+  readonly #derived = new Set<string>();
 
   constructor(
     private readonly feeds: RecordFeeds,
@@ -31,7 +34,8 @@ export class FeedRecords implements ClusterRecords {
     this.#slicesOf = new SlicesByService(() => feeds.ends.items);
     this.#follow([...feeds.ends.items.keys()]);
     feeds.ends.onChange((keys) => this.#follow(keys));
-    feeds.services.onChange(() => this.#changed());
+    this.#followServices(feeds.services.items.keys());
+    feeds.services.onChange((keys) => this.#followServices(keys));
   }
 
   get serial(): number {
@@ -42,6 +46,20 @@ export class FeedRecords implements ClusterRecords {
     const key = `${namespace}/${name}`;
     const item = this.feeds.services.items.get(key);
     return item && this.#named(key, item);
+  }
+
+  /**
+   * The records of `clusterset.local`. Undefined without imports, because the zone may then belong to another
+   * implementation's DNS server.
+   */
+  get clusterSet(): ClusterRecords | undefined {
+    if (this.#derived.size === 0) return undefined;
+    return {
+      service: (namespace, name) => this.#imported(namespace, name),
+      hasNamespace: (name) => this.hasNamespace(name),
+      withAddress: () => [],
+      serial: this.#serial,
+    };
   }
 
   /** Hosts of older releases send no namespace feed. A namespace then exists if it has Services. */
@@ -60,7 +78,8 @@ export class FeedRecords implements ClusterRecords {
       if (slice.ends.some(({ addresses }) => addresses.includes(address))) keys.add(slice.service);
     return [...keys].flatMap((key) => {
       const item = services.items.get(key);
-      return item ? [this.#named(key, item)] : [];
+      // A pod's reverse name must stay that of its own Service.
+      return item && !(item.imports && item.clusterIPs.length === 0) ? [this.#named(key, item)] : [];
     });
   }
 
@@ -72,8 +91,25 @@ export class FeedRecords implements ClusterRecords {
       addresses: clusterIPs,
       ports,
       externalName: externalName?.toLowerCase().replace(/\.$/, ''),
-      endpoints: this.#slicesOf.of(key).flatMap(endpointsOf),
+      endpoints: this.#slicesOf.of(key).flatMap((slice) => endpointsOf(slice)),
     };
+  }
+
+  #imported(namespace: string, name: string): NamedService | undefined {
+    const key = `${namespace}/${derivedNameOf(name)}`;
+    const item = this.feeds.services.items.get(key);
+    if (item?.imports !== name) return undefined;
+    const slices = item.clusterIPs.length > 0 ? [] : this.#slicesOf.of(key);
+    const endpoints = slices.flatMap((slice) => endpointsOf(slice, slice.cluster));
+    return { namespace, name, addresses: item.clusterIPs, ports: item.ports, endpoints };
+  }
+
+  #followServices(keys: Iterable<string>): void {
+    for (const key of keys) {
+      if (this.feeds.services.items.get(key)?.imports) this.#derived.add(key);
+      else this.#derived.delete(key);
+    }
+    this.#changed();
   }
 
   #follow(keys: readonly string[]): void {
@@ -90,9 +126,11 @@ export class FeedRecords implements ClusterRecords {
   }
 }
 
-function endpointsOf({ ports, ends }: EndpointSliceItem): readonly NamedEndpoint[] {
+function endpointsOf({ ports, ends }: EndpointSliceItem, cluster?: string): readonly NamedEndpoint[] {
   const numbered = ports.flatMap(({ name, protocol, port }): NamedPort[] => (port ? [{ name, protocol, port }] : []));
   return ends
     .filter(({ ready }) => ready)
-    .flatMap(({ addresses, hostname }) => addresses.map((address) => ({ address, hostname, ports: numbered })));
+    .flatMap(({ addresses, hostname }) =>
+      addresses.map((address) => ({ address, hostname, ports: numbered, ...(cluster && { cluster }) })),
+    );
 }

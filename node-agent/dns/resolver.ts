@@ -1,4 +1,5 @@
 /** Answers DNS queries: cluster names from the cluster's records, all others from upstream servers. */
+import { CLUSTERSET_DOMAIN } from '../../schemas/multicluster/multicluster-service.js';
 import type { AliasAnswerer } from './alias-answerer.js';
 import { answerOf, TTL_SECONDS, type Zone } from './answerer.js';
 import type { ClusterRecords } from './cluster-records.js';
@@ -46,7 +47,7 @@ export class Resolver {
     if (query.class !== INTERNET) return codeOnly({ ...query, code: responseCodes.refused });
     const limitBytes = overTcp ? MESSAGE_BYTES_MAX : udpLimit(query);
     const { records, zone, aliases } = this.deps;
-    let own = answerOf(records, zone, query.name, query.type);
+    let own = answerOf(records, zone, query.name, query.type) ?? clusterSetAnswer(records, zone, query);
     if (own?.code !== responseCodes.noError && aliases?.knows(query.name))
       own = (await aliases.answer(query.name, query.type, client)) ?? own;
     if (own?.answers.length === 0 && this.deps.areRecordsMissing?.()) return failureReply(query, 'silence');
@@ -108,6 +109,10 @@ export class Resolver {
     const answers = [...own.answers, ...addresses];
     return fitted(query, writeAnswer(query, { ...own, answers }, TTL_SECONDS), limitBytes);
   }
+}
+
+function clusterSetAnswer({ clusterSet }: ClusterRecords, zone: Zone, { name, type }: DnsQuery): DnsAnswer | undefined {
+  return clusterSet && answerOf(clusterSet, { ...zone, domain: CLUSTERSET_DOMAIN, schemaVersion: '1.0.0' }, name, type);
 }
 
 const isForAddress = ({ type }: DnsQuery): boolean => type === recordTypes.A || type === recordTypes.AAAA;

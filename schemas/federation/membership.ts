@@ -32,6 +32,8 @@ export interface Membership {
   readonly caPem: string;
   /** Whether a Troupe member's own control plane runs the agent. */
   readonly isBuiltIn: boolean;
+  /** The agent leaves ServiceExports to another implementation. */
+  readonly isWithoutServices?: boolean | undefined;
   /** The token with which the member got its key. */
   readonly tokenId?: string | undefined;
 }

@@ -6,15 +6,15 @@ const string = { type: 'string' };
 const integer = { type: 'integer', format: 'int64' };
 const opaque = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 const flag = (description: string) => ({ description, type: 'boolean' });
-const listOf = (items: object) => ({ type: 'array', items });
-const objectOf = (properties: object, ...required: string[]) => ({
+export const listOf = (items: object) => ({ type: 'array', items });
+export const objectOf = (properties: object, ...required: string[]) => ({
   type: 'object',
   properties,
   ...(required.length > 0 && { required }),
 });
 const time = { type: 'string', format: 'date-time' };
 
-const conditions = listOf(
+export const conditions = listOf(
   objectOf(
     {
       type: string,
@@ -29,7 +29,7 @@ const conditions = listOf(
   ),
 );
 
-const conditionColumn = (name: string, type: string, field = 'status'): PrinterColumn => ({
+export const conditionColumn = (name: string, type: string, field = 'status'): PrinterColumn => ({
   name,
   type: 'string',
   jsonPath: `.status.conditions[?(@.type=="${type}")].${field}`,

@@ -1,6 +1,7 @@
 /** Validates the messages of a member's agent before any other code sees them. A member may be malicious. */
 import { BadRequestError } from '../errors.js';
 import { memberLimits, type MemberUpProtocol } from './member-link.js';
+import { checkServiceSync } from './member-services-check.js';
 import {
   type Check,
   isPlain,
@@ -73,6 +74,7 @@ const checks: Readonly<Record<keyof MemberUpProtocol, Check>> = {
       object({ nodes: nonNegativeInteger, cpuMillis: nonNegativeInteger, memoryBytes: nonNegativeInteger }),
     ),
   }),
+  services: checkServiceSync,
   report: object({
     session: word,
     serial: nonNegativeInteger,

@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import type { CallForClusterBids, ClusterAward, ClusterBid } from '../federation/bid.js';
 import type { MemberMetrics, MetricsRequest } from '../federation/member-metrics.js';
 import type { WorkSpec, WorkStatus } from '../federation/work.js';
+import type { ServiceLinkState, ServiceSync, ServiceSyncReply } from './member-services.js';
 import type { FeedDifference, FeedName, FeedSnapshot } from './node-link-feeds.js';
 
 export const MEMBER_LINK_TYPE = 'member-link';
@@ -75,6 +76,7 @@ export interface MemberHeartbeatReply {
   readonly position: string;
   /** Whether the hub's history contains `accepted`. `overruled` means that it is lost, and an operator accepts that. */
   readonly history: 'known' | 'lost' | 'overruled';
+  readonly services?: ServiceLinkState | undefined;
 }
 
 export interface WorkReport {
@@ -96,6 +98,7 @@ export interface MemberUpProtocol {
   heartbeat(message: MemberHeartbeat): Promise<MemberHeartbeatReply>;
   /** Returns the names of the Works whose reports must be sent again. */
   report(message: WorkReports): Promise<{ readonly failed: readonly string[] }>;
+  services(message: ServiceSync): Promise<ServiceSyncReply>;
 }
 
 /** The hub → agent. Calls for bids bypass the member link, which has no part in them. */
@@ -104,6 +107,8 @@ export interface MemberDownProtocol {
   bid(call: CallForClusterBids): Promise<ClusterBid>;
   award(award: ClusterAward): Promise<void>;
   measure(request: MetricsRequest): Promise<MemberMetrics>;
+  /** What the hub has for the member's multi-cluster Services has changed. */
+  services(state: ServiceLinkState): Promise<void>;
 }
 
 export interface MemberLinkProtocol {

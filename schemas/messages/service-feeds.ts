@@ -6,6 +6,7 @@ import type { EndpointSlice } from '../kinds/networking/endpoint-slice.js';
 import { NO_ADDRESS, type ServiceSpec } from '../kinds/networking/service-spec.js';
 import type { KubeObject, Service } from '../meta/object.js';
 import { announcerOf, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
+import { IMPORT_LABEL, SOURCE_CLUSTER_LABEL } from '../multicluster/multicluster-service.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
@@ -35,6 +36,8 @@ export interface ServiceItem {
   readonly healthCheckNodePort?: number;
   /** The node that announces the load balancer IP on the local network (schemas/addresses/balancer-pool.ts). */
   readonly announcer?: string;
+  /** The name of the multi-cluster Service for which this one was derived. */
+  readonly imports?: string;
 }
 
 export interface ServicePortItem {
@@ -55,6 +58,8 @@ export interface EndpointSliceItem {
   /** The ports of all endpoints. A port without a number means all ports. */
   readonly ports: readonly { readonly name: string; readonly protocol: Protocol; readonly port?: number }[];
   readonly ends: readonly EndpointItem[];
+  /** The member of the federation from which the endpoints were imported. */
+  readonly cluster?: string;
 }
 
 export interface EndpointItem {
@@ -76,8 +81,11 @@ export interface EndpointItem {
 export const serviceFeed: NodeFeed<ServiceItem> = {
   name: 'services',
   type: 'services',
-  project: (service: KubeObject & Service) =>
-    service.spec ? serviceItem(service.spec, service.status, announcerOf(service)) : undefined,
+  project: (service: KubeObject & Service) => {
+    const item = service.spec && serviceItem(service.spec, service.status, announcerOf(service));
+    const imports = service.metadata.labels?.[IMPORT_LABEL];
+    return item && imports ? { ...item, imports } : item;
+  },
 };
 
 export const endpointSliceFeed: NodeFeed<EndpointSliceItem> = {
@@ -126,6 +134,7 @@ function toEndpointSliceItem({
 }: KubeObject & EndpointSlice): EndpointSliceItem | undefined {
   const service = metadata.labels?.['kubernetes.io/service-name'];
   if (!service || (addressType !== 'IPv4' && addressType !== 'IPv6')) return undefined;
+  const cluster = metadata.labels?.[IMPORT_LABEL] && metadata.labels[SOURCE_CLUSTER_LABEL];
   return {
     service: `${metadata.namespace}/${service}`,
     family: addressType,
@@ -135,6 +144,7 @@ function toEndpointSliceItem({
       ...(port && { port }),
     })),
     ends: (endpoints ?? []).map(toEndpointItem),
+    ...(cluster && { cluster }),
   };
 }
 

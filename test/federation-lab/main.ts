@@ -11,7 +11,18 @@ import type { KubernetesParts } from './kubernetes/kubernetes-cluster.js';
 import { findKubernetes, parseSource } from './kubernetes/programs.js';
 
 /** The files in parts/, in the order in which they run. */
-const PARTS = ['divide', 'override', 'stages', 'kinds', 'kubectl', 'failover', 'hub-outage', 'leave'];
+const PARTS = [
+  'divide',
+  'override',
+  'stages',
+  'kinds',
+  'kubectl',
+  'failover',
+  'hub-outage',
+  'leave',
+  'services',
+  'mcs-conformance',
+];
 const LOG_LINES = 15;
 
 type NamedPart = Part & { readonly name: string };

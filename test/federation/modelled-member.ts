@@ -39,8 +39,9 @@ export class ModelledMember implements MemberApi {
   put(manifest: Manifest): KubeObject {
     const before = this.#objects.get(idOf(manifest));
     const { uid = `uid-${this.#revision}`, generation = 0, resourceVersion = '' } = before?.metadata ?? {};
+    const { creationTimestamp = '' } = before?.metadata ?? manifest.metadata;
     const isChanged = !before || !deepEqual(before['spec'], manifest['spec']);
-    const own = { uid, generation: generation + Number(isChanged), resourceVersion, creationTimestamp: '' };
+    const own = { uid, generation: generation + Number(isChanged), resourceVersion, creationTimestamp };
     const object: KubeObject = { ...manifest, metadata: { ...manifest.metadata, ...own } };
     if (before && deepEqual(before, object)) return before;
     object.metadata.resourceVersion = String(++this.#revision);
@@ -80,7 +81,7 @@ export class ModelledMember implements MemberApi {
   }
 
   /** Unlike a real apply, it also removes the fields of other managers, except for the status. */
-  async apply(manifest: Manifest, { dryRun = false } = {}): Promise<KubeObject> {
+  async apply(manifest: Manifest, { dryRun = false, subresource = '' } = {}): Promise<KubeObject> {
     await this.intercept(dryRun ? 'dryRun' : 'apply', manifest);
     const { namespace, uid, resourceVersion } = manifest.metadata;
     const before = this.#objects.get(idOf(manifest));
@@ -92,6 +93,8 @@ export class ModelledMember implements MemberApi {
     )
       throw new StatusError(409, 'Conflict', 'the object has been modified');
     if (dryRun) return manifest as KubeObject;
+    if (subresource && !before) throw new StatusError(404, 'NotFound', `"${manifest.metadata.name}" not found`);
+    if (subresource) return this.put({ ...before!, status: manifest['status'] });
     const { deletionTimestamp } = before?.metadata ?? {};
     const metadata = { ...manifest.metadata, ...(deletionTimestamp && { deletionTimestamp }) };
     return this.put({ ...manifest, metadata, ...(before?.['status'] && { status: before['status'] }) });

@@ -17,7 +17,7 @@ export class HubObjects {
   readonly #workListeners = new Map<string, (entries: ChangedEntries) => void>();
   readonly #profileListeners = new Set<(member: string) => void>();
 
-  constructor(private readonly caches: ResourceCaches) {}
+  constructor(readonly caches: ResourceCaches) {}
 
   readonly loadProfiles = loadOnce(() =>
     followType(this.caches, { type: CLUSTER_PROFILE_TYPE, isCustom: true }, (entries) => {

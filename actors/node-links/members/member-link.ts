@@ -27,10 +27,13 @@ import {
   type WorkReports,
 } from '../../../schemas/messages/member-link.js';
 import { dispatchMemberRequest } from '../../../schemas/messages/member-link-check.js';
+import type { ServiceSync, ServiceSyncReply } from '../../../schemas/messages/member-services.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { HubObjects } from './hub-objects.js';
 import { markText, reportedStatus, silentStatus } from './profile-status.js';
+import { ServiceLink } from './services/service-link.js';
+import { ServiceRecords } from './services/service-records.js';
 import { WorkFeed } from './work-feed.js';
 import { WorkStatuses } from './work-statuses.js';
 
@@ -42,6 +45,7 @@ type StatusChange = (status: ClusterProfileStatus, now: string) => ClusterProfil
 export class MemberLink implements MemberUpProtocol {
   readonly #feed: WorkFeed;
   readonly #statuses: WorkStatuses;
+  readonly #services: ServiceLink;
   readonly #subscription: Subscription;
   readonly #transitions: TokenBuckets;
   #silence: Timer | undefined;
@@ -54,6 +58,7 @@ export class MemberLink implements MemberUpProtocol {
     this.#feed = new WorkFeed(self, objects);
     this.#transitions = new TokenBuckets(TRANSITIONS, 1, self.clock);
     this.#statuses = new WorkStatuses(self, objects);
+    this.#services = new ServiceLink(self, ServiceRecords.of(objects));
     this.#subscription = self.bus.serve(memberUpSubject(self.name), async ({ method, message }) =>
       dispatchMemberRequest(this, method, message),
     );
@@ -65,6 +70,7 @@ export class MemberLink implements MemberUpProtocol {
     this.#subscription.unsubscribe();
     this.#silence?.cancel();
     this.#feed.stop();
+    this.#services.stop();
   }
 
   async heartbeat(heartbeat: MemberHeartbeat): Promise<MemberHeartbeatReply> {
@@ -80,7 +86,12 @@ export class MemberLink implements MemberUpProtocol {
     if (position !== undefined) this.#feed.handleHeartbeat(position);
     const reply = { mark, position: this.#feed.position, history: historyOf(accepted, works, profile) };
     await this.#updateStatus((status, now) => reportedStatus(status, heartbeat, mark.storeGeneration, now));
-    return reply;
+    const services = await this.#services.state();
+    return services ? { ...reply, services } : reply;
+  }
+
+  async services(message: ServiceSync): Promise<ServiceSyncReply> {
+    return this.#services.sync(message, this.#profile());
   }
 
   async report(message: WorkReports): Promise<{ failed: string[] }> {

@@ -61,6 +61,8 @@ export function addFederation(program: Command): void {
     .option('--no-cluster-role', 'Bind no such role; you grant the permissions yourself')
     .option('--image <image>', 'Run the agent as a Deployment of this image of Troupe')
     .option('--external-agent', 'You run `troupe federation agent` yourself (default if the member is not Troupe)')
+    .option('--services', 'Export and import multi-cluster Services (default for a new member)')
+    .option('--no-services', 'Leave ServiceExports to another implementation, such as Cilium or Submariner')
     .addHelpText('after', examples('federation join', ['TOKEN', 'TOKEN --context eu --image IMAGE']))
     .action(async (token, options) => (await import('./join.js')).joinFederation(token, options));
   withCluster(federation.command('status'))

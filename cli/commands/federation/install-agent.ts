@@ -1,6 +1,7 @@
 /** Installs a member's agent and its permissions. A cluster that joins again keeps what the flags do not mention. */
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
 import { AGENT_NAME, AGENT_NAMESPACE, type Membership } from '../../../schemas/federation/membership.js';
+import { serviceDefinitions } from '../../../schemas/federation/service-definitions.js';
 import { agentNamespace, clusterObjects, hubBindingRef, namespacedObjects } from './agent-objects.js';
 import { isTroupe } from './members.js';
 
@@ -8,6 +9,7 @@ export interface AgentFlags {
   readonly clusterRole?: string | false;
   readonly image?: string;
   readonly externalAgent?: boolean;
+  readonly services?: boolean;
 }
 
 const ROLE = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole' };
@@ -23,6 +25,7 @@ export interface AgentPlan {
   readonly isUnbinding: boolean;
   readonly image: string | undefined;
   readonly runs: 'built-in' | 'deployment' | 'external';
+  readonly hasServices: boolean;
 }
 
 async function placeOfAgent(api: HttpMemberApi, flags: AgentFlags, known: Membership | undefined) {
@@ -48,11 +51,22 @@ export async function planAgent(
     ({ kind, metadata }) => kind === ROLE.kind || metadata.name !== AGENT_NAME,
   );
   for (const object of [agentNamespace, ...objects]) await api.apply(object, { dryRun: true });
-  return { clusterRole, isUnbinding, image: flags.image, runs: await placeOfAgent(api, flags, known) };
+  const hasServices = flags.services ?? !known?.isWithoutServices;
+  return { clusterRole, isUnbinding, hasServices, image: flags.image, runs: await placeOfAgent(api, flags, known) };
+}
+
+/** A Troupe cluster installs them on first use. Those that the cluster already has are left alone. */
+async function installServiceTypes(api: HttpMemberApi): Promise<void> {
+  if (await isTroupe(api)) return;
+  for (const { metadata, ...definition } of serviceDefinitions) {
+    const manifest = { ...definition, metadata: { name: metadata.name } };
+    if (!(await api.get(manifest))) await api.apply(manifest);
+  }
 }
 
 /** Idempotent. */
 export async function installAgent(api: HttpMemberApi, plan: AgentPlan): Promise<void> {
+  if (plan.hasServices) await installServiceTypes(api);
   if (plan.isUnbinding) await api.delete(hubBindingRef);
   if (plan.runs !== 'deployment') await api.delete(deploymentRef);
   for (const object of [...clusterObjects(plan.clusterRole), ...namespacedObjects(plan.image)]) await api.apply(object);

@@ -84,7 +84,11 @@ async function join(api: HttpMemberApi, token: JoinToken, options: JoinOptions) 
   const plan = await planAgent(api, options, known);
   const enrolled = isRepeated ? known : await enrol(api, token, options.name, secret);
   await installAgent(api, plan);
-  const membership: Membership = { ...enrolled, isBuiltIn: plan.runs === 'built-in' };
+  const membership: Membership = {
+    ...enrolled,
+    isBuiltIn: plan.runs === 'built-in',
+    isWithoutServices: plan.hasServices ? undefined : true,
+  };
   await api.apply({ ...membershipRef, data: recordData(membership) });
   return { membership, runs: plan.runs };
 }

@@ -7,6 +7,8 @@ const TIMERS = `${HUB}allocation/failover-timers.js`;
 const WHOLE = `${HUB}allocation/place-whole.js`;
 const STAGES = `${HUB}rollout-stages.js`;
 const WORKLOADS = `${HUB}workload-reconciler.js`;
+const SERVICE_LINK = 'actors/node-links/members/services/';
+const SERVICES = 'member-agent/services/';
 const BIDDER = 'actors/scheduler/members/member-bidder.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
@@ -131,6 +133,34 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'isFederated(this.#namespaces.get(name)?.metadata)',
     'false',
   ],
+  ['a restored hub changes imports', `${SERVICE_LINK}service-records.js`, 'profile && isCurrent &&', 'profile &&'],
+  [
+    'a peer that has not reported is forgotten',
+    `${SERVICE_LINK}peer-item.js`,
+    'viewer.known.has(peer) ? {',
+    'false ? {',
+  ],
+  [
+    'an import goes to a member without its namespace',
+    `${SERVICE_LINK}peer-item.js`,
+    'viewer.namespaces.has(namespace) &&',
+    '',
+  ],
+  ['a restarted agent forgets its peers', `${SERVICES}member-services.js`, 'await this.#peers.load();', ''],
+  [
+    'a restarted agent publishes before it has read its exports',
+    `${SERVICES}member-services.js`,
+    'await this.#load();',
+    'key !== HUB && await this.#load();',
+  ],
+  ['a dead gateway keeps its traffic', `${SERVICES}import-endpoints.js`, 'isUp && !isSpare', '!isSpare'],
+  [
+    'a gateway serves a member that is not permitted',
+    `${SERVICES}gateway-routes.js`,
+    '!barred.includes(namespace)',
+    'true',
+  ],
+  ['overlapping pod addresses are imported', `${SERVICES}import-endpoints.js`, 'if (isOverlapping)', 'if (false)'],
 ];
 
 export const federationMutations: readonly Mutation[] = rules.map(([name, module, find, replace]) => ({

@@ -11,6 +11,7 @@ import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
 import { restoreCases } from './restore-cases.js';
 import { ruleCases } from './rule-cases.js';
+import { serviceCases } from './service-cases.js';
 import { type Case, trapCases } from './trap-cases.js';
 import { workloadCases } from './workload-cases.js';
 
@@ -20,6 +21,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...restoreCases,
   ...workloadCases,
   ...changeCases,
+  ...serviceCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */

@@ -2,6 +2,7 @@
 import { AskTimeoutError, type Bus } from '../../../bus/bus.js';
 import { relayMember } from '../../../gateway/federation/relay-member.js';
 import { MemberAgent } from '../../../member-agent/member-agent.js';
+import type { OpenGateway } from '../../../member-agent/services/service-gateway.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ModelledMember } from '../../federation/modelled-member.js';
@@ -25,6 +26,8 @@ export class SimMember {
   /** Called after each change. `object` is undefined if `before` was removed. */
   readonly onChange: ModelledMember['onChange'][] = [];
   onDelete: (object: KubeObject) => void = () => {};
+  /** Set by service-member.ts. It takes effect when the agent restarts. */
+  openGateway: OpenGateway | undefined;
   readonly #bus: SimBus;
   #agent: { readonly life: SimProcess; readonly agent: MemberAgent } | undefined;
   #lives = 0;
@@ -77,7 +80,13 @@ export class SimMember {
     this.#agent?.agent.stop();
     const life = world.life(`agent ${this.name}#${++this.#lives}`);
     const { clock, turn } = life;
-    const ports = { clock, turn, random: world.random(life.name), logger: loggerOf(life) };
+    const ports = {
+      clock,
+      turn,
+      random: world.random(life.name),
+      logger: loggerOf(life),
+      openGateway: this.openGateway,
+    };
     const agent = new MemberAgent({ name: this.name, bus: this.#link(life), api: life.scoped(this.api), ...ports });
     this.#agent = { life, agent };
     agent.start();

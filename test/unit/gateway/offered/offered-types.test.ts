@@ -1,6 +1,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { gatewayApiDefinitions } from '../../../../gateway/offered/gateway-api-definitions.js';
 import { gatewayApiNames } from '../../../../gateway/offered/gateway-api-names.js';
+import { serviceDefinitions } from '../../../../schemas/federation/service-definitions.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -103,4 +104,19 @@ test('the first request for Sites installs only the CRDs of their group, and the
   for (const disconnection of [{ policy: 'keep' }, { afterSeconds: 29 }, { afterSeconds: 604_801 }])
     t.is((await post('other', { disconnection })).status, 422);
   t.is((await post('x'.repeat(64))).status, 422, 'the name must fit in a label');
+});
+
+test("the first request for ServiceExports installs only their two CRDs, and a user's own may replace an unused one", async (t) => {
+  const api = await started(t);
+  const exports = '/apis/multicluster.x-k8s.io/v1beta1/serviceexports';
+  t.is((await late(api, api.request('GET', exports))).status, 200);
+  t.deepEqual(await definitionsIn(api), [
+    'serviceexports.multicluster.x-k8s.io',
+    'serviceimports.multicluster.x-k8s.io',
+  ]);
+  const own = {
+    ...serviceDefinitions[0],
+    metadata: { name: serviceDefinitions[0]!.metadata.name, labels: { from: 'user' } },
+  };
+  t.is((await late(api, api.ok('POST', DEFINITIONS, own))).metadata.labels.from, 'user');
 });

@@ -1,0 +1,14 @@
+// The conformance suite of the Multi-Cluster Services API as a program.
+package main
+
+import (
+	"regexp"
+	"testing"
+
+	"sigs.k8s.io/mcs-api/conformance"
+)
+
+func main() {
+	tests := []testing.InternalTest{{Name: "TestConformance", F: conformance.TestConformance}}
+	testing.Main(regexp.MatchString, tests, nil, nil)
+}
