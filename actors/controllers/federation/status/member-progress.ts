@@ -80,7 +80,10 @@ export function progressOf(
 
 /** Whether the member has created the pods of its Work, or is not going to, so that it needs no reservation. */
 export function hasCreatedPods(type: string, work: WorkItem | undefined, size: number): boolean {
-  if (!work || work.rejection !== undefined) return work !== undefined;
+  // A share is committed before its Work is scaled. That of a singleton is only the size at which it was placed.
+  const wanted = (work?.isSingleton ? work.replicas : undefined) ?? size;
+  if (!work || (work.replicas ?? wanted) < wanted) return false;
+  if (work.rejection !== undefined) return true;
   const { isObserved, updated, timeout } = progressOf(type, work, work.revision);
   const status = work.object?.status;
   if (!isObserved) return false;
@@ -89,5 +92,5 @@ export function hasCreatedPods(type: string, work: WorkItem | undefined, size: n
   const isStalled =
     conditionIn(status, 'ReplicaFailure') ?? conditionIn(status, 'Progressing')?.reason === 'DeploymentPaused';
   const isUnknown = work.memberOwnsReplicas || type === 'cronjobs.batch';
-  return updated >= Math.min(size, work.replicas ?? size) || timeout !== undefined || Boolean(isStalled) || isUnknown;
+  return updated >= wanted || timeout !== undefined || Boolean(isStalled) || isUnknown;
 }
