@@ -5,14 +5,14 @@ const SITES = 'actors/controllers/federation/sites/';
 const WORKLOAD = `${SITES}copy-workload.js`;
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
-  ['an offline site holds up a rollout', `${SITES}site-views.js`, "this.nodes.by('ready', name).next().done", 'false'],
+  ['an offline site holds up a rollout', `${SITES}site-views.js`, '!site ||', '!site || false &&'],
   [
     'the copy of an offline site is updated',
     WORKLOAD,
     'const targets = members',
     'const targets = members.map((one) => ({ ...one, isActive: true }))',
   ],
-  ['a site that returns misses the approved version', WORKLOAD, 'isAbandoned ? undefined : approved', 'undefined'],
+  ['a site that returns misses the approved version', WORKLOAD, 'isAbandoned ?', 'true ?'],
   ['an outage counts as a failed rollout', WORKLOAD, 'return leftMs > 0', 'return false'],
   [
     "a copy's pods may run in any site",
