@@ -30,6 +30,9 @@ export interface ChangeFeedDependencies {
   readonly requestGenerationBump: (type: string) => void;
 }
 
+/** Runs between a cache's last read and its new load. Returns what undoes it if that load fails. */
+export type PrepareReload = () => () => void;
+
 const freshTriesMax = 3;
 
 export class ChangeFeed {
@@ -64,15 +67,15 @@ export class ChangeFeed {
 
   /**
    * Loads the cache, buffering the changes that arrive meanwhile. Throws ServiceUnavailableError, including when the
-   * store is unavailable. Call it again to reload; `prepare` then runs between the last read and the new load.
+   * store is unavailable. Call it again to reload.
    */
-  async start(prepare?: () => void): Promise<void> {
+  async start(prepare?: PrepareReload): Promise<void> {
     while (this.#work) await this.#work.catch(() => {});
     if (this.#isStopped) throw this.#behindError();
-    prepare?.();
+    const undo = prepare?.();
     this.#buffer.clear();
     // Catch-ups wait for this load. If two loads ran concurrently, the older one could finish last.
-    this.#work = this.#load().finally(() => {
+    this.#work = this.#load(undo).finally(() => {
       this.#work = undefined;
     });
     try {
@@ -335,10 +338,14 @@ export class ChangeFeed {
     return newest ?? { runId: '', storeGeneration: 0, revision: 0 };
   }
 
-  async #load(): Promise<void> {
+  async #load(undo?: () => void): Promise<void> {
     this.#isLoading = true;
     try {
       await this.cache.load(this.#seenGeneration);
+    } catch (error) {
+      undo?.();
+      if (undo) this.#buffer.clear(); // Its changes were filtered for the new load.
+      throw error;
     } finally {
       this.#isLoading = false;
     }

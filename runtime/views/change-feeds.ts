@@ -11,7 +11,7 @@ import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import type { Turn } from '../process/turn.js';
-import { ChangeFeed, type ChangeFeedDependencies } from './change-feed.js';
+import { ChangeFeed, type PrepareReload, type ChangeFeedDependencies } from './change-feed.js';
 import { DirectReads } from './direct-reads.js';
 import type { Freshness } from './freshness.js';
 import { decodeChangesMessage, decodeMetadataMessage, type FeedStore, reduceToMetadata } from './metadata-feed.js';
@@ -117,7 +117,7 @@ export class ChangeFeeds implements Freshness {
   }
 
   /** See ChangeFeed.start. */
-  reload(type: string, prepare: () => void): Promise<void> {
+  reload(type: string, prepare: PrepareReload): Promise<void> {
     const feed = this.#feeds.get(type);
     return (
       feed?.start(prepare) ?? Promise.reject(new ServiceUnavailableError(`this process no longer follows ${type}`))

@@ -8,6 +8,7 @@ import { changesSubject, routedSubject } from '../../bus/subjects.js';
 import type { ChangeEntry, ChangesMessage, RoutedMessage } from '../../schemas/messages/changes.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { ShardLayout } from '../shards/shard-layout.js';
+import type { PrepareReload } from './change-feed.js';
 import {
   ALL_ROUTES,
   covers,
@@ -26,8 +27,8 @@ export interface RoutedPodsDependencies {
   readonly host: string;
   /** Tells the other hosts which routes to send. Undefined if this host needs no routed messages. */
   readonly announce: (routes: Routes | undefined) => void;
-  /** Reloads the cache. Calls `prepare` first, at a moment when nothing is being read for it. */
-  readonly reload: (prepare: () => void) => Promise<void>;
+  /** Reloads the cache. */
+  readonly reload: (prepare: PrepareReload) => Promise<void>;
 }
 
 /** How long routes stay after their last reader, which may only be restarting. */
@@ -38,10 +39,8 @@ export class RoutedPods {
   readonly #holds = new Map<Routes, number>();
   /** The routes whose changes are applied to the cache. */
   #current = ALL_ROUTES;
-  /** The routes of which the cache has every pod. Fewer than the current ones until a reload has succeeded. */
+  /** The routes of which the cache has every pod. Fewer than the current ones only during a reload. */
   #complete = ALL_ROUTES;
-  /** Whether a failed reload may have left pods in the cache that are no longer updated. */
-  #isDirty = false;
   #handler: EventHandler | undefined;
   #subscription: Subscription | undefined;
   #reloading: Promise<void> | undefined;
@@ -111,14 +110,14 @@ export class RoutedPods {
     if (!this.#handler) return;
     this.#narrowTimer ??= this.dependencies.clock.after(UNUSED_MS, () => {
       this.#narrowTimer = undefined;
-      if (this.#isDirty || this.#wanted() !== this.#current) this.#reload().catch(() => {}); // It is retried.
+      if (this.#wanted() !== this.#current) this.#reload().catch(() => {}); // It is retried.
     });
   }
 
   #reload(): Promise<void> {
     this.#reloading ??= this.#reloadNow().finally(() => {
       this.#reloading = undefined;
-      if (this.#isDirty || this.#wanted() !== this.#current) this.#narrowLater();
+      if (this.#wanted() !== this.#current) this.#narrowLater();
     });
     return this.#reloading;
   }
@@ -126,13 +125,18 @@ export class RoutedPods {
   async #reloadNow(): Promise<void> {
     const handler = this.#handler;
     await this.dependencies.reload(() => {
+      const before = this.#current;
       this.#switchTo(this.#wanted());
       this.#complete &= this.#current;
-      this.#isDirty = true;
+      // A failed reload leaves the pods of the previous routes in the cache, so they must stay up to date.
+      return () => {
+        if (this.#handler !== handler) return;
+        this.#switchTo(before);
+        this.#complete = before;
+      };
     });
     if (this.#handler !== handler) return; // The cache was released meanwhile.
     this.#complete = this.#current;
-    this.#isDirty = false;
   }
 
   #switchTo(routes: Routes): void {
