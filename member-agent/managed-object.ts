@@ -35,7 +35,8 @@ export const ownerOf = (object: KubeObject | undefined): string | undefined =>
   object?.metadata.annotations?.[WORK_ANNOTATION];
 
 /** Covers everything that a manifest can set. */
-function fingerprintOf({ status: _, metadata, ...rest }: KubeObject): string {
+function fingerprintOf(object: KubeObject): string {
+  const { status: _, metadata, ...rest } = object;
   const { uid, labels, annotations, finalizers, ownerReferences } = metadata;
   const text = JSON.stringify([uid, labels, annotations, finalizers, ownerReferences, rest]);
   return createHash('sha256').update(text).digest('base64');

@@ -101,7 +101,8 @@ export class PeerConnection implements Connection {
     handler: WireHandler,
     options: Parameters<Connection['subscribe']>[2] = {},
   ): WireSubscription {
-    const { unsubscribe } = addListener(this.#receivers, { pattern, handler, noResponder: options.noResponder });
+    const subscription = addListener(this.#receivers, { pattern, handler, noResponder: options.noResponder });
+    const unsubscribe = () => subscription.unsubscribe();
     return { unsubscribe, drain: unsubscribe };
   }
 

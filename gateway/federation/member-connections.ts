@@ -23,7 +23,7 @@ interface MemberConnection {
   sendCa(pem: string): void;
   /** Notifies the agent, if it is still there, and closes. */
   displace(): void;
-  close(): void;
+  readonly close: () => void;
 }
 
 export class MemberConnections {

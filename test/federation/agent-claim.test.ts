@@ -35,8 +35,12 @@ test('an agent starts only after the earlier one has stopped writing', async (t)
 test('an agent that is paused while it reads the claim does not write, and loses nothing by an error', async (t) => {
   const { api, clock, first } = await aHolder();
   await clock.advance(60_000);
-  const { get } = ModelledMember.prototype;
-  api.get = (ref) => get.call(api, ref).finally(() => clock.advance(60_000));
+  const get = api.get.bind(api);
+  api.get = async (ref) => {
+    const object = await get(ref);
+    await clock.advance(60_000);
+    return object;
+  };
   t.false(await mayWrite(first));
   api.get = () => Promise.reject(new Error('unreachable'));
   t.false(await mayWrite(first));

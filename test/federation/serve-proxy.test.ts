@@ -29,7 +29,10 @@ test('an upgraded connection carries bytes both ways, beyond any window', async 
     createPeerBus('agent', ports, t.fail),
     new MemoryBus(),
   ];
-  t.teardown(() => Promise.all([agent.bus.close(), api.close(), listener.close()]));
+  t.teardown(() => {
+    for (const server of [api, listener]) server.close();
+    return agent.bus.close();
+  });
   void agent.connection.run(connect(portOf(listener), '127.0.0.1'), new Uint8Array());
   void gateway.connection.run(((await once(listener, 'connection')) as [Socket])[0], new Uint8Array());
   relayMember('eu', gateway.bus, hub, () => 0);

@@ -173,7 +173,7 @@ test("an autoscaler's replicas survive an update if the member owns them", async
   await eu.reported('web', 'Applied');
   eu.api.put({
     ...eu.api.find('Deployment', 'shop', 'web')!,
-    ...{ spec: workload('Deployment', { replicas: 7 }).spec },
+    spec: workload('Deployment', { replicas: 7 }).spec,
   });
   await eu.put('web', workload('Deployment', { replicas: 2, paused: true }), { memberOwnsReplicas: true });
   await eu.reported('web', 'Applied');

@@ -16,7 +16,8 @@ const REQUEST_CHARS_MAX = 256 * 1_024;
 /** A member that is further behind gets a snapshot instead. */
 const WAITING_MAX = 4_096;
 
-export function itemTextOf({ metadata: { uid, generation = 1 }, spec: { source: _, ...spec } }: Work): string {
+export function itemTextOf({ metadata: { uid, generation = 1 }, spec: whole }: Work): string {
+  const { source: _, ...spec } = whole;
   return JSON.stringify({ uid, generation, spec } satisfies WorkItem);
 }
 

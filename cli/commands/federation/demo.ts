@@ -68,7 +68,7 @@ class DemoClusters {
       ({ exitCode, signalCode }) => exitCode === null && signalCode === null,
     );
     // The clusters have no containers and their data is deleted, and one may have been paused.
-    await Promise.all(running.map((child) => child.kill('SIGKILL') && once(child, 'exit')));
+    await Promise.all(running.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')));
     await rm(this.directory, { recursive: true, force: true });
   }
 }
@@ -122,7 +122,7 @@ export async function runDemo(): Promise<void> {
   const clusters = new DemoClusters(await mkdtemp(path.join(tmpdir(), 'troupe-federation-')));
   const stop = () => clusters.stop().then(() => process.exit(0));
   onStopSignal(stop);
-  process.once('SIGHUP', stop);
+  process.once('SIGHUP', () => void stop());
   try {
     await setUp(clusters, new Progress());
     await once(clusters.processes.get('hub')!, 'exit');
