@@ -1,19 +1,18 @@
 /** The Service through which other members reach this one's gateway, and its addresses. Pure. */
 import { AGENT_NAMESPACE } from '../../schemas/federation/membership.js';
-import { serviceLimits } from '../../schemas/multicluster/multicluster-service.js';
+import { GATEWAY_KEY, gatewayPorts, serviceLimits } from '../../schemas/multicluster/multicluster-service.js';
 import type { Manifest } from '../../schemas/federation/work.js';
 import { endpointIp, isIpv4 } from '../../schemas/kinds/networking/ip-rules.js';
 import { parseGatewayAddress } from '../../schemas/messages/member-services-check.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import { keyOf, type KubeObject, type Node, type Service } from '../../schemas/meta/object.js';
+import type { KubeObject, Node, Service } from '../../schemas/meta/object.js';
 import type { Backend } from './service-gateway.js';
 
 const NAME = 'gateway';
-export const GATEWAY_KEY = keyOf(AGENT_NAMESPACE, NAME);
 /** On the gateway's Service: a list of `HOST:PORT` that replaces the addresses of its load balancer or nodes. */
 const ADDRESSES_ANNOTATION = 'troupe.dev/gateway-addresses';
 export const sliceManager = { 'endpointslice.kubernetes.io/managed-by': 'federation.troupe.dev' };
-const PORT = { name: 'tls', protocol: 'TCP', port: 61_000 };
+const PORT = { name: 'tls', protocol: 'TCP', port: gatewayPorts.first };
 
 export interface NodeFacts {
   readonly addresses: readonly string[];

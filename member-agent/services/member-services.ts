@@ -6,7 +6,12 @@ import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import { WorkQueue } from '../../runtime/reconcile/work-queue.js';
 import { backOffMs } from '../../schemas/back-off.js';
-import { type MemberServices as Published, serviceLimits } from '../../schemas/multicluster/multicluster-service.js';
+import {
+  GATEWAY_KEY,
+  type MemberServices as Published,
+  serviceLimits,
+} from '../../schemas/multicluster/multicluster-service.js';
+import { StatusError } from '../../schemas/errors.js';
 import { ipRangeText } from '../../schemas/go/ip-address.js';
 import type { ServiceLinkState } from '../../schemas/messages/member-services.js';
 import { keyOf, type ObjectKey } from '../../schemas/meta/object.js';
@@ -14,7 +19,6 @@ import { formatTime } from '../../schemas/meta/time.js';
 import type { MemberApi } from '../member-api.js';
 import { messageOf } from '../work-status.js';
 import { ClusterView } from './cluster-view.js';
-import { GATEWAY_KEY } from './gateway-objects.js';
 import { GatewayRoutes } from './gateway-routes.js';
 import { HubExchange, type HubExchangeDependencies } from './hub-exchange.js';
 import { KnownPeers, type Peer, serviceKeysOf } from './known-peers.js';
@@ -58,6 +62,7 @@ export class MemberServices {
   readonly #reconciler: ServiceReconciler;
   /** The exports that the hub has stored. */
   #stored: ReadonlySet<ObjectKey> | undefined;
+  #isDenied = false;
 
   constructor(private readonly deps: MemberServicesDependencies) {
     const { api, clock, signal } = deps;
@@ -99,7 +104,8 @@ export class MemberServices {
 
   /** Call with each reply to a heartbeat, and each notification of the hub. */
   handleHub(state: ServiceLinkState | undefined): void {
-    if (this.#exchange.handleState(state)) this.#queue.add(HUB);
+    // An agent that may not read its cluster keeps to its back-off.
+    if (this.#exchange.handleState(state) && !this.#isDenied) this.#queue.add(HUB);
   }
 
   readonly #loadSaved = loadOnce(async () => {
@@ -124,7 +130,9 @@ export class MemberServices {
         if (await this.#exchange.step()) this.#queue.add(HUB);
       } else if (isUsed) await (key === GATEWAY ? this.#reconcileGateway() : this.#reconciler.reconcile(key));
       this.#failures.delete(key);
+      if (key === HUB) this.#isDenied = false;
     } catch (error) {
+      if (key === HUB) this.#isDenied = error instanceof StatusError && error.code === 403;
       const failures = this.#failures.get(key) ?? 0;
       this.#failures.set(key, failures + 1);
       if (failures === WARN_AT_FAILURE && !this.deps.signal.aborted)

@@ -2,16 +2,11 @@
 import { loadOnce } from '../../actors/node-links/feeds/follow-type.js';
 import { AGENT_NAMESPACE, recordData, recordIn } from '../../schemas/federation/membership.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
+import { GATEWAY_KEY } from '../../schemas/multicluster/multicluster-service.js';
 import type { MemberApi } from '../member-api.js';
 import { messageOf } from '../work-status.js';
 import type { ClusterView } from './cluster-view.js';
-import {
-  GATEWAY_KEY,
-  type GatewayAddresses,
-  gatewayAddressesOf,
-  gatewayService,
-  gatewaySlice,
-} from './gateway-objects.js';
+import { type GatewayAddresses, gatewayAddressesOf, gatewayService, gatewaySlice } from './gateway-objects.js';
 import type { ObjectWriter } from './object-writer.js';
 import type { GatewayKey, ServiceGateway, Target } from './service-gateway.js';
 

@@ -26,6 +26,8 @@ import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodNetworkConfig, RuleTableConfig } from './services/rule-table.js';
 import type { DriverChoice } from './services/service-driver.js';
 import type { ServiceRules } from './services/service-rules.js';
+import { endpointSliceFeed } from '../../schemas/messages/service-feeds.js';
+import { followGatewayPorts } from './firewall/gateway-ports.js';
 import { HealthChecks } from './services/health-checks.js';
 import { listeningPorts } from './services/listening-ports.js';
 import { MachinePorts } from './services/machine-ports.js';
@@ -150,6 +152,7 @@ export class NodeNetwork {
       onExposed: (frontends) => void firewall.update({ frontends, healthChecks: checks.endpoints }),
       flows: new StaleFlows(options.clock, options.logger),
     });
+    followGatewayPorts(feeds.subscribe(endpointSliceFeed), addresses, (gateway) => void firewall.update({ gateway }));
     announceOnDemand({ ...options, feeds, location });
     const reportBridged = ({ size }: ReadonlySet<string>) => void firewall.update({ hasBridgedPods: size > 0 });
     reportBridged(this.links.bridged);
@@ -213,6 +216,7 @@ export class NodeNetwork {
     await this.options.firewall.update({
       frontends: undefined,
       healthChecks: undefined,
+      gateway: undefined,
       ipvs: undefined,
       api: undefined,
     });

@@ -10,6 +10,11 @@ export const SOURCE_CLUSTER_LABEL = 'multicluster.kubernetes.io/source-cluster';
 /** Marks the objects that the agent has created for an import. The value is the name of the ServiceImport. */
 export const IMPORT_LABEL = 'troupe.dev/service-import';
 
+/** The Service through which other members reach this one's gateway. It is in the agent's namespace. */
+export const GATEWAY_KEY = 'troupe-federation-agent/gateway';
+/** The gateway's ports are above Linux's ephemeral range. */
+export const gatewayPorts = { first: 61_000, count: 4_000 } as const;
+
 const DERIVED_SUFFIX = '-clusterset';
 const NAME_CHARS_MAX = 63 - DERIVED_SUFFIX.length;
 const HASH_CHARS = 8;

@@ -1,6 +1,7 @@
 /** The objects that `troupe federation join` creates in a member. Pure. */
 import { AGENT_NAME, AGENT_NAMESPACE, IMPERSONATION_PREFIX } from '../../../schemas/federation/membership.js';
 import type { Manifest } from '../../../schemas/federation/work.js';
+import { SERVICE_EXPORT_TYPE } from '../../../schemas/multicluster/multicluster-service.js';
 
 const RBAC_GROUP = 'rbac.authorization.k8s.io';
 const RBAC = `${RBAC_GROUP}/v1`;
@@ -32,6 +33,12 @@ export function clusterObjects(clusterRole: string | false): Manifest[] {
   const rules = [
     { apiGroups: [''], resources: ['nodes', 'pods', 'resourcequotas'], verbs: ['get', 'list', 'watch'] },
     { apiGroups: ['metrics.k8s.io', 'custom.metrics.k8s.io'], resources: ['*'], verbs: ['get', 'list'] },
+    {
+      apiGroups: ['apiextensions.k8s.io'],
+      resources: ['customresourcedefinitions'],
+      resourceNames: [SERVICE_EXPORT_TYPE],
+      verbs: ['list', 'watch'],
+    },
     { apiGroups: [''], resources: ['users', 'groups'], verbs: ['impersonate'] },
   ];
   return [

@@ -1,8 +1,8 @@
-/** Chooses the gateway's ports. They are above Linux's ephemeral range, and usually the same after a restart. */
+/** Chooses the gateway's ports. They are usually the same after a restart. */
 import { hash } from 'node:crypto';
+import { gatewayPorts } from '../../../schemas/multicluster/multicluster-service.js';
 
-const FIRST_PORT = 61_000;
-const PORT_COUNT = 4_000;
+const { first: FIRST_PORT, count: PORT_COUNT } = gatewayPorts;
 
 /** Calls `bind` with one port after another, beginning at one that depends on `id`, or else at the first. */
 export async function bindFreePort<T>(id: string | undefined, bind: (port: number) => Promise<T>): Promise<T> {

@@ -3,6 +3,7 @@ import { createSocket, type RemoteInfo, type Socket as UdpSocket } from 'node:dg
 import { once } from 'node:events';
 import type { ClientHttp2Stream } from 'node:http2';
 import { createServer, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import type { GatewayRules, Target } from '../../services/service-gateway.js';
@@ -147,6 +148,7 @@ export class ImportListeners {
   /** The port is on a node's address, where other machines can reach it. */
   async #isLocal(client: string): Promise<boolean> {
     if (this.rules.isLocal(client)) return true;
+    if (Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === client))) return true;
     if (this.#unknownClients >= UNKNOWN_CLIENTS_MAX) return false;
     this.#unknownClients++;
     for (let ms = 0; ms < UNKNOWN_CLIENT_MS && !this.rules.isLocal(client); ms += POLL_MS)

@@ -23,6 +23,8 @@ export class PeerSessions {
   readonly #current = new Map<string, Promise<ClientHttp2Session>>();
   /** Includes those that are draining. */
   readonly #open = new Map<ClientHttp2Session, { readonly fingerprint: string; readonly idle: IdleTimer }>();
+  /** The requests that have no response yet. */
+  readonly #pending = new Set<ClientHttp2Stream>();
   #isClosed = false;
 
   constructor(
@@ -41,8 +43,9 @@ export class PeerSessions {
         return (JSON.parse(text) as unknown[]).map(String);
       });
     } catch (error) {
-      // Its connections may survive a brief outage, so they are left to finish.
+      // Its connections may survive a brief outage, so they are left to finish. New ones try another cluster.
       session.close();
+      for (const stream of this.#pending) if (stream.session === session) stream.destroy();
       const isRefused = (error as Error).message === 'closed' || 'code' in (error as Error);
       throw new Error(
         isRefused
@@ -74,6 +77,7 @@ export class PeerSessions {
     read: (stream: ClientHttp2Stream) => Promise<T>,
   ): Promise<T> {
     const stream = session.request(headers, { waitForTrailers: headers[':method'] === 'POST' });
+    this.#pending.add(stream);
     this.#open.get(session)?.idle.touch();
     const timer = this.clock.after(withinMs, () => stream.destroy(new Error('no response')));
     try {
@@ -88,6 +92,7 @@ export class PeerSessions {
       throw error;
     } finally {
       timer.cancel();
+      this.#pending.delete(stream);
     }
   }
 

@@ -27,6 +27,8 @@ export interface NodeNeeds {
   /** NodePorts, load balancer addresses and external IPs. */
   readonly frontends?: readonly ExposedFrontend[] | undefined;
   readonly healthChecks?: readonly Endpoint[] | undefined;
+  /** Where the gateway of multi-cluster Services listens. */
+  readonly gateway?: readonly ExposedFrontend[] | undefined;
   readonly isMultiNode?: boolean | undefined;
   /** Undefined until the control plane has listed the other nodes. */
   readonly peers?: PeerNeeds | undefined;
@@ -43,7 +45,7 @@ interface PeerNeeds {
 const DNS_PORT = 53;
 
 export function nodeRules(needs: NodeNeeds): readonly FirewallRule[] {
-  const { pods = [], peers, api, kubelet, ingress = [], healthChecks = [] } = needs;
+  const { pods = [], peers, api, kubelet, ingress = [], healthChecks = [], gateway = [] } = needs;
   const allPods = coveringRanges([...pods, ...(peers?.pods ?? [])]);
   return [
     ...allPods.map((source): FirewallRule => ({ kind: 'from-pods', purpose: 'pods', source })),
@@ -55,6 +57,7 @@ export function nodeRules(needs: NodeNeeds): readonly FirewallRule[] {
       : []),
     ...ingress.flatMap(ingressRules),
     ...healthChecks.map((one) => tcpPort('health check', one)),
+    ...gateway.map((one) => ({ ...tcpPort('multi-cluster Services', one), protocol: one.protocol })),
     ...serviceRules(needs, allPods),
     ...(needs.isMultiNode && peers?.pods.length !== 0 ? peerRules(pods, allPods, peers) : []),
   ];

@@ -1,4 +1,4 @@
-/** An image with Debian's socat, nc and nslookup. It stands in for the conformance suite's two images. */
+/** An image with BusyBox, socat and OpenBSD's nc. It stands in for the conformance suite's two images. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,19 +6,15 @@ import type { BusyboxImageOptions } from '../../../node-agent/containers/local-i
 import type { Progress } from '../../../server/process/progress.js';
 import { debianRoot } from '../../platforms/debian-root.js';
 
-/** BusyBox's shell would run its own nc and nslookup. */
+/** BusyBox's shell would run its own nc. */
 const PROGRAMS = {
   '/opt/bin/sh': '/bin/dash',
   '/opt/bin/socat': '/usr/bin/socat',
   '/opt/bin/nc': '/bin/nc.openbsd',
-  '/opt/bin/nslookup': '/usr/bin/nslookup',
 };
 
 export async function networkTools(progress: Progress): Promise<BusyboxImageOptions> {
-  const root = await debianRoot(
-    { suite: 'bookworm', packages: ['socat', 'netcat-openbsd', 'bind9-dnsutils'] },
-    progress,
-  );
+  const root = await debianRoot({ suite: 'bookworm', packages: ['socat', 'netcat-openbsd'] }, progress);
   const inRoot = (...command: string[]) => execFileSync('chroot', [root, ...command], { encoding: 'utf8' });
   const libraries = inRoot('ldd', ...Object.values(PROGRAMS)).match(/\/\S+(?= \(0x)/g) ?? [];
   const sources = { ...Object.fromEntries(libraries.map((library) => [library, library])), ...PROGRAMS };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { type KubectlSession, until } from '../../harness/kubectl-session.js';
 import type { Federation, Part } from '../federation.js';
-import type { LabCluster } from '../lab-cluster.js';
+import { API_PORT, type LabCluster } from '../lab-cluster.js';
 import { networkTools } from '../mcs/network-tools.js';
 import { MEMBERS } from '../shop.js';
 
@@ -17,6 +17,12 @@ const SERVE = `trap exit TERM
   socat TCP-LISTEN:8080,fork,reuseaddr SYSTEM:'cat /cluster' &
   socat UDP-RECVFROM:8080,fork SYSTEM:'cat >/dev/null; cat /cluster' &
   socat -t 30 TCP-LISTEN:8081,fork,reuseaddr EXEC:sha1sum & wait`;
+
+/** Troupe must open all else that it needs. */
+const FIREWALL = `for match in '-i lo' '-m conntrack --ctstate ESTABLISHED,RELATED' '-p tcp --dport ${API_PORT}'; do
+    iptables -A INPUT $match -j ACCEPT
+  done
+  iptables -P INPUT DROP`;
 
 const ports = [
   { name: 'name', port: 80, targetPort: 8080 },
@@ -97,9 +103,15 @@ async function checkProtocols(client: Client): Promise<void> {
 async function checkStrangers(federation: Federation, { kubectl, cluster }: Client): Promise<void> {
   const { items } = await kubectl.get('endpointslices -l multicluster.kubernetes.io/source-cluster=eu');
   const { port } = items[0].ports.find(({ name }: { name: string }) => name === 'name');
-  const request = `timeout 20 busybox nc ${cluster.address} ${port} -e sh -c 'cat >&2' 2>&1 || true`;
-  assert.match(await cluster.shell(request), /^(eu|asia)$/m, 'a node may connect');
-  assert.doesNotMatch(await federation.shell(request), /^(eu|asia)$/m, 'another machine may not');
+  const request = (host: string, number: number) =>
+    `timeout 20 busybox nc ${host} ${number} -e sh -c 'cat >&2' 2>&1 || true`;
+  const [ip] = (await kubectl.get('serviceimport/echo')).spec.ips;
+  assert.match(await cluster.shell(request(ip, 80)), /^(eu|asia)$/m, 'a node may connect');
+  assert.doesNotMatch(
+    await federation.shell(request(cluster.address, port)),
+    /^(eu|asia)$/m,
+    'another machine may not',
+  );
 }
 
 async function checkHeadless(exporter: Client, importer: Client): Promise<void> {
@@ -136,6 +148,7 @@ export const part: Part = {
     await Promise.all(members.map(addImage));
     const clients = members.map((member) => new Client(member));
     const [eu, us, asia] = clients as [Client, Client, Client];
+    await Promise.all([eu, us].map(({ cluster }) => cluster.shell(FIREWALL)));
 
     await progress.step('Exporting from eu and asia through the hub, and importing in us', async () => {
       const clusters = { matchExpressions: [{ key: 'region', operator: 'In', values: ['eu', 'asia'] }] };
@@ -161,7 +174,7 @@ export const part: Part = {
     await progress.step('A headless Service with overlapping addresses', () => checkHeadless(eu, us));
 
     await hub.powerOff();
-    await progress.step('Without the hub: losing a member, and restarting it and an importer', async () => {
+    await progress.step('Without the hub: losing a member, and restarting it', async () => {
       await us.reaches('eu', 'asia');
       await eu.cluster.powerOff();
       await Promise.all([us.reaches('asia'), asia.reaches('asia')]);
@@ -169,13 +182,20 @@ export const part: Part = {
       await Promise.all([us.reaches('eu', 'asia'), eu.reaches('eu', 'asia')]);
     });
 
-    await progress.step('Restarting the hub, and deleting the export', async () => {
+    await progress.step('Restarting the hub, leaving and joining again', async () => {
       await federation.powerOn(hub);
+      await us.cluster.troupe('federation', 'leave');
+      await us.kubectl.ok('wait serviceimport/echo service/echo-clusterset --for delete');
+      await federation.join(us.cluster);
+      await us.reaches('eu', 'asia');
+    });
+    await progress.step('Deleting the export', async () => {
       await hub.kubectl.in(NAMESPACE).ok('delete serviceexport/echo');
       for (const { kubectl } of clients)
         await kubectl.ok('wait serviceimport/echo service/echo-clusterset --for delete --timeout=60s');
       await us.reaches('failed');
     });
+    await us.cluster.shell('iptables -P INPUT ACCEPT');
     await Promise.all([hub, us.cluster].map(({ kubectl }) => kubectl.ok(`delete namespace ${NAMESPACE} --wait=false`)));
   },
 };
