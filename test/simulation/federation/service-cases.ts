@@ -67,7 +67,10 @@ export const serviceCases: Readonly<Record<string, Case>> = {
     c.export('web');
     const isCurrent = () => b.inUse('web') === 'ac' && b.inUse('new') === 'a' && !b.sources('old');
     await s.until(rule, isCurrent);
+    a.member.failRequest = (verb) => (verb === 'watch' ? new Error('connection reset') : undefined);
     a.member.restartAgent();
+    await s.sleep(3_000);
+    a.member.failRequest = () => undefined;
     await s.sleep(10_000);
     s.hub.crash(60_000);
     b.member.restartAgent();
