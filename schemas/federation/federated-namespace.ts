@@ -9,7 +9,7 @@ export const PERMITTED_CLUSTERS_ANNOTATION = 'troupe.dev/permitted-clusters';
 export const HUB_ONLY_ANNOTATION = 'troupe.dev/hub-only';
 /** With the value `true`, an object takes over the one of the same name that a member already has. */
 export const ADOPT_ANNOTATION = 'troupe.dev/adopt';
-/** With the value `true` on a workload, something in each member scales it, such as KEDA. */
+/** On a workload, unless the value is `false`: something in each member scales it, such as KEDA. */
 export const MEMBER_SCALED_ANNOTATION = 'troupe.dev/member-scaled';
 
 export const isFederated = (metadata: { readonly labels?: Labels | undefined } | undefined): boolean =>

@@ -28,7 +28,7 @@ export const desiredOf = ({ kind, manifest }: Source): number =>
   Math.max(0, replicasIn(manifest, replicasPathOf(kind)) ?? (kind.custom ? 1 : 0));
 
 export const isMemberScaled = ({ object }: Source): boolean =>
-  object.metadata.annotations?.[MEMBER_SCALED_ANNOTATION] === 'true';
+  (object.metadata.annotations?.[MEMBER_SCALED_ANNOTATION] ?? 'false') !== 'false';
 
 export class Sources {
   readonly #cached = new Map<string, Promise<Source | undefined>>();

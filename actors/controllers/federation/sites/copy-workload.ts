@@ -10,6 +10,7 @@ import { WorkloadMemory } from '../allocation/workload-memory.js';
 import type { Member } from '../members.js';
 import { deliveryProblems, type ObjectResult, type ObjectState, renderFor } from '../object-plan.js';
 import { Renderer } from '../objects/renderer.js';
+import { isMemberScaled } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
 import type { Target } from '../objects/work-writes.js';
 import { reportWorkload } from '../report-workload.js';
@@ -25,7 +26,8 @@ const approvedRenderers = new WeakMap<object, Renderer>();
 export async function copyWorkload(state: CopyState, client: ResourceClient, clock: Clock): Promise<ObjectResult> {
   const { source, scope, renderer, copies, views } = state;
   const memory = new WorkloadMemory(clock);
-  const isAutoscaled = views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
+  const isAutoscaled =
+    isMemberScaled(source) || views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
   const members = [...scope.members.values()];
   const assignment: Assignment = { mode: 'Duplicate', shares: new Map(), members, isAutoscaled };
   const describe = () =>
