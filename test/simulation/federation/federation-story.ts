@@ -174,11 +174,12 @@ export class FederationStory {
     }
   }
 
-  /** A restore takes more than a minute, which gives the store a new generation. */
   async restore(backup: HubBackup): Promise<void> {
     await this.until('the hub restarts', () => this.hub.serving);
     this.count('hub restored');
-    this.hub.crash(70_000, backup);
+    const downMs = Math.max(70_000, this.hub.restoreDelayMs);
+    this.hub.crash(downMs, backup);
+    await this.sleep(downMs);
     await this.until('the hub restarts', () => this.hub.serving);
   }
 

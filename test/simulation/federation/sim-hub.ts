@@ -32,6 +32,8 @@ export class SimHub {
   #current: SimControlPlane | undefined;
   #armed: { readonly point: CrashPoint; countdown: number } | undefined;
   #lives = 0;
+  /** The minute of the clock that the store's generation has reached. Each start advances it by at least one. */
+  #generationMinute = 0;
 
   constructor(readonly world: World) {
     this.faults = new Faults(world);
@@ -54,6 +56,11 @@ export class SimHub {
 
   backup(): HubBackup {
     return { store: this.#store.backup(), objects: copyOf(this.#objects) };
+  }
+
+  /** How long a restore must wait, so that the clock gives the store a generation that it has never had. */
+  get restoreDelayMs(): number {
+    return (this.#generationMinute + 1) * 60_000 - this.world.nature.clock.now() + 1_000;
   }
 
   /** Makes the process crash the `countdown`-th time it reaches `point`. */
@@ -83,6 +90,7 @@ export class SimHub {
 
   #begin(): void {
     const life = this.world.life(`hub#${++this.#lives}`);
+    this.#generationMinute = Math.max(this.#generationMinute + 1, Math.floor(life.clock.now() / 60_000));
     if (this.#lives > 1) this.#store.reopen(life.name);
     const process = new SimControlPlane({
       life,
