@@ -2,10 +2,12 @@
  * NKeys of NATS users. A process keeps its seed and the server gets only the public key, so the server's configuration
  * contains no secrets.
  */
-import { verify } from 'node:crypto';
+import { sign, verify } from 'node:crypto';
 import { nkeys } from '@nats-io/nats-core';
 
 const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
+/** The DER of an Ed25519 private key, up to its 32 bytes (RFC 8410). */
+const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 export interface UserKey {
   /** The secret seed (`SU…`). */
@@ -26,14 +28,21 @@ export function parseUserSeed(seed: string): UserKey {
   return { seed: seed.trim(), publicKey };
 }
 
-export const signAsUser = (seed: string, data: Uint8Array): Buffer =>
-  Buffer.from(nkeys.fromSeed(new TextEncoder().encode(seed.trim())).sign(data));
+/** An NKey is the base32 of one or two prefix bytes, the Ed25519 key and a 16-bit checksum. */
+function keyBytesOf(nkey: string, prefixBytes: number): Buffer {
+  const bits = nkey.replace(/./g, (digit) => BASE32.indexOf(digit).toString(2).padStart(5, '0')).slice(8 * prefixBytes);
+  return Buffer.from(Array.from({ length: 32 }, (_, i) => Number.parseInt(bits.slice(8 * i, 8 * i + 8), 2)));
+}
+
+/** Throws if the seed is damaged. Uses OpenSSL, because the library's JavaScript blocks the process for tens of ms. */
+export function signAsUser(seed: string, data: Uint8Array): Buffer {
+  nkeys.fromSeed(new TextEncoder().encode(seed.trim()));
+  const key = Buffer.concat([PKCS8_PREFIX, keyBytesOf(seed.trim(), 2)]);
+  return sign(null, data, { key, format: 'der', type: 'pkcs8' });
+}
 
 /** Uses OpenSSL, because the library's JavaScript is too slow for a server that a whole fleet reconnects to. */
 export function isSignedByUser(publicKey: string, data: Uint8Array, signature: Uint8Array): boolean {
-  // Base32 of a prefix byte, the Ed25519 key and a 16-bit checksum.
-  const bits = publicKey.replace(/./g, (digit) => BASE32.indexOf(digit).toString(2).padStart(5, '0'));
-  const bytes = Array.from({ length: 32 }, (_, index) => Number.parseInt(bits.slice(8 * index + 8, 8 * index + 16), 2));
-  const key = { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(bytes).toString('base64url') };
+  const key = { kty: 'OKP', crv: 'Ed25519', x: keyBytesOf(publicKey, 1).toString('base64url') };
   return verify(null, data, { key, format: 'jwk' }, signature);
 }
