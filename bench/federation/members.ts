@@ -1,5 +1,5 @@
 /**
- * The members' process. Each member joins with its own token and key, and runs the real agent on its own TLS connection.
+ * The members' process. Each member joins with its own token, and runs the real agent on its own TLS connection.
  * Its cluster is a model without pods, which reports each rollout twice: as started, and as available.
  */
 import { subscribe } from 'node:diagnostics_channel';
@@ -30,6 +30,8 @@ export type MembersCommand =
 const NODES = 3;
 const POD_START_MS = 50;
 
+/** Making a key takes longer than a join, and the hub does the same work if all members share one. */
+const { seed, publicKey } = newUserKey();
 const arrivals = new Arrivals();
 const sockets: Socket[] = [];
 const ports = { clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn(), logger: silentLogger };
@@ -61,7 +63,6 @@ function rollOut(api: ModelledMember, { metadata: { namespace, name, generation 
 }
 
 async function join(place: string, caPem: string, token: MemberToken): Promise<void> {
-  const { seed, publicKey } = newUserKey();
   const { name } = await requestMembership({ place, proxy: undefined }, caPem, { ...token, publicKey });
   const api = new ModelledMember();
   const status = { allocatable: { cpu: '16', memory: '64Gi', pods: '110' } };
