@@ -6,12 +6,13 @@ import { screenSizes } from '../harness/dashboard-tab.js';
 import { HOSTILE_TEXT } from '../harness/example-applications.js';
 import { until } from '../harness/kubectl-session.js';
 import { onDashboard } from '../harness/on-dashboard.js';
+import { sized } from '../harness/test-size.js';
 import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 
 const on = await onDashboard();
 
 const PROFILES = '/apis/multicluster.x-k8s.io/v1alpha1/namespaces/troupe-federation/clusterprofiles';
-const SILENT_MEMBERS = Number(process.env['TROUPE_TEST_MEMBERS'] ?? 30);
+const SILENT_MEMBERS = sized({ short: 30, long: 1_000 });
 const row = (page: Page, name: RegExp) => page.getByRole('row', { name });
 const link = (page: Page, name: string) => page.getByRole('link', { name, exact: true });
 
