@@ -8,6 +8,7 @@ import {
   pendingOf,
 } from '../../schemas/federation/federation-report.js';
 import type { Placement } from '../../schemas/federation/placement.js';
+import { COPY_OF_ANNOTATION } from '../../schemas/federation/site-copies.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, sentence, sinceOf, timeOr } from './finding.js';
 
@@ -26,6 +27,9 @@ export function findInMember(object: KubeObject): Finding[] {
 export const withPropagation =
   (find: (workload: KubeObject) => Finding[]) =>
   (workload: KubeObject): Finding[] => {
+    // A site's copy cannot be rolled back. Its original reports the rollout, unless the site was merely offline.
+    if (workload.metadata.annotations?.[COPY_OF_ANNOTATION])
+      return find(workload).filter(({ reason }) => reason !== 'RolloutStuck');
     const condition = conditionWith(workload, 'Propagated', 'False');
     if (!condition || !isFailure(condition)) return find(workload);
     const common = { sinceMs: sinceOf(workload, condition), cause: capitalized(condition.message) };
