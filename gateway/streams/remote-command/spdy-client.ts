@@ -86,7 +86,10 @@ export class SpdyCommandClient implements RemoteCommandClient {
 
   #accept(streamType: string): ((stream: SpdyStream) => void) | undefined {
     const channel = channelNames.get(streamType);
-    if (channel === undefined || !this.#awaited.delete(channel)) return undefined;
+    // The kubelet only counts streams, so some clients request a TTY and open stderr instead of the resize stream.
+    const isStandIn = channel === streamChannel.stderr && !this.#streams.has(channel);
+    const isAwaited = this.#awaited.delete(channel ?? -1) || (isStandIn && this.#awaited.delete(streamChannel.resize));
+    if (channel === undefined || !isAwaited) return undefined;
     return (stream) => {
       this.#streams.set(channel, stream);
       if (channel === streamChannel.stdin) void this.#copyStdin(stream);

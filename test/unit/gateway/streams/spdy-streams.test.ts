@@ -156,3 +156,13 @@ test('a client that uses flow control receives no more than its window', async (
   await client.closed;
   t.is(client.seen.at(-1), 'goAway 3');
 });
+
+test('a client that requests a TTY may open stderr instead of the resize stream', async (t) => {
+  const stage = new Stage((_open, stream) => void stream.write(1, Buffer.from('out')).then(() => stream.close()));
+  const client = spdy(stage, '/exec?command=ls&stdout=true&stderr=true&tty=true', 'v4.channel.k8s.io');
+  for (const [index, streamtype] of ['error', 'stdout', 'stderr'].entries())
+    await client.open(2 * index + 1, { streamtype });
+  await client.closed;
+  t.true(client.seen.includes('data 3 out'));
+  t.true(client.seen.includes('data 5 $'), 'the client waits for the end of stderr');
+});
