@@ -81,7 +81,7 @@ export class GatewayRoutes implements GatewayRules {
     return this.deps.view.isLocal(address);
   }
 
-  /** With a client, this is rendezvous hashing: the client moves only when its own choice is gone, or a better one is new. */
+  /** With a client, this is rendezvous hashing, so that few clients move when the items change. */
   #choose<T>(items: readonly T[], idOf: (item: T) => string, client: string | undefined): T[] {
     const rankOf = (item: T) =>
       client === undefined ? this.deps.random.next() : hash('sha1', `${client} ${idOf(item)}`, 'buffer').readUInt32BE();

@@ -24,7 +24,7 @@ class Member {
   readonly gateway: TlsGateway;
   remotes: MemberGateway[] = [];
 
-  constructor(t: ExecutionContext) {
+  constructor(private readonly t: ExecutionContext) {
     const rules: GatewayRules = {
       key: () => this.key,
       isPeer: (fingerprint) => this.peers.has(fingerprint),
@@ -47,7 +47,14 @@ class Member {
   }
 
   async dial(service: string, localAddress = HOST): Promise<Socket> {
-    return connect({ host: HOST, port: await this.portOf(targetOf(service)), localAddress, allowHalfOpen: true });
+    const socket = connect({
+      host: HOST,
+      port: await this.portOf(targetOf(service)),
+      localAddress,
+      allowHalfOpen: true,
+    });
+    this.t.teardown(() => void socket.destroy());
+    return socket;
   }
 }
 
@@ -61,7 +68,9 @@ async function pair(t: ExecutionContext): Promise<[exporter: Member, importer: M
 
 async function backend(t: ExecutionContext, handle: (socket: Socket) => unknown): Promise<Backend> {
   const server = createServer({ allowHalfOpen: true }, (socket) => void handle(socket.on('error', () => {})));
-  await once(server.listen(0, HOST), 'listening');
+  const sockets: Socket[] = [];
+  t.teardown(() => sockets.forEach((socket) => socket.destroy()));
+  await once(server.on('connection', (socket) => sockets.push(socket)).listen(0, HOST), 'listening');
   t.teardown(() => void server.close());
   return { address: HOST, port: (server.address() as AddressInfo).port };
 }
@@ -97,6 +106,7 @@ test('a large response arrives whole although the server closes at once', async 
   const [exporter, importer] = await pair(t);
   const page = 'x'.repeat(5_000_000);
   exporter.exports.set('shop/web', [await backend(t, (socket) => socket.resume().end(page))]);
+  await importer.portOf(targetOf('shop/web')); // Calls that bind must not overlap.
   const lengths = await Promise.all(
     [0, 1, 2].map(async () => (await text((await importer.dial('shop/web')).end())).length),
   );

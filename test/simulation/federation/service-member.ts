@@ -17,7 +17,7 @@ const refOf = (apiVersion: string, kind: string, name: string) => ({
 });
 const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: APPS } };
 
-export class ServiceMember {
+class ServiceMember {
   /** Other members cannot reach the gateway. */
   isBlocked = false;
   /** The Services that a user has ever withdrawn here, and `*` if the operator has restricted or removed the member. */
