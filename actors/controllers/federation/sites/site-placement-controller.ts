@@ -29,7 +29,9 @@ export class SitePlacementController implements Controller {
     const namespaces = await context.views.of(namespacesView);
     this.#context = context;
     context.watch(namespaces, ({ metadata }) => (!this.#placer && isForSites(metadata) ? [OPEN] : []));
-    this.#leave = this.kinds.onChange(() => void (this.#placer && context.enqueue(OPEN)));
+    this.#leave = this.kinds.onChange(() => {
+      if (this.#placer) context.enqueue(OPEN);
+    });
   }
 
   stop(): void {
