@@ -85,4 +85,17 @@ export const changeCases: Readonly<Record<string, Case>> = {
     await s.rolledOut('web');
     s.expect(rule, s.running('web', 'v2'), [3, 1]);
   },
+
+  async 'the first member that reconnects to a restarted hub does not win everything'(s, rule) {
+    const [, ...late] = await s.join(10, {}, {}, {});
+    await s.place(DIVIDE);
+    await s.run('Deployment', 'web', 3);
+    await s.untilRunning(rule, 'web', [1, 1, 1]);
+    s.hub.crash();
+    for (const member of late) member.isCut = true;
+    await s.patch('Deployment', 'web', { spec: { replicas: 6 } });
+    await s.sleep(10_000);
+    for (const member of late) member.isCut = false;
+    await s.untilRunning(rule, 'web', [2, 2, 2]);
+  },
 };

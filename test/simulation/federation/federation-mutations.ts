@@ -103,6 +103,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a restarted agent forgets what it withholds', 'member-agent/accepted-works.js', 'this.#withheld.size > 0', 'false'],
   ['a workload ignores where its claim is', WHOLE, 'homes.every(', 'homes.slice(0, 0).every('],
   ['the first auction does not wait', DIVISION, 'memory.retries < QUORUM_RETRIES', 'false'],
+  ['a restarted hub does not wait for bids', DIVISION, 'auctions.isStarting', 'false'],
   [
     "a silent member's pods do not count for an autoscaler",
     'actors/controllers/autoscaling/divided-metrics.js',

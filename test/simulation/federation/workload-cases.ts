@@ -141,6 +141,7 @@ export const workloadCases: Readonly<Record<string, Case>> = {
   async 'the first auction waits for a slow member'(s, rule) {
     const [a] = await s.join(10, {}, {});
     await s.place(DIVIDE);
+    await s.sleep(35_000); // A hub that has just started waits anyway.
     let failures = 0;
     a.failRequest = (verb) => (verb === 'dryRun' && failures++ === 0 ? new Error('timeout') : undefined);
     await s.run('Deployment', 'web', 4);

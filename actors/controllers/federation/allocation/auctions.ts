@@ -9,6 +9,7 @@ import {
   RESERVATION_TTL_MS,
   type RestoredReservation,
 } from '../../../../schemas/federation/bid.js';
+import { MEMBER_SILENCE_MS } from '../../../../schemas/messages/member-link.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
 import { messageOf } from '../../write-errors.js';
 import { quote } from '../problems.js';
@@ -59,12 +60,20 @@ export class Auctions {
   readonly #committed = new Map<string, Reservations>();
   /** By member, changes with each `expectUnbid`. */
   readonly #unbid = new Map<string, number>();
+  readonly #startedMs: number;
   #count = 0;
 
   constructor(
     private readonly members: MemberBids,
     private readonly clock: Clock,
-  ) {}
+  ) {
+    this.#startedMs = clock.monotonic();
+  }
+
+  /** After a restart of the hub, members count as reachable for this long, although they have yet to reconnect. */
+  get isStarting(): boolean {
+    return this.clock.monotonic() - this.#startedMs < MEMBER_SILENCE_MS;
+  }
 
   expect(workload: string, member: string): void {
     this.#outstanding.set(member, (this.#outstanding.get(member) ?? new Set<string>()).add(workload));

@@ -143,9 +143,11 @@ export class ReplicaDivision implements ShareContext {
     const inputs = [source.object.metadata.generation, wanted, ...offer.bidders.map(({ name }) => name)].join();
     if (!memory.mayHoldAuction(inputs)) return { shares, problems: unplaced(wanted) };
     const auction = await auctions.hold(source.id, { ...offer, count, isWhole: false });
-    // Running replicas never move, so a member that misses the first auction would stay empty. Its first bid is slow.
-    const isPremature = auction.bids.size < offer.bidders.length * QUORUM && memory.retries < QUORUM_RETRIES;
-    if (isPremature && shares.size === 0) return { shares, auction: auction.close(new Map()), problems: [] };
+    // Running replicas never move, so a member that misses an auction would stay short. Its first bid is slow, and after
+    // an outage of the hub the first member to reconnect would win everything.
+    const mayWait = auctions.isStarting || (shares.size === 0 && memory.retries < QUORUM_RETRIES);
+    if (mayWait && auction.bids.size < offer.bidders.length * QUORUM)
+      return { shares, auction: auction.close(new Map()), problems: this.#problems };
     const seats = [...new Set([...shares.keys(), ...auction.bids.keys()])].map((name) => {
       const [share, bid] = [shares.get(name) ?? { name, replicas: 0, weight: 0 }, auction.bids.get(name)];
       const replicas = share.replicas - (moves.find(({ from }) => from === name)?.count ?? 0);
