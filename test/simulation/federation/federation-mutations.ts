@@ -110,12 +110,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'absentOf(share)',
     '[]',
   ],
-  [
-    'members autoscale divided replicas',
-    `${HUB}allocation/assignment.js`,
-    'const isAutoscaled = mode !==',
-    'const isAutoscaled = true !==',
-  ],
+  ['members autoscale divided replicas', `${HUB}allocation/assignment.js`, 'mode !==', 'true !=='],
   [
     'a custom workload is always duplicated',
     'schemas/federation/propagated-types.js',
