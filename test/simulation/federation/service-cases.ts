@@ -131,6 +131,9 @@ export const serviceCases: Readonly<Record<string, Case>> = {
       30_000,
     );
     s.expect(rule, c.inUse('db'), '');
+    const { commits } = s.hub;
+    for (let change = 1; change <= 100; change++, await s.sleep(150)) a.setReady('db', change % 2 === 0);
+    s.expect("a member's commits at the hub are bounded", s.hub.commits - commits <= 55, true);
     await s.cut(a.member);
     await s.holdsFor(10_000, rule, () => b.inUse('db') === 'a');
     a.isBlocked = true;

@@ -124,7 +124,7 @@ class ServiceMember {
     const labels = slices.map(({ metadata }) => metadata.labels ?? {});
     return labels
       .flatMap((one) =>
-        one['troupe.dev/service-import'] === name ? [one['multicluster.kubernetes.io/source-cluster']] : [],
+        one['troupe.dev/service-import'] === name ? [one['multicluster.kubernetes.io/source-cluster']!] : [],
       )
       .sort()
       .join('');
@@ -142,7 +142,10 @@ class ServiceMember {
     return {
       newKey: () => ({ certificatePem: 'public', keyPem: 'private', fingerprint: `${this.name}${++this.#keys}` }),
       addressToward: async (node) => node,
-      serve: async () => (this.#isServing = true) && 61_000,
+      serve: async () => {
+        this.#isServing = true;
+        return 61_000;
+      },
       listen: async (_, __, targets) => targets.map((___, index) => 62_000 + index),
       probe: async ({ fingerprint }) => {
         const peer = this.all.find((one) => one.#isServing && one.#rules!.key().fingerprint === fingerprint);

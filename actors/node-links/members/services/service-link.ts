@@ -1,5 +1,7 @@
 /** Stores one member's exports under its own name, and serves it the feed of its peers. */
 import type { ActorContext } from '../../../../runtime/actor/actor.js';
+import { sleep } from '../../../../runtime/process/clock.js';
+import { TokenBuckets } from '../../../../runtime/process/token-buckets.js';
 import { askMember } from '../../../../runtime/reconcile/ask-member.js';
 import { customResourceDefinition } from '../../../../schemas/custom/custom-resource-definition.js';
 import { ServiceUnavailableError, StatusError, TooManyRequestsError } from '../../../../schemas/errors.js';
@@ -24,6 +26,8 @@ import { idOf, type ServiceRecords } from './service-records.js';
 /** A member that is further behind gets a snapshot instead. */
 const WAITING_MAX = 64;
 const REPLY_CHARS_MAX = 256 * 1_024;
+/** Each change of a record or a scope costs the hub work for many peers. A request beyond this rate waits. */
+const CHANGE_RATE = { perSecond: 2, burst: 20 };
 /** No digest equals this, so the member writes its record again. */
 const UNCONFIRMED = '?';
 
@@ -34,12 +38,14 @@ export class ServiceLink {
   #isSyncing = false;
   /** The agent has been notified of a change, and has not asked for it yet. */
   #isNotified = false;
+  readonly #budget: TokenBuckets;
   readonly stop: () => void;
 
   constructor(
     private readonly self: ActorContext,
     private readonly records: ServiceRecords,
   ) {
+    this.#budget = new TokenBuckets(CHANGE_RATE, 1, self.clock);
     this.stop = records.onChange((member) => this.#handleChange(member));
   }
 
@@ -53,6 +59,8 @@ export class ServiceLink {
     if (this.#isSyncing) throw new TooManyRequestsError('the previous request is still in progress');
     this.#isSyncing = true;
     try {
+      while ((record || scope) && !this.#budget.tryAcquire(''))
+        await sleep(this.self.clock, 1_000 / CHANGE_RATE.perSecond);
       const [type] = await Promise.all([this.records.load(), this.records.loadRules()]);
       if (record) await this.#write(record, profile);
       // A link that has just moved must not serve an older state than its predecessor did.
