@@ -38,7 +38,9 @@ export class FederationController implements Controller {
     this.#context = context;
     context.watch(namespaces, ({ metadata }) => (!this.#hub && isFederated(metadata) ? [OPEN] : []));
     // Works outlive the last federated namespace until its members have carried out the tombstones.
-    const open = () => void ((this.#hub || kinds.byType(WORK_TYPE)) && context.enqueue(OPEN));
+    const open = () => {
+      if (this.#hub || kinds.byType(WORK_TYPE)) context.enqueue(OPEN);
+    };
     this.#leave = kinds.onChange(open);
     open();
   }
