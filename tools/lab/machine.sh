@@ -44,6 +44,8 @@ plug_in() {
   mount -t tmpfs tmpfs /run
   mount -t tmpfs tmpfs /dev/shm # libfaketime names its semaphores by process id, which repeats between machines.
   busybox ip link add eth0 type veth
+  # The same at each boot, as on a real machine. Otherwise the others' ARP caches would cut it off for up to a minute.
+  busybox ip link set eth0 address "$(printf '02:00:%02x:%02x:%02x:%02x' $(echo "$LAB_ADDRESS" | tr . ' '))"
   busybox ip link set veth0 name "$LAB_NAME"
   # The kernel may not yet have removed the previous boot's veth device, which has the same name.
   in_lab ip link delete "$LAB_NAME" 2> /dev/null || :
