@@ -49,7 +49,7 @@ export class Hub {
     return cpuMicros(this.server.pid) / 1_000;
   }
 
-  /** Of all types, without the Leases that the hub renews for itself. */
+  /** Counts the commits of all types, except for the Leases that the hub renews for itself. */
   async commits(): Promise<number> {
     this.#metricsPath ??= /\/metrics\/hosts\/[^/"]+/.exec(await this.#text('/metrics/targets'))![0];
     const leases = async () => {

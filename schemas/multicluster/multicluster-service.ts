@@ -83,10 +83,10 @@ export const serviceLimits = {
   exportsMax: 500,
   exportCharsMax: 400_000,
   portsMax: 100,
-  /** Of one headless export. More would not fit into a DNS response. */
+  /** The limit for one headless export. More would not fit into a DNS response. */
   endpointsMax: 250,
   slicesMax: 20,
-  /** Of exported labels, and of exported annotations. */
+  /** The limit for exported labels, and separately for exported annotations. */
   metadataCharsMax: 8_192,
   addressesMax: 4,
   podRangesMax: 64,

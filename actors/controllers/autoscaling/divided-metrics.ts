@@ -47,7 +47,7 @@ export interface DividedTarget {
 export interface DividedMeasurement {
   readonly pods: readonly MeteredPod[];
   readonly usages: ReadonlyMap<string, PodUsage>;
-  /** Of the Pods and Object metrics. An External metric does not belong to a member, so the hub reads it. */
+  /** The responses for Pods and Object metrics. External metrics belong to no member, so the hub reads them. */
   readonly responses: ReadonlyMap<IMetricSpec, AdapterResponse>;
   /** Names a member whose metrics are missing, and why. */
   readonly warning: string | undefined;

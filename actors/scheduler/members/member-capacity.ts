@@ -14,7 +14,7 @@ import { compiledDefault } from '../profiles/compiled-profile.js';
 
 export interface MemberState {
   readonly nodes: readonly Node[];
-  /** Of all namespaces, including finished pods. */
+  /** The pods in all namespaces, including finished ones. */
   readonly pods: readonly Pod[];
   /** Those of the workload's namespace. Others are ignored. */
   readonly quotas: readonly ResourceQuota[];

@@ -13,7 +13,7 @@ async function imagesOf(shop: Shop, member: LabCluster): Promise<string[]> {
   return [...new Set(images.split(' '))].sort();
 }
 
-/** The pods of version 2 become ready only when told, so each stage lasts until it has been inspected. */
+/** The pods of version 2 become ready only when a file exists, so each stage lasts until it has been inspected. */
 async function rollOut(shop: Shop, stages: readonly LabCluster[], oldPods: readonly string[]): Promise<void> {
   await shop.addVersion(2, { isReady: false });
   await shop.kubectl.ok('set image deployment/web web=shop:2');
