@@ -4,15 +4,15 @@
  */
 const manySlots = 64;
 const fewSlots = 8;
-const busyTypes = new Set(['pods', 'events', 'leases.coordination.k8s.io', 'works.multicluster.x-k8s.io']);
+const busyTypes = new Set(['pods', 'events', 'leases.coordination.k8s.io']);
 const controllerPrefix = 'controller-';
 
 /** Returns the actor type of a controller. It has one shard, unless it is sharded by namespace (Placement). */
 export const controllerType = (name: string): string => controllerPrefix + name;
 
 export function slotsOf(type: string): number {
-  if (busyTypes.has(type)) return manySlots;
-  return type.startsWith(controllerPrefix) || isThirdPartyType(type) ? 1 : fewSlots;
+  if (type.startsWith(controllerPrefix) || isThirdPartyType(type)) return 1;
+  return busyTypes.has(type) ? manySlots : fewSlots;
 }
 
 /**
