@@ -66,6 +66,8 @@ test('controllers that share state share a shard, and every other controller has
       // Both use one service account. The second removes the finalizer from pods whose Job is gone.
       ['job-controller', 'job-controller'],
       ['node-controller', 'taint-eviction-controller', 'site-eviction-controller'],
+      // A new shard would make hosts of earlier releases disagree on the list of shards.
+      ['validatingadmissionpolicy-status-controller', 'site-placement-controller'],
     ],
   );
   const names = groups.flatMap((group) => [...new Set(group)]);
