@@ -43,7 +43,9 @@ export class FederationAudit {
       if (before && (!object || object.metadata.deletionTimestamp)) this.#deletedAtHub.add(idOf(before));
       if (!object) return;
       if (type === WORK_TYPE) this.#checkWork(object as Work);
-      if (type === 'pods') this.#broken('the hub runs nothing of a federated namespace', object.metadata.name);
+      // Admission rejects the pods, so a controller that tries to create them leaves only an Event.
+      if (type === 'pods' || (type === 'events' && object['reason'] === 'FailedCreate'))
+        this.#broken('the hub runs nothing of a federated namespace', object.metadata.name);
       if (type === CLUSTER_PROFILE_TYPE && object.metadata.annotations?.['troupe.dev/fenced'])
         this.#fenced.add(object.metadata.name);
       const isBroken = type === 'deployments.apps' && imageOf(object) === BAD_IMAGE && object['spec'].replicas > 0;
