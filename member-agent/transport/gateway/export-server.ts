@@ -20,6 +20,7 @@ import {
   sessionOptions,
   splice,
   targetOf,
+  tcpOptions,
   tunnelLimits,
 } from './tunnel-protocol.js';
 
@@ -32,13 +33,7 @@ const HANDSHAKE_MS = 10_000;
 const RESETS = { streamResetBurst: 100_000, streamResetRate: 100_000 };
 
 async function connectTo({ address, port }: Backend): Promise<Socket | undefined> {
-  const options = {
-    allowHalfOpen: true,
-    noDelay: true,
-    keepAlive: true,
-    keepAliveInitialDelay: tunnelLimits.keepAliveMs,
-  };
-  const socket = connect({ host: address, port, timeout: tunnelLimits.attemptMs, ...options });
+  const socket = connect({ host: address, port, timeout: tunnelLimits.attemptMs, ...tcpOptions });
   socket.on('timeout', () => socket.destroy(new Error('timed out'))).on('error', () => {});
   return once(socket, 'connect').then(
     () => socket.removeAllListeners('timeout'),

@@ -11,7 +11,7 @@ import { receiveDatagrams, sendDatagram } from './datagrams.js';
 import { bindFreePort } from './free-port.js';
 import { IdleTimer } from './idle-timer.js';
 import type { PeerSessions } from './peer-sessions.js';
-import { pathOf, splice, tunnelLimits } from './tunnel-protocol.js';
+import { pathOf, splice, tcpOptions, tunnelLimits } from './tunnel-protocol.js';
 
 /** A new pod may connect before the API has its address. */
 const UNKNOWN_CLIENT_MS = 3_000;
@@ -61,13 +61,7 @@ export class ImportListeners {
   }
 
   async #bindTcp(address: string, port: number, target: Target): Promise<Listener> {
-    const options = {
-      allowHalfOpen: true,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: tunnelLimits.keepAliveMs,
-    };
-    const server = createServer(options, (socket) => void this.#accept(socket, address, target));
+    const server = createServer(tcpOptions, (socket) => void this.#accept(socket, address, target));
     await once(server.on('error', () => {}).listen(port, address), 'listening');
     return { port, close: () => void server.close() };
   }

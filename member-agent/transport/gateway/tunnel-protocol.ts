@@ -25,6 +25,14 @@ export const tunnelLimits = {
   keepAliveMs: 30_000,
 } as const;
 
+/** The options of the connections to clients and to endpoints. */
+export const tcpOptions = {
+  allowHalfOpen: true,
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: tunnelLimits.keepAliveMs,
+} as const;
+
 export const sessionOptions: SessionOptions = {
   maxSessionMemory: (tunnelLimits.connectionsMax * tunnelLimits.streamWindowBytes) / 1e6,
   settings: { initialWindowSize: tunnelLimits.streamWindowBytes, enablePush: false },
