@@ -24,7 +24,7 @@ export const memberName = (index: number): string => `member-${index}`;
 export const labelsOfMember = (index: number) => ({ region: `region-${index % REGIONS}` });
 export const replicasOf = ({ reach }: Workload): number => (reach === 'divided' ? 6 : 2);
 
-/** Of each hundred namespaces, one goes to all members, nine are divided, and ninety go to a few. */
+/** 1% of the namespaces go to all members, 9% are divided, and 90% go to a few members. */
 const reachOf = (index: number): Reach =>
   index % 100 === 0 ? 'all' : index % 10 === 1 && index % 100 < 90 ? 'divided' : 'few';
 
