@@ -22,6 +22,8 @@ import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.j
 import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
+import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
+import { allocationWriters, federatedDeletion } from './plugins/federated-workloads.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
@@ -30,6 +32,7 @@ import { namespaceLifecycle } from './plugins/namespace-lifecycle.js';
 import { nodeDeclaredFeatureValidator } from './plugins/node-declared-feature-validator.js';
 import { nodeRestriction } from './plugins/node-restriction.js';
 import { persistentVolumeClaimResize } from './plugins/persistent-volume-claim-resize.js';
+import { placementRules } from './plugins/placement-rules.js';
 import { podResizeValidator } from './plugins/pod-resize-validator.js';
 import { podSecurity } from './plugins/pod-security.js';
 import { podTopologyLabels } from './plugins/pod-topology-labels.js';
@@ -77,6 +80,11 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
   const manifests = choice?.manifests;
   const all = [
     namespaceLifecycle,
+    federatedNamespaces(authorizer),
+    federatedPods(lookup),
+    federatedDeletion(lookup),
+    allocationWriters(authorizer),
+    placementRules({ lookup, kinds, authorizer }),
     enforced(limitRanger(caches)),
     certificateRequester,
     helmRollbackRequester,
@@ -88,20 +96,20 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     priorityPlugin(lookup),
     defaultPriorityClass(lookup),
     defaultTolerationSeconds,
-    defaultStorageClass(lookup),
+    unlessFederated(lookup, defaultStorageClass(lookup)),
     storageObjectInUseProtection,
-    persistentVolumeClaimResize(lookup),
+    unlessFederated(lookup, persistentVolumeClaimResize(lookup)),
     runtimeClassPlugin(lookup),
     certificateSubjectRestriction,
-    defaultIngressClass(lookup),
+    unlessFederated(lookup, defaultIngressClass(lookup)),
     podTopologyLabels(lookup),
     nodeDeclaredFeatureValidator(lookup),
     podResizeValidator(lookup),
     deviceAdminAccess(lookup),
     claimStatusPermissions(authorizer),
-    unenforcedPolicyWarning(lookup),
-    unservedIngressWarning(lookup),
-    unusedCniWarning(lookup),
+    unlessFederated(lookup, unenforcedPolicyWarning(lookup)),
+    unlessFederated(lookup, unservedIngressWarning(lookup)),
+    unlessFederated(lookup, unusedCniWarning(lookup)),
     droppedSourceWarning,
     enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
     enforced(mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),

@@ -20,7 +20,7 @@ import { MemoryBus } from './memory-bus.js';
 import { Responder } from './nats/responder.js';
 import { Requester } from './nats/requester.js';
 import { type ConnectOptions, connectNats } from './nats/connect.js';
-import { Connection, type ProblemListener } from './nats/connection.js';
+import { type Connection, type ProblemListener, ServerConnection } from './nats/connection.js';
 import { natsLimits } from './nats/limits.js';
 import { PacedReceiver } from './nats/paced-receiver.js';
 import { PacedSender } from './nats/paced-sender.js';
@@ -66,7 +66,7 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
 }
 
 async function connectProcess(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
-  return new Connection(await connectNats(options, options.random), options.clock, onProblem);
+  return new ServerConnection(await connectNats(options, options.random), options.clock, onProblem);
 }
 
 /** The longest delay of a timer. The NATS client has no option that turns its pings off. */
@@ -76,7 +76,7 @@ const NEVER_MS = 2 ** 31 - 1;
 async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
   const { clock, random, reconnectPolicy = new ReconnectPolicy(clock, random) } = options;
   const nats = await connectNats({ ...options, reconnectPolicy, pingIntervalMs: NEVER_MS }, random);
-  const connection = new Connection(nats, clock, onProblem, options.pingIntervalMs ?? natsLimits.agentProbeMs);
+  const connection = new ServerConnection(nats, clock, onProblem, options.pingIntervalMs ?? natsLimits.agentProbeMs);
   reconnectPolicy.setConnected(true);
   connection.onConnection((isConnected) => reconnectPolicy.setConnected(isConnected));
   return connection;
@@ -84,6 +84,10 @@ async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem:
 
 type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
   readonly onProblem: (message: string) => void;
+  /** Replaces `natsLimits.assemblyBytesMax`. */
+  readonly incomingBytesMax?: number | undefined;
+  /** Whether large requests to agents are paced too. Those of agents always are. */
+  readonly pacesRequests?: boolean;
 };
 
 export class NatsBus implements Bus {
@@ -106,18 +110,19 @@ export class NatsBus implements Bus {
     private readonly subjects: WireSubjects,
     private readonly dependencies: NatsBusDependencies,
   ) {
-    const { clock, random, turn, onProblem } = dependencies;
+    const { clock, random, turn, onProblem, incomingBytesMax, pacesRequests } = dependencies;
     const nextTransferId = () => `${subjects.instanceId}.${++this.#transfers}`;
-    this.#pacedReceiver = new PacedReceiver(connection, subjects, clock);
-    const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem);
+    this.#pacedReceiver = new PacedReceiver(connection, subjects, clock, incomingBytesMax);
+    const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem, incomingBytesMax);
     const subscribeToReplies = (pattern: string) => this.#subscribeToReplies(pattern);
     const paced = new PacedSender({ connection, subjects, clock, subscribeToReplies });
     this.#paced = paced;
     this.#local = new MemoryBus(clock);
     this.#receiver = receiver;
-    this.#requester = new Requester({ connection, subjects, paced, clock, turn, nextTransferId, subscribeToReplies });
+    const sending = { connection, subjects, paced, turn, nextTransferId };
+    this.#requester = new Requester({ ...sending, clock, subscribeToReplies, pacesRequests });
     const home = subjects.role === 'host' ? subjects.home() : undefined;
-    const responder = new Responder({ connection, subjects, paced, turn, nextTransferId, onProblem, home });
+    const responder = new Responder({ ...sending, onProblem, home });
     this.#servers = new WireServers(receiver, subjects, responder);
     if (home) this.#servers.serveHome(home, (subject) => this.#shardHandler(subject) ?? notServedHandler(subject));
     this.#events = new WireEvents(receiver, subjects, this.#localEvents);

@@ -24,6 +24,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
     'run',
     'reset',
   ],
+  'Multi-cluster commands:': ['federation'],
   'Backup and recovery commands:': ['backup', 'restore', 'store'],
   'Security commands:': ['user', 'access', 'certs'],
   'Troubleshooting commands:': [

@@ -81,7 +81,11 @@ import { VolumeBindingController } from './storage/volume-binding-controller.js'
 import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
 import { LogSinkController } from './log-sinks/log-sink-controller.js';
 import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
+import { MemberAgentController, type RunMemberAgent } from './membership/member-agent-controller.js';
 import { HelmController } from './helm/helm-controller.js';
+import { FederationController, type FederationPorts } from './federation/federation-controller.js';
+import { SitePlacementController } from './federation/sites/site-placement-controller.js';
+import { OutsideFederation } from './namespaces/outside-federation.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -124,8 +128,14 @@ export interface ControllerRegistryDependencies {
   readonly logSinks?: SinkLookup;
   /** Without it, HelmCharts and HelmRollbacks are ignored. */
   readonly helm?: OpenHelmSession | undefined;
+  /** Without it, the cluster needs an external agent to be a member of a federation. */
+  readonly memberAgent?: RunMemberAgent | undefined;
+  /** Without it, the objects of federated namespaces are sent to no member. */
+  readonly federation?: FederationPorts;
 }
 
+const local = (controller: Controller, copiedType?: string): Controller =>
+  new OutsideFederation(controller, copiedType);
 const byNamespace = (create: ControllerShard['create']): ControllerShard => new ControllerShard(create, true);
 
 /** Each controller has its own shard, except for those that must run together. */
@@ -135,14 +145,17 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
   const { sites, explainPlacement, imagePullsMax, helm } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
-    byNamespace(() => [new WorkloadController(replicaSetWorkload)]),
-    byNamespace(() => [new WorkloadController(replicationControllerWorkload)]),
-    new ControllerShard(() => [new WorkloadController(daemonSetWorkload), new PullSlotController(imagePullsMax)]),
-    byNamespace(() => [new WorkloadController(statefulSetWorkload)]),
-    byNamespace(() => [new WorkloadController(jobWorkload), new JobOrphansController()]),
+    byNamespace(() => [local(new WorkloadController(replicaSetWorkload), 'replicasets.apps')]),
+    byNamespace(() => [local(new WorkloadController(replicationControllerWorkload), 'replicationcontrollers')]),
+    new ControllerShard(() => [
+      local(new WorkloadController(daemonSetWorkload), 'daemonsets.apps'),
+      new PullSlotController(imagePullsMax),
+    ]),
+    byNamespace(() => [local(new WorkloadController(statefulSetWorkload), 'statefulsets.apps')]),
+    byNamespace(() => [local(new WorkloadController(jobWorkload), 'jobs.batch'), new JobOrphansController()]),
     byNamespace(() => [new TtlAfterFinishedController()]),
-    new ControllerShard(() => [new CronJobController()]),
-    byNamespace(() => [new DeploymentController()]),
+    new ControllerShard(() => [local(new CronJobController(), 'cronjobs.batch')]),
+    byNamespace(() => [local(new DeploymentController(), 'deployments.apps')]),
     new ControllerShard(() => [new NamespaceController(namespaceGuards, kinds, new RemoteContent(apis, servers))]),
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
     new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
@@ -164,9 +177,18 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       ];
     }),
     new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
-    byNamespace(() => [new DisruptionController(kinds)]),
+    byNamespace(() => [local(new DisruptionController(kinds))]),
     byNamespace(() => [
-      new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics)),
+      new OutsideFederation(
+        new PodAutoscaler(
+          kinds,
+          usage,
+          new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics),
+          dependencies.federation?.bids,
+        ),
+        'horizontalpodautoscalers.autoscaling',
+        dependencies.federation !== undefined,
+      ),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),
     new ControllerShard(() => [
@@ -177,17 +199,17 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     byNamespace(() => [new ClaimProtectionController(), new UnusedClaimsController()]),
     new ControllerShard(() => [new VolumeProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
-    new ControllerShard(() => [balancerController(balancerPool)]),
-    new ControllerShard(() => [new IngressController(records)]),
+    new ControllerShard(() => [local(balancerController(balancerPool))]),
+    new ControllerShard(() => [local(new IngressController(records))]),
     new ControllerShard(() => [new GatewayController(kinds, records, balancerPool === 'off' ? [] : balancerPool)]),
-    new ControllerShard(() => [new VolumeBindingController()]),
+    new ControllerShard(() => [local(new VolumeBindingController(), 'persistentvolumeclaims')]),
     new ControllerShard(() => [new AttachDetachController()]),
     byNamespace(() => [new EphemeralClaimsController(), resourceClaimController()]),
     new ControllerShard(() => [new DefaultClassController(records)]),
-    new ControllerShard(() => [new DirectoryProvisioner(directories)]),
-    byNamespace(() => [new EndpointSliceController()]),
-    byNamespace(() => [new EndpointsController()]),
-    byNamespace(() => [new MirroringController()]),
+    new ControllerShard(() => [local(new DirectoryProvisioner(directories), 'persistentvolumeclaims')]),
+    byNamespace(() => [local(new EndpointSliceController())]),
+    byNamespace(() => [local(new EndpointsController())]),
+    byNamespace(() => [local(new MirroringController())]),
     byNamespace(() => [new QuotaController(kinds)]),
     new ControllerShard(() => [new SecretTokensController(tokens, dependencies.caCertificatePem)]),
     new ControllerShard(() => [new UnusedTokensController()]),
@@ -205,6 +227,9 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       new PolicyStatusController(kinds),
       ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
       ...(helm ? [new HelmController({ kinds, guards: namespaceGuards, openSession: helm })] : []),
+      ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
+      new SitePlacementController(kinds),
+      ...(dependencies.memberAgent ? [new MemberAgentController(dependencies.memberAgent)] : []),
     ]),
   ];
 }

@@ -15,7 +15,8 @@ import { findSettingsPluginProblem } from '../../server/flags/network-plugin-fla
 import { Progress } from '../../server/process/progress.js';
 import { parseServiceRangeFlag } from '../../server/control-plane/service-ranges.js';
 import { checkSettings } from '../settings/check-settings.js';
-import { hashCaKey, ensureFleetCertificates } from '../state/fleet-ca.js';
+import { ensureFleetCertificates } from '../state/fleet-ca.js';
+import { hashCaKey } from '../../schemas/fleet/join-token.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
 import { createJoinToken } from '../join/join-tokens.js';

@@ -195,6 +195,7 @@ export class NodeNetwork {
     await this.options.firewall.update({
       frontends: undefined,
       healthChecks: undefined,
+      gateway: undefined,
       ipvs: undefined,
       api: undefined,
     });

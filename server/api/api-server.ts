@@ -14,11 +14,13 @@ import { DelegatedTokens } from '../../gateway/access/delegated-tokens.js';
 import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import { versionInfo } from '../../gateway/discovery/version.js';
+import { FederationRoutes } from '../../gateway/federation/federation-routes.js';
 import { Fairness } from '../../gateway/fairness/fairness.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
 import type { SecuritySettings } from '../../gateway/resource-call.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
+import { streamLimits } from '../../gateway/streams/stream-limits.js';
 import { LazyStreams } from '../../gateway/streams/lazy-streams.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -146,7 +148,19 @@ export class ApiServerFactory {
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const deps = { ...this.gatewayOptions(), goawayChance };
     const offered = new OfferedTypes(deps);
-    const options = { ...deps, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
+    // Its own proxy, so that watches of members cannot use up the connections to pods and aggregated APIs.
+    const memberProxy = new HttpProxy(bus, streamLimits.memberSessionsMax);
+    const federation = new FederationRoutes({ ...deps, bus, proxy: memberProxy, caPem: () => server.tls.caPem });
+    const options = {
+      ...deps,
+      offered,
+      federation,
+      tokens,
+      tokenVerifier: tokens,
+      ...streams,
+      aggregation,
+      healthChecks,
+    };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
     let routes: Promise<MetricsRoutes> | undefined;

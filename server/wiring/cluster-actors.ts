@@ -6,9 +6,11 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
+import type { RunMemberAgent } from '../../actors/controllers/membership/member-agent-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
+import { memberLinkDefinition } from '../../actors/node-links/members/member-link-definition.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
 import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
@@ -22,7 +24,7 @@ import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
 import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 
-export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
+export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper', 'member-link'];
 
 export interface ClusterFacts {
   /** All trusted CA certificates. Read each time a controller is created. */
@@ -40,6 +42,7 @@ export interface ClusterFacts {
   readonly nodeGraceMs?: number | undefined;
   readonly imagePullsMax?: number | undefined;
   readonly helm?: OpenHelmSession | undefined;
+  readonly memberAgent?: RunMemberAgent | undefined;
   /**
    * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
    * run. Absent for a store that cannot lose commits.
@@ -77,6 +80,7 @@ export class ClusterActors {
         logSinks: this.logSinks,
         recordSpans: this.ports.tracing?.recordNodeSpans,
       }),
+      memberLinkDefinition(caches),
     ];
   }
 }

@@ -11,6 +11,7 @@ import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
+import { memberBidsOn } from '../../runtime/reconcile/ask-member.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
@@ -81,6 +82,11 @@ export class ClusterControllers {
       nodeGraceMs,
       imagePullsMax: facts.imagePullsMax,
       helm: facts.helm,
+      memberAgent: facts.memberAgent,
+      federation: {
+        bids: memberBidsOn(bus),
+        storeGenerationOf: async (type) => (await caches.of(type)).storeGeneration,
+      },
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
     });
   }

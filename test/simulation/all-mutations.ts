@@ -9,6 +9,7 @@ import type { SimulationKind } from './simulation-kinds.js';
 import { mutations, type Mutation } from './mutations.js';
 import { quotaMutations } from './quota-mutations.js';
 import { scalerMutations } from './scaler-mutations.js';
+import { copyMutations } from './sites/copy-mutations.js';
 import { siteMutations } from './sites/site-mutations.js';
 import { reshardingMutations } from './hosts/resharding-mutations.js';
 import { routingMutations } from './full/routing-mutations.js';
@@ -16,6 +17,7 @@ import { storeMutations } from './stores/store-mutations.js';
 import { sinkMutations } from './sinks/sink-mutations.js';
 import { helmMutations } from './helm/helm-mutations.js';
 import { deviceMutations } from './devices/device-mutations.js';
+import { federationMutations } from './federation/federation-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -37,4 +39,6 @@ export const allMutations: readonly JudgedMutation[] = [
   ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
   ...helmMutations.map((mutation) => ({ ...mutation, by: 'helm' as const })),
   ...deviceMutations.map((mutation) => ({ ...mutation, by: 'devices' as const })),
+  ...federationMutations.map((mutation) => ({ ...mutation, by: 'federation' as const })),
+  ...copyMutations.map((mutation) => ({ ...mutation, by: 'copies' as const })),
 ];

@@ -3,10 +3,12 @@ import { runFullSimulation } from './full/run-full-simulation.js';
 import { runHostSimulation } from './hosts/run-host-simulation.js';
 import { runFailoverSimulation } from './failover/run-failover-simulation.js';
 import { runClusterSimulation } from './run-cluster-simulation.js';
+import { runCopiesSimulation } from './sites/run-copies-simulation.js';
 import { runSiteSimulation } from './sites/run-site-simulation.js';
 import { runSinkSimulation } from './sinks/run-sink-simulation.js';
 import { runHelmSimulation } from './helm/run-helm-simulation.js';
 import { runDeviceSimulation } from './devices/run-device-simulation.js';
+import { runFederationSimulation } from './federation/run-federation-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -30,6 +32,8 @@ export interface SeedReport {
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
  * - `devices`: like `full`, with pods that compete for devices through ResourceClaims.
+ * - `federation`: a single-process hub, and the agents of modelled members.
+ * - `copies`: a single-process cluster with a Placement for three sites.
  */
 export type SimulationKind =
   | 'clusters'
@@ -40,7 +44,9 @@ export type SimulationKind =
   | 'stores'
   | 'sinks'
   | 'helm'
-  | 'devices';
+  | 'devices'
+  | 'federation'
+  | 'copies';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -52,6 +58,8 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   sinks: runSinkSimulation,
   helm: runHelmSimulation,
   devices: runDeviceSimulation,
+  federation: runFederationSimulation,
+  copies: runCopiesSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -31,7 +31,10 @@ function unreachable(error: Error): StatusError {
 export class HttpProxy implements RequestProxy {
   #connections = 0;
 
-  constructor(private readonly bus: Bus) {}
+  constructor(
+    private readonly bus: Bus,
+    private readonly connectionsMax: number = streamLimits.sessionsMax,
+  ) {}
 
   async pass(call: ProxyCall): Promise<ApiResponse> {
     const { request } = call;
@@ -69,12 +72,14 @@ export class HttpProxy implements RequestProxy {
     socket.write(headOf(response));
     if (first.length > 0) socket.write(first);
     if (head.length > 0) backend.write(head);
+    // The two pipelines add so many listeners to each end that Node would warn of a leak.
+    for (const end of [socket, backend]) end.setMaxListeners(2 * end.getMaxListeners());
     await Promise.race([pipeline(socket, backend), pipeline(backend, socket)]).catch(ignore);
     socket.destroy();
   }
 
   async #connect(target: ProxyTarget): Promise<Duplex> {
-    if (this.#connections >= streamLimits.sessionsMax)
+    if (this.#connections >= this.connectionsMax)
       throw new TooManyRequestsError('too many requests are being proxied, please try again later');
     this.#connections++;
     try {

@@ -9,6 +9,14 @@ alert-receiver-controller
   patch,update troupe.dev:alertreceivers/status
 default-storage-class-controller
   create,list,watch storage.k8s.io:storageclasses
+federation-controller
+  read *:*
+  patch,update *:*/status
+  create,delete,patch,update multicluster.x-k8s.io:works
+  create,delete,patch,update troupe.dev:allocations
+  create,delete,patch,update apps:replicasets
+  update apps:daemonsets/finalizers,deployments/finalizers,replicasets/finalizers,statefulsets/finalizers
+  record events
 folder-provisioner
   create,delete,get,list,patch,update,watch :persistentvolumes
   get,list,patch,update,watch :persistentvolumeclaims
@@ -39,6 +47,21 @@ log-sink-controller
   read troupe.dev:logsinks
   patch,update troupe.dev:logsinks/status
   read :events
+member-link
+  read multicluster.x-k8s.io:clusterprofiles,works
+  patch,update multicluster.x-k8s.io:clusterprofiles/status,works/status
+site-placement-controller
+  read :namespaces,nodes
+  read troupe.dev:allocations,placements,sites
+  patch,update troupe.dev:placements/status
+  create,delete,patch,update troupe.dev:allocations
+  create,delete,get,list,patch,update,watch :configmaps,persistentvolumeclaims,replicationcontrollers,secrets
+  create,delete,get,list,patch,update,watch apps:daemonsets,deployments,replicasets,statefulsets
+  create,delete,get,list,patch,update,watch autoscaling:horizontalpodautoscalers
+  create,delete,get,list,patch,update,watch batch:cronjobs,jobs
+  patch,update *:*/status
+  update *:*/finalizers
+  record events
 `;
 
 /** The CronJob controller uses its service account's creation time to determine since when CronJobs have been run. */

@@ -71,6 +71,7 @@ test('controllers that share state share a shard, and every other controller has
       ['pvc-protection-controller', 'pvc-protection-controller'],
       ['ephemeral-volume-controller', 'resource-claim-controller'],
       ['certificate-controller', 'podcertificaterequestcleaner', 'kube-apiserver-serving-clustertrustbundle-publisher'],
+      ['validatingadmissionpolicy-status-controller', 'site-placement-controller'],
     ],
   );
   const names = groups.flatMap((group) => [...new Set(group)]);

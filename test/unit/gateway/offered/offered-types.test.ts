@@ -1,6 +1,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { gatewayApiDefinitions } from '../../../../gateway/offered/gateway-api-definitions.js';
 import { gatewayApiNames } from '../../../../gateway/offered/gateway-api-names.js';
+import { serviceDefinitions } from '../../../../schemas/federation/service-definitions.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -57,6 +58,15 @@ test('creating a route in a new cluster installs the Gateway API CRDs on demand'
   t.is((await api.request('GET', `${GROUP}/namespaces/default/nothing`)).status, 404);
 });
 
+test('a bundled type stays in discovery while its CRD is not established yet', async (t) => {
+  const api = await ApiStage.start(t, { controllers: [], isOffering: true });
+  const before = await api.ok('GET', GROUP);
+  for (const definition of gatewayApiDefinitions().filter(({ spec }) => spec.names.kind === 'Gateway'))
+    await api.ok('POST', DEFINITIONS, definition);
+  await api.until(() => api.stage.controlPlane.kinds.customType('gateways.gateway.networking.k8s.io') !== undefined);
+  t.deepEqual(await api.ok('GET', GROUP), before);
+});
+
 test('bundled Gateway API CRDs are not installed if the user has installed their own', async (t) => {
   const api = await started(t);
   const gateways = gatewayApiDefinitions().find(({ spec }) => spec.names.kind === 'Gateway')!;
@@ -79,13 +89,34 @@ test('the first request for Sites installs only the CRDs of their group, and the
   t.is((await api.ok('GET', '/apis/troupe.dev/v1')).resources[0].name, 'sites');
   t.deepEqual(await definitionsIn(api), []);
   t.is((await late(api, post('shop'))).status, 201);
-  const installed = ['alertreceivers', 'logsinks', 'manifestfiles', 'prometheusmetrics', 'sites'].map(
-    (name) => `${name}.troupe.dev`,
-  );
+  const installed = [
+    'alertreceivers',
+    'allocations',
+    'logsinks',
+    'manifestfiles',
+    'placements',
+    'prometheusmetrics',
+    'sites',
+  ].map((name) => `${name}.troupe.dev`);
   t.deepEqual(await definitionsIn(api), installed);
   const { spec } = await api.ok('GET', '/apis/troupe.dev/v1/sites/shop');
   t.deepEqual(spec.disconnection, { policy: 'Keep', afterSeconds: 300 });
   for (const disconnection of [{ policy: 'keep' }, { afterSeconds: 29 }, { afterSeconds: 604_801 }])
     t.is((await post('other', { disconnection })).status, 422);
   t.is((await post('x'.repeat(64))).status, 422, 'the name must fit in a label');
+});
+
+test("the first request for ServiceExports installs only their two CRDs, and a user's own may replace an unused one", async (t) => {
+  const api = await started(t);
+  const exports = '/apis/multicluster.x-k8s.io/v1beta1/serviceexports';
+  t.is((await late(api, api.request('GET', exports))).status, 200);
+  t.deepEqual(await definitionsIn(api), [
+    'serviceexports.multicluster.x-k8s.io',
+    'serviceimports.multicluster.x-k8s.io',
+  ]);
+  const own = {
+    ...serviceDefinitions[0],
+    metadata: { name: serviceDefinitions[0]!.metadata.name, labels: { from: 'user' } },
+  };
+  t.is((await late(api, api.ok('POST', DEFINITIONS, own))).metadata.labels.from, 'user');
 });

@@ -1,0 +1,64 @@
+/** Decides which version of a workload, and how many replicas, each member gets now. Pure. */
+import type { RolloutFailure } from '../../../schemas/federation/allocation.js';
+import type { RolloutPolicy } from '../../../schemas/federation/placement.js';
+import type { Assignment } from './allocation/assignment.js';
+import { sizeOf } from './allocation/shares.js';
+import type { Member } from './members.js';
+import { type ObjectState, renderFor } from './object-plan.js';
+import type { Renderer } from './objects/renderer.js';
+import type { Target } from './objects/work-writes.js';
+import { quote } from './problems.js';
+import { type Candidate, nextRolloutStep, type RolloutStep } from './rollout-stages.js';
+import { progressOf } from './status/member-progress.js';
+
+/** Bounds the size of an Allocation. One is enough to halt. */
+const FAILURES_MAX = 20;
+
+/**
+ * `approved` renders the last version that passed all stages. `recorded` failures outlast a Work's status, which no
+ * longer counts once the Work is scaled.
+ */
+export function rolloutStepOf(
+  { source, renderer, works }: ObjectState,
+  { members }: Assignment,
+  { approved, policy, recorded }: { approved: Renderer; policy: RolloutPolicy; recorded: readonly RolloutFailure[] },
+): RolloutStep & { readonly failures: readonly RolloutFailure[] } {
+  const failures: RolloutFailure[] = [];
+  const candidates = members.flatMap((member): Candidate[] => {
+    const { name } = member;
+    const [revision, work] = [renderFor(renderer, member)?.revision, works.get(name)];
+    if (revision === renderFor(approved, member)?.revision) return [];
+    const isUpdated = work !== undefined && work.revision === revision;
+    const { isObserved, isComplete, timeout } = progressOf(source.type, work, revision);
+    const earlier = isObserved ? undefined : recorded.find((one) => one.name === name && one.revision === revision);
+    const failure = (isUpdated ? (work.rejection ?? timeout) : undefined) ?? earlier?.message;
+    if (failure !== undefined) failures.push({ name, revision: revision!, message: quote(failure) });
+    return [{ member, isUpdated, isComplete, failure }];
+  });
+  return { ...nextRolloutStep(candidates, members.length, policy), failures: failures.slice(0, FAILURES_MAX) };
+}
+
+/** Without `staged`, all members get the current version. */
+export function targetsOf(
+  { scope, renderer, works }: ObjectState,
+  { mode, shares, members, isAutoscaled }: Assignment,
+  staged?: { readonly approved: Renderer; readonly step: RolloutStep },
+): Map<string, Target> {
+  const versionFor = (member: Member) => {
+    const [current, work] = [renderFor(renderer, member), works.get(member.name)];
+    if (!staged || staged.step.isApproved || staged.step.admitted.has(member.name)) return current;
+    const approved = renderFor(staged.approved, member);
+    if ([work?.revision, approved?.revision].includes(current?.revision)) return current;
+    return work && member.isActive ? undefined : approved;
+  };
+  return new Map(
+    members.map((member) => {
+      const share = shares.get(member.name);
+      const replicas = mode === 'Divide' ? sizeOf(share) : renderFor(renderer, member)?.replicas;
+      // A member that is no longer selected receives no new version while its replicas move.
+      const rendered = scope.members.has(member.name) ? versionFor(member) : undefined;
+      const memberOwnsReplicas = isAutoscaled && replicas !== 0;
+      return [member.name, { rendered, replicas, memberOwnsReplicas, isSingleton: mode === 'Whole' }];
+    }),
+  );
+}

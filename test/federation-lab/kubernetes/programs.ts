@@ -1,0 +1,82 @@
+/** Provides Kubernetes' own programs: from conda-forge if micromamba is installed, or else built from Go modules. */
+import { execFile, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import type { Progress } from '../../../server/process/progress.js';
+import { machineSuite, unpackPackage } from '../../../tools/debian-package.js';
+import { goProgram } from '../../harness/go-program.js';
+import { root } from '../../harness/source-rules.js';
+import { cachedDirectory } from '../../platforms/debian-root.js';
+import type { KubernetesParts } from './kubernetes-cluster.js';
+
+const SOURCES = ['conda-forge', 'go', 'none'] as const;
+type Source = (typeof SOURCES)[number];
+
+const CONDA_VERSION = '1.34.3';
+const MODULE = 'test/federation-lab/kubernetes';
+const COMMANDS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'];
+
+const runs = (program: string, word: string): boolean => spawnSync(program, [word]).status === 0;
+
+/** Parses the value of `--kubernetes`. */
+export function parseSource(text: string | undefined): Source | undefined {
+  const source = SOURCES.find((one) => one === text);
+  if (text !== undefined && !source) throw new Error(`--kubernetes must be one of ${SOURCES.join(', ')}`);
+  return source;
+}
+
+async function installFromConda(progress: Progress): Promise<string> {
+  const packages = [`kubernetes-server=${CONDA_VERSION}`, `kubernetes-node=${CONDA_VERSION}`];
+  const directory = await cachedDirectory(`kubernetes-${CONDA_VERSION}`, async (into) => {
+    const args = ['create', '-y', '-q', '-p', path.join(into, 'env'), '-c', 'conda-forge', ...packages];
+    await progress.step(`Installing Kubernetes ${CONDA_VERSION} from conda-forge`, () =>
+      promisify(execFile)('micromamba', args),
+    );
+  });
+  return path.join(directory, 'env', 'bin');
+}
+
+async function buildWithGo(progress: Progress): Promise<string> {
+  const [, version, minor] = /kubernetes (v1\.(\d+)\.\d+)/.exec(
+    readFileSync(path.join(root, MODULE, 'go.mod'), 'utf8'),
+  )!;
+  const stamps = Object.entries({ gitVersion: version, gitMajor: '1', gitMinor: minor }).map(
+    ([name, value]) => `-X k8s.io/component-base/version.${name}=${value}`,
+  );
+  const flags = ['-buildvcs=false', `-ldflags=-s -w ${stamps.join(' ')}`];
+  progress.print(`Building Kubernetes ${version} with Go. The first time takes about half an hour on two cores.`);
+  for (const name of COMMANDS)
+    await progress.step(`Building ${name}`, async () => {
+      if (!goProgram(`kubernetes/${name}`, MODULE, `k8s.io/kubernetes/cmd/${name}`, flags))
+        throw new Error('go is not on the PATH');
+    });
+  return path.join(root, 'build', 'kubernetes');
+}
+
+const unpack = (name: string, suite: string, progress: Progress): Promise<string> =>
+  cachedDirectory(`${suite}-${name}`, (into) =>
+    progress.step(`Fetching ${name} from Debian ${suite}`, () =>
+      unpackPackage(into, { name, suite, withDependencies: false }),
+    ),
+  );
+
+/** Returns undefined, and prints why, if the programs cannot be had. Without `wanted`, it takes the quickest source. */
+export async function findKubernetes(
+  wanted: Source | undefined,
+  progress: Progress,
+): Promise<KubernetesParts | undefined> {
+  const suite = machineSuite();
+  const source = wanted ?? (runs('micromamba', '--version') ? 'conda-forge' : runs('go', 'version') ? 'go' : 'none');
+  if (source === 'none' || suite === undefined) {
+    const noSource = wanted ? '--kubernetes is none' : 'neither micromamba nor Go is installed';
+    const reason = source === 'none' ? noSource : "its etcd, its CNI plugins and Troupe's image need Debian's packages";
+    progress.print(`Skipping the member that runs Kubernetes, because ${reason}. A Troupe cluster takes its place.`);
+    return undefined;
+  }
+  const programs = await (source === 'go' ? buildWithGo : installFromConda)(progress);
+  const plugins = await unpack('containernetworking-plugins', suite, progress);
+  // Older versions, such as conda-forge's, cannot keep kube-apiserver's watch cache current.
+  const etcd = await unpack('etcd-server', 'trixie', progress);
+  return { path: `${etcd}/usr/bin:${programs}`, cniPlugins: `${plugins}/usr/lib/cni`, progress };
+}
