@@ -31,6 +31,7 @@ const bundled = [
   'runtime',
   'schemas',
   'server',
+  'simulator',
   'tools',
 ];
 const others = ['bench', 'test'];

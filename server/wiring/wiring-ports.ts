@@ -16,6 +16,7 @@ import type { ShardLayout } from '../../runtime/shards/shard-layout.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
+import type { PostJson } from '../../runtime/webhooks/post-json.js';
 import type { EventLog } from '../process/event-log.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Tracing } from '../process/tracing.js';
@@ -51,6 +52,8 @@ export interface WiringPorts {
   readonly tracing?: Tracing | undefined;
   /** Replaces the connections to LogSinks in the simulation. */
   readonly connectEngine?: ConnectEngine | undefined;
+  /** Replaces the connections to admission webhooks in the simulation. */
+  readonly postToWebhook?: PostJson | undefined;
   /** Absent if audit logging is off. */
   readonly auditedClient?: AuditedClientOf | undefined;
 }

@@ -124,7 +124,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       directory: container.resolve(BusDirectory),
     };
     const [post, denials, authorizer] = [
-      createPostJson(bus),
+      ports.postToWebhook ?? createPostJson(bus),
       container.resolve(DenialReport),
       container.resolve(ProcessAuthorizer),
     ];

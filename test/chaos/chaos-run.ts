@@ -1,6 +1,6 @@
 /** One chaos run: starts a cluster and clients, injects the faults of a scenario, and returns the verdict. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { SeededRandom } from '../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../simulator/world/seeded-random.js';
 import { Verdict } from './check/verdict.js';
 import { ChaosCluster, type ClusterSize } from './cluster/chaos-cluster.js';
 import type { LogLine } from './cluster/role-process.js';

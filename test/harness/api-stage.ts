@@ -12,8 +12,8 @@ import { ProcessAuthorizer } from '../../admission/permissions/process-authorize
 import { SystemRandom } from '../../runtime/process/random.js';
 import { FakeSink } from '../unit/gateway/fakes.js';
 import { type SendRequest, requesterOf, gatewayOptions } from '../unit/gateway/on-stage.js';
-import { inertCa } from './certificate-request.js';
-import { frontProxy, noApis, noServers } from './remote-servers.js';
+import { frontProxy, inertCa } from '../../simulator/cluster/stand-ins.js';
+import { noApis, noServers } from './remote-servers.js';
 import { type Stage, startStage } from './stage.js';
 
 const ADMIN = authenticated({ name: 'admin', groups: ['system:masters'] });

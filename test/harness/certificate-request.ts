@@ -1,6 +1,5 @@
 /** Builds PKCS#10 requests as clients send them: base64-encoded PEM. */
 import { generateKeyPairSync, sign } from 'node:crypto';
-import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import {
   bitString,
   integer,
@@ -19,14 +18,6 @@ const pem = (type: string, der: Buffer) =>
   `-----BEGIN ${type}-----\n${der.toString('base64').replace(/.{64}/g, '$&\n')}\n-----END ${type}-----\n`;
 
 const asBase64 = (text: string) => Buffer.from(text).toString('base64');
-
-/** A CA that signs nothing and accepts no kubelet, for tests that do not use certificates. */
-export const inertCa: CertificateAuthority = {
-  sign: async () => {
-    throw new Error('no authority');
-  },
-  mayBeKubelet: async () => false,
-};
 
 interface RequestOptions {
   readonly curve?: 'P-256';

@@ -1,5 +1,6 @@
 import { aCertificateRequest } from './certificate-request.js';
-import { FIXED_CA, FIXED_STUB } from './fixed-certificates.js';
+import { FIXED_STUB } from './fixed-certificates.js';
+import { FIXED_CA } from '../../simulator/cluster/stand-ins.js';
 
 interface MinimalObject {
   readonly metadata?: { readonly name: string };

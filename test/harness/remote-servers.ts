@@ -1,11 +1,6 @@
 /** Stand-ins for tests without aggregated API servers. */
 import type { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
-import type { FrontProxy, RemoteServers } from '../../runtime/aggregation/remote-servers.js';
-
-/** Constant, because generated keys would differ between runs. */
-export const frontProxy: FrontProxy = {
-  certificates: async () => ({ caPem: 'front proxy CA', certificatePem: 'certificate', keyPem: 'key' }),
-};
+import type { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 
 export const noServers: Pick<RemoteServers, 'request'> = {
   request: async () => {

@@ -17,7 +17,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
 const product = [...foundation, ...components, 'member-agent', 'client', 'compose', 'server', 'fleet', 'cli'];
-const rooms = [...product, 'tools', 'bench', 'test'];
+const rooms = [...product, 'simulator', 'tools', 'bench', 'test'];
 
 /** The top-level directories that each one may import, besides itself. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
@@ -31,9 +31,10 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'member-agent': [...foundation, 'actors', 'node-agent', 'gateway'],
   server: [...foundation, ...components, 'member-agent'],
   fleet: [...foundation, ...components, 'member-agent', 'client', 'server'],
-  cli: product,
+  simulator: product.filter((name) => !['fleet', 'cli'].includes(name)),
+  cli: [...product, 'simulator'],
   tools: product,
-  test: [...product, 'tools'],
+  test: [...product, 'simulator', 'tools'],
   bench: rooms,
 };
 

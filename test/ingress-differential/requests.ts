@@ -1,5 +1,5 @@
 /** Generates requests from a seed. Strings hold one byte per character. Pure. */
-import { SeededRandom } from '../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../simulator/world/seeded-random.js';
 import type { Header } from './http-message.js';
 import { CREDENTIALS, hasPassword, SITES, type Site } from './sites.js';
 

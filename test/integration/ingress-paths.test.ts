@@ -1,7 +1,7 @@
 /** Access rules hold for every spelling of a path or host that a common backend treats as the same. */
 import { canonicalPath } from '../../networking/proxy/canonical-path.js';
 import { echoOf, proxyTest, serveSite } from '../harness/ingress-site.js';
-import { SeededRandom } from '../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 const guard = { 'allowlist-source-range': '192.0.2.0/24' };
 const request = (target: string, ...headers: string[]) =>

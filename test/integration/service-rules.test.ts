@@ -13,7 +13,7 @@ import { type Guarded, guardedQuestions } from '../harness/service-model/guarded
 import { expected, type Expected, questionsOf } from '../harness/service-model/slow-model.js';
 import { withIpv6 } from '../harness/service-model/with-ipv6.js';
 import { slowness } from '../harness/deadlines.js';
-import { SeededRandom } from '../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 const isIpvs = process.env['TROUPE_SERVICE_DRIVER'] === 'ipvs';
 const CLUSTERS = Number(process.env['TROUPE_KERNEL_CLUSTERS'] ?? 30);

@@ -1,7 +1,7 @@
 /** Runs the lifecycle steps in orders chosen by seeds, while clients on every machine and outside check the cluster. */
 import type { ClusterClient } from '../../client/cluster-client.js';
 import type { Progress } from '../../server/process/progress.js';
-import { SeededRandom } from '../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../simulator/world/seeded-random.js';
 import { LifecycleClients, type StepVerdict } from './lifecycle-clients.js';
 import { type Cluster, type LifecycleStep } from './lifecycle-steps.js';
 import { wellAgain } from './machine-faults.js';

@@ -13,7 +13,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { until } from '../harness/kubectl-session.js';
 import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../harness/machine-commands.js';
 import { root } from '../harness/source-rules.js';
-import type { SeededRandom } from '../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 import type { LifecycleClients } from './lifecycle-clients.js';
 import { type MachineFault, machineFaults, wellAgain } from './machine-faults.js';
 import { shuffled } from './shuffled.js';

@@ -1,5 +1,5 @@
 /** A seeded shuffle. */
-import type { SeededRandom } from '../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 export function shuffled<T>(all: readonly T[], random: SeededRandom): readonly T[] {
   return all

@@ -1,6 +1,6 @@
 /** Checks the volume model against the Kubernetes documentation. */
 import test from 'ava';
-import { SeededRandom } from '../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../simulator/world/seeded-random.js';
 import { randomNode } from './cases/node-cases.js';
 import {
   boundPair,

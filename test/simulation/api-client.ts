@@ -2,12 +2,13 @@
  * An external client. It sends requests with real bodies through the gateway's core, and returns the response, or that
  * the outcome is unknown.
  */
-import type { ApiRequest, ResponseSink } from '../../gateway/api-request.js';
+import type { ResponseSink } from '../../gateway/api-request.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { requestOf } from '../../simulator/cluster/request-of.js';
 import type { Cluster } from './cluster.js';
-import type { SimProcess } from './world/sim-process.js';
-import { responseObject } from './response-object.js';
+import type { SimProcess } from '../../simulator/world/sim-process.js';
+import { responseObject } from '../../simulator/cluster/response-object.js';
 
 /** refused: no server was running, so the request had no effect. unknown: it may have taken effect. */
 export type Answer =
@@ -19,8 +20,6 @@ export interface WatchHandlers {
   readonly onEvent: (event: { type: string; object: KubeObject }) => void;
   readonly onEnd: (why: Answer | { readonly kind: 'ended' }) => void;
 }
-
-const ADMIN = { name: 'kubernetes-admin', groups: ['system:masters', 'system:authenticated'] };
 
 export class ApiClient {
   readonly #life: SimProcess;
@@ -94,10 +93,4 @@ export class ApiClient {
     };
     response.run(sink);
   }
-}
-
-export function requestOf(method: string, target: string, body: object | undefined, contentType: string): ApiRequest {
-  const bytes = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
-  const headers = bytes ? { 'content-type': contentType, 'content-length': String(bytes.length) } : {};
-  return { method, target, headers: { accept: 'application/json', ...headers }, body: bytes, identity: ADMIN };
 }

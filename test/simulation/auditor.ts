@@ -8,7 +8,7 @@ import { type Committed, History } from './history.js';
 import { cpuMillisOf, isFinishedPod, memoryBytesOf, type Room, roomOf } from './pod-room.js';
 import { QuotaAudit } from './quota-audit.js';
 import { whyNotIts } from './service-audit.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 interface BoundPod {
   readonly node: string;

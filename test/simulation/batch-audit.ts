@@ -5,7 +5,7 @@
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { CronAudit } from './cron-audit.js';
 import { JobAudit } from './job-audit.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 interface Seen {
   readonly type: string;

@@ -5,14 +5,19 @@ import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { Auditor } from './auditor.js';
+import { judged } from './controller-judge.js';
 import { type FaultKind, Faults } from './faults.js';
 import { PodIdentityAudit } from './pod-identity-audit.js';
-import { type ControlPlaneDependencies, type CrashPoint, SimControlPlane } from './sim-control-plane.js';
+import {
+  type ControlPlaneDependencies,
+  type CrashPoint,
+  SimControlPlane,
+} from '../../simulator/cluster/sim-control-plane.js';
 import { SimMachine } from './sim-machine.js';
-import type { SimProcess } from './world/sim-process.js';
-import type { SeededRandom } from './world/seeded-random.js';
-import { SimBus } from './world/sim-bus.js';
-import type { World } from './world/world.js';
+import type { SimProcess } from '../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
+import { SimBus } from '../../simulator/world/sim-bus.js';
+import type { World } from '../../simulator/world/world.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 
 /** The point at which the control-plane process will crash, and on which occurrence of that point. */
@@ -89,6 +94,7 @@ export class Cluster {
       bus: this.#bus,
       store: this.#store,
       diesAt,
+      wrapController: (controller, caches) => judged(controller, caches, this.world),
       connectEngine: this.connectEngine,
       openHelmSession: this.openHelmSession,
       onUnknown: () => this.#die('flush failed'),

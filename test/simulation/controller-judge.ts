@@ -16,7 +16,7 @@ import {
 import { DeploymentJudge, ReplicaJudge } from './rollout-judge.js';
 import { withinBounds } from './scaler-judge.js';
 import { DaemonJudge, StatefulJudge } from './set-judge.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 /**
  * Checks the operations for which it has a method. Each method returns why the operation is not allowed, or undefined.

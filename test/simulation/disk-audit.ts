@@ -5,7 +5,7 @@
 import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { diskBytes, GIB, type SimDisk } from './sim-disk.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 /** The eviction threshold: pods may be evicted when less than this fraction of the disk is free. */
 const LEAST = 0.15;

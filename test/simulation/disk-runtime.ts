@@ -10,7 +10,7 @@ import type { VolumeSources } from '../../node-agent/volumes/pod-volumes.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { GIB, type SimDisk } from './sim-disk.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 const PULL_MS_MAX = 300;
 /** A container may be created between the check for unused images and the deletion. */

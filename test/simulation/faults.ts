@@ -3,9 +3,9 @@
  * fault phase.
  */
 import type { BatchOutcome, StoreFaults, StoreOperation } from '../../runtime/snapshots/store-faults.js';
-import type { SeededRandom } from './world/seeded-random.js';
-import type { BusFaults } from './world/sim-bus.js';
-import type { World } from './world/world.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
+import type { BusFaults } from '../../simulator/world/sim-bus.js';
+import type { World } from '../../simulator/world/world.js';
 
 export type FaultKind =
   | 'process crash'

@@ -8,7 +8,7 @@ import { MemberAgent } from '../../member-agent/member-agent.js';
 import { FEDERATION_NAMESPACE, MULTICLUSTER_VERSION } from '../../schemas/federation/cluster-profile.js';
 import { FederationStory } from './federation/federation-story.js';
 import './federation/run-federation-simulation.js';
-import { World } from './world/world.js';
+import { World } from '../../simulator/world/world.js';
 
 const PROFILES = `/apis/${MULTICLUSTER_VERSION}/namespaces/${FEDERATION_NAMESPACE}/clusterprofiles`;
 const [FEW, MANY] = [4, 24];

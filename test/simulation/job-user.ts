@@ -3,7 +3,7 @@
  */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { SetWorld } from './set-user.js';
-import type { SeededRandom } from './world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 const MERGE_PATCH = 'application/merge-patch+json';
 const JOBS = ['sum', 'load'] as const;

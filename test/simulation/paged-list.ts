@@ -2,8 +2,8 @@
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ApiClient } from './api-client.js';
 import type { ReadCheck } from './read-check.js';
-import type { SeededRandom } from './world/seeded-random.js';
-import type { World } from './world/world.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
+import type { World } from '../../simulator/world/world.js';
 
 const TRIES_MAX = 100;
 /** Less than the lifetime of a continue token. */

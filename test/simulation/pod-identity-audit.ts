@@ -5,7 +5,7 @@
 import type { PodIdentity, RuntimeEvent } from '../../node-agent/containers/container-runtime.js';
 import { controllerOf, type Pod } from '../../schemas/meta/object.js';
 import { indexOf } from './job-runs.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 interface Running {
   readonly place: string;

@@ -4,7 +4,7 @@
  */
 import { QUOTA_NAMESPACE } from './quota-audit.js';
 import type { SetWorld } from './set-user.js';
-import type { SeededRandom } from './world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 const MERGE_PATCH = 'application/merge-patch+json';
 const IN_NAMESPACE = `/api/v1/namespaces/${QUOTA_NAMESPACE}`;

@@ -7,7 +7,7 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { Auditor } from './auditor.js';
 import type { Committed } from './history.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 export class ReadCheck {
   /** The newest revision of each type that any client has seen. */

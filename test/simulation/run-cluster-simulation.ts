@@ -7,8 +7,8 @@ import { Cluster } from './cluster.js';
 import { Convergence } from './convergence.js';
 import type { FaultKind } from './faults.js';
 import { ReadCheck } from './read-check.js';
-import type { SeededRandom } from './world/seeded-random.js';
-import { World } from './world/world.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
+import { World } from '../../simulator/world/world.js';
 import { WatchRecorder, type Watched } from './watch-recorder.js';
 import { Workload } from './workload.js';
 

@@ -1,7 +1,7 @@
 /** Checks each replica count that an autoscaler sets against the bounds that it had when the reconcile began. */
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import type { World } from './world/world.js';
+import type { World } from '../../simulator/world/world.js';
 
 /**
  * Wraps the client to check each patch. The next reconcile would correct an out-of-bounds replica count, so the final

@@ -1,6 +1,6 @@
 /** Random user operations on ReplicationControllers, and on autoscalers for these and for other users' workloads. */
 import type { SetWorld } from './set-user.js';
-import type { SeededRandom } from './world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 const MERGE_PATCH = 'application/merge-patch+json';
 const AUTOSCALERS = 'horizontalpodautoscalers.autoscaling';

@@ -1,7 +1,7 @@
 /** Random user operations on StatefulSets and DaemonSets. Some pod templates cannot start until a user fixes them. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Answer } from './api-client.js';
-import type { SeededRandom } from './world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 const MERGE_PATCH = 'application/merge-patch+json';
 const GOOD = 'demo:1';

@@ -6,7 +6,7 @@ import type { PersistedText } from '../../node-agent/housekeeping/persisted-text
 import { fullName } from '../../node-agent/housekeeping/pulled-images.js';
 import type { Observed } from '../../node-agent/housekeeping/thresholds.js';
 import type { RuntimeEvent } from '../../node-agent/containers/container-runtime.js';
-import type { SeededRandom } from './world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 export const GIB = 1024 ** 3;
 export const diskBytes = 100 * GIB;

@@ -17,10 +17,10 @@ import { DiskAudit } from './disk-audit.js';
 import { DiskVolumes, DiskRuntime } from './disk-runtime.js';
 import { isOfJob } from './job-user.js';
 import { ModelledRules, noListeners } from './modelled-services.js';
-import { loggerOf } from './sim-control-plane.js';
+import { loggerOf } from '../../simulator/cluster/sim-control-plane.js';
 import { diskBytes, SimDisk } from './sim-disk.js';
-import type { SimProcess } from './world/sim-process.js';
-import type { World } from './world/world.js';
+import type { SimProcess } from '../../simulator/world/sim-process.js';
+import type { World } from '../../simulator/world/world.js';
 // Loaded before the simulation starts, because reading a file takes real time that the seed does not control.
 import '../../node-agent/housekeeping/evictor.js';
 import '../../node-agent/housekeeping/image-manager.js';

@@ -8,7 +8,7 @@ import { ApiClient } from './api-client.js';
 import type { Cluster } from './cluster.js';
 import type { Committed } from './history.js';
 import type { ReadCheck } from './read-check.js';
-import type { SeededRandom } from './world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 export interface Watched {
   readonly type: string;

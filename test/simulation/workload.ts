@@ -11,7 +11,7 @@ import { QuotaUser } from './quota-user.js';
 import type { ReadCheck } from './read-check.js';
 import { ScalerUser } from './scaler-user.js';
 import { SetUser } from './set-user.js';
-import type { SeededRandom } from './world/seeded-random.js';
+import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 
 /** Some names are repeated, so that users conflict more often. */
 const NAMESPACES = ['default', 'default', 'team-a', 'team-a', 'team-b'] as const;

@@ -1,5 +1,5 @@
 /** What a fault can act on. Each fault undoes itself before it returns, and reports the recovery time. */
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { ChaosCluster } from '../cluster/chaos-cluster.js';
 import type { ShardCensus } from '../cluster/shard-census.js';
 import type { Diary } from '../report/diary.js';

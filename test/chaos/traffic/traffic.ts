@@ -1,6 +1,6 @@
 /** Runs all clients, and checks their responses as the history grows. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { SeededRandom } from '../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { ChaosCluster } from '../cluster/chaos-cluster.js';
 import { clusterName } from '../cluster/chaos-cluster.js';
 import type { Operation } from '../check/operation.js';

@@ -3,7 +3,7 @@
  * at any gateway that responds.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { Watched, WatchCheck } from '../check/watch-check.js';
 import type { Answer, ApiClient, Json } from './api-client.js';
 

@@ -2,7 +2,7 @@
  * A client that creates, updates, deletes, gets and lists ConfigMaps, one request at a time, and records the responses.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { Operation, Verb } from '../check/operation.js';
 import type { Answer, ApiClient, Json } from './api-client.js';
 import type { AcknowledgedRevision } from './acknowledged-revision.js';

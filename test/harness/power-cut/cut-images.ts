@@ -2,7 +2,7 @@
  * Generates the disk images that a power cut could leave at one moment of a recording: the extreme cases, and seeded
  * samples between them.
  */
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { type Moment, type RecordedDisk, type RecordedFile, SECTOR } from './recorded-disk.js';
 
 export interface Image {

@@ -1,7 +1,7 @@
 /** Simulates a power cut at many moments of a recording, and opens and checks each disk image that could result. */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { SeededRandom } from '../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { type Image, imagesAt } from './cut-images.js';
 import type { DiskEvent } from './disk-event.js';
 import { ImageChecker } from './image-checker.js';

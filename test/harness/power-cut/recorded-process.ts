@@ -8,7 +8,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { SystemTurn } from '../../../runtime/process/turn.js';
 import { LmdbStore } from '../../../runtime/snapshots/lmdb-store.js';
 import type { CommitEntry, OwnerToken, StoreType } from '../../../runtime/snapshots/snapshot-store.js';
-import { SeededRandom } from '../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { ManualClock } from '../manual-clock.js';
 import { bodyFor, digestOf } from './body.js';
 import { contentOf, historyOf } from './store-content.js';

@@ -1,7 +1,7 @@
 /**
  * Generates random node affinity, pod affinity and topology spread constraints that pass Kubernetes' API validation.
  */
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type {
   Labels,
   LabelSelector,

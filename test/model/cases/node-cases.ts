@@ -1,5 +1,5 @@
 /** Generates random nodes with zones, racks, unusual labels, taints and sizes, so that every rule is exercised. */
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { Node, Taint } from '../objects.js';
 
 export const ZONE = 'topology.kubernetes.io/zone';

@@ -1,5 +1,5 @@
 /** Generates random pods in families of identical replicas, as controllers create them. About half are schedulable. */
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { Container, ContainerPort, Labels, Namespace, Pod, PodSpec, Quantities } from '../objects.js';
 import {
   APPS,

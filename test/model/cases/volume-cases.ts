@@ -1,5 +1,5 @@
 /** Generates random StorageClasses, PersistentVolumes, claims and pod volumes that pass Kubernetes' API validation. */
-import type { SeededRandom } from '../../simulation/world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import {
   type Claim,
   type CsiNode,

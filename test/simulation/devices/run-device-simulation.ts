@@ -7,8 +7,8 @@ import { aClaim, claiming } from '../../harness/device-objects.js';
 import { Accidents } from '../full/accidents.js';
 import { FullWorld } from '../full/full-world.js';
 import type { SeedReport } from '../simulation-kinds.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import { World } from '../world/world.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import { World } from '../../../simulator/world/world.js';
 import { DeviceAudit } from './device-audit.js';
 import { catalogOf, DEVICE_KINDS, type DeviceKind, requestsFor } from './device-catalog.js';
 // Loaded before the simulation starts, because reading a file takes real time that the seed does not control.

@@ -3,9 +3,9 @@ import type { ClaimDriver, ClaimHost, ClaimRecords } from '../../../node-agent/c
 import { sleep } from '../../../runtime/process/clock.js';
 import type { AllocatedClaim } from '../../../schemas/messages/prepared-claims.js';
 import type { FullMachine } from '../full/full-machine.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 
 const FAILURES = 0.1;
 

@@ -3,8 +3,8 @@
  * Afterwards, every acknowledged write must exist.
  */
 import type { SeedReport } from '../simulation-kinds.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import { World } from '../world/world.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import { World } from '../../../simulator/world/world.js';
 import { type Fleet, SimControlPlaneNode } from './sim-control-plane-node.js';
 import { SimNet } from './sim-net.js';
 import { SimVoter } from './sim-voter.js';

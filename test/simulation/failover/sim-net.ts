@@ -3,9 +3,9 @@
  * processes of the machine are frozen or dead.
  */
 import { failoverTimings, ownerExpiryMs } from '../../../fleet/failover/failover-timings.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 
 const DELAY_MAX_MS = 3;
 

@@ -5,8 +5,8 @@
 import { NOWHERE } from '../../../fleet/failover/nowhere.js';
 import type { StoreServerState } from '../../../fleet/failover/store-server.js';
 import type { TermMarker } from '../../../fleet/failover/view.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { SimNet } from './sim-net.js';
 
 /** A client's write, or a failover manager's term marker. */

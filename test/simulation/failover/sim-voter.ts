@@ -4,8 +4,8 @@
  */
 import type { ReadView, ViewRegister } from '../../../fleet/failover/view-register.js';
 import type { FleetView } from '../../../fleet/failover/view.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { SimNet } from './sim-net.js';
 
 const ANSWER_MAX_MS = 1_000;

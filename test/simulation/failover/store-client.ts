@@ -1,7 +1,7 @@
 /** Writes and reads at the store's address from one location until it is stopped, and records what was acknowledged. */
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { Fleet } from './sim-control-plane-node.js';
 import type { SimNet } from './sim-net.js';
 import type { SimRedis } from './sim-redis.js';

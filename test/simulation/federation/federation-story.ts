@@ -14,10 +14,10 @@ import { multiclusterDefinitions } from '../../../schemas/federation/multicluste
 import { placementDefinitions } from '../../../schemas/federation/placement-definitions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Condition, KubeObject } from '../../../schemas/meta/object.js';
-import { requestOf } from '../api-client.js';
-import { responseObject } from '../response-object.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import { requestOf } from '../../../simulator/cluster/request-of.js';
+import { responseObject } from '../../../simulator/cluster/response-object.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 import { FederationAudit, INCARNATION, isRolledOut } from './federation-audit.js';
 import { type HubBackup, SimHub } from './sim-hub.js';
 import { NAMESPACE, SimMember } from './sim-member.js';

@@ -3,7 +3,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { ModelledMember } from '../../federation/modelled-member.js';
-import type { SeededRandom } from '../world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 
 export const BAD_IMAGE = 'bad';
 const JOB_MS = 20_000;

@@ -5,7 +5,7 @@ import '../../../actors/controllers/federation/hub.js';
 import '../../../actors/node-links/members/member-link.js';
 import '../../../schemas/federation/validate-placement.js';
 import type { SeedReport } from '../simulation-kinds.js';
-import { World } from '../world/world.js';
+import { World } from '../../../simulator/world/world.js';
 import { changeCases } from './change-cases.js';
 import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';

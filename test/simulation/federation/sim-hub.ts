@@ -5,9 +5,10 @@ import { StatusError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { Faults } from '../faults.js';
 import { Committed } from '../history.js';
-import { type CrashPoint, SimControlPlane } from '../sim-control-plane.js';
-import { SimBus } from '../world/sim-bus.js';
-import type { World } from '../world/world.js';
+import { judged } from '../controller-judge.js';
+import { type CrashPoint, SimControlPlane } from '../../../simulator/cluster/sim-control-plane.js';
+import { SimBus } from '../../../simulator/world/sim-bus.js';
+import type { World } from '../../../simulator/world/world.js';
 
 type Objects = Map<string, KubeObject>;
 
@@ -94,6 +95,7 @@ export class SimHub {
     if (this.#lives > 1) this.#store.reopen(life.name);
     const process = new SimControlPlane({
       life,
+      wrapController: (controller, caches) => judged(controller, caches, life.world),
       bus: this.bus,
       store: this.#store,
       diesAt: (point) => this.#diesAt(point),

@@ -6,9 +6,9 @@ import type { OpenGateway } from '../../../member-agent/services/service-gateway
 import { sleep } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ModelledMember } from '../../federation/modelled-member.js';
-import { loggerOf, type SimControlPlane } from '../sim-control-plane.js';
-import { SimBus } from '../world/sim-bus.js';
-import type { SimProcess } from '../world/sim-process.js';
+import { loggerOf, type SimControlPlane } from '../../../simulator/cluster/sim-control-plane.js';
+import { SimBus } from '../../../simulator/world/sim-bus.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import { imageOf, isRunning, MemberWorkloads } from './member-workloads.js';
 import type { SimHub } from './sim-hub.js';
 

@@ -4,8 +4,8 @@
  */
 import type { Phase } from '../hosts/host-faults.js';
 import { hostNameOf } from '../hosts/host-faults.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { FullFault, FullPhase } from './full-faults.js';
 import { freezeProcess, type FullHost } from './full-host.js';
 import type { FullMachine } from './full-machine.js';

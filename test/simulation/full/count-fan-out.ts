@@ -4,7 +4,7 @@
  */
 import { encode } from '../../../bus/codec.js';
 import { cache as limits } from '../../../schemas/limits.js';
-import { World } from '../world/world.js';
+import { World } from '../../../simulator/world/world.js';
 import { FullWorld } from './full-world.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';

@@ -1,7 +1,7 @@
 /** Rolls out a Deployment in each of 100 namespaces on 8 hosts, and counts each host's share of the pods. */
 import { slotOf } from '../../../runtime/snapshots/slots.js';
 import type { Deployment } from '../../../schemas/meta/object.js';
-import { World } from '../world/world.js';
+import { World } from '../../../simulator/world/world.js';
 import { FullWorld } from './full-world.js';
 
 const HOSTS = 8;

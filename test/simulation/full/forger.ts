@@ -8,9 +8,9 @@ import { StatusError } from '../../../schemas/errors.js';
 import type { ReportOutcome } from '../../../schemas/messages/node-link.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { FullAudit } from './full-audit.js';
 
 const BUDGET_MS = 5_000;

@@ -9,7 +9,7 @@ import { type AuditMark, HostAudit } from '../hosts/host-audit.js';
 import { PodIdentityAudit } from '../pod-identity-audit.js';
 import { cpuMillisOf, isFinishedPod, memoryBytesOf, type Room, roomOf } from '../pod-room.js';
 import { QuotaAudit } from '../quota-audit.js';
-import type { World } from '../world/world.js';
+import type { World } from '../../../simulator/world/world.js';
 import { FullHistory, Stored } from './full-history.js';
 
 const UNREACHABLE = 'node.kubernetes.io/unreachable';

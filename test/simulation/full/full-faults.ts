@@ -3,9 +3,9 @@ import { changesSubject } from '../../../bus/subjects.js';
 import type { BatchOutcome } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 
 export type FullFault =
   | 'crash'

@@ -16,11 +16,11 @@ import { createContainer } from '../../../server/wiring/wiring.js';
 import type { Answer } from '../api-client.js';
 import type { StoreServer } from '../hosts/store-server.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { World } from '../../../simulator/world/world.js';
 import { portsOf } from './full-host.js';
-import { responseObject } from '../response-object.js';
-import { FIXED_CA } from '../../harness/fixed-certificates.js';
+import { responseObject } from '../../../simulator/cluster/response-object.js';
+import { FIXED_CA } from '../../../simulator/cluster/stand-ins.js';
 
 const ADMIN = { name: 'kubernetes-admin', groups: ['system:masters', 'system:authenticated'] };
 const RETRY_MS = 1_000;

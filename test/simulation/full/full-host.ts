@@ -7,17 +7,15 @@ import type { RunningHost } from '../../../runtime/host/start-host.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';
 import { ControllerRunners } from '../../../server/wiring/controller-runners.js';
 import { createContainer } from '../../../server/wiring/wiring.js';
-import { inertCa } from '../../harness/certificate-request.js';
-import { frontProxy } from '../../harness/remote-servers.js';
+import { FIXED_CA, frontProxy, inertCa } from '../../../simulator/cluster/stand-ins.js';
 import { judged } from '../controller-judge.js';
 import type { StoreServer } from '../hosts/store-server.js';
-import { loggerOf } from '../sim-control-plane.js';
+import { loggerOf } from '../../../simulator/cluster/sim-control-plane.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { World } from '../../../simulator/world/world.js';
 import { notice, type Noticed } from './reservations.js';
 import { nodeUpSubject } from '../../../bus/subjects.js';
-import { FIXED_CA } from '../../harness/fixed-certificates.js';
 
 export class FullHost {
   #life: SimProcess | undefined;

@@ -6,7 +6,7 @@ import type { SimulatedNetwork } from '../../../node-agent/containers/simulated-
 import { isFinishedPod } from '../pod-room.js';
 import { machineCpuMillis, SimMachine } from '../sim-machine.js';
 import type { FaultyBus } from '../world/faulty-bus.js';
-import type { World } from '../world/world.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { FullAudit } from './full-audit.js';
 import type { FullFaults } from './full-faults.js';
 

@@ -6,9 +6,9 @@ import { JobUser } from '../job-user.js';
 import { QuotaUser } from '../quota-user.js';
 import { ScalerUser } from '../scaler-user.js';
 import { SetUser } from '../set-user.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { FullAudit } from './full-audit.js';
 import type { FullGateway } from './full-gateway.js';
 

@@ -5,7 +5,7 @@
  */
 import { controllerType } from '../../../runtime/snapshots/slots.js';
 import { hosts as limits } from '../../../schemas/limits.js';
-import type { SeededRandom } from '../world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import type { FullUser } from './full-user.js';
 import type { FullWorld } from './full-world.js';

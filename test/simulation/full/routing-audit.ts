@@ -3,7 +3,7 @@ import { CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
 import { controllerType } from '../../../runtime/snapshots/slots.js';
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import type { Pod } from '../../../schemas/meta/object.js';
-import type { SeededRandom } from '../world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { FullWorld } from './full-world.js';
 
 const REPLICA_SETS = controllerType('replicaset-controller');

@@ -3,8 +3,8 @@
  * Afterwards, the cluster must converge to the desired state.
  */
 import { Convergence } from '../convergence.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import { World } from '../world/world.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import { World } from '../../../simulator/world/world.js';
 import { Accidents } from './accidents.js';
 import { Forger } from './forger.js';
 import { FullUser } from './full-user.js';

@@ -2,8 +2,8 @@
  * Simulates a CRD that is created and deleted while hosts, gateways and the store restart. No custom resource may
  * outlive its CRD, and no acknowledged write may be lost.
  */
-import type { SeededRandom } from '../world/seeded-random.js';
-import { World } from '../world/world.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import { World } from '../../../simulator/world/world.js';
 import { FullWorld } from './full-world.js';
 import { ToyUser, toyProblems } from './toys.js';
 

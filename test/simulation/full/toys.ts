@@ -1,7 +1,7 @@
 /** A custom resource type that users define, populate and delete through any gateway. */
 import { sleep } from '../../../runtime/process/clock.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { FullAudit } from './full-audit.js';
 import type { FullWorld } from './full-world.js';
 

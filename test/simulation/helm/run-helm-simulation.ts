@@ -8,7 +8,7 @@ import { helmChartOf, helmRollbackOf } from '../../harness/helm-charts.js';
 import { ApiClient } from '../api-client.js';
 import { Cluster } from '../cluster.js';
 import type { SeedReport } from '../simulation-kinds.js';
-import { World } from '../world/world.js';
+import { World } from '../../../simulator/world/world.js';
 import { BAD_VALUE, OBJECTS, recordOf, SimHelm } from './sim-helm.js';
 
 const API = '/apis/helm.troupe.dev/v1/namespaces/default';

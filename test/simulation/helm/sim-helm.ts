@@ -8,11 +8,11 @@ import { sleep } from '../../../runtime/process/clock.js';
 import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
 import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
 import type { KubeObject, Secret } from '../../../schemas/meta/object.js';
-import { requestOf } from '../api-client.js';
+import { requestOf } from '../../../simulator/cluster/request-of.js';
 import type { Cluster } from '../cluster.js';
-import { responseObject } from '../response-object.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { SimProcess } from '../world/sim-process.js';
+import { responseObject } from '../../../simulator/cluster/response-object.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 
 interface ReleaseRecord {
   readonly version: number;

@@ -4,7 +4,7 @@
  */
 import type { CommitEntry, LogEntry, OwnerToken } from '../../../runtime/snapshots/snapshot-store.js';
 import { decodeResourceVersion, encodeResourceVersion } from '../../../schemas/meta/resource-version.js';
-import type { World } from '../world/world.js';
+import type { World } from '../../../simulator/world/world.js';
 
 export interface KeyState {
   /** When this state began. An undefined `resourceVersion` means that the object is absent. */

@@ -1,8 +1,8 @@
 /** Chooses the faults of hosts and their rates from the seed, and records the protocol phase in which each occurred. */
 import type { BatchOutcome, StoreFaults, StoreOperation } from '../../../runtime/snapshots/store-faults.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
 
 /** The bus server. A process that is cut off from it can neither send nor receive. */

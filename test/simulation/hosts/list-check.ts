@@ -1,7 +1,7 @@
 /** Checks lists and gets through a gateway. Each must show a single state that existed during the request. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
-import type { World } from '../world/world.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { HostAudit, KeyState } from './host-audit.js';
 import type { HostGateway } from './host-gateway.js';
 

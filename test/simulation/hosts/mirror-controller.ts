@@ -16,7 +16,7 @@ import type { Written } from '../../../schemas/messages/resource.js';
 import { readMetadata } from '../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
-import type { World } from '../world/world.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { HostAudit } from './host-audit.js';
 
 export const MIRRORED = 'configmaps';

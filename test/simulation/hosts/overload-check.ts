@@ -5,7 +5,7 @@
 import { hosts as limits } from '../../../schemas/limits.js';
 import type { MemoryHostLeases } from '../../../runtime/shards/memory-host-leases.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import type { World } from '../world/world.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { HostFaults } from './host-faults.js';
 import type { HostUser } from './host-user.js';
 import type { SimHost } from './sim-host.js';

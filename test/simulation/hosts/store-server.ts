@@ -13,9 +13,9 @@ import {
   StoreUnavailableError,
   UnknownOutcomeError,
 } from '../../../runtime/snapshots/snapshot-store.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { World } from '../world/world.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { World } from '../../../simulator/world/world.js';
 import type { AuditMark, HostAudit } from './host-audit.js';
 import { type HostFaults, hostNameOf, type Phase } from './host-faults.js';
 import { SHARDS_GUARD } from '../../../runtime/shards/resharding.js';

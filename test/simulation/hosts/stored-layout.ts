@@ -4,7 +4,7 @@ import { slotsOf } from '../../../runtime/snapshots/slots.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import { StorageFormat } from '../../../runtime/snapshots/storage-format.js';
 import { release } from '../../../schemas/release.js';
-import type { SimProcess } from '../world/sim-process.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 
 export class StoredLayout {
   format = release.format;

@@ -13,8 +13,8 @@ import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { ApiClient } from '../api-client.js';
 import { Cluster } from '../cluster.js';
 import type { SeedReport } from '../simulation-kinds.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import { World } from '../world/world.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import { World } from '../../../simulator/world/world.js';
 import { CONFLICT_KEY, SimEngine, TOKEN } from './sim-engine.js';
 import { SinkMachine } from './sink-machine.js';
 

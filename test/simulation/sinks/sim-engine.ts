@@ -4,7 +4,7 @@ import type { EngineHttp, EngineRequest } from '../../../runtime/log-sinks/engin
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { HttpsResponse } from '../../../runtime/services/https-call.js';
 import type { SinkCredentials } from '../../../schemas/log-sinks/log-sink.js';
-import type { SeededRandom } from '../world/seeded-random.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 
 export const TOKEN = 'the-secret-token';
 /** A line with this JSON key conflicts with the mapping. */

@@ -7,7 +7,7 @@ import type { Saved } from '../../../node-agent/node/site-store.js';
 import { MemoryLogs } from '../../harness/memory-logs.js';
 import type { Cluster } from '../cluster.js';
 import { SiteMachine } from '../sites/site-machine.js';
-import type { SimProcess } from '../world/sim-process.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import { TOKEN } from './sim-engine.js';
 
 export class SinkMachine extends SiteMachine {

@@ -14,7 +14,7 @@ import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { ApiClient } from '../api-client.js';
 import { Cluster } from '../cluster.js';
 import type { SeedReport } from '../simulation-kinds.js';
-import { World } from '../world/world.js';
+import { World } from '../../../simulator/world/world.js';
 import { SiteMachine } from './site-machine.js';
 
 const SITES = ['a', 'b', 'c'];

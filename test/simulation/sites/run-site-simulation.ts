@@ -8,8 +8,8 @@ import { type DisconnectionPolicy, SITE_LABEL } from '../../../schemas/sites/sit
 import { ApiClient } from '../api-client.js';
 import { Cluster } from '../cluster.js';
 import type { SeedReport } from '../simulation-kinds.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import { World } from '../world/world.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import { World } from '../../../simulator/world/world.js';
 import { SiteAudit } from './site-audit.js';
 import { SiteMachine } from './site-machine.js';
 import { rollOutImages } from './site-rollout.js';

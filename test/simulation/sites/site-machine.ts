@@ -11,8 +11,8 @@ import { SimulatedVolumes } from '../../../node-agent/volumes/simulated-volumes.
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { SiteSettings } from '../../../schemas/sites/site.js';
 import type { Cluster } from '../cluster.js';
-import { loggerOf } from '../sim-control-plane.js';
-import type { SimProcess } from '../world/sim-process.js';
+import { loggerOf } from '../../../simulator/cluster/sim-control-plane.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 
 export class SiteMachine {
   readonly runtime: SimulatedRuntime;

@@ -5,7 +5,7 @@ import type { StoreServer, TypeCopy } from '../../../runtime/snapshots/servers/s
 import { GenerationBumpNeededError, type SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import { STORE_LIMITS } from '../../../runtime/snapshots/store-limits.js';
 import type { Connection } from '../hosts/store-server.js';
-import type { SimProcess } from '../world/sim-process.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import type { SimServer } from './sim-server.js';
 
 export interface ServerClient extends StoreServer {

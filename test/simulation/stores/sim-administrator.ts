@@ -5,9 +5,9 @@ import { settleMove } from '../../../runtime/snapshots/servers/settle-move.js';
 import { HOME, type Move, serverOf } from '../../../runtime/snapshots/servers/store-map.js';
 import type { HostFaults } from '../hosts/host-faults.js';
 import { TYPES } from '../hosts/sim-host.js';
-import type { SeededRandom } from '../world/seeded-random.js';
-import type { SimProcess } from '../world/sim-process.js';
-import type { World } from '../world/world.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { World } from '../../../simulator/world/world.js';
 import { copyBetween, type ServerClient } from './server-client.js';
 import type { SeveralServers } from './several-servers.js';
 

@@ -18,7 +18,7 @@ import {
 import { callHandler } from '../../../bus/local-gather.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import type { SimProcess } from './sim-process.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 
 export interface LinkFaults {
   /**

@@ -2,11 +2,10 @@ import { controllers } from '../../../../actors/controllers/registry.js';
 import { schedulerActors } from '../../../../actors/scheduler/definitions.js';
 import { NodeDirectories } from '../../../../runtime/reconcile/node-directories.js';
 import type { Controller } from '../../../../runtime/reconcile/controller.js';
-import { inertCa } from '../../../harness/certificate-request.js';
-import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.js';
+import { FIXED_CA, frontProxy, inertCa } from '../../../../simulator/cluster/stand-ins.js';
+import { noApis, noServers } from '../../../harness/remote-servers.js';
 import { startStage } from '../../../harness/stage.js';
 import { aNode } from '../scheduler/auction/hall.js';
-import { FIXED_CA } from '../../../harness/fixed-certificates.js';
 
 /**
  * Runs all controllers, those in `more` and the scheduler on the real runtime with an in-memory store. There is no node

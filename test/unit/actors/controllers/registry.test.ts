@@ -6,8 +6,8 @@ import { type Controller, done } from '../../../../runtime/reconcile/controller.
 import { firstRanked, collectHomes, podsHome } from '../../../../runtime/shards/ranking.js';
 import { controllerType, slotOf } from '../../../../runtime/snapshots/slots.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
-import { inertCa } from '../../../harness/certificate-request.js';
-import { frontProxy, noApis, noServers } from '../../../harness/remote-servers.js';
+import { frontProxy, inertCa } from '../../../../simulator/cluster/stand-ins.js';
+import { noApis, noServers } from '../../../harness/remote-servers.js';
 import { Stage } from './fakes.js';
 
 const dependencies = {

@@ -4,7 +4,7 @@ import { type LevelLimits, seatLimits } from '../../../../gateway/fairness/seat-
 import { WAIT_MS_MAX } from '../../../../gateway/fairness/waiting-queues.js';
 import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-control-objects.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 class Asker {
   later: 'go' | 'time-out' | undefined;

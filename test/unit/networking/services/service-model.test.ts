@@ -9,7 +9,7 @@ import { attemptOf, guardedQuestions } from '../../../harness/service-model/guar
 import { productFrontends } from '../../../harness/service-model/product-frontends.js';
 import { expected, type Expected, type Question, questionsOf } from '../../../harness/service-model/slow-model.js';
 import { rulesOfCluster } from '../../../model/policy-rules.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 const CLUSTERS = Number(process.env['TROUPE_SERVICE_CLUSTERS'] ?? 2_000);
 

@@ -20,7 +20,7 @@ import { SystemTurn } from '../../../../runtime/process/turn.js';
 import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { INGRESS_PROXY_CONTROLLER } from '../../../../schemas/kinds/networking/default-ingress-class.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 import { temporaryCache } from '../offline/open-cache.js';
 

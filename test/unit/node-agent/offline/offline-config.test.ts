@@ -9,7 +9,7 @@ import type { CacheDirectory } from '../../../../node-agent/offline/cache-direct
 import type { VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
 import { SimulatedVolumes } from '../../../../node-agent/volumes/simulated-volumes.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import type { ConfigMap } from '../../../../schemas/meta/object.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';

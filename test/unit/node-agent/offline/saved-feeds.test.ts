@@ -7,7 +7,7 @@ import { FeedSubscriptions } from '../../../../node-agent/feeds/feed-subscriptio
 import type { SubscribedFeed } from '../../../../node-agent/feeds/subscribed-feed.js';
 import type { OfflineCache } from '../../../../node-agent/offline/cache-directory.js';
 import { LocalEndpoints } from '../../../../node-agent/offline/local-endpoints.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 import {
   type EndpointItem,
   endpointSliceFeed,

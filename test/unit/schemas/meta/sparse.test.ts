@@ -1,6 +1,6 @@
 import test from 'ava';
 import { SparseMap, SparseSet } from '../../../../schemas/meta/sparse.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 test('SparseMap and SparseSet behave like Map and Set, including after being emptied', (t) => {
   const random = new SeededRandom(1);

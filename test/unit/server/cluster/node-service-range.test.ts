@@ -9,7 +9,7 @@ import { resolveNetworkSwitch } from '../../../../server/node/machine-network.js
 import { UpLink } from '../../../../node-agent/node/up-link.js';
 import { BadRequestError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 function aNode(t: ExecutionContext) {
   const dataDirectory = mkdtempSync(path.join(tmpdir(), 'troupe-node-range-'));

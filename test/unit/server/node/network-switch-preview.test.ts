@@ -3,7 +3,7 @@ import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { previewNetworkSwitch } from '../../../../server/node/network-switch-preview.js';
 import { FeedSubscriptions } from '../../../../node-agent/feeds/feed-subscriptions.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
-import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 /** Returns what is printed at startup after the agent receives these feeds. */
 async function saidOf(told: Readonly<Record<string, object>>, isMultiNode = false): Promise<readonly string[]> {

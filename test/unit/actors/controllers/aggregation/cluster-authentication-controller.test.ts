@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ClusterAuthenticationController } from '../../../../../actors/controllers/aggregation/cluster-authentication-controller.js';
-import { frontProxy } from '../../../../harness/remote-servers.js';
+import { frontProxy } from '../../../../../simulator/cluster/stand-ins.js';
 import { Stage } from '../fakes.js';
 
 test('extension-apiserver-authentication publishes the front proxy CA, replacing a stored cluster CA', async (t) => {

@@ -2,7 +2,7 @@
  * A random cluster scenario for a trial: nodes and running pods, then waves of new pods, with changes that affect
  * scheduling between the waves.
  */
-import { SeededRandom } from '../../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../../simulator/world/seeded-random.js';
 import { TIERS } from '../../../../model/cases/constraint-cases.js';
 import { randomAllocatable, randomLabels, randomNode, randomRefusals } from '../../../../model/cases/node-cases.js';
 import {

@@ -5,7 +5,7 @@ import { LiveViews } from '../../../../../runtime/views/live-views.js';
 import { ApiStage } from '../../../../harness/api-stage.js';
 import { aCertificateRequest } from '../../../../harness/certificate-request.js';
 import { minimalObjects } from '../../../../harness/minimal-objects.js';
-import { FIXED_CA } from '../../../../harness/fixed-certificates.js';
+import { FIXED_CA } from '../../../../../simulator/cluster/stand-ins.js';
 
 const GROUP = 'certificates.k8s.io';
 const REQUESTS = `/apis/${GROUP}/v1/certificatesigningrequests`;

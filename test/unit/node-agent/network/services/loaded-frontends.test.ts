@@ -6,7 +6,7 @@ import test from 'ava';
 import { LoadedFrontends } from '../../../../../node-agent/network/services/loaded-frontends.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
 import { withIpv6 } from '../../../../harness/service-model/with-ipv6.js';
-import { SeededRandom } from '../../../../simulation/world/seeded-random.js';
+import { SeededRandom } from '../../../../../simulator/world/seeded-random.js';
 
 class Maps {
   readonly elements = new Map<string, string>();

@@ -12,9 +12,8 @@ import { PRE_PULL_FEATURE, PULLED_CONDITION } from '../../../../../../schemas/si
 import { SITE_LABEL, siteSettings } from '../../../../../../schemas/sites/site.js';
 import { actorTypes, ClusterActors } from '../../../../../../server/wiring/cluster-actors.js';
 import { ClusterControllers } from '../../../../../../server/wiring/cluster-controllers.js';
-import { inertCa } from '../../../../../harness/certificate-request.js';
+import { frontProxy, inertCa } from '../../../../../../simulator/cluster/stand-ins.js';
 import { settle } from '../../../../../harness/manual-clock.js';
-import { frontProxy } from '../../../../../harness/remote-servers.js';
 import { connectRegistry } from '../../../../../harness/simulated-registry.js';
 import { emptyStage } from '../../../../../harness/stage.js';
 

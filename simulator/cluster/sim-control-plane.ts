@@ -11,14 +11,17 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { CommitEntry, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
 import { createContainer } from '../../server/wiring/wiring.js';
-import { inertCa } from '../harness/certificate-request.js';
-import { frontProxy } from '../harness/remote-servers.js';
-import { judged } from './controller-judge.js';
-import type { SimProcess } from './world/sim-process.js';
-import type { SimBus } from './world/sim-bus.js';
+import type { SimProcess } from '../world/sim-process.js';
+import type { SimBus } from '../world/sim-bus.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Delegation, HelmSession } from '../../runtime/reconcile/helm-runner.js';
-import { FIXED_CA } from '../harness/fixed-certificates.js';
+import type { Controller } from '../../runtime/reconcile/controller.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { PostJson } from '../../runtime/webhooks/post-json.js';
+import type { Authorization } from '../../server/auth/authorization.js';
+import { DenialReport } from '../../runtime/writes/denial-report.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
+import { FIXED_CA, frontProxy, inertCa } from './stand-ins.js';
 
 /** The points in a commit or in startup at which the process may crash. */
 export type CrashPoint = 'before commit' | 'in commit' | 'before answer' | 'in start';
@@ -29,6 +32,12 @@ export interface ControlPlaneDependencies {
   readonly store: SnapshotStore;
   readonly connectEngine?: ConnectEngine | undefined;
   readonly openHelmSession?: ((delegation: Delegation, parent: SimProcess) => HelmSession) | undefined;
+  /** Without it, every user has full access. */
+  readonly authorization?: Authorization | undefined;
+  /** Calls admission webhooks. */
+  readonly postToWebhook?: PostJson | undefined;
+  /** Wraps each controller, to check what it writes. */
+  readonly wrapController?: ((controller: Controller, caches: ResourceCaches) => Controller) | undefined;
   /** Called at each crash point. Returns true if the process crashes there. */
   readonly diesAt: (point: CrashPoint) => boolean;
   /** Called when a commit's outcome is unknown. With the embedded store, the process must then exit. */
@@ -48,7 +57,7 @@ export class SimControlPlane {
 
   /** Resolves once the process serves requests. Never settles if it crashes during startup. */
   async start(): Promise<void> {
-    const { life, bus } = this.parts;
+    const { life, bus, authorization, postToWebhook, wrapController } = this.parts;
     const { clock, turn, world } = life;
     const random = world.random(`${life.name} chance`);
     const store = life.scoped(this.#dyingStore());
@@ -62,12 +71,16 @@ export class SimControlPlane {
       bus: bus.of(life),
       incarnation: random.uuid(),
       connectEngine: this.parts.connectEngine,
+      plugins: authorization?.plugins,
+      postToWebhook,
     };
     const container = createContainer(ports);
     const controlPlane = container.resolve(ControlPlane);
     await controlPlane.start(actorTypes);
     this.controlPlane = controlPlane;
-    this.gateway = new GatewayCore(container.resolve(ApiServerFactory).gatewayOptions());
+    if (authorization) await authorization.follow(container.resolve(LiveViews), container.resolve(DenialReport));
+    const options = container.resolve(ApiServerFactory).gatewayOptions();
+    this.gateway = new GatewayCore({ ...options, authorizer: authorization?.authorizer });
     await controlPlane.ensure(
       bootstrapObjects({
         caCertificatePem: FIXED_CA,
@@ -84,7 +97,7 @@ export class SimControlPlane {
       .resolve(ClusterControllers)
       .shards(facts)
       .flatMap(({ create }) => create())
-      .map((controller) => judged(controller, controlPlane.caches, world));
+      .map((controller) => wrapController?.(controller, controlPlane.caches) ?? controller);
     await controlPlane.run(container.resolve(ClusterActors).definitions(facts), controllers);
   }
 

@@ -1,5 +1,5 @@
 /** A seeded random number generator (sfc32): small, fast, and identical on every machine. */
-import type { Random } from '../../../runtime/process/random.js';
+import type { Random } from '../../runtime/process/random.js';
 
 export class SeededRandom implements Random {
   #a: number;

@@ -2,8 +2,8 @@
  * A simulated process. Once it is dead, its timers never fire, its promises never settle, and its calls to the
  * simulated world have no effect.
  */
-import type { Clock, Timer } from '../../../runtime/process/clock.js';
-import type { Turn } from '../../../runtime/process/turn.js';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { Turn } from '../../runtime/process/turn.js';
 import type { World } from './world.js';
 
 export class SimProcess {

@@ -11,11 +11,11 @@ import {
   type GatherReply,
   NoResponderError,
   type Subscription,
-} from '../../../bus/bus.js';
-import { callHandler } from '../../../bus/local-gather.js';
-import { createStreamPair } from '../../../bus/memory-stream.js';
-import type { BusStream } from '../../../bus/stream.js';
-import { matchesSubject } from '../../../bus/subject-pattern.js';
+} from '../../bus/bus.js';
+import { callHandler } from '../../bus/local-gather.js';
+import { createStreamPair } from '../../bus/memory-stream.js';
+import type { BusStream } from '../../bus/stream.js';
+import { matchesSubject } from '../../bus/subject-pattern.js';
 import type { SimProcess } from './sim-process.js';
 
 type Handler = (message: unknown, subject: string) => void;

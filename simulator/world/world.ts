@@ -2,7 +2,7 @@
  * The simulated world, which runs one step at a time in virtual time. Between two steps, all promises that can settle
  * do so. The seed determines which process runs next and every other random choice, so it reproduces a run exactly.
  */
-import type { Timer } from '../../../runtime/process/clock.js';
+import type { Timer } from '../../runtime/process/clock.js';
 import { SimProcess } from './sim-process.js';
 import { SeededRandom } from './seeded-random.js';
 import { TimerHeap } from './timer-heap.js';
