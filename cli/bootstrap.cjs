@@ -30,6 +30,7 @@ const bundled = [
   'node-agent',
   'runtime',
   'schemas',
+  'sdk',
   'server',
   'simulator',
   'tools',

@@ -16,7 +16,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
-const product = [...foundation, ...components, 'member-agent', 'client', 'compose', 'server', 'fleet', 'cli'];
+const product = [...foundation, ...components, 'member-agent', 'sdk', 'client', 'compose', 'server', 'fleet', 'cli'];
 const rooms = [...product, 'simulator', 'tools', 'bench', 'test'];
 
 /** The top-level directories that each one may import, besides itself. */
@@ -29,6 +29,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   runtime: ['schemas', 'networking', 'bus'],
   ...Object.fromEntries(components.map((name) => [name, foundation])),
   'member-agent': [...foundation, 'actors', 'node-agent', 'gateway'],
+  sdk: ['schemas', 'runtime'],
   server: [...foundation, ...components, 'member-agent'],
   fleet: [...foundation, ...components, 'member-agent', 'client', 'server'],
   simulator: product.filter((name) => !['fleet', 'cli'].includes(name)),
@@ -52,7 +53,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms =
-  /^(schemas|networking|admission|actors|runtime|gateway|member-agent|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
+  /^(schemas|networking|admission|actors|runtime|gateway|member-agent|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/)/;
 const pastThePorts =

@@ -1,0 +1,52 @@
+/** Admission rules, which the API server calls as webhooks before it stores an object. */
+import type { IObjectMeta } from '../../schemas/api/meta-v1.js';
+import type { Awaitable, Context, Definition, Selector } from './context.js';
+import type { AdmissionTest } from './extension-tests.js';
+import type { Kind, ObjectOf } from './kind.js';
+
+/** The first argument of `change` and `check`. */
+export interface AdmissionRequest<K extends Kind> {
+  readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
+  /** The object to be written or deleted. A new object may have no name yet. */
+  readonly object: K['body'] & { apiVersion: string; kind: string; metadata: IObjectMeta };
+  /** The stored object, unless the operation is CREATE. */
+  readonly oldObject: ObjectOf<K> | undefined;
+  readonly user: { readonly name: string; readonly groups: readonly string[] };
+  readonly dryRun: boolean;
+}
+
+/** The second argument of `change` and `check`. */
+export interface AdmissionContext<External = unknown> extends Context<External> {
+  /** Sends a warning to the client. kubectl prints it. */
+  readonly warn: (message: string) => void;
+}
+
+export interface AdmissionDefinition<K extends Kind, External, Fake> extends Definition<External> {
+  /** What happens to a write while the rule is unavailable or throws: `Fail` rejects it, and `Ignore` admits it. */
+  readonly failurePolicy: 'Fail' | 'Ignore';
+  /** The default is CREATE and UPDATE. Updates of objects that are being deleted are admitted, so finalizers work. */
+  readonly operations?: readonly ('CREATE' | 'UPDATE' | 'DELETE')[];
+  /** Restricts the rule to these namespaces. It never applies in `kube-system` and `troupe-extensions`. */
+  readonly namespaces?: readonly string[];
+  /** Restricts the rule to objects with these labels. */
+  readonly selector?: Selector;
+  /** Modifies `request.object` in place. It may run more than once for a write, and must have no side effects. */
+  change?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<void>;
+  /** Returns the reason to reject the write, or undefined to admit it. It runs after all changes. */
+  check?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<string | undefined>;
+  /** Settings for `troupe extension test`. */
+  readonly test?: AdmissionTest<K, Fake>;
+}
+
+export interface Admission extends AdmissionDefinition<Kind, unknown, unknown> {
+  readonly type: 'admission';
+  readonly kind: Kind;
+}
+
+/** Defines an admission rule for a kind. It needs `change`, `check` or both. */
+export function admission<K extends Kind, External = undefined, Fake extends External = External>(
+  kind: K,
+  definition: AdmissionDefinition<K, External, Fake>,
+): Admission {
+  return { ...definition, type: 'admission', kind } as unknown as Admission;
+}

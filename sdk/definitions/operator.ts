@@ -1,0 +1,94 @@
+/** Operators: controllers that turn each object of a kind into children and a status. */
+import type { IOwnerReference } from '../../schemas/api/meta-v1.js';
+import type { Awaitable, Context, Definition, Duration, Exact } from './context.js';
+import type { OperatorTest } from './extension-tests.js';
+import type { Kind, Manifest, ObjectOf } from './kind.js';
+import type { Resource } from './resource.js';
+import type { InputOf, Schema } from './schema.js';
+
+/**
+ * Direct access to the kinds in `writes`, for what `children` cannot express. Keys and objects without a namespace use
+ * that of the current object. If the API server rejects a request, the error has its `code` and `reason`.
+ */
+export interface Client {
+  /** Reads from the API server, not from the cache. */
+  get<K extends Kind>(kind: K, key: string): Promise<ObjectOf<K> | undefined>;
+  /** Fails with code 409 if the object exists. */
+  create(object: Manifest): Promise<ObjectOf<Kind>>;
+  /** Creates or updates an object by server-side apply. */
+  apply(object: Manifest): Promise<ObjectOf<Kind>>;
+  /** Sends a JSON merge patch, in which `null` removes a field. */
+  patch<K extends Kind>(kind: K, key: string, patch: object): Promise<ObjectOf<K>>;
+  /** Succeeds if the object does not exist. */
+  delete(kind: Kind, key: string): Promise<void>;
+}
+
+/** The second argument of `reconcile` and `finalize`. */
+export interface OperatorContext<External = unknown> extends Context<External> {
+  /** The current object's children of a kind in `owns`, by name. Those in another namespace are `namespace/name`. */
+  readonly children: <K extends Kind>(kind: K) => ReadonlyMap<string, ObjectOf<K>>;
+  /**
+   * A durable timer: true once `after` has passed since the first run that called it. It survives restarts, and
+   * `reconcile` runs when it is due. A run that does not call it resets it.
+   */
+  readonly timer: (name: string, after: Duration) => boolean;
+  /** True in the first run and then once in each `period`. It stays true until a run succeeds. */
+  readonly every: (name: string, period: Duration) => boolean;
+  readonly client: Client;
+  /** An owner reference to the current object, for objects that `client` creates. */
+  readonly owner: IOwnerReference;
+  /** Aborts when the run has taken too long, or the process is no longer the leader. Pass it to `fetch`. */
+  readonly signal: AbortSignal;
+}
+
+/** What `reconcile` returns. Whatever it omits stays as it is. */
+export interface Result<Status = never> {
+  /** All objects that should exist, of kinds in `owns`. They are applied in order, and other children are deleted. */
+  readonly children?: readonly Manifest[];
+  /** Replaces the status. It is written after the children. */
+  readonly status?: Status;
+  /** Deletes the object itself. The definition must set `deletes`. */
+  readonly delete?: boolean;
+  /** Runs `reconcile` again after this time, for example to poll an external system. */
+  readonly again?: Duration;
+}
+
+type ResultFor<K> = Result<K extends Resource<Schema, infer Status> ? InputOf<Status> : never> | void;
+
+export interface OperatorDefinition<K extends Kind, External, Fake, R> extends Definition<External> {
+  /** The kinds of the children. */
+  readonly owns?: readonly Kind[];
+  /** The kinds that `client` may read and write. */
+  readonly writes?: readonly Kind[];
+  /** Whether `reconcile` may delete the object. */
+  readonly deletes?: boolean;
+  /** Restricts the operator and its permissions to these namespaces. */
+  readonly namespaces?: readonly string[];
+  /**
+   * Runs whenever the object, a child or something that it read has changed, and may run at any other time. It never
+   * runs twice at once for one object. If it throws, it is retried with back-off.
+   */
+  reconcile(object: ObjectOf<K>, context: OperatorContext<External>): Awaitable<R & Exact<R, ResultFor<K>>>;
+  /**
+   * Cleans up outside the cluster. A finalizer keeps a deleted object until this has succeeded without returning
+   * `again`. It may run more than once, and even if `reconcile` never ran.
+   */
+  finalize?(object: ObjectOf<K>, context: OperatorContext<External>): Awaitable<Pick<Result, 'again'> | void>;
+  /** Settings for `troupe extension test`. */
+  readonly test?: OperatorTest<K, Fake>;
+}
+
+export interface Operator extends OperatorDefinition<Kind, unknown, unknown, Result<object> | void> {
+  readonly type: 'operator';
+  readonly kind: Kind;
+}
+
+/** Defines an operator for a `resource`, or for an existing kind, whose status it then cannot write. */
+export function operator<
+  K extends Kind,
+  R extends ResultFor<K>,
+  External = undefined,
+  Fake extends External = External,
+>(kind: K, definition: OperatorDefinition<K, External, Fake, R>): Operator {
+  return { ...definition, type: 'operator', kind } as unknown as Operator;
+}
