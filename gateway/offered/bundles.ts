@@ -12,6 +12,7 @@ import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { alertReceiverDefinition } from '../../schemas/monitoring/alert-receiver.js';
 import { prometheusMetricDefinition } from '../../schemas/monitoring/prometheus-metric.js';
+import { schedulingDefinitions } from '../../schemas/scheduling/scheduling-definitions.js';
 import { siteDefinition } from '../../schemas/sites/site-definition.js';
 import { gatewayApiNames } from './gateway-api-names.js';
 
@@ -72,6 +73,13 @@ const helm: Bundle = {
   load: async () => structuredClone(helmDefinitions),
 };
 
+const scheduling: Bundle = {
+  title: 'the API group scheduling.troupe.dev',
+  names: schedulingDefinitions,
+  isOurs: () => true,
+  load: async () => structuredClone(schedulingDefinitions),
+};
+
 const multicluster: Bundle = {
   title: 'the API group multicluster.x-k8s.io',
   names: multiclusterDefinitions,
@@ -86,4 +94,4 @@ const multiclusterServices: Bundle = {
   load: async () => structuredClone(serviceDefinitions),
 };
 
-export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm, multicluster, multiclusterServices];
+export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm, scheduling, multicluster, multiclusterServices];
