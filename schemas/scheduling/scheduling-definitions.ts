@@ -52,14 +52,17 @@ const scoringSpec = {
     }),
   },
   weight: { description: 'Multiplies the points.', ...integer(1, scoringLimits.weightMax), default: 1 },
+  validForSeconds: {
+    description: 'How long the table counts after each change of status.renewTime.',
+    ...integer(1, scoringLimits.validForSecondsMax),
+  },
+};
+
+const scoringStatus = {
   nodes: {
     description: 'Points from 0 to 100 by node name. Other nodes have 0, and unknown names have no effect.',
     'x-kubernetes-map-type': 'atomic',
     ...map(integer(0, scoringLimits.pointsMax), scoringLimits.nodesMax),
-  },
-  validForSeconds: {
-    description: 'How long the table counts after each change of the spec.',
-    ...integer(1, scoringLimits.validForSecondsMax),
   },
   renewTime: { description: 'The time of the last change. Update it to renew the table.', ...time },
 };
@@ -102,7 +105,7 @@ const queueStatus = {
   reservations: list(object({ podGroup: string, heldSeconds: count, since: time })),
 };
 
-function definitionOf(kind: string, plural: string, columns: readonly PrinterColumn[], schema: object, more = {}) {
+function definitionOf(kind: string, plural: string, columns: readonly PrinterColumn[], schema: object) {
   const group = 'scheduling.troupe.dev';
   const version = {
     name: 'v1',
@@ -110,7 +113,7 @@ function definitionOf(kind: string, plural: string, columns: readonly PrinterCol
     storage: true,
     additionalPrinterColumns: [...columns, { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' }],
     schema: { openAPIV3Schema: schema },
-    ...more,
+    subresources: { status: {} },
   };
   const names = { kind, plural, singular: kind.toLowerCase(), listKind: `${kind}List` };
   return {
@@ -129,28 +132,30 @@ const scoringPolicy = definitionOf(
   [
     { name: 'Weight', type: 'integer', jsonPath: '.spec.weight' },
     { name: 'Valid For', type: 'integer', jsonPath: '.spec.validForSeconds' },
-    { name: 'Renewed', type: 'date', jsonPath: '.spec.renewTime' },
+    { name: 'Renewed', type: 'date', jsonPath: '.status.renewTime' },
   ],
   {
     description: 'Points that the scheduler adds to the scores of nodes on which a selected pod fits.',
-    ...object({ ...typeMeta, metadata: { type: 'object' }, spec: object(scoringSpec, ['validForSeconds']) }, ['spec']),
+    ...object(
+      {
+        ...typeMeta,
+        metadata: { type: 'object' },
+        spec: object(scoringSpec, ['validForSeconds']),
+        status: object(scoringStatus, ['renewTime']),
+      },
+      ['spec'],
+    ),
   },
 );
 
-const queuePolicy = definitionOf(
-  'QueuePolicy',
-  'queuepolicies',
-  [],
-  {
-    description: `Turns on fair shares and gang reservations. Its name must be ${QUEUE_POLICY_NAME}.`,
-    ...object({
-      ...typeMeta,
-      metadata: object({ name: { type: 'string', enum: [QUEUE_POLICY_NAME] } }),
-      spec: object(queueSpec),
-      status: object(queueStatus),
-    }),
-  },
-  { subresources: { status: {} } },
-);
+const queuePolicy = definitionOf('QueuePolicy', 'queuepolicies', [], {
+  description: `Turns on fair shares and gang reservations. Its name must be ${QUEUE_POLICY_NAME}.`,
+  ...object({
+    ...typeMeta,
+    metadata: object({ name: { type: 'string', enum: [QUEUE_POLICY_NAME] } }),
+    spec: object(queueSpec),
+    status: object(queueStatus),
+  }),
+});
 
 export const schedulingDefinitions: readonly CustomResourceDefinition[] = [queuePolicy, scoringPolicy];

@@ -22,12 +22,16 @@ export interface ScoringPolicySpec {
   readonly podSelector?: LabelSelector;
   /** An integer from 1 to `weightMax`. Defaults to 1. */
   readonly weight?: number;
-  /** Integer points from 0 to `pointsMax` by node name. Other nodes have 0. */
-  readonly nodes?: Readonly<Record<string, number>>;
-  /** How long the table counts after each change of the spec, measured by the scheduler's own clock. */
+  /** How long the table counts after each change of `status.renewTime`, measured by the scheduler's own clock. */
   readonly validForSeconds: number;
-  /** An RFC 3339 time. Set it to the current time in every write, which renews a table that is otherwise unchanged. */
-  readonly renewTime?: string;
 }
 
-export type ScoringPolicy = KubeObject & { readonly spec: ScoringPolicySpec };
+/** A publisher that may write only the status cannot raise its weight, select more pods or outlive its lifetime. */
+export interface ScoringPolicyStatus {
+  /** Integer points from 0 to `pointsMax` by node name. Other nodes have 0. */
+  readonly nodes?: Readonly<Record<string, number>>;
+  /** An RFC 3339 time. Set it to the current time in every write. */
+  readonly renewTime: string;
+}
+
+export type ScoringPolicy = KubeObject & { readonly spec: ScoringPolicySpec; readonly status?: ScoringPolicyStatus };
