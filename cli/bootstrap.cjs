@@ -262,6 +262,7 @@ function build(node) {
   step('Generating the API type table and OpenAPI documents', () =>
     mustRun(node, [path.join(buildFolder, 'tools', 'openapi', 'generate.js')]),
   );
+  step("Generating the SDK's declarations", () => mustRun(node, [path.join(root, 'tools', 'sdk-declarations.mjs')]));
   bundle(node);
 }
 

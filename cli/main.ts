@@ -13,6 +13,7 @@ import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addDashboard } from './commands/dashboard/dashboard-command.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
 import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
+import { addExtension } from './commands/extension/extension-command.js';
 import { addFederation } from './commands/federation/federation-command.js';
 import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
 import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
@@ -108,6 +109,7 @@ function commandsFor(word: string): Command {
   addImage(program);
   addHelm(program);
   addAddon(program);
+  addExtension(program);
   addLogs(program);
   addProblems(program);
   addTop(program);

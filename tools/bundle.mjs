@@ -94,6 +94,25 @@ const { metafile } = await build({
   metafile: true,
 });
 
+// `troupe/sdk` runs in users' own processes, and the runner in the pods of their extensions. Each is one file.
+const sdkOptions = { bundle: true, format: 'esm', platform: 'node', logLevel: 'warning' };
+await build({
+  ...sdkOptions,
+  entryPoints: [path.join(compiled, 'sdk/index.js')],
+  outfile: path.join(compiled, 'sdk-package/sdk.js'),
+  target: 'node18',
+});
+await build({
+  ...sdkOptions,
+  entryPoints: [path.join(compiled, 'sdk/process/pod-main.js')],
+  outfile: path.join(compiled, 'sdk-package/runner.mjs'),
+  target: 'node24',
+  minifySyntax: true,
+  minifyWhitespace: true,
+  plugins: [requireHttp],
+  banner: { js: defineRequire },
+});
+
 // Running servers may still load chunks of earlier bundles, so those are removed only before packaging.
 if (process.env.npm_lifecycle_event === 'prepare') {
   const written = new Set(Object.keys(metafile.outputs).map((file) => path.basename(file)));

@@ -4,9 +4,9 @@ import { StatusError } from '../../schemas/errors.js';
 import type { Manifest } from '../../schemas/federation/work.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { MemberApi, ObjectKind, ObjectListener, ObjectRef, Selection } from '../member-api.js';
-import type { ApiEndpoint } from './api-endpoint.js';
-import { ApiRequests } from './api-requests.js';
-import { type Collection, followCollection, listCollection } from './follow-collection.js';
+import type { ApiEndpoint } from '../../runtime/remote-api/api-endpoint.js';
+import { ApiRequests } from '../../runtime/remote-api/api-requests.js';
+import { type Collection, followCollection, listCollection } from '../../runtime/remote-api/follow-collection.js';
 
 const FIELD_MANAGER = 'troupe-federation';
 const API_VERSION = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9][-a-z0-9]*$/;
@@ -37,7 +37,7 @@ export class HttpMemberApi implements MemberApi {
     private readonly clock: Clock,
     beforeWrite?: () => Promise<void>,
   ) {
-    this.requests = new ApiRequests(endpoint, beforeWrite);
+    this.requests = new ApiRequests(endpoint, FIELD_MANAGER, beforeWrite);
   }
 
   async version(): Promise<string> {
@@ -78,7 +78,7 @@ export class HttpMemberApi implements MemberApi {
   }
 
   async watch(selection: Selection, listener: ObjectListener, signal: AbortSignal): Promise<void> {
-    return followCollection(this.requests, this.clock, await this.#collectionOf(selection), listener, signal);
+    return followCollection(this.requests, this.clock, await this.#collectionOf(selection), { listener }, signal);
   }
 
   async #collectionOf({ apiVersion, kind, namespace, label = '', fieldSelector = '' }: Selection): Promise<Collection> {

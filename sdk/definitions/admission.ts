@@ -24,9 +24,9 @@ export interface AdmissionContext<External = unknown> extends Context<External> 
 export interface AdmissionDefinition<K extends Kind, External, Fake> extends Definition<External> {
   /** What happens to a write while the rule is unavailable or throws: `Fail` rejects it, and `Ignore` admits it. */
   readonly failurePolicy: 'Fail' | 'Ignore';
-  /** The default is CREATE and UPDATE. Updates of objects that are being deleted are admitted, so finalizers work. */
+  /** The default is CREATE and UPDATE. Removing a finalizer from a deleted object is always admitted. */
   readonly operations?: readonly ('CREATE' | 'UPDATE' | 'DELETE')[];
-  /** Restricts the rule to these namespaces. It never applies in `kube-system` and `troupe-extensions`. */
+  /** Restricts the rule to these namespaces. It never applies in `kube-system`, `kube-node-lease` or `troupe-extensions`. */
   readonly namespaces?: readonly string[];
   /** Restricts the rule to objects with these labels. */
   readonly selector?: Selector;

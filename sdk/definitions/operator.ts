@@ -35,7 +35,7 @@ export interface OperatorContext<External = unknown> extends Context<External> {
   /** True in the first run and then once in each `period`. It stays true until a run succeeds. */
   readonly every: (name: string, period: Duration) => boolean;
   readonly client: Client;
-  /** An owner reference to the current object, for objects that `client` creates. */
+  /** An owner reference to the current object, which makes an object that `client` creates a child. */
   readonly owner: IOwnerReference;
   /** Aborts when the run has taken too long, or the process is no longer the leader. Pass it to `fetch`. */
   readonly signal: AbortSignal;

@@ -5,11 +5,11 @@ import type { ScoringTest } from './extension-tests.js';
 import type { ObjectOf } from './kind.js';
 
 export interface ScoringDefinition<External, Fake> extends Definition<External> {
-  /** Multiplies the points. The default is 1. */
+  /** Multiplies the points: an integer from 1 to 10. The default is 1. */
   readonly weight?: number;
   /** The pods that the policy applies to. The default is all pods. */
   readonly pods?: Selector;
-  /** How long published points count if the extension stops. The default is 15 minutes. */
+  /** How long published points count if the extension stops. From 15 seconds to a day; the default is 15 minutes. */
   readonly validFor?: Duration;
   /**
    * Returns a node's points, from 0 to 100. It runs for all nodes when a node or something that it read has changed,

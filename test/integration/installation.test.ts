@@ -118,7 +118,9 @@ if (isLong)
 check('the package contains what is needed to run, and other commands report that they need a checkout', async (t) => {
   const folder = path.join(installed, 'project', 'node_modules', 'troupe');
   t.deepEqual(
-    filesIn(folder).filter((name) => /\.ts$|\.test\.|\.map$|(^|\/)(test|bench)(\/|$)/.test(name)),
+    filesIn(folder).filter((name) =>
+      /^(?!deploy\/examples\/).*(?<!\.d)\.ts$|\.test\.|\.map$|(^|\/)(test|bench)(\/|$)/.test(name),
+    ),
     [],
   );
   const { version, dependencies } = JSON.parse(readFileSync(path.join(folder, 'package.json'), 'utf8')) as {

@@ -4,7 +4,7 @@ import { parseDurationMs } from '../../../schemas/go/duration.js';
 import { examples } from '../../../server/process/command-line.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
-const withCluster = (command: Command): Command =>
+export const withCluster = (command: Command): Command =>
   command
     .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
     .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
@@ -16,7 +16,7 @@ function parseTimeout(text: string): number {
 }
 
 /** Longer than Helm's own 5 minutes, so that Helm's error is shown. */
-const timeoutOption = () =>
+export const timeoutOption = () =>
   new Option('--timeout <duration>', 'How long to wait').argParser(parseTimeout).default(600_000, '10m');
 
 export function addAddon(program: Command): void {

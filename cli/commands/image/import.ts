@@ -17,7 +17,7 @@ const DEFAULT_DATA = './.troupe';
 const GZIP_MAGIC = 0x1f8b;
 
 /** Also accepts the directory that holds a node's, such as a machine's. */
-function findNodeDirectory(data: string | undefined): string {
+export function findNodeDirectory(data: string | undefined): string {
   const ofMachine = () => (existsSync(FLEET_FILE) ? new FleetDirectory(FLEET_FILE).read().data : DEFAULT_DATA);
   const parent = data ?? (existsSync(DEFAULT_DATA) ? DEFAULT_DATA : ofMachine());
   const found = [parent, path.join(parent, 'node')].find((directory) => readPersistedMachine(directory));

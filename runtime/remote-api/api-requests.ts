@@ -3,43 +3,54 @@ import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { buffer } from 'node:stream/consumers';
+import { splitLines } from '../../schemas/encoding/split-lines.js';
 import { type Status, StatusError } from '../../schemas/errors.js';
 import { parseExactly } from '../../schemas/json/slow-json.js';
 import type { ApiEndpoint } from './api-endpoint.js';
+import type { ApiCall, ApiTransport, WatchEvent } from './api-transport.js';
 
 /** Longer than the API server's own timeout, so that a request that is given up has had its outcome. */
 const SILENCE_MS = 65_000;
 
-export interface ApiCall {
-  readonly body?: unknown;
-  readonly contentType?: string;
-  readonly signal?: AbortSignal;
+interface HttpCall extends ApiCall {
   /** How long the connection may be silent. */
   readonly silenceMs?: number;
 }
 
-export class ApiRequests {
+export class ApiRequests implements ApiTransport {
   readonly #agent = new https.Agent({ keepAlive: true, timeout: 30_000 });
 
   /** `beforeWrite` prevents a write by rejecting. */
   constructor(
     private readonly endpoint: ApiEndpoint,
+    private readonly userAgent: string,
     private readonly beforeWrite?: () => Promise<void>,
   ) {}
 
-  async json<T>(method: string, path: string, call?: ApiCall): Promise<T> {
+  async json<T>(method: string, path: string, call?: HttpCall): Promise<T> {
     return parseExactly((await buffer(await this.open(method, path, call))).toString()) as T;
   }
 
+  async watch(path: string, onEvent: (event: WatchEvent) => void, signal: AbortSignal): Promise<void> {
+    // A connection that outlives the watch's own timeout was dropped silently.
+    const silenceMs = (Number(/[?&]timeoutSeconds=(\d+)/.exec(path)?.[1] ?? 0) + 30) * 1_000;
+    const response = await this.open('GET', path, { signal, silenceMs });
+    try {
+      for await (const line of splitLines(response.setEncoding('utf8'))) onEvent(parseExactly(line) as WatchEvent);
+    } finally {
+      response.destroy();
+    }
+  }
+
   /** Throws StatusError for an error response, and any other error if there is no response. */
-  async open(method: string, path: string, call: ApiCall = {}): Promise<IncomingMessage> {
+  async open(method: string, path: string, call: HttpCall = {}): Promise<IncomingMessage> {
     const { url, tls, authorization } = await this.endpoint();
     if (method !== 'GET') await this.beforeWrite?.();
     const { contentType = 'application/json', signal, silenceMs: timeout = SILENCE_MS } = call;
     const body = call.body === undefined ? undefined : Buffer.from(JSON.stringify(call.body));
     const headers = {
       accept: 'application/json',
-      'user-agent': 'troupe-federation',
+      'user-agent': this.userAgent,
       ...(authorization && { authorization }),
       ...(body && { 'content-type': contentType, 'content-length': body.length }),
     };

@@ -1,5 +1,5 @@
-/** Where a member's API is, and the credentials for it. */
-import type { TlsIdentity } from '../../runtime/services/https-call.js';
+/** Where a cluster's API is, and the credentials for it. */
+import type { TlsIdentity } from '../services/https-call.js';
 
 export interface ApiAccess {
   /** Without a trailing slash. */

@@ -1,20 +1,30 @@
 /** Lists and watches one collection, as an informer does. */
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { type Clock, sleep } from '../process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
-import { splitLines } from '../../schemas/encoding/split-lines.js';
-import { parseExactly } from '../../schemas/json/slow-json.js';
+import { GoneError } from '../../schemas/errors.js';
 import { keyOfObject, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';
-import type { ObjectKind, ObjectListener } from '../member-api.js';
-import type { ApiRequests } from './api-requests.js';
+import type { ApiTransport, WatchEvent } from './api-transport.js';
 
 const PAGE_ITEMS = 500;
 const WATCH_SECONDS = 300;
 const RETRY_FIRST_MS = 200;
 const RETRY_MAX_MS = 15_000;
 
-export interface Collection extends ObjectKind {
+export interface Collection {
+  readonly apiVersion: string;
+  readonly kind: string;
   /** With its selectors. It ends in `?` or `&`. */
   readonly path: string;
+}
+
+export interface Follower {
+  /** `object` is undefined if it was deleted or is no longer selected. */
+  readonly listener: (key: ObjectKey, object: KubeObject | undefined) => void;
+  /** Called when all changes up to this resourceVersion have been reported. */
+  readonly onVersion?: (resourceVersion: string) => void;
+  /** Called for each failure after the first list. The collection is then listed again. */
+  readonly onError?: (error: Error) => void;
+  readonly watchSeconds?: number;
 }
 
 interface List {
@@ -23,7 +33,7 @@ interface List {
 }
 
 export async function listCollection(
-  requests: ApiRequests,
+  requests: ApiTransport,
   { path, apiVersion, kind }: Collection,
   signal?: AbortSignal,
 ) {
@@ -39,12 +49,15 @@ export async function listCollection(
   }
 }
 
-/** Implements `MemberApi.watch`. */
+/**
+ * Reports every object and resolves, then reports changes until `signal` is aborted, across any outage. Rejects, and
+ * reports nothing more, if the first list fails.
+ */
 export async function followCollection(
-  requests: ApiRequests,
+  requests: ApiTransport,
   clock: Clock,
   collection: Collection,
-  listener: ObjectListener,
+  { listener, onVersion, onError, watchSeconds = WATCH_SECONDS }: Follower,
   signal: AbortSignal,
 ): Promise<void> {
   let keys = new Set<ObjectKey>();
@@ -56,34 +69,35 @@ export async function followCollection(
     for (const key of before) if (!keys.has(key)) listener(key, undefined);
     for (const item of items) listener(keyOfObject(item), item);
     version = resourceVersion;
+    onVersion?.(version);
   };
   const retries = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
-  const watch = async () => {
-    const path = `${collection.path}watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=${version}`;
-    const response = await requests.open('GET', path, { signal, silenceMs: (WATCH_SECONDS + 30) * 1_000 });
-    try {
-      for await (const line of splitLines(response.setEncoding('utf8'))) {
-        const { type, object } = parseExactly(line) as { type: string; object: KubeObject };
-        if (type === 'ERROR') throw new Error('the watch has expired');
-        retries.reset();
-        version = object.metadata.resourceVersion;
-        if (type === 'BOOKMARK') continue;
-        const key = keyOfObject(object);
-        if (type === 'DELETED') keys.delete(key);
-        else keys.add(key);
-        listener(key, type === 'DELETED' ? undefined : object);
-      }
-    } finally {
-      response.destroy();
+  const handleEvent = ({ type, object }: WatchEvent) => {
+    if (type === 'ERROR') throw new GoneError('the watch has expired');
+    retries.reset();
+    version = object.metadata.resourceVersion;
+    if (type !== 'BOOKMARK') {
+      const key = keyOfObject(object);
+      if (type === 'DELETED') keys.delete(key);
+      else keys.add(key);
+      listener(key, type === 'DELETED' ? undefined : object);
     }
+    onVersion?.(version);
+  };
+  const watch = async () => {
+    const path = `${collection.path}watch=true&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}&resourceVersion=${version}`;
+    const startMs = clock.monotonic();
+    await requests.watch(path, handleEvent, signal);
+    if (clock.monotonic() - startMs > RETRY_MAX_MS) retries.reset();
   };
   const follow = async () => {
     for (;;) {
       try {
         if (version === undefined) await list();
         await watch();
-      } catch {
+      } catch (error) {
         version = undefined;
+        if (!signal.aborted) onError?.(error as Error);
       }
       await sleep(clock, retries.next(), signal);
     }

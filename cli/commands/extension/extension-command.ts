@@ -1,0 +1,69 @@
+/** Defines `troupe extension`. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { examples } from '../../../server/process/command-line.js';
+import { timeoutOption, withCluster } from '../addon/addon-command.js';
+
+const REPLICAS_MAX = 10;
+
+const withContext = (command: Command): Command =>
+  withCluster(command).option('--context <name>', "Context of the kubeconfig (default: the kubeconfig's current one)");
+
+/** An extension's code may have left timers or connections open. The exit waits for the output and the error message. */
+const exitSoon = () =>
+  void setImmediate(() => process.stdout.write('', () => process.stderr.write('', () => process.exit())));
+
+function parseReplicas(text: string): number {
+  if (!/^[1-9]\d*$/.test(text) || Number(text) > REPLICAS_MAX)
+    throw new InvalidArgumentError(`Use a number from 1 to ${REPLICAS_MAX}.`);
+  return Number(text);
+}
+
+export function addExtension(program: Command): void {
+  const extension = program
+    .command('extension')
+    .helpCommand(false)
+    .description('Write, test and deploy operators, admission rules and scoring policies in TypeScript')
+    .addHelpText('after', examples('extension', ['new preview', 'run preview.ts', 'deploy preview.ts']));
+  extension
+    .command('new')
+    .description('Write an example extension to NAME.ts, and a tsconfig.json if there is none')
+    .argument('<name>', "The extension's name")
+    .addOption(
+      new Option('--type <type>', 'Type of extension')
+        .choices(['operator', 'admission', 'scoring'])
+        .default('operator'),
+    )
+    .addHelpText('after', examples('extension new', ['preview', 'require-owner --type admission']))
+    .action(async (name, options) => (await import('./new-extension.js')).createExtension(name, options));
+  withContext(extension.command('run'))
+    .description("Run an extension in this terminal, with the kubeconfig's permissions")
+    .argument('<file>', "The extension's file")
+    .addHelpText('after', examples('extension run', ['preview.ts']))
+    .action(async (file, options) =>
+      (await import('./run-extension.js')).runExtension(file, options).finally(exitSoon),
+    );
+  withContext(extension.command('deploy'))
+    .description('Show the permissions that an extension needs, and install or update it in a cluster')
+    .argument('<file>', "The extension's file")
+    .option('--yes', 'Do not ask for confirmation')
+    .option('--print', 'Write the manifests to stdout instead, for any Kubernetes cluster')
+    .option('--image <name>', 'An image with Node.js 24 (default: built on a single node, otherwise from Docker Hub)')
+    .option('--replicas <count>', 'Number of pods (default: 2 for an admission rule, otherwise 1)', parseReplicas)
+    .option('--memory <quantity>', 'Memory limit of each pod', '256Mi')
+    .option('--cpu <quantity>', 'CPU limit of each pod', '500m')
+    .addOption(timeoutOption())
+    .addHelpText('after', examples('extension deploy', ['preview.ts', 'preview.ts --print > preview.yaml']))
+    .action(async (file, options) =>
+      (await import('./deploy-extension.js')).deployExtension(file, options).finally(exitSoon),
+    );
+  withContext(extension.command('remove'))
+    .alias('rm')
+    .description('Remove an extension from a cluster. Its CRD, its objects and their children are kept')
+    .argument('<name>', "The extension's name")
+    .option('--purge', 'First delete its CRD, and with it all its objects and their children')
+    .option('--force', "Remove its finalizer from all objects, without running the extension's cleanup")
+    .option('--yes', 'With --purge, do not ask for confirmation')
+    .addOption(timeoutOption())
+    .addHelpText('after', examples('extension remove', ['preview', 'preview --purge']))
+    .action(async (name, options) => (await import('./remove-extension.js')).removeExtension(name, options));
+}

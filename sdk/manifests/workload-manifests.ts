@@ -1,0 +1,116 @@
+/** The objects that run an extension in a cluster: its code, its Deployment, and an admission rule's Service. */
+import { hash } from 'node:crypto';
+import type { IContainer, IPodSpec } from '../../schemas/api/core-v1.js';
+import type { Extension } from '../definitions/extension.js';
+import { type ExtensionObject, labelled } from './extension-manifests.js';
+import { EXTENSION_LABEL, EXTENSION_NAMESPACE } from './names.js';
+
+export const podLayout = { code: '/extension', tls: '/tls', healthPort: 8080, webhookPort: 8443 } as const;
+/** The user `nonroot` of distroless images. */
+const USER = 65_532;
+
+export interface Workload {
+  /** The text of each file, by its path in the pod's volume. */
+  readonly files: ReadonlyMap<string, string>;
+  /** The paths of the runner and of the extension's entry point among `files`. */
+  readonly command: readonly string[];
+  readonly image: string;
+  /** The host name of the only node that has the image. */
+  readonly onlyOn?: string | undefined;
+  readonly replicas?: number | undefined;
+  readonly memory: string;
+  readonly cpu: string;
+  /** The data of an admission rule's TLS Secret. */
+  readonly tls?: Readonly<Record<string, string>> | undefined;
+}
+
+/** No extension's name has a dot, so this cannot be the Secret of another's environment. */
+export const tlsSecretNameOf = (name: string): string => `${name}.tls`;
+
+const digestOf = (value: unknown): string => hash('sha256', JSON.stringify(value)).slice(0, 10);
+
+function containerOf(name: string, { command, image, onlyOn, memory, cpu, tls }: Workload): IContainer {
+  const probe = (path: string, periodSeconds: number, failureThreshold: number) => ({
+    httpGet: { path, port: podLayout.healthPort },
+    periodSeconds,
+    failureThreshold,
+    timeoutSeconds: 5,
+  });
+  return {
+    name: 'extension',
+    image,
+    ...(onlyOn && { imagePullPolicy: 'Never' }),
+    command: ['node', ...command.map((file) => `${podLayout.code}/${file}`)],
+    envFrom: [{ secretRef: { name, optional: true } }],
+    resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { cpu, memory } },
+    startupProbe: probe('/livez', 1, 120),
+    livenessProbe: probe('/livez', 5, 4),
+    readinessProbe: probe('/readyz', 2, 3),
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ['ALL'] } },
+    volumeMounts: [
+      { name: 'code', mountPath: podLayout.code, readOnly: true },
+      ...(tls ? [{ name: 'tls', mountPath: podLayout.tls, readOnly: true }] : []),
+    ],
+  };
+}
+
+function podSpecOf(name: string, workload: Workload, codeName: string): IPodSpec {
+  const { files, onlyOn, tls } = workload;
+  const items = [...files.keys()].map((path, i) => ({ key: `file-${i}`, path }));
+  const podAffinityTerm = {
+    topologyKey: 'kubernetes.io/hostname',
+    labelSelector: { matchLabels: { [EXTENSION_LABEL]: name } },
+  };
+  return {
+    serviceAccountName: name,
+    enableServiceLinks: false,
+    terminationGracePeriodSeconds: 10,
+    nodeSelector: { 'kubernetes.io/os': 'linux', ...(onlyOn && { 'kubernetes.io/hostname': onlyOn }) },
+    affinity: {
+      podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] },
+    },
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: USER,
+      runAsGroup: USER,
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+    containers: [containerOf(name, workload)],
+    volumes: [
+      { name: 'code', configMap: { name: codeName, items } },
+      ...(tls ? [{ name: 'tls', secret: { secretName: tlsSecretNameOf(name) } }] : []),
+    ],
+  };
+}
+
+/** The ConfigMap is named after its content, so a pod of the previous version keeps its own code during a rollout. */
+export function workloadManifests({ name, type }: Extension, workload: Workload): ExtensionObject[] {
+  const { files, tls, replicas = type === 'admission' ? 2 : 1 } = workload;
+  const head = (kind: string, objectName = name, apiVersion = 'v1') => ({
+    apiVersion,
+    kind,
+    metadata: { name: objectName, namespace: EXTENSION_NAMESPACE },
+  });
+  const [labels, codeName] = [{ [EXTENSION_LABEL]: name }, `${name}.${digestOf([...files])}`];
+  const data = Object.fromEntries([...files.values()].map((text, i) => [`file-${i}`, text]));
+  const template = {
+    // The process reads its certificate once, so a new one must replace the pods.
+    metadata: { labels, ...(tls && { annotations: { 'troupe.dev/certificate': digestOf(tls['tls.crt']) } }) },
+    spec: podSpecOf(name, workload, codeName),
+  };
+  const strategy = { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } };
+  const webhookParts = [
+    { ...head('Secret', tlsSecretNameOf(name)), type: 'kubernetes.io/tls', data: tls },
+    { ...head('Service'), spec: { selector: labels, ports: [{ port: 443, targetPort: podLayout.webhookPort }] } },
+  ];
+  return labelled(name, [
+    { ...head('ConfigMap', codeName), immutable: true, data },
+    ...(tls ? webhookParts : []),
+    {
+      ...head('Deployment', name, 'apps/v1'),
+      // Earlier revisions could not start, because their ConfigMaps are deleted.
+      spec: { replicas, revisionHistoryLimit: 0, strategy, selector: { matchLabels: labels }, template },
+    },
+  ]);
+}

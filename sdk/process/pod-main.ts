@@ -1,0 +1,47 @@
+/** The process in an extension's pod: `node runner.mjs FILE`. */
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ApiEndpoint } from '../../runtime/remote-api/api-endpoint.js';
+import { podLayout } from '../manifests/workload-manifests.js';
+import { lineLogger } from './line-logger.js';
+import { loadExtension } from './load-extension.js';
+import { startInProcess } from './start-in-process.js';
+import { serveWebhook } from './webhook-server.js';
+
+const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+/** Calls keep arriving until the API server has seen that the pod left its Service. */
+const DRAIN_MS = 5_000;
+
+/** The node replaces the token before it expires. */
+const endpoint: ApiEndpoint = async () => {
+  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = process.env;
+  const [ca, token] = await Promise.all([readFile(`${ACCOUNT}/ca.crt`), readFile(`${ACCOUNT}/token`, 'utf8')]);
+  const url = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return { url, tls: { ca }, authorization: `Bearer ${token.trim()}` };
+};
+
+process.on('uncaughtException', (error) => {
+  lineLogger.error({ error }, 'the extension crashed');
+  process.exit(1);
+});
+
+const { extension } = await loadExtension(process.argv[2]!, { isStripped: true });
+const running = startInProcess(extension, endpoint);
+if (extension.type === 'admission') {
+  const read = (name: string) => readFileSync(`${podLayout.tls}/${name}`, 'utf8');
+  await serveWebhook(running, { cert: read('tls.crt'), key: read('tls.key') }, { port: podLayout.webhookPort });
+}
+// It shares the extension's thread, so an endless loop fails the liveness probe.
+createServer(({ url }, response) => response.writeHead(url !== '/readyz' || running.isReady ? 200 : 503).end()).listen(
+  podLayout.healthPort,
+);
+
+async function stop(): Promise<void> {
+  if (extension.type === 'admission') await pause(DRAIN_MS);
+  await running.stop();
+  process.exit(0);
+}
+
+process.once('SIGTERM', () => void stop());

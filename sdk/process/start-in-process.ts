@@ -1,0 +1,21 @@
+/** Runs an extension with real time and a real API server. */
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { SystemTurn } from '../../runtime/process/turn.js';
+import type { ApiEndpoint } from '../../runtime/remote-api/api-endpoint.js';
+import { ApiRequests } from '../../runtime/remote-api/api-requests.js';
+import type { Extension } from '../definitions/extension.js';
+import { qualifiedNameOf } from '../manifests/names.js';
+import { type RunningExtension, startExtension } from '../runner/start-extension.js';
+import { lineLogger } from './line-logger.js';
+
+export const startInProcess = (extension: Extension, endpoint: ApiEndpoint): RunningExtension =>
+  startExtension(extension, {
+    api: new ApiRequests(endpoint, qualifiedNameOf(extension.name)),
+    clock: new SystemClock(),
+    turn: new SystemTurn(),
+    logger: lineLogger,
+    identity: `${hostname()}_${randomBytes(4).toString('hex')}`,
+    external: extension.external?.(),
+  });

@@ -1,0 +1,129 @@
+/** One run of an operator for one object: its finalizer, its function, its children and its status. */
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { controllerRef, type KubeObject, keyOfObject } from '../../schemas/meta/object.js';
+import type { Context } from '../definitions/context.js';
+import type { Kind } from '../definitions/kind.js';
+import type { Operator, OperatorContext, Result } from '../definitions/operator.js';
+import { millisecondsOf, rejectUnknownFields } from '../manifests/field-checks.js';
+import { finalizerOf, isResource, timersAnnotationOf } from '../manifests/names.js';
+import type { Children } from './children.js';
+import { DurableTimers, type StoredTimers } from './durable-timers.js';
+import { type ObjectApi, preconditionsOf } from './object-api.js';
+import { shareable } from './object-cache.js';
+import { operatorClient } from './operator-client.js';
+
+/** Keeps `again: { seconds: 0 }` from using a whole CPU. */
+const AGAIN_MS_MIN = 100;
+
+export interface RunParts {
+  readonly operator: Operator;
+  readonly api: ObjectApi;
+  readonly children: Children;
+  readonly context: Context;
+  readonly signal: AbortSignal;
+  readonly nowMs: number;
+}
+
+function storedTimers({ kind, name }: Operator, object: KubeObject): unknown {
+  if (isResource(kind)) return object['status']?.timers;
+  try {
+    return JSON.parse(object.metadata.annotations?.[timersAnnotationOf(name)] ?? '');
+  } catch {
+    return undefined;
+  }
+}
+
+export class ObjectRun {
+  readonly #timers: DurableTimers;
+  #againMs = Number.POSITIVE_INFINITY;
+
+  constructor(
+    private readonly parts: RunParts,
+    private object: KubeObject,
+  ) {
+    this.#timers = new DurableTimers(storedTimers(parts.operator, object), parts.nowMs);
+  }
+
+  /** When to run again although nothing has changed. It is also set after a failure. */
+  get nextMs(): number {
+    return Math.min(this.#againMs, this.#timers.nextMs);
+  }
+
+  async run(): Promise<void> {
+    try {
+      await (this.object.metadata.deletionTimestamp ? this.#finalize() : this.#reconcile());
+    } catch (error) {
+      // A timer must also expire for an object whose runs keep failing.
+      await this.#save(this.#timers.afterFailure()).catch(() => {});
+      throw error;
+    }
+  }
+
+  async #reconcile(): Promise<void> {
+    const { operator, api, children } = this.parts;
+    await this.#setFinalizer(operator.finalize !== undefined);
+    const result: Result<object> = (await operator.reconcile(this.object, this.#context())) ?? {};
+    rejectUnknownFields(result, ['children', 'status', 'delete', 'again'], 'the result of reconcile');
+    if (result.status && !isResource(operator.kind))
+      throw new Error(`cannot write the status of a ${operator.kind.kind}, which is not this operator's resource`);
+    if (result.delete && !operator.deletes) throw new Error('cannot delete the object: set deletes in the definition');
+    if (result.delete) return api.delete(operator.kind, keyOfObject(this.object), preconditionsOf(this.object));
+    this.#scheduleAgain(result);
+    if (result.children !== undefined) await children.sync(api, this.object, result.children);
+    const status = { ...(result.status ?? this.object['status']), observedGeneration: this.object.metadata.generation };
+    await this.#save(this.#timers.afterSuccess(), status);
+  }
+
+  async #finalize(): Promise<void> {
+    const { operator } = this.parts;
+    if (!this.object.metadata.finalizers?.includes(finalizerOf(operator.name))) return;
+    const result = (await operator.finalize?.(this.object, this.#context())) ?? {};
+    // Other values are ignored, because `finalize: (…) => external.delete(…)` returns whatever that call does.
+    this.#scheduleAgain(result);
+    await (result.again ? this.#save(this.#timers.afterSuccess()) : this.#setFinalizer(false));
+  }
+
+  #scheduleAgain({ again }: Pick<Result, 'again'>): void {
+    if (again !== undefined) this.#againMs = Math.max(AGAIN_MS_MIN, millisecondsOf(again, 'again'));
+  }
+
+  #context(): OperatorContext {
+    const { operator, api, children, context, signal } = this.parts;
+    const { object } = this;
+    return {
+      ...context,
+      children: ((kind: Kind) => children.of(object, kind)) as OperatorContext['children'],
+      timer: this.#timers.timer,
+      every: this.#timers.every,
+      client: operatorClient(operator, api, object),
+      owner: controllerRef(object),
+      signal,
+    };
+  }
+
+  async #setFinalizer(isWanted: boolean): Promise<void> {
+    const [own, { finalizers = [] }] = [finalizerOf(this.parts.operator.name), this.object.metadata];
+    if (finalizers.includes(own) === isWanted) return;
+    await this.#patchMetadata({
+      finalizers: isWanted ? [...finalizers, own] : finalizers.filter((one) => one !== own),
+    });
+  }
+
+  async #save(timers: StoredTimers | undefined, status: object | undefined = this.object['status']): Promise<void> {
+    const { operator, api } = this.parts;
+    if (isResource(operator.kind)) {
+      const next = { ...status, timers };
+      if (deepEqual(JSON.parse(JSON.stringify(next)), this.object['status'] ?? {})) return;
+      await api.replace(operator.kind, { ...this.object, status: next } as KubeObject, '/status');
+    } else if (!deepEqual(timers, storedTimers(operator, this.object)))
+      await this.#patchMetadata({
+        annotations: { [timersAnnotationOf(operator.name)]: JSON.stringify(timers) ?? null },
+      });
+  }
+
+  async #patchMetadata(fields: object): Promise<void> {
+    const { operator, api } = this.parts;
+    const patch = { metadata: { ...fields, resourceVersion: this.object.metadata.resourceVersion } };
+    this.object = shareable(await api.patch(operator.kind, keyOfObject(this.object), patch));
+  }
+}

@@ -1,0 +1,31 @@
+/** The `client` of an operator's context. */
+import { controllerOf, type KubeObject } from '../../schemas/meta/object.js';
+import type { Kind, Manifest } from '../definitions/kind.js';
+import type { Client, Operator } from '../definitions/operator.js';
+import { isSameKind } from '../manifests/names.js';
+import { inNamespace, withChildLabel } from './desired-children.js';
+import type { ObjectApi } from './object-api.js';
+import { resolveKey } from './read-caches.js';
+
+export function operatorClient(operator: Operator, api: ObjectApi, { metadata }: KubeObject): Client {
+  // RBAC refuses these too, but not under `troupe extension run`, and without naming the fix.
+  const declared = (wanted: Kind | Manifest): Kind => {
+    const kind = operator.writes?.find((written) => isSameKind(written, wanted));
+    if (!kind) throw new Error(`the client cannot access ${wanted.kind}: add it to writes`);
+    return kind;
+  };
+  const located = (kind: Kind, key: string) => [declared(kind), resolveKey(kind, key, metadata.namespace)] as const;
+  const completed = (given: Manifest) => {
+    const kind = declared(given);
+    const manifest = inNamespace(kind, given, metadata.namespace);
+    const isChild = controllerOf(manifest)?.uid === metadata.uid;
+    return [kind, isChild ? withChildLabel(manifest, operator.name) : manifest] as const;
+  };
+  return {
+    get: async (kind, key) => api.get(...located(kind, key)),
+    create: async (object) => api.create(...completed(object)),
+    apply: async (object) => api.apply(...completed(object)),
+    patch: async (kind, key, patch) => api.patch(...located(kind, key), patch),
+    delete: async (kind, key) => api.delete(...located(kind, key)),
+  } as Client;
+}

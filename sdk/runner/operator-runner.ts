@@ -1,0 +1,141 @@
+/** Runs an operator while this process is the leader: caches feed a work queue, which retries with back-off. */
+import { sleep } from '../../runtime/process/clock.js';
+import { WorkQueue } from '../../runtime/reconcile/work-queue.js';
+import type { ApiCall } from '../../runtime/remote-api/api-transport.js';
+import { backOffMs } from '../../schemas/back-off.js';
+import { reconcile as limits } from '../../schemas/limits.js';
+import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
+import { formatTime } from '../../schemas/meta/time.js';
+import type { Operator } from '../definitions/operator.js';
+import { Event, sourcesOf } from '../manifests/names.js';
+import { Children } from './children.js';
+import type { Term } from './leader-election.js';
+import { hasCode, ObjectApi } from './object-api.js';
+import { ObjectCache } from './object-cache.js';
+import { ObjectRun } from './object-run.js';
+import type { ExtensionPorts } from './ports.js';
+import { ReadCaches } from './read-caches.js';
+import { toError, withDeadline } from './with-deadline.js';
+
+const CONCURRENCY = 8;
+/** A run that hangs would otherwise block its object and a worker forever. */
+export const RUN_MS_MAX = 300_000;
+/** 50 requests a second after a burst of 100, so that an operator that loops cannot saturate the API server. */
+const REQUESTS = { intervalMs: 20, burst: 100 };
+/** Bounds how long the queue remembers a deleted object, and how late a timer is after the clock has jumped. */
+const DELAY_MS_MAX = 3_600_000;
+/** A stale cache causes conflicts, which the next run resolves. After this many, it is not the cache. */
+const QUIET_CONFLICTS = 10;
+/** Events expire after an hour, so one is repeated while the failure lasts. A changed message waits for less. */
+const EVENT_MS = { same: 1_800_000, changed: 60_000 };
+
+interface Failure {
+  count: number;
+  event?: { readonly message: string; readonly atMs: number };
+}
+
+export class OperatorRunner {
+  readonly #queue: WorkQueue;
+  readonly #objects: readonly ObjectCache[];
+  readonly #children: Children;
+  readonly #reads: ReadCaches;
+  readonly #caches: readonly ObjectCache[];
+  readonly #failures = new Map<ObjectKey, Failure>();
+  #nextRequestMs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly operator: Operator,
+    private readonly ports: ExtensionPorts,
+    private readonly term: Term,
+  ) {
+    this.#queue = new WorkQueue(ports.clock, ports.turn, CONCURRENCY, (key) => this.#run(key));
+    const enqueue = (key: ObjectKey) => this.#queue.add(key);
+    this.#objects = sourcesOf(operator, { kind: operator.kind }).map(
+      (source) => new ObjectCache(source, ports, enqueue),
+    );
+    this.#children = new Children(operator, ports, enqueue);
+    this.#reads = new ReadCaches(operator, ports, enqueue);
+    this.#caches = [...this.#objects, ...this.#children.caches, ...this.#reads.caches];
+  }
+
+  /** Nothing runs until all caches are filled. Rejects only if the term ends first. */
+  async start(): Promise<void> {
+    const { signal } = this.term;
+    this.#queue.hold();
+    signal.addEventListener('abort', () => this.#queue.stop());
+    await Promise.all(this.#caches.map((cache) => cache.start(signal)));
+    this.ports.logger.info({}, `watching ${this.operator.kind.plural}`);
+    this.#queue.release();
+  }
+
+  async #run(key: ObjectKey): Promise<void> {
+    const { clock } = this.ports;
+    let object: KubeObject | undefined;
+    let run: ObjectRun | undefined;
+    try {
+      await Promise.all(this.#caches.map((cache) => cache.caughtUp()));
+      this.term.confirm();
+      this.#reads.forget(key);
+      object = this.#objects.map(({ objects }) => objects.get(key)).find(Boolean);
+      if (object)
+        await withDeadline(clock, { ms: RUN_MS_MAX, what: 'the run', parent: this.term.signal }, (signal) => {
+          const context = this.#reads.context({ key, namespace: object!.metadata.namespace }, key);
+          const parts = { operator: this.operator, api: this.#api(signal), children: this.#children, context, signal };
+          run = new ObjectRun({ ...parts, nowMs: clock.now() }, object!);
+          return run.run();
+        });
+      this.#failures.delete(key);
+    } catch (error) {
+      if (!this.term.signal.aborted) this.#retry(key, object, toError(error));
+    }
+    if (run && Number.isFinite(run.nextMs)) this.#queue.addAfter(key, Math.min(run.nextMs, DELAY_MS_MAX));
+  }
+
+  #api(signal: AbortSignal): ObjectApi {
+    const { api, clock } = this.ports;
+    const json = async <T>(method: string, path: string, call?: ApiCall) => {
+      const nowMs = clock.monotonic();
+      this.#nextRequestMs =
+        Math.max(this.#nextRequestMs, nowMs - REQUESTS.burst * REQUESTS.intervalMs) + REQUESTS.intervalMs;
+      if (this.#nextRequestMs > nowMs) await sleep(clock, this.#nextRequestMs - nowMs);
+      signal.throwIfAborted();
+      this.term.confirm();
+      return api.json<T>(method, path, call);
+    };
+    return new ObjectApi({ json }, this.operator.name, (written) => {
+      for (const cache of this.#caches) cache.expect(written);
+    });
+  }
+
+  #retry(key: ObjectKey, object: KubeObject | undefined, error: Error): void {
+    const failure = this.#failures.get(key) ?? { count: 0 };
+    this.#failures.set(key, failure);
+    this.#queue.addAfter(key, backOffMs(failure.count++, limits.backOffFirstMs, limits.backOffMaxMs));
+    const isRoutine = hasCode(error, 404, 409) && failure.count <= QUIET_CONFLICTS;
+    const step = object?.metadata.deletionTimestamp ? 'finalize' : 'reconcile';
+    this.ports.logger[isRoutine ? 'debug' : 'warn']({ key, error }, `${step} failed; retrying`);
+    if (!object || isRoutine) return;
+    const [{ event }, { message }, atMs] = [failure, error, this.ports.clock.monotonic()];
+    if (event && atMs - event.atMs < (event.message === message ? EVENT_MS.same : EVENT_MS.changed)) return;
+    failure.event = { message, atMs };
+    this.#recordEvent(object, step === 'finalize' ? 'FinalizeFailed' : 'ReconcileFailed', message).catch(() => {});
+  }
+
+  /** Shows the failure in `kubectl describe`, to users who cannot read the operator's log. */
+  async #recordEvent({ apiVersion, kind, metadata }: KubeObject, reason: string, message: string): Promise<void> {
+    const { name, namespace, uid } = metadata;
+    const now = formatTime(this.ports.clock.now());
+    const event = Event.of('', {
+      metadata: { generateName: `${this.operator.name}-`, namespace: namespace ?? 'default' },
+      involvedObject: { apiVersion, kind, name, namespace, uid },
+      type: 'Warning',
+      reason,
+      message: message.slice(0, 1_000),
+      source: { component: this.operator.name },
+      firstTimestamp: now,
+      lastTimestamp: now,
+      count: 1,
+    });
+    await this.#api(this.term.signal).create(Event, event);
+  }
+}
