@@ -211,10 +211,19 @@ export interface CallForBids {
   /** The uids of the call's pods that have a nominated node. */
   readonly nominees?: readonly string[];
   /**
-   * Other pods of the same group, which will be placed on the given nodes together with the call's pods. Nothing is
-   * reserved for them yet.
+   * Pods that count as placed on the given nodes, although no bidder has reserved anything for them: the other members
+   * of the call's group, and those of a group for which the auctioneer keeps capacity free.
    */
   readonly besides?: readonly { readonly uid: string; readonly node: string; readonly request: PodRequest }[];
+  /** The weighted points of ScoringPolicies for the pool's nodes. Bidders of earlier releases ignore them. */
+  readonly policyScores?: readonly PolicyScores[];
+}
+
+export interface PolicyScores {
+  /** The name of the points in an explanation. */
+  readonly part: string;
+  /** Unlisted nodes have zero. */
+  readonly points: readonly (readonly [node: string, points: number])[];
 }
 
 /** Asks a bidder where `count` identical pods could run if lower-priority pods were preempted. */

@@ -4,6 +4,7 @@
  */
 import type { CallForBids, PodIdentity } from './auction.js';
 import type { ObjectKey } from '../meta/object.js';
+import type { NamespaceShare } from '../scheduling/queue-policy.js';
 
 /** A node that the pod fits on. */
 export interface ScoredNode {
@@ -106,6 +107,27 @@ export interface HypotheticalAuction extends NodesExplanation {
 /** `foreign`: no profile serves the pod's schedulerName. `ended`: the pod has finished or is being deleted. */
 export type PodSchedulingState = 'bound' | 'waiting' | 'gated' | 'foreign' | 'ended';
 
+export interface ShareExplanation extends NamespaceShare {
+  /** The number of other namespaces with pending pods of the same priority. */
+  readonly rivals: number;
+  /** How many of those have a lower weighted share. */
+  readonly ahead: number;
+}
+
+export interface ReservationExplanation {
+  /** True if the capacity is reserved for the pod's own group, and false if it is kept from the pod. */
+  readonly isOwn: boolean;
+  readonly nodes: number;
+  readonly secondsLeft: number;
+}
+
+/** A ScoringPolicy that selects the pod. `ignored`: too many older policies are in effect. */
+export interface MatchingPolicy {
+  readonly name: string;
+  readonly weight: number;
+  readonly state: 'active' | 'expired' | 'ignored';
+}
+
 export interface PlacementExplanation {
   readonly kind: 'explained';
   readonly pod: ObjectKey;
@@ -116,7 +138,7 @@ export interface PlacementExplanation {
   /** Resource requests: CPU in millicores, others in whole units. */
   readonly asks: Readonly<Record<string, number>>;
   readonly identity: PodIdentity;
-  /** Weight per plugin in the pod's profile. */
+  /** Weight per plugin in the pod's profile, and per ScoringPolicy in effect. */
   readonly weights?: Readonly<Record<string, number>>;
   /** The cluster's scheduler profiles. */
   readonly profiles: readonly string[];
@@ -125,6 +147,10 @@ export interface PlacementExplanation {
   readonly nominatedNode?: string;
   /** The message of the PodScheduled condition. */
   readonly message?: string;
+  /** Absent unless fair shares are on. */
+  readonly share?: ShareExplanation;
+  readonly reservation?: ReservationExplanation;
+  readonly scoringPolicies?: readonly MatchingPolicy[];
   /** The pod's most recent auction that the auctioneer remembers. */
   readonly held?: PastAuction;
   /** What an auction would yield now. Absent if this scheduler does not schedule the pod. */

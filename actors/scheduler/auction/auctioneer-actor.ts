@@ -25,6 +25,7 @@ import { Explainer } from '../explaining/explainer.js';
 import { GroupAuction } from './group-auction.js';
 import { type RoundDependencies, Rounds } from './rounds.js';
 import { type NodeFacts, nodeFactsView } from '../facts/node-facts.js';
+import { LazyPolicies, policyDefinitionsView } from '../policies/lazy-policies.js';
 import { Preemptor, type PreemptorCallbacks } from '../preemption/preemptor.js';
 import { type PodBatch, PendingPods } from '../queue/pending-pods.js';
 import { ANY_CAUSE, cause, causesOfNode, wakeCausesOf } from '../queue/wake-causes.js';
@@ -74,6 +75,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   #groups!: GroupAuction;
   #volumeWaits!: VolumeWaits;
   #devices!: LazyDevices;
+  #policies!: LazyPolicies;
   #isBusy = false;
   #isScheduled = false;
   #flushTimer: Timer | undefined;
@@ -89,7 +91,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#pending = new PendingPods(self.clock, configuration);
     this.#hold = new RecoveryHold(self, hold);
     this.#guard = { name: `auctioneer/${self.name}`, value: self.token };
-    this.#statusWriter = new PodStatusWriter(self);
+    this.#statusWriter = new PodStatusWriter(self, (pod, decline) => this.#policies.notesOn(pod, decline));
     const { signal } = this.#stopped;
     const profiles = [...configuration.profiles.values()];
     this.#pools = new PoolManager(self, profiles, signal, () => this.#wake(ANY_CAUSE), poolNodesMax);
@@ -105,13 +107,16 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   async start(): Promise<void> {
     const { views } = this.self;
     await this.#awards.acquireGuard();
-    [this.#nodes, this.#unbound, this.#bound] = await Promise.all([
+    let policyDefinitions: View<string>;
+    [this.#nodes, this.#unbound, this.#bound, policyDefinitions] = await Promise.all([
       views.of(nodeFactsView),
       views.of(unboundPodsView),
       views.of(boundPodsView),
+      views.of(policyDefinitionsView),
     ]);
     await Promise.all([this.#nodes.fresh(), this.#unbound.fresh(), this.#bound.fresh()]);
     this.#cluster = await ClusterState.open(views, this.#nodes, this.#bound, this.configuration.profiles);
+    this.#cluster.policies = this.#policies = this.#createPolicies();
     const dependencies = this.#roundDependencies();
     this.#rounds = new Rounds(dependencies);
     this.#volumeWaits = this.#createVolumeWaits();
@@ -119,6 +124,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#explainer = new Explainer({ ...dependencies, bound: this.#bound });
     this.#groups = this.#createGroupAuction();
     await this.#devices.open();
+    this.#policies.follow(policyDefinitions, this.#stopped.signal);
     this.#pools.fill([...this.#nodes.all()].map(([key]) => key).sort());
     for (const [, { images }] of this.#nodes.all()) this.#images.add(images);
     for (const [, pod] of this.#unbound.all()) this.#unboundChanged(undefined, pod);
@@ -146,6 +152,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       pending: this.#pending,
       pools: this.#pools,
       cluster: this.#cluster,
+      policies: this.#policies,
       images: this.#images,
       configuration: this.configuration,
       unbound: this.#unbound,
@@ -183,12 +190,26 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     });
   }
 
+  #createPolicies(): LazyPolicies {
+    return new LazyPolicies({
+      self: this.self,
+      configuration: this.configuration,
+      pending: this.#pending,
+      cluster: this.#cluster,
+      nodes: this.#nodes,
+      bound: this.#bound,
+      unbound: this.#unbound,
+      wake: (causes) => void (this.#stopped.signal.aborted || this.#wake(causes)),
+    });
+  }
+
   #createGroupAuction(): GroupAuction {
     return new GroupAuction({
       pending: this.#pending,
       cluster: this.#cluster,
       bound: this.#bound,
       rounds: this.#rounds,
+      policies: this.#policies,
       delegate: (pod) => this.#devices.delegate(pod),
       sendAwards: (won) => this.#devices.awardOrWait(won),
       statusWriter: this.#statusWriter,
@@ -348,9 +369,11 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     if (this.#isBusy || this.#hold.isActive) return; // A run may have been scheduled before the hold began.
     this.#isBusy = true;
     try {
+      if (this.#policies.loading) await this.#policies.loading;
+      if (this.#hold.isActive) return;
       while (this.#pending.ready > 0 && !this.#stopped.signal.aborted) {
         let isStuck = true;
-        for (const batch of this.#pending.batches(BATCH_PODS_MAX)) {
+        for (const batch of (this.#policies.queue?.fairQueue ?? this.#pending).batches(BATCH_PODS_MAX)) {
           if (await this.#tryAuction(batch)) isStuck = false;
           if (this.#stopped.signal.aborted) return;
         }
@@ -379,11 +402,12 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   /** Auctions one batch. Returns false if nothing could be decided. */
-  async #auction({ pods: ready, group }: PodBatch): Promise<boolean> {
+  async #auction({ pods: ready, group, limit }: PodBatch): Promise<boolean> {
     await this.#pools.waitForAssignments();
+    this.#policies.queue?.reservation?.review();
     const pods = this.#devices.admit(ready);
     if (pods.length === 0) return true;
-    if (group) return this.#groups.auction(group);
+    if (group) return this.#groups.auction(group, limit);
     let isDecided = false;
     for (const equivalent of this.#cluster.groupEquivalent(pods))
       if (await this.#auctionEquivalent(equivalent)) isDecided = true;
@@ -462,7 +486,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     const award = { request, pods: [{ key, uid, node, binding }], guard: this.#guard, areRunning };
     this.#cluster.award({ uid, identity, request }, node);
     const outcome = await this.#awards.sendWithoutBid(pool, award);
-    if (outcome.kind !== 'bound') this.#cluster.release({ uid, identity, request });
+    if (outcome.kind !== 'bound') this.#cluster.release({ uid });
     return outcome;
   }
 
@@ -471,5 +495,9 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     for (const pod of pods) this.#pending.wait(pod, wakeCauses);
     this.#devices.deallocate(pods);
     await this.#preemptor!.preempt(pods, decline, dependsOnOtherPods);
+    const others = this.#policies.queue?.fairQueue?.alsoDeclined(pods, BATCH_PODS_MAX);
+    if (!others?.length) return;
+    for (const pod of others) this.#pending.wait(pod, wakeCauses);
+    await this.#preemptor!.preempt(others, decline, dependsOnOtherPods);
   }
 }

@@ -2,6 +2,7 @@
 import type { Bid, CallForBids } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
+import type { CallAdditions } from '../policies/lazy-policies.js';
 import type { LiveRules } from '../topology/live-rules.js';
 import type { ClusterState } from '../topology/cluster-state.js';
 import { choosePools } from './choose-pools.js';
@@ -30,6 +31,12 @@ export interface BidResults {
 
 export type Call = Omit<CallForBids, 'assignment' | 'rules'>;
 
+/** Returns the call with what the policies add for one pool. */
+export function withAdditions<C extends Call>(call: C, added: ReturnType<CallAdditions> | undefined): C {
+  if (!added) return call;
+  return { ...call, ...added, ...(added.besides && call.besides && { besides: [...call.besides, ...added.besides] }) };
+}
+
 /**
  * Queries the most promising pools first, and the remaining pools only if the first cannot place enough pods.
  *
@@ -44,10 +51,15 @@ export async function callForBids(
   profile: SchedulerProfile,
   random: () => number,
   deadline: BidDeadline = noDeadline,
+  additions?: CallAdditions,
 ): Promise<BidResults> {
   const pools = manager.all.filter(({ nodes }) => nodes.size > 0);
   const served = pools.filter((pool) => manager.isAssigned(pool));
-  const [first, others] = choosePools(served, call, rules, cluster, profile, random);
+  const added = additions && new Map(served.map((pool) => [pool, additions(pool)]));
+  const chosen = choosePools(served, call, rules, cluster, profile, random);
+  const [first, others] = added
+    ? withScoredPools(chosen, (pool) => added.get(pool)?.policyScores !== undefined)
+    : chosen;
   const count = others.length === 0 ? call.count : Math.min(call.count, nodesOf(first));
   const received: PoolBid[] = [];
   const ask = (some: readonly Pool[]) =>
@@ -57,6 +69,7 @@ export async function callForBids(
       some,
       { ...call, count: rules ? count : shareOf(count, some.length) },
       (pool) => rules && cluster.forPool(rules, pool),
+      added,
     );
   const done = ask(first);
   let isExceeded = await deadline.isExceeded(done);
@@ -75,6 +88,15 @@ export async function callForBids(
   const silent = isComplete ? NO_POOLS : silentOf(asksAll ? pools : first, poolBids);
   return { poolBids, isComplete, silent, pools: pools.length, count };
 }
+
+/** A pool in which a ScoringPolicy gives points is always queried, or the policy's best node could be missed. */
+const withScoredPools = (
+  [first, others]: readonly [readonly Pool[], readonly Pool[]],
+  isScored: (pool: Pool) => boolean,
+): [readonly Pool[], readonly Pool[]] => [
+  [...first, ...others.filter(isScored)],
+  others.filter((pool) => !isScored(pool)),
+];
 
 /**
  * The number of offers to request from each pool: twice an even share. Similar pools win similar shares, so this is
@@ -101,12 +123,13 @@ async function queryPools(
   pools: readonly Pool[],
   call: Call,
   rulesOf: (pool: Pool) => CallForBids['rules'] | undefined,
+  added: ReadonlyMap<Pool, ReturnType<CallAdditions>> | undefined,
 ): Promise<void> {
   const ask = async (pool: Pool) => {
     const rules = rulesOf(pool);
     const message: CallForBids = { ...call, assignment: manager.versionOf(pool), ...(rules ? { rules } : {}) };
     try {
-      const bid = await manager.bidder(pool).bid(message, BID_BUDGET_MS);
+      const bid = await manager.bidder(pool).bid(withAdditions(message, added?.get(pool)), BID_BUDGET_MS);
       if (bid.kind === 'bid') {
         if (bid.digest) pool.digest = { ...bid.digest };
         poolBids.push({ pool, bid });

@@ -2,6 +2,7 @@
 import type { Decline } from '../../../schemas/messages/auction.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { BoundPod, UnboundPod } from '../facts/scheduling-views.js';
+import type { LazyPolicies } from '../policies/lazy-policies.js';
 import type { PendingPods } from '../queue/pending-pods.js';
 import type { PodGroup } from '../facts/pod-group.js';
 import { ANY_CAUSE, wakeCausesOf } from '../queue/wake-causes.js';
@@ -16,6 +17,7 @@ export interface GroupDependencies {
   readonly cluster: ClusterState;
   readonly bound: View<BoundPod>;
   readonly rounds: Rounds;
+  readonly policies: LazyPolicies;
   /** Marks the extended resources that a DeviceClass provides. */
   delegate(pod: UnboundPod): UnboundPod;
   sendAwards(won: readonly Placement[]): Promise<void>;
@@ -28,11 +30,12 @@ export class GroupAuction {
 
   /**
    * Auctions the ready pods of a group, and cancels their placements if there are too few. Returns false if nothing
-   * could be decided because bidders did not answer.
+   * could be decided because bidders did not answer. Beyond the minimum, at most `limit` pods are placed, and the others
+   * stay ready.
    */
-  async auction(group: PodGroup): Promise<boolean> {
+  async auction(group: PodGroup, limit?: number): Promise<boolean> {
     const missing = group.min - this.#countPlaced(group);
-    const present = this.dependencies.pending.readyOf(group);
+    const present = this.dependencies.pending.readyOf(group).slice(0, missing > 0 ? undefined : limit);
     if (present.length < missing) {
       this.#wait(present, ANY_CAUSE, groupIncompleteMessage(group, group.min - missing + present.length));
       return true;
@@ -53,6 +56,8 @@ export class GroupAuction {
       }
     }
     if (won.length >= missing) {
+      for (const each of won.splice(Math.max(missing, limit ?? won.length))) this.dependencies.rounds.cancel(each);
+      this.dependencies.policies.queue?.reservation?.placed(group);
       await this.dependencies.sendAwards(won);
       for (const { rest, decline, dependsOnOtherPods } of declined)
         await this.dependencies.decline(rest, decline!, dependsOnOtherPods);
@@ -64,11 +69,11 @@ export class GroupAuction {
     const now = this.dependencies.pending.readyOf(group);
     if (now.length !== present.length || now.some(({ uid }, i) => uid !== present[i]!.uid)) return true;
     const decline = declined[0]!.decline!;
-    this.#wait(
-      present,
-      wakeCausesOf(decline.reasons),
-      groupUnschedulableMessage(group, group.min - missing + won.length, decline),
-    );
+    const { policies } = this.dependencies;
+    const reservation = policies.queue?.reservation?.declined(group) ?? '';
+    const notes = policies.notesOn(present[0]!, decline);
+    const message = groupUnschedulableMessage(group, group.min - missing + won.length, decline);
+    this.#wait(present, wakeCausesOf(decline.reasons), `${message}${reservation}${notes && `.${notes}`}`);
     return true;
   }
 

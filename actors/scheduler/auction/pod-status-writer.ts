@@ -22,11 +22,21 @@ export class PodStatusWriter {
   readonly #queue = new Map<string, () => Promise<unknown>>();
   #writing = 0;
 
-  constructor(private readonly self: ActorContext) {}
+  /** `notesOn` returns text to append to the message of an unschedulable pod. */
+  constructor(
+    private readonly self: ActorContext,
+    private readonly notesOn: (pod: UnboundPod, decline: Decline) => string,
+  ) {}
 
   /** Reports that no node fits the pod. Clears its nominated node unless `keepsNomination` is set. */
   unschedulable(pod: UnboundPod, decline: Decline, preemptionMessage: string, keepsNomination: boolean): void {
-    this.#fail(pod, 'Unschedulable', declineMessage(decline, preemptionMessage), keepsNomination ? undefined : null);
+    const notes = keepsNomination ? '' : this.notesOn(pod, decline);
+    this.#fail(
+      pod,
+      'Unschedulable',
+      declineMessage(decline, preemptionMessage) + notes,
+      keepsNomination ? undefined : null,
+    );
   }
 
   /** Reports the pod as unschedulable with a Troupe-specific message. Leaves its nominated node unchanged. */

@@ -4,6 +4,7 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { AuctionHistory } from '../explaining/auction-history.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
+import type { LazyPolicies } from '../policies/lazy-policies.js';
 import type { VictimsAnswer, VictimsRequest } from '../preemption/preemptor.js';
 import type { SchedulerConfiguration } from '../profiles/default-profile.js';
 import type { PendingPods } from '../queue/pending-pods.js';
@@ -37,6 +38,7 @@ export interface RoundDependencies {
   readonly pending: PendingPods;
   readonly pools: PoolManager;
   readonly cluster: ClusterState;
+  readonly policies: LazyPolicies;
   readonly images: ImageSpread;
   readonly configuration: SchedulerConfiguration;
   readonly unbound: View<UnboundPod>;
@@ -70,6 +72,7 @@ export class Rounds {
       profile,
       random,
       this.#deadlineFor(requested),
+      this.dependencies.policies.additionsFor(requested),
     );
     const { poolBids, isComplete, count } = results;
     const ready = requested.filter(({ uid }) => this.dependencies.pending.isReady(uid));
@@ -138,8 +141,12 @@ export class Rounds {
     const rules = this.dependencies.cluster.rulesFor(pods[0]!, profile);
     const nominatedPools = new Set(pods.map(({ nominatedNode = '' }) => this.dependencies.pools.of(nominatedNode)));
     const call = { ...request, podsRevision: this.dependencies.unbound.revision };
-    const rulesOf = (pool: Pool) => rules && this.dependencies.cluster.forPool(rules, pool);
-    return callForVictims(this.dependencies.pools, call, rulesOf, (pool) =>
+    const reserved = this.dependencies.policies.reservedFrom(pods);
+    const fieldsOf = (pool: Pool) => ({
+      ...(rules && { rules: this.dependencies.cluster.forPool(rules, pool) }),
+      ...reserved?.(pool),
+    });
+    return callForVictims(this.dependencies.pools, call, fieldsOf, (pool) =>
       nominatedPools.has(pool) ? -1 : this.dependencies.self.random.next(),
     );
   }

@@ -152,11 +152,11 @@ export class BidderActor implements Actor, BidderProtocol {
 
   async bid(call: CallForBids): Promise<Bid> {
     if (!(await this.#isReadyFor(call))) return { kind: 'unassigned' };
-    const { request, count, rules, imageSpread } = call;
+    const { request, count, rules, imageSpread, policyScores } = call;
     const [profile, images] = [this.#profileOf(request), podImages(request.images, imageSpread)];
     const digest = digestOf(this.#ledger);
     const applied = this.#nominations.apply(this.#ledger, call);
-    const wanted = { request, count, rules, profile, images, preferred: applied.own };
+    const wanted = { request, count, rules, policyScores, profile, images, preferred: applied.own };
     const placed = findOffers(this.#ledger, wanted, this.self.random);
     applied.undo();
     return { kind: 'bid', digest, ...placed };
@@ -164,11 +164,11 @@ export class BidderActor implements Actor, BidderProtocol {
 
   async explain(call: CallForExplanation): Promise<BidExplanation> {
     if (!(await this.#isReadyFor(call))) return { kind: 'unassigned' };
-    const { request, rules, imageSpread, without, runsOn } = call;
+    const { request, rules, imageSpread, policyScores, without, runsOn } = call;
     const [profile, images] = [this.#profileOf(request), podImages(request.images, imageSpread)];
     const restore = without === undefined ? () => {} : this.#ledger.exclude(without);
     const applied = this.#nominations.apply(this.#ledger, call);
-    const explained = explainBid(this.#ledger, { request, rules, profile, images }, runsOn);
+    const explained = explainBid(this.#ledger, { request, rules, policyScores, profile, images }, runsOn);
     applied.undo();
     restore();
     return { kind: 'explained', ...explained };

@@ -36,6 +36,7 @@ class FailureCounts {
 
 export interface PlacementQuery extends Pick<CallForBids, 'request' | 'count'> {
   readonly rules?: CallForBids['rules'] | undefined;
+  readonly policyScores?: CallForBids['policyScores'] | undefined;
   readonly profile: CompiledProfile;
   readonly images?: PodImages | undefined;
   /** Nodes that are nominated for pods of this call. */
@@ -74,7 +75,7 @@ export function findOffers(ledger: Ledger, query: PlacementQuery, random: Random
 
 function candidatesIn(
   ledger: Ledger,
-  { request, profile, images, preferred, rules: demands }: PlacementQuery,
+  { request, profile, images, preferred, rules: demands, policyScores }: PlacementQuery,
   random: Random,
   counts: FailureCounts,
   rules: LocalRules | undefined,
@@ -83,6 +84,7 @@ function candidatesIn(
   const checkBarred = barredNodeFilter(demands?.barred);
   const scoreVolumes = volumeScorer(demands?.barred);
   const deviceScores = demands?.deviceScores && new Map(demands.deviceScores);
+  const policyPoints = policyScores?.map(({ points }) => new Map(points));
   for (const node of ledger.nodes) {
     const { facts, use } = node;
     const failure =
@@ -93,7 +95,8 @@ function candidatesIn(
     }
     const bonus = preferred?.has(facts.name) ? NOMINATED_NODE_BONUS : 0;
     const ofClaims = (scoreVolumes?.(facts.name) ?? 0) + (deviceScores?.get(facts.name) ?? 0);
-    const staticScore = bonus + ofClaims + profile.staticScore(facts, request, images);
+    let staticScore = bonus + ofClaims + profile.staticScore(facts, request, images);
+    if (policyPoints) for (const points of policyPoints) staticScore += points.get(facts.name) ?? 0;
     blocks.add(facts.labels, {
       node,
       staticScore,

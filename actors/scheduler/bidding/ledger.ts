@@ -15,7 +15,7 @@ interface Entry {
   isObserved: boolean;
 }
 
-class Use implements NodeUse {
+export class Use implements NodeUse {
   cpuMillis = 0;
   memoryBytes = 0;
   pods = 0;

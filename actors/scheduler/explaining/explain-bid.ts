@@ -16,7 +16,7 @@ const BEST_MAX = 12;
 const NAMES_MAX = 3;
 const OBSTACLES_MAX = 16;
 
-type ExplainQuery = Pick<PlacementQuery, 'request' | 'rules' | 'profile' | 'images'>;
+type ExplainQuery = Pick<PlacementQuery, 'request' | 'rules' | 'policyScores' | 'profile' | 'images'>;
 
 /** Evaluates one pod against all nodes of the ledger. */
 export function explainBid(ledger: Ledger, query: ExplainQuery, runsOn?: string): NodesExplanation {
@@ -31,6 +31,7 @@ class ExplanationBuilder {
   readonly #checkBarred: ReturnType<typeof barredNodeFilter>;
   readonly #scoreVolumes: ReturnType<typeof volumeScorer>;
   readonly #deviceScores: ReadonlyMap<string, number>;
+  readonly #policyPoints: readonly (readonly [part: string, points: ReadonlyMap<string, number>])[];
   readonly #reasons = new Map<string, { nodes: number; names: string[] }>();
   readonly #obstacles = new Map<string, Obstacle>();
   readonly #fitting: ScoredNode[] = [];
@@ -43,6 +44,7 @@ class ExplanationBuilder {
     this.#checkBarred = barredNodeFilter(query.rules?.barred);
     this.#scoreVolumes = volumeScorer(query.rules?.barred);
     this.#deviceScores = new Map(query.rules?.deviceScores);
+    this.#policyPoints = (query.policyScores ?? []).map(({ part, points }) => [part, new Map(points)]);
   }
 
   addNode(node: LedgerNode, isCurrentNode: boolean): void {
@@ -74,6 +76,7 @@ class ExplanationBuilder {
       ...this.#rulePoints(domains),
       ...volumes,
       ...devices,
+      ...Object.fromEntries(this.#policyPoints.map(([part, points]) => [part, points.get(facts.name) ?? 0])),
     };
     const total = Object.values(parts).reduce((sum, points) => sum + points, 0);
     return { node: facts.name, total, parts };

@@ -9,11 +9,13 @@ import type {
   CallForExplanation,
   Explanation,
   NodesExplanation,
+  PlacementExplanation,
   PodSchedulingState,
   PoolResponse,
 } from '../../../schemas/messages/placement.js';
 import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
+import { scorePartOf } from '../../../schemas/placement/policy-texts.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { Pool } from '../auction/pools.js';
 import type { RoundDependencies } from '../auction/rounds.js';
@@ -62,7 +64,27 @@ export class Explainer {
       ...(status?.nominatedNodeName ? { nominatedNode: status.nominatedNodeName } : {}),
       ...(message ? { message } : {}),
       ...(held ? { held } : {}),
-      ...(standing === 'ended' || standing === 'foreign' ? {} : { now: await this.now(pod, key) }),
+      ...(standing === 'ended' || standing === 'foreign'
+        ? {}
+        : { ...this.#policiesOf(unboundPodOf(pod, key), standing, weights), now: await this.now(pod, key) }),
+    };
+  }
+
+  #policiesOf(
+    pod: UnboundPod,
+    standing: PodSchedulingState,
+    weights: PlacementExplanation['weights'],
+  ): Pick<PlacementExplanation, 'share' | 'reservation' | 'scoringPolicies' | 'weights'> {
+    const { queue, scoring } = this.dependencies.policies;
+    const share = queue?.fairQueue?.explain(pod);
+    const reservation = standing === 'bound' ? undefined : queue?.reservation?.explain(pod);
+    const scoringPolicies = scoring?.explain(pod.identity) ?? [];
+    const active = scoringPolicies.filter(({ state }) => state === 'active');
+    const ofPolicies = Object.fromEntries(active.map(({ name, weight }) => [scorePartOf(name), weight]));
+    return {
+      ...(share && { share }),
+      ...(reservation && { reservation }),
+      ...(scoringPolicies.length > 0 && { scoringPolicies, weights: { ...weights, ...ofPolicies } }),
     };
   }
 
@@ -92,14 +114,16 @@ export class Explainer {
 
   /** Builds the calls for all pools synchronously, because the pod is removed from the topology counts meanwhile. */
   #callsFor(pod: UnboundPod, node: string | undefined, pools: readonly Pool[]): CallForExplanation[] {
-    const { cluster, configuration, unbound, images, pools: manager } = this.dependencies;
+    const { cluster, configuration, unbound, images, policies, pools: manager } = this.dependencies;
     const profile = configuration.profiles.get(pod.request.profile)!;
     const imageSpread = images.of(pod.request.images);
     const rulesOfAll = cluster.without(pod, () => {
       const rules = cluster.rulesFor(pod, profile);
       return rules && pools.map((pool): DomainRules => cluster.forPool(rules, pool));
     });
+    const additions = policies.additionsFor([pod], true);
     return pools.map((pool, i) => ({
+      ...additions?.(pool),
       request: pod.request,
       priority: pod.priority,
       count: 1,

@@ -20,18 +20,29 @@ import type { PodGroup } from '../facts/pod-group.js';
 export interface PodBatch {
   readonly pods: readonly UnboundPod[];
   readonly group: PodGroup | undefined;
+  /** The most pods of the group to place now, unless its minimum needs more. */
+  readonly limit?: number | undefined;
 }
 
 type State = 'ready' | 'waiting' | 'backoff' | 'awarded';
 
-interface Entry {
+export interface QueuedPod {
+  readonly pod: UnboundPod;
+  readonly queue: { readonly group: PodGroup | undefined };
+  readonly state: State;
+  readonly order: number;
+}
+
+/** `by` is 1 when the pod has entered its state, and -1 when it is about to leave it. */
+type QueueWatcher = (entry: QueuedPod, by: 1 | -1) => void;
+
+interface Entry extends QueuedPod {
   pod: UnboundPod;
   queue: Queue;
   state: State;
   /** Consecutive failed attempts. */
   attempts: number;
   triedMs: number;
-  readonly order: number;
 }
 
 /** All pending pods that can share a batch. */
@@ -40,6 +51,8 @@ interface Queue {
   readonly group: PodGroup | undefined;
   readonly ready: Map<string, Entry>;
   readonly waiting: Map<string, Entry>;
+  /** Only a group has this set. */
+  readonly backoff: Set<Entry> | undefined;
   /** Bit mask of the events that wake the waiting pods. */
   wakeCauses: number;
   awarded: number;
@@ -66,6 +79,7 @@ export class PendingPods {
   #orders = 0;
   /** The highest priority among the pods that became ready since `batches` was called. */
   #newlyReady = Number.NEGATIVE_INFINITY;
+  #watchers: readonly QueueWatcher[] = [];
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonic'>,
@@ -79,6 +93,18 @@ export class PendingPods {
   /** Includes pods in backoff. */
   get waiting(): number {
     return this.#waiting;
+  }
+
+  /** The groups that have pods in the queue. */
+  get groups(): readonly PodGroup[] {
+    return [...this.#queues.values()].flatMap(({ group }) => group ?? []);
+  }
+
+  /** Calls `watcher` for all pods now, and then for each change of state. Returns a function that unsubscribes. */
+  watch(watcher: QueueWatcher): () => void {
+    for (const entry of this.#entries.values()) watcher(entry, 1);
+    this.#watchers = [...this.#watchers, watcher];
+    return () => (this.#watchers = this.#watchers.filter((other) => other !== watcher));
   }
 
   isReady(uid: string): boolean {
@@ -144,6 +170,14 @@ export class PendingPods {
     return queue ? readyIn(queue).map(({ pod }) => pod) : [];
   }
 
+  /** Returns the group's pods that are not awarded, oldest first. */
+  membersOf(group: PodGroup): readonly UnboundPod[] {
+    const queue = this.#queues.get(queueIdOf(group));
+    if (!queue) return [];
+    const members = [...queue.ready.values(), ...queue.waiting.values(), ...queue.backoff!];
+    return members.sort(byAge).map(({ pod }) => pod);
+  }
+
   /** Returns the number of the group's pods that are awarded but not yet observed as bound. */
   awardedOf(group: PodGroup): number {
     return this.#queues.get(queueIdOf(group))?.awarded ?? 0;
@@ -196,11 +230,15 @@ export class PendingPods {
     else if (entry?.state === 'ready') this.#retried.add(uid);
   }
 
+  /** Makes a waiting pod and its group ready, skipping their backoff. */
+  activateNow(uid: string): void {
+    const entry = this.#entries.get(uid);
+    if (entry?.state === 'waiting' || entry?.state === 'backoff') this.#makeReady(entry);
+  }
+
   /** Makes the pods nominated for a node ready, skipping their backoff. Call when capacity on the node is freed. */
   wakeNominated(node: string): void {
-    for (const entry of this.#nominated.get(node) ?? []) {
-      if (entry.state === 'waiting' || entry.state === 'backoff') this.#makeReady(entry);
-    }
+    for (const { pod } of this.#nominated.get(node) ?? []) this.activateNow(pod.uid);
   }
 
   /**
@@ -231,12 +269,17 @@ export class PendingPods {
     for (const { pods, group } of queues.map(urgencyOf).sort(byUrgency)) {
       const size = group ? pods.length : podsMax;
       for (let i = 0; i < pods.length; i += size) {
-        this.#missedCauses = 0;
-        this.#retried.clear();
+        this.beginBatch();
         yield { pods: pods.slice(i, i + size), group };
         if (this.#newlyReady > pods[0]!.priority) return;
       }
     }
+  }
+
+  /** Call before a batch is handed out. Its auction sees all events until now. */
+  beginBatch(): void {
+    this.#missedCauses = 0;
+    this.#retried.clear();
   }
 
   #fail(entry: Entry): void {
@@ -263,7 +306,7 @@ export class PendingPods {
     const { queue } = entry;
     if (!queue.group) return;
     for (const member of Array.from(queue.waiting.values())) this.#move(member, 'ready');
-    for (const member of Array.from(this.#backingOff)) if (member.queue === queue) this.#move(member, 'ready');
+    for (const member of Array.from(queue.backoff!)) this.#move(member, 'ready');
   }
 
   #backoffExpiryMs({ attempts, triedMs }: Entry): number {
@@ -274,11 +317,11 @@ export class PendingPods {
     const { group, priority, neverPreempts, request } = pod;
     const id = group ? queueIdOf(group) : `${priority} ${neverPreempts} ${request.class}`;
     let queue = this.#queues.get(id);
-    if (!queue)
-      this.#queues.set(
-        id,
-        (queue = { id, group, ready: new Map(), waiting: new Map(), wakeCauses: 0, pods: 0, awarded: 0 }),
-      );
+    if (!queue) {
+      const backoff = group && new Set<Entry>();
+      queue = { id, group, ready: new Map(), waiting: new Map(), backoff, wakeCauses: 0, pods: 0, awarded: 0 };
+      this.#queues.set(id, queue);
+    }
     queue.pods++;
     return queue;
   }
@@ -301,13 +344,16 @@ export class PendingPods {
     } else if (state === 'backoff') {
       this.#waiting++;
       this.#backingOff.add(entry);
+      queue.backoff?.add(entry);
       this.#nextBackoffExpiryMs = Math.min(this.#nextBackoffExpiryMs, this.#backoffExpiryMs(entry));
     } else queue.awarded++;
+    for (const watcher of this.#watchers) watcher(entry, 1);
   }
 
   #exit(entry: Entry): void {
     const { queue, state } = entry;
     const { uid } = entry.pod;
+    for (const watcher of this.#watchers) watcher(entry, -1);
     if (state === 'ready') {
       this.#ready--;
       queue.ready.delete(uid);
@@ -317,6 +363,7 @@ export class PendingPods {
     } else if (state === 'backoff') {
       this.#waiting--;
       this.#backingOff.delete(entry);
+      queue.backoff?.delete(entry);
     } else queue.awarded--;
   }
 
@@ -351,7 +398,7 @@ interface Urgency {
   readonly order: number;
 }
 
-const byAge = (a: Entry, b: Entry): number => a.pod.createdMs - b.pod.createdMs || a.order - b.order;
+export const byAge = (a: QueuedPod, b: QueuedPod): number => a.pod.createdMs - b.pod.createdMs || a.order - b.order;
 
 /** Sorts a queue's ready pods by age. A group sorts by priority first, so its most urgent pod determines its rank. */
 const readyIn = ({ ready, group }: Queue): Entry[] =>
@@ -362,7 +409,8 @@ function urgencyOf(queue: Queue): Urgency {
   return { pods: entries.map(({ pod }) => pod), group: queue.group, order: entries[0]!.order };
 }
 
-const sizeOf = ({ request }: UnboundPod) => request.scoredCpuMillis / 1000 + request.scoredMemoryBytes / 4e9;
+export const sizeOf = ({ request }: UnboundPod): number =>
+  request.scoredCpuMillis / 1000 + request.scoredMemoryBytes / 4e9;
 
 /** Sorts by priority, then by age. Creation timestamps have whole seconds; within one, the largest pod goes first. */
 function byUrgency(a: Urgency, b: Urgency): number {

@@ -8,6 +8,7 @@ import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { View, Views } from '../../../runtime/views/view.js';
 import type { LazyDevices } from '../devices/lazy-devices.js';
 import type { NodeFacts } from '../facts/node-facts.js';
+import type { LazyPolicies } from '../policies/lazy-policies.js';
 import { type BoundPod, namespaceLabelsView, type UnboundPod } from '../facts/scheduling-views.js';
 import { DefaultSelectors } from './default-selectors.js';
 import { barredNodes } from '../volumes/barred-nodes.js';
@@ -26,6 +27,7 @@ export type Awarded = Pick<UnboundPod, 'uid' | 'identity' | 'request'>;
 export class ClusterState {
   readonly locations: PodLocations;
   devices: LazyDevices | undefined;
+  policies: LazyPolicies | undefined;
   readonly #domains: PoolDomainsCache;
 
   private constructor(
@@ -88,7 +90,7 @@ export class ClusterState {
   }
 
   /** Stops counting an award whose pod was not bound. */
-  release({ uid }: Awarded): void {
+  release({ uid }: Pick<Awarded, 'uid'>): void {
     this.#release(uid);
   }
 
@@ -116,17 +118,18 @@ export class ClusterState {
   }
 
   /**
-   * Splits pods that share a request into groups which the same affinity terms and default spread selectors match. Each
-   * pod forms its own group if placing one affects the volumes or devices of the next.
+   * Splits pods that share a request into groups which the same affinity terms, default spread selectors and
+   * ScoringPolicies match. Each pod forms its own group if placing one affects the volumes or devices of the next.
    */
   groupEquivalent(pods: readonly UnboundPod[]): readonly (readonly UnboundPod[])[] {
     if (pods.length > 1 && (!this.volumes.isShareable(pods[0]!) || this.devices?.concerns(pods[0]!.request)))
       return pods.map((pod) => [pod]);
     const isSpread = pods.length > 0 && this.#effectiveDefaults(pods[0]!).length > 0;
-    if (!this.locations.hasTerms && !isSpread) return [pods];
+    const scoring = this.policies?.scoring;
+    if (!this.locations.hasTerms && !isSpread && (!scoring || scoring.isEmpty)) return [pods];
     const groups = Map.groupBy(pods, (pod) => {
       const selector = isSpread ? JSON.stringify([pod.namespace, this.selectors.of(pod)]) : '';
-      return `${this.locations.matchingTermsKey(pod.identity)} ${selector}`;
+      return `${this.locations.matchingTermsKey(pod.identity)} ${selector}${scoring?.keyOf(pod.identity) ?? ''}`;
     });
     return [...groups.values()];
   }

@@ -51,6 +51,9 @@ export interface TrackedTerm {
   readonly count: PodCount;
 }
 
+/** `by` is 1 for a pod that is now counted, and -1 for one that no longer is. */
+type LocationWatcher = (pod: LocatedPod, by: 1 | -1) => void;
+
 export class PodLocations {
   readonly nodes = new Map<string, NodeFacts>();
   readonly #pods = new Map<string, Entry>();
@@ -65,10 +68,18 @@ export class PodLocations {
     { readonly version: number; readonly number: number; readonly isWhole: boolean }
   >();
   #lastId = 0;
+  #watchers: readonly LocationWatcher[] = [];
   /** Incremented when a node is added, removed or changed. */
   nodesVersion = 0;
 
   constructor(private readonly labelsOf: (namespace: string) => Labels | undefined = () => undefined) {}
+
+  /** Calls `watcher` for all pods now, and then for each change. Returns a function that unsubscribes. */
+  watch(watcher: LocationWatcher): () => void {
+    for (const { pod } of this.#pods.values()) watcher(pod, 1);
+    this.#watchers = [...this.#watchers, watcher];
+    return () => (this.#watchers = this.#watchers.filter((other) => other !== watcher));
+  }
 
   // Updates.
 
@@ -143,6 +154,7 @@ export class PodLocations {
       if (!skipsTerminating || !pod.isTerminating) count.change(pod.node, by);
     }
     for (const { count } of this.termsOf(pod.request)) count.change(pod.node, by);
+    for (const watcher of this.#watchers) watcher(pod, by);
   }
 
   /** Drops the counts that depend on namespace labels. They are rebuilt on demand. */
@@ -153,6 +165,10 @@ export class PodLocations {
   }
 
   // Queries.
+
+  has(uid: string): boolean {
+    return this.#pods.has(uid);
+  }
 
   /** Returns the count of the pods that match all selections. */
   selected(selections: readonly Selection[], skipsTerminating: boolean): PodCount {

@@ -9,6 +9,7 @@ import type {
 import { isPinnedToOtherNode } from '../../../schemas/meta/node-hurdles.js';
 import { columnsOf } from '../../output/table.js';
 import { requestsText } from '../../../schemas/placement/amounts.js';
+import { policyFacts } from '../../../schemas/placement/policy-texts.js';
 import { namesText, remedyRows } from '../../../schemas/placement/remedies.js';
 
 type Shown = Omit<PlacementExplanation, 'kind'>;
@@ -32,6 +33,7 @@ function headLines(shown: Shown): string[] {
     ['Profile', schedulerName],
     ['Priority', String(priority)],
     ...(nominatedNode ? [['Nominated', nominatedNode] as [string, string]] : []),
+    ...policyFacts(shown),
     ['Status', statusText(shown)],
   ];
   return facts.map(([name, text]) => `${`${name}:`.padEnd(14)}${text}`);

@@ -2,6 +2,7 @@
 import type { ReactElement } from 'react';
 import type { PastAuction, PoolResponse } from '../../../schemas/messages/placement.js';
 import { requestsText } from '../../../schemas/placement/amounts.js';
+import { policyFacts } from '../../../schemas/placement/policy-texts.js';
 import { shellWord } from '../../actions/kubectl.js';
 import { Age } from '../../ui/age.js';
 import { CommandLine } from '../../ui/code.js';
@@ -29,6 +30,7 @@ export function Auction({ namespace, name }: { namespace: string; name: string }
           ['Priority', priority === 0 ? '' : String(priority)],
           ['Profile', schedulerName === 'default-scheduler' ? '' : schedulerName],
           ['Nominated', nominatedNode],
+          ...policyFacts(placement),
         ]}
       />
       {now && now.best.length > 0 && <Bids placement={placement} now={now} />}
