@@ -115,15 +115,17 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       views.of(policyDefinitionsView),
     ]);
     await Promise.all([this.#nodes.fresh(), this.#unbound.fresh(), this.#bound.fresh()]);
+    this.#devices = this.#createDevices();
+    await this.#devices.open();
+    // Nothing else may be awaited until the subscriptions exist, or the cluster state would miss changes.
     this.#cluster = await ClusterState.open(views, this.#nodes, this.#bound, this.configuration.profiles);
     this.#cluster.policies = this.#policies = this.#createPolicies();
     const dependencies = this.#roundDependencies();
     this.#rounds = new Rounds(dependencies);
     this.#volumeWaits = this.#createVolumeWaits();
-    this.#cluster.devices = this.#devices = this.#createDevices();
+    this.#cluster.devices = this.#devices;
     this.#explainer = new Explainer({ ...dependencies, bound: this.#bound });
     this.#groups = this.#createGroupAuction();
-    await this.#devices.open();
     this.#policies.follow(policyDefinitions, this.#stopped.signal);
     this.#pools.fill([...this.#nodes.all()].map(([key]) => key).sort());
     for (const [, { images }] of this.#nodes.all()) this.#images.add(images);

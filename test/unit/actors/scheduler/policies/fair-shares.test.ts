@@ -159,3 +159,17 @@ test("a waiting pod's condition, its explanation and the policy's status show th
   await hall.run(600);
   t.is(hall.store.revision, revision, 'an unchanged cluster causes no writes');
 });
+
+test('a pod that is deleted while a new auctioneer loads its views does not stay in the share', async (t) => {
+  const hall = await PolicyHall.open(nodes(1), ON);
+  const pods = hall.submit('a', 2);
+  await hall.run();
+  const { views } = hall.context('auctioneer', 'main', '');
+  const open = views.of.bind(views);
+  views.of = (spec: { type: string }) => {
+    if (spec.type.startsWith('deviceclasses')) hall.remove(pods[0]!);
+    return open(spec);
+  };
+  await hall.restart();
+  t.is((await hall.explain(pods[1])).share?.dominantShare, 0.25);
+});
