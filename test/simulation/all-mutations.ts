@@ -17,6 +17,7 @@ import { storeMutations } from './stores/store-mutations.js';
 import { sinkMutations } from './sinks/sink-mutations.js';
 import { helmMutations } from './helm/helm-mutations.js';
 import { deviceMutations } from './devices/device-mutations.js';
+import { shareMutations } from './shares/share-mutations.js';
 import { federationMutations } from './federation/federation-mutations.js';
 
 export interface JudgedMutation extends Mutation {
@@ -39,6 +40,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
   ...helmMutations.map((mutation) => ({ ...mutation, by: 'helm' as const })),
   ...deviceMutations.map((mutation) => ({ ...mutation, by: 'devices' as const })),
+  ...shareMutations.map((mutation) => ({ ...mutation, by: 'shares' as const })),
   ...federationMutations.map((mutation) => ({ ...mutation, by: 'federation' as const })),
   ...copyMutations.map((mutation) => ({ ...mutation, by: 'copies' as const })),
 ];

@@ -23,7 +23,20 @@ test('the text that each mutation replaces occurs exactly once in its module', (
 // One mutation for each kind of simulation. `npm run check:mutations` runs all of them.
 for (const kind of sized({
   short: ['clusters', 'hosts'],
-  long: ['clusters', 'hosts', 'keepers', 'full', 'sites', 'stores', 'sinks', 'helm', 'devices', 'federation', 'copies'],
+  long: [
+    'clusters',
+    'hosts',
+    'keepers',
+    'full',
+    'sites',
+    'stores',
+    'sinks',
+    'helm',
+    'devices',
+    'shares',
+    'federation',
+    'copies',
+  ],
 })) {
   const candidates = allMutations.filter(({ by }) => by === kind);
   const mutation = candidates[(testSeed - 1) % candidates.length]!;

@@ -24,6 +24,7 @@ interface Options {
   readonly sinks?: true;
   readonly helm?: true;
   readonly devices?: true;
+  readonly shares?: true;
   readonly federation?: true;
   readonly copies?: true;
 }
@@ -49,6 +50,7 @@ const values = new Command('npm run simulate --')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
   .option('--devices', 'Like --full, with pods that compete for devices through ResourceClaims')
+  .option('--shares', 'Simulate fair shares, gang reservations and ScoringPolicies on three hosts')
   .option('--federation', 'Simulate a hub and its members under crashes, partitions and a restore from an old backup')
   .option('--copies', 'Simulate a Placement whose sites lose their links before and during rollouts')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
@@ -75,9 +77,21 @@ Examples:
 
 const MANY_SEEDS = 1_000;
 const kind: SimulationKind =
-  (['full', 'hosts', 'keepers', 'sites', 'stores', 'sinks', 'helm', 'devices', 'federation', 'copies'] as const).find(
-    (flag) => values[flag],
-  ) ?? 'clusters';
+  (
+    [
+      'full',
+      'hosts',
+      'keepers',
+      'sites',
+      'stores',
+      'sinks',
+      'helm',
+      'devices',
+      'shares',
+      'federation',
+      'copies',
+    ] as const
+  ).find((flag) => values[flag]) ?? 'clusters';
 const first = values.seed ?? values.from;
 const count = values.seed === undefined ? (values.seeds ?? 100) : 1;
 const isMany = count >= MANY_SEEDS;

@@ -8,6 +8,7 @@ import { runSiteSimulation } from './sites/run-site-simulation.js';
 import { runSinkSimulation } from './sinks/run-sink-simulation.js';
 import { runHelmSimulation } from './helm/run-helm-simulation.js';
 import { runDeviceSimulation } from './devices/run-device-simulation.js';
+import { runShareSimulation } from './shares/run-share-simulation.js';
 import { runFederationSimulation } from './federation/run-federation-simulation.js';
 
 export interface SeedReport {
@@ -32,6 +33,7 @@ export interface SeedReport {
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
  * - `devices`: like `full`, with pods that compete for devices through ResourceClaims.
+ * - `shares`: three complete control planes with fair shares, gang reservations and ScoringPolicies.
  * - `federation`: a single-process hub, and the agents of modelled members.
  * - `copies`: a single-process cluster with a Placement for three sites.
  */
@@ -45,6 +47,7 @@ export type SimulationKind =
   | 'sinks'
   | 'helm'
   | 'devices'
+  | 'shares'
   | 'federation'
   | 'copies';
 
@@ -58,6 +61,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   sinks: runSinkSimulation,
   helm: runHelmSimulation,
   devices: runDeviceSimulation,
+  shares: runShareSimulation,
   federation: runFederationSimulation,
   copies: runCopiesSimulation,
 };
