@@ -28,6 +28,7 @@ import { addMonitoring } from './commands/monitoring/monitoring-command.js';
 import { addSites } from './commands/sites/sites-command.js';
 import { addStack } from './commands/stack/stack-commands.js';
 import { addSupportBundle } from './commands/support-bundle/support-bundle-command.js';
+import { addTestCluster } from './commands/test-cluster/test-cluster-command.js';
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
@@ -65,7 +66,8 @@ async function main(argv: readonly string[]): Promise<void> {
 }
 
 async function run(program: Command, args: readonly string[]): Promise<void> {
-  const hasConfig = args.some((word) => /^--config(=|$)/.test(word));
+  // The arguments of `test-cluster` include those of another program.
+  const hasConfig = args[0] !== 'test-cluster' && args.some((word) => /^--config(=|$)/.test(word));
   const expanded = hasConfig ? (await import('./config-file.js')).expandConfigFile(program, args) : args;
   await withHelpGroups(program).parseAsync(expanded, { from: 'user' });
 }
@@ -92,6 +94,12 @@ function commandsFor(word: string): Command {
     .helpCommand(false);
   addUp(program);
   if (word === 'up') return program;
+  const testCluster = addTestCluster(program);
+  if (word === 'test-cluster') {
+    program.enablePositionalOptions();
+    testCluster.passThroughOptions();
+    return program;
+  }
   addDown(program);
   addStatus(program);
   addDoctor(program);

@@ -44,7 +44,7 @@ import { type ApiServiceReconciler, reconcileApiService } from './api-service-re
 import type { Authorization } from '../auth/authorization.js';
 import { reconcileFlowControl } from './flow-control-reconciler.js';
 import { addressForPods } from '../process/machine-address.js';
-import { PodAwards } from './pod-awards.js';
+import { createDirectBinder, PodAwards } from './pod-awards.js';
 import type { Cleanups } from '../process/process-ports.js';
 import { type ServedApi, tlsOf } from '../auth/served-certificates.js';
 import { troupeVersion } from '../process/version.js';
@@ -105,7 +105,8 @@ export class ApiServerFactory {
   gatewayOptions(): GatewayOptions {
     const { clock, random, turn, logger } = this.ports;
     const caches = this.caches;
-    const awards = new PodAwards(this.directory, caches);
+    const client = this.clients.clientFor('gateway');
+    const awards = this.ports.isApiOnly ? undefined : new PodAwards(this.directory, caches);
     return {
       catalog: this.kinds,
       rules: this.rules,
@@ -116,9 +117,9 @@ export class ApiServerFactory {
       caches,
       accessLease: caches.isSoleWriter ? undefined : new AccessLease(caches, clock, this.#userRegistry),
       userRegistry: this.#userRegistry,
-      client: this.clients.clientFor('gateway'),
+      client,
       version: versionInfo(troupeVersion, platform(), process.versions.node),
-      podBinder: awards,
+      podBinder: awards ?? createDirectBinder(client),
       placements: awards,
       readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,

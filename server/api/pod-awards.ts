@@ -7,6 +7,7 @@ import { podIdentityOf } from '../../actors/scheduler/facts/pod-identity.js';
 import { podRequestOf } from '../../actors/scheduler/facts/pod-request.js';
 import type { Directory } from '../../runtime/actor/actor.js';
 import type { CacheEntry, ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import { ConflictError } from '../../schemas/errors.js';
 import type { AdmittedBinding, AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { Explanation } from '../../schemas/messages/placement.js';
@@ -51,6 +52,13 @@ export class PodAwards implements PodBinder, PlacementExplainer {
     }
   }
 }
+
+/** For a cluster without a scheduler. As in kube-apiserver, the node need not exist or have room. */
+export const createDirectBinder = (client: ResourceClient): PodBinder => ({
+  async bind({ key, uid }, node, binding) {
+    await client.bind(key, { ...binding, uid, node, guards: [], isAdmitted: true });
+  },
+});
 
 function findBindProblem({ metadata: { name, deletionTimestamp }, spec }: Pod): string | undefined {
   if (deletionTimestamp) return `pod ${name} is being deleted, cannot be assigned to a host`;

@@ -63,7 +63,7 @@ export class ClusterGateway {
       retryUntilAvailable(context, () => ensureObjects(caches, client, objects).catch(markTransientIfBusy));
     const healthChecks = gatewayChecks({ bus: this.ports.bus, store, caches });
     const served = await this.api.serve({ ...facts, healthChecks, ensure }, context.cleanups);
-    ensureDefaults(context, ensure, facts.authorization, facts.serviceRange);
+    void ensureDefaults(context, ensure, facts.authorization, facts.serviceRange);
     const { server, url, port } = served;
     // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
     if (facts.authorization?.isEnforced) {

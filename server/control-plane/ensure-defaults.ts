@@ -12,21 +12,25 @@ import { flowControlObjects } from '../../schemas/kinds/flow-control/flow-contro
 import { localApiServices } from '../../schemas/kinds/extensions/local-api-services.js';
 import { groupVersions } from '../../schemas/kind-registry.js';
 
-/** Starts after the current turn, in which the cluster reports ready. Whatever fails is created at the next start. */
-export function ensureDefaults(
+/**
+ * Starts after the current turn, in which the cluster reports ready. Never rejects: whatever fails is created at the
+ * next start. Without `dnsServiceRange`, the cluster gets no Service for DNS.
+ */
+export async function ensureDefaults(
   { turn, logger }: { readonly turn: Turn; readonly logger: Logger },
   ensure: (objects: readonly Draft[]) => Promise<void>,
   authorization: Pick<Authorization, 'setRolesCreated'> | undefined,
-  serviceRange: string,
-): void {
-  turn.afterThisTurn(() => {
-    void ensureDnsService(logger, ensure, serviceRange);
+  dnsServiceRange: string | undefined,
+): Promise<void> {
+  await new Promise<void>((resolve) => turn.afterThisTurn(resolve));
+  await Promise.all([
+    dnsServiceRange !== undefined && ensureDnsService(logger, ensure, dnsServiceRange),
     ensure([...defaultRoles(), ...flowControlObjects, ...localApiServices(groupVersions())]).then(
       () => authorization?.setRolesCreated(true),
       (error: Error) => {
         logger.warn({ error: error.message }, 'failed to create the default roles');
         authorization?.setRolesCreated(false);
       },
-    );
-  });
+    ),
+  ]);
 }

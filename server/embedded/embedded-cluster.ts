@@ -16,7 +16,7 @@ import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
+import { type SnapshotStore, StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { IngressProxySetting } from '../../networking/proxy/ingress-proxy-setting.js';
@@ -89,6 +89,10 @@ export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFl
   readonly serviceRanges?: ServiceRanges | undefined;
   /** Admission plugins that run after the built-in ones. */
   readonly plugins?: readonly AdmissionPlugin[];
+  /** Keeps the objects in memory, so that they are lost when the process exits. */
+  readonly isEphemeral?: boolean;
+  /** Does only what kube-apiserver does: no scheduler, and only that server's own controllers. Requires zero nodes. */
+  readonly isApiOnly?: boolean;
 }
 
 export interface EmbeddedCluster {
@@ -100,6 +104,8 @@ export interface EmbeddedCluster {
   readonly caches: ResourceCaches;
   /** A warning to print if RBAC is not enforced. */
   readonly notice: string | undefined;
+  /** Resolves once the default objects exist and the controllers run, which the start does not wait for. */
+  readonly settled: Promise<unknown>;
   stop(): Promise<void>;
 }
 
@@ -121,7 +127,7 @@ async function startComponents(
   context: ProcessContext,
 ): Promise<Omit<EmbeddedCluster, 'stop'>> {
   const { clock, random, cleanups } = context;
-  const { apiHost: host, apiPorts: ports, scheduler } = options;
+  const { apiHost: host, apiPorts: ports, scheduler, isApiOnly } = options;
   const controls = await loadAccessControls(options.access ?? {}, context);
   const tracing = await loadTracing(options, { service: 'troupe', name: options.cluster ?? 'troupe' }, context);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
@@ -146,6 +152,7 @@ async function startComponents(
     tracing,
     store,
     incarnation,
+    isApiOnly,
     ...writing,
   });
   const controlPlane = container.resolve(ControlPlane);
@@ -184,7 +191,7 @@ async function startComponents(
     memberAgent: builtInAgent(context, api, tokens),
     serviceRange,
   };
-  await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
+  if (!isApiOnly) await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
   const { clusterId, isNew } = await ensureClusterId(store, random.uuid(), context.dataDirectory);
   const network = resolveNetworkSwitch(context.dataDirectory, options.network, isNew);
   const storedOf = (type: string) => async () => (await caches.of(type)).list().map(({ key }) => key);
@@ -218,10 +225,12 @@ async function startComponents(
   const machine = await startMachine(options.machine, { ...context, bus, ...location });
   cleanups.push(() => machine.stop());
   await deleteStaleSimulatedNodes(controlPlane, machine.nodeNames);
-  ensureDefaults(context, ensure, authorization, serviceRange);
+  const defaults = ensureDefaults(context, ensure, authorization, isApiOnly ? undefined : serviceRange);
   const startControllers = async () => {
-    const { ClusterControllers } = await import('../wiring/cluster-controllers.js');
-    return controlPlane.hostControllers(container.resolve(ClusterControllers).shards(facts));
+    const source = isApiOnly
+      ? container.resolve((await import('../wiring/api-server-controllers.js')).ApiServerControllers)
+      : container.resolve((await import('../wiring/cluster-controllers.js')).ClusterControllers);
+    return controlPlane.hostControllers(source.shards(facts));
   };
   // The controllers are a fifth of the server's code, so they are loaded after the cluster has reported ready.
   context.turn.afterThisTurn(() => void startControllers().then(controllers.resolve, options.onFatal));
@@ -231,7 +240,8 @@ async function startComponents(
   const token = () => issueMonitoringToken(client, tokens);
   startHostMonitoring({ ...context, name: 'local', bus, client, api: { ...api, token } });
   const notice = openAccessWarning(authorization);
-  return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice };
+  const settled = Promise.all([defaults, controllers.promise]);
+  return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice, settled };
 }
 
 /** The code that reports on actors and kills them is loaded by the first request. */
@@ -252,13 +262,20 @@ function serveAdminLazily(
   });
 }
 
+/** The log of each type is in memory too. */
+const EPHEMERAL_LIMITS = { logEntriesMax: 10_000, logBytesMax: 32 * 1_048_576 };
+
 const storeDirectory = (dataDirectory: string): string => path.join(dataDirectory, 'store');
 
 async function openStore(
   options: EmbeddedOptions,
   { clock, random, turn, logger, dataDirectory, cleanups }: ProcessContext,
   incarnation: string,
-): Promise<LmdbStore> {
+): Promise<SnapshotStore> {
+  if (options.isEphemeral) {
+    const { MemoryStore } = await import('../../runtime/snapshots/memory-store.js');
+    return new MemoryStore({ clock, turn, incarnation, limits: EPHEMERAL_LIMITS });
+  }
   const directory = storeDirectory(dataDirectory);
   const generationFile = `${directory}.next`;
   const { onFatal } = options;
@@ -293,7 +310,7 @@ async function startControlPlane(
  * Generates the ID on the first start. It is also written to a file, so that `troupe down` can find the cluster's
  * containers without opening the store.
  */
-async function ensureClusterId(store: LmdbStore, fresh: string, dataDirectory: string) {
+async function ensureClusterId(store: SnapshotStore, fresh: string, dataDirectory: string) {
   const storedId = await store.getRecord('cluster/id');
   const id = storedId ? Buffer.from(storedId).toString() : fresh;
   if (!storedId) await store.putRecord('cluster/id', Buffer.from(id));

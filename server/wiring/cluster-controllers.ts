@@ -13,15 +13,14 @@ import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
 import { memberBidsOn } from '../../runtime/reconcile/ask-member.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
-import { NamespaceGuards } from '../../runtime/reconcile/namespace-guards.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import type { CallDestination } from '../../runtime/services/destination-call.js';
-import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { UsageReader } from '../../runtime/usage/usage-reader.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ClusterFacts } from './cluster-actors.js';
+import { StoreNamespaceGuards } from './store-namespace-guards.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 
 /** Longer than the auctioneer waits for its bidders. */
@@ -89,20 +88,5 @@ export class ClusterControllers {
       },
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
     });
-  }
-}
-
-/** Sets a guard for a namespace's UID in a type's store, after which creates in that namespace are rejected. */
-export class StoreNamespaceGuards extends NamespaceGuards {
-  constructor(private readonly store: SnapshotStore) {
-    super();
-  }
-
-  close(type: string, namespaceUid: string): Promise<void> {
-    return this.store.setGuards(type, new Map([[`closed/${namespaceUid}`, '1']]));
-  }
-
-  open(type: string, namespaceUid: string): Promise<void> {
-    return this.store.setGuards(type, new Map([[`closed/${namespaceUid}`, null]]));
   }
 }

@@ -44,6 +44,8 @@ export interface WiringPorts {
   readonly eventLog?: Pick<EventLog, 'record'> | undefined;
   /** A random ID for this run of the process. */
   readonly incarnation: string;
+  /** The cluster has no scheduler, so nothing accounts for the nodes' capacity. */
+  readonly isApiOnly?: boolean | undefined;
   /** Admission plugins that run after the built-in ones. */
   readonly plugins?: readonly AdmissionPlugin[] | undefined;
   /** The administrator's selection of built-in admission plugins. */

@@ -2,7 +2,7 @@
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import { controllers } from '../../actors/controllers/registry.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
-import { StoreNamespaceGuards } from '../../server/wiring/cluster-controllers.js';
+import { StoreNamespaceGuards } from '../../server/wiring/store-namespace-guards.js';
 import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
 import { authenticated } from '../../gateway/access/user.js';
 import { GatewayCore, type GatewayOptions } from '../../gateway/gateway-server.js';

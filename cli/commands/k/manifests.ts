@@ -16,7 +16,7 @@ export function readManifests(files: readonly string[]): ApiObject[] {
 }
 
 /** npm runs scripts in the package directory, so a relative path is first resolved against the user's (INIT_CWD). */
-function pathsOf(file: string): string[] {
+export function pathsOf(file: string): string[] {
   if (/^https?:\/\//.test(file))
     throw new Error(
       `error: the built-in client cannot read URLs; use: curl -fsSL ${shellWord(file)} | ${commandText('k', 'apply -f -')}`,
@@ -38,7 +38,7 @@ function objectsIn(bytes: Uint8Array, file: string): ApiObject[] {
   });
 }
 
-function parseManifest(bytes: Uint8Array, file: string) {
+export function parseManifest(bytes: Uint8Array, file: string) {
   try {
     return readDocuments(bytes);
   } catch (error) {

@@ -3,7 +3,7 @@
  * each address and port.
  */
 import { ReservationController } from '../../../actors/controllers/networking/reservation-controller.js';
-import { StoreNamespaceGuards } from '../../../server/wiring/cluster-controllers.js';
+import { StoreNamespaceGuards } from '../../../server/wiring/store-namespace-guards.js';
 import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
 import type { ActorResourceClient } from '../../../runtime/writes/actor-resource-client.js';
 import {

@@ -1,0 +1,45 @@
+/** Creates CustomResourceDefinitions through the API, so that they are decoded and validated as any client's are. */
+import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { EmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
+import { conditionOf } from '../../../schemas/meta/conditions.js';
+import type { Condition } from '../../../schemas/meta/object.js';
+import type { Definition } from './read-definitions.js';
+import { untilCached } from './until-cached.js';
+
+const API_VERSION = 'apiextensions.k8s.io/v1';
+const TYPE = 'customresourcedefinitions.apiextensions.k8s.io';
+
+/** Resolves once all are Established. Throws a one-line Error that names the file. */
+export async function installDefinitions(cluster: EmbeddedCluster, definitions: readonly Definition[]): Promise<void> {
+  const client = await ClusterClient.connect({ kubeconfig: cluster.kubeconfigPath });
+  try {
+    for (const definition of definitions) await create(client, definition);
+  } finally {
+    client.close();
+  }
+  const cache = await cluster.caches.of(TYPE);
+  for (const { file, object } of definitions) {
+    const { name } = object.metadata;
+    await untilCached(cache, `${name} to be established`, () => {
+      const conditions = cache.get(name)?.object.status?.conditions as readonly Condition[] | undefined;
+      const accepted = conditionOf(conditions, 'NamesAccepted');
+      const established = conditionOf(conditions, 'Established');
+      if (established?.status !== 'False') return established?.status === 'True';
+      const { message } = accepted?.status === 'False' ? accepted : established;
+      throw new Error(`failed to install ${name} from ${file}: ${message}`);
+    });
+  }
+}
+
+async function create(client: ClusterClient, { file, object }: Definition): Promise<void> {
+  try {
+    if (object.apiVersion !== API_VERSION) throw new Error(`${object.apiVersion} is not served; use ${API_VERSION}`);
+    // A definition that was exported from a cluster has a resourceVersion.
+    const body = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
+    const query = { fieldValidation: 'Strict' };
+    await client.json('POST', `/apis/${API_VERSION}/customresourcedefinitions`, { body, query });
+  } catch (error) {
+    const cause = error instanceof ServerError ? error.status.message : (error as Error).message;
+    throw new Error(`failed to install ${object.metadata.name} from ${file}: ${cause}`, { cause: error });
+  }
+}

@@ -1,0 +1,23 @@
+/** Prepares the node of a test cluster that runs real containers. */
+import { resolveDockerAddress } from '../../../server/node/docker-address.js';
+import { findEngineProblem } from '../../../server/node/docker-engine.js';
+import type { MachineOptions } from '../../../server/node/machine.js';
+import { persistMachine } from '../../../server/node/persisted-machine.js';
+import { resolveMachineOptions } from '../../../server/node/resolve-machine-options.js';
+import type { Progress } from '../../../server/process/progress.js';
+import { locateNode } from '../up/node-location.js';
+
+/** Throws a one-line Error. Unlike `troupe up`, it starts no Docker Engine, which would outlive the cluster. */
+export async function prepareRealNode(
+  runtime: 'docker' | 'containerd',
+  dataDirectory: string,
+  progress: Progress,
+): Promise<MachineOptions> {
+  const problem = runtime === 'docker' ? await findEngineProblem(resolveDockerAddress()) : undefined;
+  if (problem !== undefined) throw new Error(`${problem}. Start Docker, or use --runtime simulated`);
+  const options = { runtime, yes: false, data: dataDirectory, demo: false, cluster: 'troupe' };
+  const resolved = await resolveMachineOptions(options, dataDirectory, progress);
+  const machine = await locateNode(resolved, options, dataDirectory, progress);
+  persistMachine(dataDirectory, machine); // Before any container exists, so that `troupe down` finds them all.
+  return machine;
+}

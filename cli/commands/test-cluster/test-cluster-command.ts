@@ -1,0 +1,48 @@
+/** Defines `troupe test-cluster`. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { collectValues, withAdmissionFlags } from '../../../server/flags/access-flags.js';
+import { parseDirectory } from '../../../server/flags/shared-flags.js';
+import { examples } from '../../../server/process/command-line.js';
+
+/** As for `troupe up`. */
+const NODES_MAX = 10_000;
+
+function parseNodes(text: string): number {
+  if (!/^\d+$/.test(text) || Number(text) > NODES_MAX)
+    throw new InvalidArgumentError(`Must be an integer from 0 to ${NODES_MAX}.`);
+  return Number(text);
+}
+
+const controllersHelp =
+  'With none, only the API server runs, as in envtest: no controllers, no scheduler and no nodes (default: all)';
+
+export function addTestCluster(program: Command): Command {
+  const command = program
+    .command('test-cluster')
+    .description('Run a command, such as a test suite, against its own temporary cluster')
+    .argument('[command...]', 'The command and its arguments. It gets KUBECONFIG and USE_EXISTING_CLUSTER=true')
+    .usage('[options] <command...>')
+    .addOption(new Option('--controllers <set>', controllersHelp).choices(['all', 'none']))
+    .option('--nodes <count>', 'Number of simulated nodes (default: 1)', parseNodes)
+    .addOption(
+      new Option('--runtime <name>', 'Container runtime (default: simulated)').choices([
+        'simulated',
+        'docker',
+        'containerd',
+      ]),
+    )
+    .option(
+      '--crds <path>',
+      'File or directory with CustomResourceDefinitions to install; repeatable',
+      (text, before: readonly string[] | undefined) => collectValues(parseDirectory(text), before),
+    )
+    .option('--log-file <file>', "Append the cluster's log to this file", parseDirectory)
+    // For `startCluster()`.
+    .addOption(new Option('--until-stdin-closes').hideHelp());
+  return withAdmissionFlags(command)
+    .addHelpText(
+      'after',
+      examples('test-cluster', ['--nodes 3 --crds config/crd/bases npm test', '--controllers none go test ./...']),
+    )
+    .action(async (words, options) => (await import('./main.js')).runTestCluster(words, options));
+}

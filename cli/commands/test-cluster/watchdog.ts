@@ -1,0 +1,68 @@
+/**
+ * Owns a test cluster's directory. A shell in its own session waits for the end of a pipe from this process, and then
+ * removes the cluster. The kernel closes the pipe too, so a normal exit, a crash and SIGKILL all take this one path.
+ */
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import type { Readable, Writable } from 'node:stream';
+
+/**
+ * The arguments are the directory and, with real containers, a command that removes them. The last line of the input is
+ * the process to kill, if any. A directory whose containers remain is kept: it may have mounts, and its ID finds them.
+ */
+const SCRIPT = `trap '' HUP INT TERM PIPE
+directory=$1 command=
+shift
+while read -r line; do command=$line; done
+[ -z "$command" ] || kill -KILL "$command"
+if [ $# -gt 0 ] && [ -e "$directory/cluster-id" ]; then "$@" || exit; fi
+rm -rf "$directory" || rm -rf "$directory"`;
+
+export class Watchdog {
+  readonly directory = createDirectory();
+  readonly #shell: ChildProcessByStdio<Writable, null, Readable>;
+  readonly #exited: Promise<number | null>;
+  #output = '';
+
+  constructor(hasContainers: boolean) {
+    const troupe = [process.execPath, process.argv[1]!];
+    const down = hasContainers ? [...troupe, 'down', '--purge', '--data', this.directory] : [];
+    this.#shell = spawn('/bin/sh', ['-c', SCRIPT, 'troupe-test-cluster', this.directory, ...down], {
+      cwd: '/',
+      // A test may set any PATH for its command.
+      env: { ...process.env, PATH: `${process.env['PATH'] ?? '/bin'}:/usr/bin:/bin` },
+      detached: true,
+      stdio: ['pipe', 'ignore', 'pipe'],
+    });
+    this.#shell.on('error', ({ message }) => (this.#output += message));
+    this.#shell.stdin.on('error', () => {}); // `cleanUp` reports a shell that has gone.
+    this.#shell.stderr.on('data', (chunk: Buffer) => (this.#output += chunk.toString()));
+    this.#exited = new Promise((resolve) => this.#shell.once('close', resolve));
+  }
+
+  /** Names the process that must not outlive this one. Call it with undefined when that process has exited. */
+  guardCommand(pid: number | undefined): void {
+    this.#shell.stdin.write(`${pid ?? ''}\n`);
+  }
+
+  /** Call it after the cluster has stopped. Rejects with one line if something remains. */
+  async cleanUp(): Promise<void> {
+    this.#shell.stdin.end();
+    if ((await this.#exited) === 0) return;
+    const cause = this.#output.trim().split('\n').at(-1)?.replace(/^troupe: /, '') || 'its watchdog was killed';
+    throw new Error(
+      `failed to remove the test cluster: ${cause}. To try again, run \`troupe down --purge --data ${this.directory}\``,
+    );
+  }
+}
+
+function createDirectory(): string {
+  try {
+    return mkdtempSync(path.resolve(tmpdir(), 'troupe-test-cluster-'));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new Error(`failed to create a directory in ${tmpdir()} (${code}): set TMPDIR to a writable directory`);
+  }
+}
