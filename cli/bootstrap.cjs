@@ -87,6 +87,7 @@ function main([command = 'up', ...rest]) {
     'check-cni': [path.join(root, 'build', 'test', 'cni', 'main.js')],
     'check-csi': [path.join(root, 'build', 'test', 'csi', 'main.js')],
     'check-edge-fleets': [path.join(root, 'build', 'test', 'edge-fleets', 'main.js')],
+    'check-envtest': [path.join(root, 'build', 'test', 'envtest', 'main.js')],
     'check-federation': [path.join(root, 'build', 'test', 'federation-lab', 'main.js')],
     'check-fan-out': [path.join(root, 'build', 'bench', 'scale-out', 'check-fan-out.js')],
     'check-log-sinks': [path.join(root, 'build', 'test', 'log-sinks', 'main.js')],

@@ -68,6 +68,7 @@ export class ClusterClient {
     const { ca, cert, key, rejectUnauthorized, servername, headers, auth } = secrets;
     return new ClusterClient(config, server.replace(/\/$/, ''), {
       ca,
+      allowPartialTrustChain: Boolean(ca), // As in client-go, the CA may be an intermediate.
       cert,
       key,
       rejectUnauthorized,

@@ -99,6 +99,11 @@ export function negotiate(request: ApiRequest, pretty: string, shapes: readonly 
   throw new NotAcceptableError(ACCEPTED);
 }
 
+/** True for client-go's typed clients, which ask for protobuf first and accept JSON. */
+export function prefersProtobuf({ headers: { accept } }: ApiRequest): boolean {
+  return typeof accept === 'string' && mediaRanges(accept)[0]?.type === 'application/vnd.kubernetes.protobuf';
+}
+
 /** Like `negotiate`, for watch streams, which are always JSON. Throws NotAcceptableError. */
 export function negotiateStream(request: ApiRequest, shapes: readonly Shape[]): Negotiated {
   const accept = request.headers['accept'];

@@ -7,3 +7,4 @@ export { type Client, type OperatorContext, operator, type Result } from './defi
 export { resource } from './definitions/resource.js';
 export { type Infer, type Schema, s } from './definitions/schema.js';
 export { scoring } from './definitions/scoring.js';
+export { type ClusterOptions, startCluster, type TestCluster } from './start-cluster.js';

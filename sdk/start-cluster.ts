@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 /** `startCluster()`: a cluster for a test, in a child process. This file has no effects at import time. */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

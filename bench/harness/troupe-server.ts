@@ -11,7 +11,7 @@ const program = fileURLToPath(new URL('../../bundle/main.js', import.meta.url));
 
 /** The `troupe` launcher sets environment variables that tune the C library. */
 const launcher = readFileSync(new URL('../../../cli/troupe.sh', import.meta.url), 'utf8');
-const ofLauncher = Object.fromEntries(
+export const ofLauncher = Object.fromEntries(
   Array.from(launcher.matchAll(/^export (\w+)=(\d+)$/gm), ([, name, value]) => [name, value]),
 );
 

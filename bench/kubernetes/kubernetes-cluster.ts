@@ -13,16 +13,26 @@ import type { Target } from '../harness/target.js';
 import { newDataDirectory } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
-import { flagsOf, type KubernetesBinary, kubernetesBinaries, prepareDirectory } from './kubernetes-flags.js';
+import {
+  envtestFlagsOf,
+  etcdUrlOf,
+  flagsOf,
+  type KubernetesBinary,
+  kubernetesBinaries,
+  type Ports,
+  prepareDirectory,
+} from './kubernetes-flags.js';
 import type { KubeletsRun } from './stand-in-kubelets.js';
 
 const START_MAX_MS = 300_000;
 const LOOK_MS = 500;
+/** envtest's own interval. */
+const ENVTEST_LOOK_MS = 100;
 
 /** Returns the required binaries that are not on the PATH. */
-export function missingBinaries(): readonly string[] {
+export function missingBinaries(wanted: readonly KubernetesBinary[] = kubernetesBinaries): readonly string[] {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter);
-  return kubernetesBinaries.filter((name) => !folders.some((folder) => existsSync(path.join(folder, name))));
+  return wanted.filter((name) => !folders.some((folder) => existsSync(path.join(folder, name))));
 }
 
 export class KubernetesCluster {
@@ -32,6 +42,7 @@ export class KubernetesCluster {
   private constructor(
     private readonly folder: string,
     readonly target: Target,
+    private readonly ports: Ports,
     private readonly flags: Readonly<Record<KubernetesBinary, readonly string[]>>,
   ) {}
 
@@ -39,12 +50,36 @@ export class KubernetesCluster {
    * Resolves once the scheduler has placed a pod, which shows that it knows the nodes. If a component exits first,
    * rejects with the tail of its log.
    */
-  static async start(nodes: number): Promise<KubernetesCluster> {
+  static start(nodes: number): Promise<KubernetesCluster> {
+    return KubernetesCluster.#create(flagsOf, (cluster) => cluster.#start(nodes));
+  }
+
+  /** Runs only etcd and kube-apiserver, and waits for what envtest waits for. */
+  static startAsEnvtest(): Promise<KubernetesCluster> {
+    return KubernetesCluster.#create(envtestFlagsOf, async (cluster) => {
+      cluster.#run('etcd');
+      const health = `${etcdUrlOf(cluster.ports)}/health`;
+      await cluster.#until(
+        'healthy etcd',
+        async () => (await fetch(health).catch(() => undefined))?.ok,
+        ENVTEST_LOOK_MS,
+      );
+      cluster.#run('kube-apiserver');
+      await cluster.#until('healthy API server', () => isHealthy(cluster.target), ENVTEST_LOOK_MS);
+      await cluster.#untilThereIs('/api/v1/namespaces/default', ENVTEST_LOOK_MS);
+    });
+  }
+
+  static async #create(
+    flags: typeof flagsOf,
+    start: (cluster: KubernetesCluster) => Promise<void>,
+  ): Promise<KubernetesCluster> {
     const folder = newDataDirectory();
     const [api = 0, etcd = 0, peer = 0] = await freePorts(3);
-    const cluster = new KubernetesCluster(folder, prepareDirectory(folder, api), flagsOf(folder, { api, etcd, peer }));
+    const ports = { api, etcd, peer };
+    const cluster = new KubernetesCluster(folder, prepareDirectory(folder, api), ports, flags(folder, ports));
     try {
-      await cluster.#start(nodes);
+      await start(cluster);
       return cluster;
     } catch (error) {
       await cluster.stop();
@@ -83,13 +118,17 @@ export class KubernetesCluster {
     return path.join(this.folder, `${name}.log`);
   }
 
-  async #untilThereIs(object: string): Promise<void> {
+  #untilThereIs(object: string, lookMs = LOOK_MS): Promise<void> {
+    return this.#until(object, () => exists(this.target, object), lookMs);
+  }
+
+  async #until(what: string, isReached: () => Promise<boolean | undefined>, lookMs: number): Promise<void> {
     const endMs = performance.now() + START_MAX_MS;
-    while (!(await exists(this.target, object))) {
+    while (!(await isReached())) {
       for (const [name, child] of this.#children)
         if (hasEnded(child)) throw new Error(`${name} exited: ${readFileSync(this.#logOf(name), 'utf8').slice(-600)}`);
-      if (performance.now() > endMs) throw new Error(`Kubernetes has no ${object} after ${START_MAX_MS} ms`);
-      await pause(LOOK_MS);
+      if (performance.now() > endMs) throw new Error(`Kubernetes has no ${what} after ${START_MAX_MS} ms`);
+      await pause(lookMs);
     }
   }
 
@@ -110,6 +149,15 @@ async function exists(target: Target, object: string): Promise<boolean> {
   const answer = await answerOf(connection, object).catch(() => undefined);
   connection.close();
   return answer !== undefined;
+}
+
+async function isHealthy(target: Target): Promise<boolean> {
+  const connection = await H2Connection.open(target).catch(() => undefined);
+  if (!connection) return false;
+  let body = '';
+  await new Promise<void>((end) => connection.get('/healthz', { data: (bytes) => (body += bytes.toString()), end }));
+  connection.close();
+  return body === 'ok';
 }
 
 async function freePorts(count: number): Promise<number[]> {

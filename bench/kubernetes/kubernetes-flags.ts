@@ -48,9 +48,30 @@ export function prepareDirectory(folder: string, port: number): Target {
   return { host: HOST, port, ...client };
 }
 
+export const etcdUrlOf = ({ etcd }: Ports): string => `http://${HOST}:${etcd}`;
+
+/** The flags in which envtest differs from the comparison of throughput. */
+const NOT_IN_ENVTEST = /^--(service-cluster-ip-range|authorization-mode|disable-admission|enable-priority|max-)/;
+
+/** The settings of controller-runtime 0.25's envtest. */
+export function envtestFlagsOf(folder: string, ports: Ports): Record<KubernetesBinary, readonly string[]> {
+  const flags = flagsOf(folder, ports);
+  return {
+    ...flags,
+    etcd: [...flags.etcd, '--unsafe-no-fsync=true'],
+    'kube-apiserver': [
+      ...flags['kube-apiserver'].filter((flag) => !NOT_IN_ENVTEST.test(flag)),
+      '--service-cluster-ip-range=10.0.0.0/24',
+      '--authorization-mode=RBAC',
+      '--disable-admission-plugins=ServiceAccount',
+      '--allow-privileged=true',
+    ],
+  };
+}
+
 export function flagsOf(folder: string, ports: Ports): Record<KubernetesBinary, readonly string[]> {
   const file = (name: string) => path.join(folder, name);
-  const [etcd, peer] = [`http://${HOST}:${ports.etcd}`, `http://${HOST}:${ports.peer}`];
+  const [etcd, peer] = [etcdUrlOf(ports), `http://${HOST}:${ports.peer}`];
   const ofClients = [
     `--kubeconfig=${file('kubeconfig')}`,
     '--secure-port=0',

@@ -4,7 +4,7 @@ import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { ApiResponse } from '../api-request.js';
 import { encodeResponse } from '../encode.js';
-import type { Negotiated } from '../negotiation.js';
+import { type Negotiated, prefersProtobuf } from '../negotiation.js';
 import type { ResourceCall } from '../resource-call.js';
 import { ChunkWriter } from '../respond.js';
 import { columnDefinitions, partialEntry, tableHead, tableRow } from '../table.js';
@@ -15,12 +15,15 @@ import { type Sliced, Slicer } from './slicer.js';
 const UNSLICED_ENTRIES_MAX = 500;
 const ENTRIES_PER_PAUSE = 16;
 const COMMA = Buffer.from(',');
+const OPEN = Buffer.from('{');
 const CLOSE = Buffer.from(']}\n');
 
 interface ListFormat {
   /** Up to and including the bracket that opens the items. */
   readonly head: string;
   readonly bytesOf: (entry: CacheEntry) => Uint8Array;
+  /** Written before the bytes of each item. */
+  readonly itemStart?: Uint8Array;
 }
 
 /** By event loop: settles when its sliced lists are built. They are built one at a time, to bound their memory. */
@@ -65,14 +68,24 @@ function formatOf(call: ResourceCall, metadata: string, { shape, metaVersion }: 
       head: headOf('PartialObjectMetadataList', metaVersion),
       bytesOf: (entry) => Buffer.from(partialEntry(entry, metaVersion)),
     };
-  return { head: headOf(definition.listKind, apiVersionOf(definition)), bytesOf: (entry) => entry.bytes };
+  const head = headOf(definition.listKind, apiVersionOf(definition));
+  // Kubernetes omits kind and apiVersion from the items of built-in kinds, and Go code compares these with objects that
+  // it has read singly. Other clients get both, because Troupe's own released commands read them.
+  if (definition.custom || !prefersProtobuf(call.request)) return { head, bytesOf: (entry) => entry.bytes };
+  const typeMeta = Buffer.from(`{"kind":"${definition.kind}","apiVersion":"${apiVersionOf(definition)}",`);
+  const skippedIn = (bytes: Uint8Array) => (typeMeta.equals(bytes.subarray(0, typeMeta.length)) ? typeMeta : OPEN);
+  return { head, itemStart: OPEN, bytesOf: ({ bytes }) => bytes.subarray(skippedIn(bytes).length) };
 }
 
-function* writeList({ head, bytesOf }: ListFormat, entries: readonly CacheEntry[]): Sliced<readonly Uint8Array[]> {
+function* writeList(
+  { head, bytesOf, itemStart }: ListFormat,
+  entries: readonly CacheEntry[],
+): Sliced<readonly Uint8Array[]> {
   const writer = new ChunkWriter();
   writer.addText(head);
   for (let i = 0; i < entries.length; i++) {
     if (i > 0) writer.add(COMMA);
+    if (itemStart) writer.add(itemStart);
     writer.add(bytesOf(entries[i]!));
     if (i % ENTRIES_PER_PAUSE === ENTRIES_PER_PAUSE - 1) yield;
   }

@@ -1,5 +1,5 @@
 /** POST: decodes the object, creates it through the resource client and responds with the committed bytes. */
-import { StatusError } from '../../schemas/errors.js';
+import { AlreadyExistsError, StatusError } from '../../schemas/errors.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { ApiResponse } from '../api-request.js';
 import { createOrTakeOver, mayTakeOver } from '../offered/takeover.js';
@@ -15,9 +15,14 @@ export async function create(call: ResourceCall): Promise<ApiResponse> {
   const draft = decodeBody(call, call.definition, options.fieldValidation) as Draft;
   prepareNewIdentity(call, draft);
   const { resourceVersion } = draft.metadata;
-  if (resourceVersion && resourceVersion !== '0')
-    throw new StatusError(500, '', 'resourceVersion should not be set on objects to be created');
   const write = { ...options, fieldManager: fieldManagerOf(call) };
+  // In Kubernetes it is the storage that rejects this: after admission and validation, and so never in a dry run.
+  if (resourceVersion && resourceVersion !== '0' && !options.dryRun) {
+    await call.client.create(call.definition.type, draft, { ...write, dryRun: true }).catch((error: unknown) => {
+      if (!(error instanceof AlreadyExistsError)) throw error;
+    });
+    throw new StatusError(500, '', 'resourceVersion should not be set on objects to be created');
+  }
   const written = await (mayTakeOver(call, draft.metadata.name)
     ? createOrTakeOver(call, draft, write)
     : call.client.create(call.definition.type, draft, write));

@@ -12,6 +12,12 @@ import { parseRequestUrl } from './request-url.js';
 /** PEM-encoded TLS settings for both sides. If `ca` is absent, the system's root CAs are used. */
 export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized'>;
 
+/** Go trusts every certificate of a CA bundle, also an intermediate or the server's own. OpenSSL trusts only roots. */
+export const trustingAsGo = (tls: TlsIdentity): ConnectionOptions => ({
+  ...tls,
+  allowPartialTrustChain: Boolean(tls.ca),
+});
+
 export interface HttpsCall {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /**
@@ -95,7 +101,7 @@ async function openConnection(to: Destination, { bus, call, timeoutSignal }: Cal
   socket.on('error', () => undefined); // The TLS socket reports the error.
   if (scheme === 'http') return socket;
   // `host` makes Node verify the certificate against the IP address when there is no server name.
-  const secured = tlsConnect({ socket, host: name, servername, ...call.tls });
+  const secured = tlsConnect({ socket, host: name, servername, ...trustingAsGo(call.tls) });
   secured.on('error', () => undefined); // An idle pooled connection may have no other error listener.
   try {
     await once(secured, 'secureConnect', { signal: timeoutSignal });

@@ -2,6 +2,7 @@ module envtest
 
 go 1.26.0
 
+// Kubernetes' libraries are at the version that the other checks build, so that they share Go's build cache.
 require (
 	k8s.io/api v0.37.3
 	k8s.io/apiextensions-apiserver v0.37.3

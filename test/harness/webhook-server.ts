@@ -18,6 +18,8 @@ export interface WebhookServer {
   readonly port: number;
   /** In the format of a webhook's clientConfig. */
   readonly caBundle: string;
+  /** The server's own certificate, in the same format. */
+  readonly leafBundle: string;
   /** The `request` of each review, in order. */
   readonly asked: any[];
   /** The paths and queries that were called, in order. */
@@ -66,5 +68,6 @@ export async function webhookServer(
     https.close();
   });
   const caBundle = Buffer.from(ca.certificatePem).toString('base64');
-  return { port: (https.address() as AddressInfo).port, caBundle, asked, called, connections };
+  const leafBundle = Buffer.from(server.certificatePem).toString('base64');
+  return { port: (https.address() as AddressInfo).port, caBundle, leafBundle, asked, called, connections };
 }

@@ -43,7 +43,8 @@ export async function startTemporaryCluster(
   try {
     await cluster.settled;
     if (!isApiOnly) await untilPodsCanRun(cluster, nodes);
-    if (definitions.length > 0) await (await import('./install-definitions.js')).installDefinitions(cluster, definitions);
+    if (definitions.length > 0)
+      await (await import('./install-definitions.js')).installDefinitions(cluster, definitions);
     return cluster;
   } catch (error) {
     await cluster.stop();

@@ -51,7 +51,12 @@ export class Watchdog {
   async cleanUp(): Promise<void> {
     this.#shell.stdin.end();
     if ((await this.#exited) === 0) return;
-    const cause = this.#output.trim().split('\n').at(-1)?.replace(/^troupe: /, '') || 'its watchdog was killed';
+    const cause =
+      this.#output
+        .trim()
+        .split('\n')
+        .at(-1)
+        ?.replace(/^troupe: /, '') || 'its watchdog was killed';
     throw new Error(
       `failed to remove the test cluster: ${cause}. To try again, run \`troupe down --purge --data ${this.directory}\``,
     );

@@ -11,6 +11,7 @@ import {
 import type { Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { connect as tlsConnect } from 'node:tls';
+import { trustingAsGo } from '../../../runtime/services/https-call.js';
 import { createGunzip } from 'node:zlib';
 import type { Bus } from '../../../bus/bus.js';
 import { connectTo } from '../../../runtime/services/destination.js';
@@ -86,7 +87,9 @@ export class HttpProxy implements RequestProxy {
       const socket = await connectTo(this.bus, target);
       socket.once('close', () => this.#connections--);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
-      return target.isTls ? tlsConnect({ socket, ...(target.tls ?? { rejectUnauthorized: false }) }) : socket;
+      return target.isTls
+        ? tlsConnect({ socket, ...trustingAsGo(target.tls ?? { rejectUnauthorized: false }) })
+        : socket;
     } catch (error) {
       this.#connections--;
       throw unreachable(error as Error);

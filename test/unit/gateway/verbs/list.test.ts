@@ -23,6 +23,18 @@ test('a plain list waits for the newest revision, one at resourceVersion 0 does 
   t.is(stage.cache.waitsForFresh, 1);
 });
 
+test('items have no kind and apiVersion for a client that prefers protobuf, and have them for others', async (t) => {
+  const stage = stageWith('a', 'b');
+  const headers = { accept: 'application/vnd.kubernetes.protobuf,application/json' };
+  const typed = (await stage.json('GET', PATH, undefined, headers)).body;
+  const plain = (await stage.json('GET', PATH)).body;
+  t.like(typed, { kind: 'ConfigMapList', items: [{ kind: undefined, apiVersion: undefined }] });
+  t.deepEqual(
+    typed.items.map((item: object) => ({ ...item, kind: 'ConfigMap', apiVersion: 'v1' })),
+    plain.items,
+  );
+});
+
 test('pages continue after the last object, and only the last page has no token or remaining count', async (t) => {
   const stage = stageWith('a', 'b', 'c');
   const first = (await stage.json('GET', `${PATH}?limit=2`)).body;

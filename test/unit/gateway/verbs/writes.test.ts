@@ -1,4 +1,5 @@
 import test from 'ava';
+import { ApiStage } from '../../../harness/api-stage.js';
 import { aConfigMap, GatewayStage, parsed } from '../fakes.js';
 import { ConflictError, NotFoundError, TooManyRequestsError } from '../../../../schemas/errors.js';
 
@@ -143,16 +144,17 @@ test('aggregated discovery echoes its media type and supports If-None-Match', as
   t.is(again.status, 304);
 });
 
-test('a create must not set resourceVersion', async (t) => {
-  const stage = new GatewayStage();
-  const { status, body: answer } = await stage.json(
-    'POST',
-    PATH,
-    body({ metadata: { name: 'a', resourceVersion: '5' } }),
-  );
-  t.is(status, 500);
-  t.is(answer.message, 'resourceVersion should not be set on objects to be created');
-  t.deepEqual(stage.created, []);
+test('a create must not set resourceVersion, which is checked after validation and not in a dry run', async (t) => {
+  const api = await ApiStage.start(t);
+  const create = (name: string, query = '') =>
+    api.request('POST', PATH + query, { metadata: { name, resourceVersion: '5' } });
+  const rejected = { status: 500, body: { message: 'resourceVersion should not be set on objects to be created' } };
+  t.like(await create('a'), rejected);
+  t.like(await create('a', '?dryRun=All'), { status: 201 });
+  t.like(await create('Not Valid'), { status: 422 });
+  t.like(await api.request('GET', `${PATH}/a`), { status: 404 });
+  await api.ok('POST', PATH, { metadata: { name: 'a' } });
+  t.like(await create('a'), rejected);
 });
 
 test('a patch too deep to merge is a bad request', async (t) => {

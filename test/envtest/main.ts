@@ -1,0 +1,55 @@
+/**
+ * `npm run check:envtest [-- SUITE…] [--focus REGEX] [--kubernetes]` runs Go suites that were written for envtest under
+ * `troupe test-cluster`, unchanged. `--kubernetes` runs them on envtest itself, which shows whose fault a failure is.
+ */
+import { parseArgs } from 'node:util';
+import { onPath } from '../../server/node/docker-engine.js';
+import { Progress } from '../../server/process/progress.js';
+import { buildSuite } from './build-suite.js';
+import { RESULTS_DIRECTORY, runSuite, type Spec } from './run-suite.js';
+import { type Suite, SUITES } from './suites.js';
+
+const MESSAGE_LENGTH_MAX = 600;
+
+const progress = new Progress();
+
+await main().catch((error: Error) => {
+  progress.print(`troupe: ${error.message}`);
+  process.exitCode = 1;
+});
+
+async function main(): Promise<void> {
+  const options = { focus: { type: 'string' }, kubernetes: { type: 'boolean', default: false } } as const;
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const { focus, kubernetes: isOnKubernetes } = values;
+  const unknown = positionals.find((name) => !Object.hasOwn(SUITES, name));
+  if (unknown) throw new Error(`unknown suite ${unknown}; valid names are ${Object.keys(SUITES).join(', ')}`);
+  if (!onPath('go') || process.getuid?.() !== 0) throw new Error('this check requires root and Go 1.26 or later');
+  if (isOnKubernetes && !(onPath('kube-apiserver') && onPath('etcd')))
+    throw new Error('--kubernetes requires kube-apiserver and etcd on the PATH');
+  for (const name of positionals.length > 0 ? positionals : Object.keys(SUITES)) {
+    const suite = SUITES[name]!;
+    const run = { ...(await buildSuite(name, suite.package, progress)), name, test: suite.test, focus, isOnKubernetes };
+    const specs = await progress.step(`Running ${name}`, () => runSuite(run, progress));
+    const problems = findProblems(specs, isOnKubernetes ? {} : suite.failures, focus === undefined);
+    const count = (state: Spec['state']) => `${specs.filter((spec) => spec.state === state).length} ${state}`;
+    const summary = `${name}: ${count('passed')}, ${count('failed')}, ${count('skipped')}`;
+    process.stdout.write(`${[...problems, summary].join('\n')}\n`);
+    if (problems.length > 0) process.exitCode = 1;
+  }
+  progress.print(`${process.exitCode ? 'Failed' : 'Passed'}. The logs and reports are in ${RESULTS_DIRECTORY}.`);
+}
+
+function findProblems(specs: readonly Spec[], expected: Suite['failures'], isComplete: boolean): readonly string[] {
+  const failed = specs.filter(({ state }) => state === 'failed');
+  const hasFailed = (text: string) => failed.some((spec) => spec.text === text);
+  return [
+    ...failed
+      .filter(({ text }) => !Object.hasOwn(expected, text))
+      .map(({ text, message }) => `FAILED ${text}\n${message.slice(0, MESSAGE_LENGTH_MAX).replace(/^/gm, '    ')}`),
+    ...Object.keys(isComplete ? expected : {})
+      .filter((text) => !hasFailed(text))
+      .map((text) => `NO LONGER FAILS ${text}`),
+    ...(specs.every(({ state }) => state === 'skipped') ? ['NO SPEC RAN'] : []),
+  ];
+}
