@@ -163,7 +163,12 @@ function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: Abort
   });
 }
 
-const unknownCaCodes = ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'SELF_SIGNED_CERT_IN_CHAIN', 'DEPTH_ZERO_SELF_SIGNED_CERT'];
+const unknownCaCodes = [
+  'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+  'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
+  'SELF_SIGNED_CERT_IN_CHAIN',
+  'DEPTH_ZERO_SELF_SIGNED_CERT',
+];
 
 function describeError(error: Error & { code?: string; address?: string; port?: number }): string {
   const { code = '', address, port, name, message } = error;

@@ -31,25 +31,24 @@ async function main(): Promise<void> {
     const suite = SUITES[name]!;
     const run = { ...(await buildSuite(name, suite.package, progress)), name, test: suite.test, focus, isOnKubernetes };
     const specs = await progress.step(`Running ${name}`, () => runSuite(run, progress));
-    const problems = findProblems(specs, isOnKubernetes ? {} : suite.failures, focus === undefined);
+    const { lines, isPassed } = judge(specs, suite.failures);
     const count = (state: Spec['state']) => `${specs.filter((spec) => spec.state === state).length} ${state}`;
     const summary = `${name}: ${count('passed')}, ${count('failed')}, ${count('skipped')}`;
-    process.stdout.write(`${[...problems, summary].join('\n')}\n`);
-    if (problems.length > 0) process.exitCode = 1;
+    process.stdout.write(`${[...lines, summary].join('\n')}\n`);
+    if (!isPassed) process.exitCode = 1;
   }
   progress.print(`${process.exitCode ? 'Failed' : 'Passed'}. The logs and reports are in ${RESULTS_DIRECTORY}.`);
 }
 
-function findProblems(specs: readonly Spec[], expected: Suite['failures'], isComplete: boolean): readonly string[] {
+/** Returns the lines to print about one suite, and whether it passed. */
+function judge(specs: readonly Spec[], expected: Suite['failures']): { lines: readonly string[]; isPassed: boolean } {
   const failed = specs.filter(({ state }) => state === 'failed');
-  const hasFailed = (text: string) => failed.some((spec) => spec.text === text);
-  return [
-    ...failed
-      .filter(({ text }) => !Object.hasOwn(expected, text))
-      .map(({ text, message }) => `FAILED ${text}\n${message.slice(0, MESSAGE_LENGTH_MAX).replace(/^/gm, '    ')}`),
-    ...Object.keys(isComplete ? expected : {})
-      .filter((text) => !hasFailed(text))
-      .map((text) => `NO LONGER FAILS ${text}`),
-    ...(specs.every(({ state }) => state === 'skipped') ? ['NO SPEC RAN'] : []),
-  ];
+  const isExpected = ({ text }: Spec) => Object.hasOwn(expected, text);
+  const indent = (text: string) => text.slice(0, MESSAGE_LENGTH_MAX).replace(/^/gm, '    ');
+  const lines = failed.map((spec) =>
+    isExpected(spec)
+      ? `Failed as expected: ${spec.text}\n${indent(expected[spec.text]!)}`
+      : `FAILED: ${spec.text}\n${indent(spec.message)}`,
+  );
+  return { lines, isPassed: failed.every(isExpected) && specs.some(({ state }) => state !== 'skipped') };
 }

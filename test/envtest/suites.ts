@@ -3,13 +3,20 @@ export interface Suite {
   readonly package: string;
   /** The Go test that runs the Ginkgo specs. The package's other tests use no cluster. */
   readonly test: string;
-  /** The cause of each spec that is expected to fail, by the spec's full text. */
+  /** The cause of each spec that may fail, by the spec's full text. Any other failure fails the check. */
   readonly failures: Readonly<Record<string, string>>;
 }
 
 export const SUITES: Readonly<Record<string, Suite>> = {
   client: { package: 'sigs.k8s.io/controller-runtime/pkg/client', test: 'TestClient', failures: {} },
   builder: { package: 'sigs.k8s.io/controller-runtime/pkg/builder', test: 'TestBuilder', failures: {} },
-  'jobset-controller': { package: 'sigs.k8s.io/jobset/test/integration/controller', test: 'TestAPIs', failures: {} },
+  'jobset-controller': {
+    package: 'sigs.k8s.io/jobset/test/integration/controller',
+    test: 'TestAPIs',
+    failures: {
+      'JobSet controller when the ElasticJobSet feature gate is disabled Elastic scaling behavior is blocked rejects updates to parallelism and completions':
+        "It expects a webhook's rejection, but the suite installs none. It passes only if its update gets a conflict with the controller's status update",
+    },
+  },
   'jobset-webhook': { package: 'sigs.k8s.io/jobset/test/integration/webhook', test: 'TestAPIs', failures: {} },
 };
