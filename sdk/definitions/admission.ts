@@ -21,6 +21,7 @@ export interface AdmissionContext<External = unknown> extends Context<External> 
   readonly warn: (message: string) => void;
 }
 
+/** The second argument of `admission`. */
 export interface AdmissionDefinition<K extends Kind, External, Fake> extends Definition<External> {
   /** What happens to a write while the rule is unavailable or throws: `Fail` rejects it, and `Ignore` admits it. */
   readonly failurePolicy: 'Fail' | 'Ignore';
@@ -38,6 +39,7 @@ export interface AdmissionDefinition<K extends Kind, External, Fake> extends Def
   readonly test?: AdmissionTest<K, Fake>;
 }
 
+/** @internal */
 export interface Admission extends AdmissionDefinition<Kind, unknown, unknown> {
   readonly type: 'admission';
   readonly kind: Kind;

@@ -1,7 +1,7 @@
 /** Kinds of API objects, and the types of their objects. */
 import type { IObjectMeta } from '../../schemas/api/meta-v1.js';
 
-/** The metadata of an object that was read from the cluster. */
+/** Kubernetes' ObjectMeta. An object that was read from the cluster always has these fields. */
 export interface Metadata extends IObjectMeta {
   name: string;
   uid: string;

@@ -34,6 +34,7 @@ export interface OperatorContext<External = unknown> extends Context<External> {
   readonly timer: (name: string, after: Duration) => boolean;
   /** True in the first run and then once in each `period`. It stays true until a run succeeds. */
   readonly every: (name: string, period: Duration) => boolean;
+  /** Reads and writes the kinds in `writes` directly. */
   readonly client: Client;
   /** An owner reference to the current object, which makes an object that `client` creates a child. */
   readonly owner: IOwnerReference;
@@ -55,6 +56,7 @@ export interface Result<Status = never> {
 
 type ResultFor<K> = Result<K extends Resource<Schema, infer Status> ? InputOf<Status> : never> | void;
 
+/** The second argument of `operator`. */
 export interface OperatorDefinition<K extends Kind, External, Fake, R> extends Definition<External> {
   /** The kinds of the children. */
   readonly owns?: readonly Kind[];
@@ -78,6 +80,7 @@ export interface OperatorDefinition<K extends Kind, External, Fake, R> extends D
   readonly test?: OperatorTest<K, Fake>;
 }
 
+/** @internal */
 export interface Operator extends OperatorDefinition<Kind, unknown, unknown, Result<object> | void> {
   readonly type: 'operator';
   readonly kind: Kind;

@@ -107,6 +107,7 @@ function describeObject(fields: Fields) {
   return { type: 'object', properties, ...(required.length > 0 && { required }) };
 }
 
+/** The `SchemaBuilders`: `s.object({ replicas: s.integer({ default: 1 }) })`. */
 export const s: SchemaBuilders = {
   string: (options) => describe({ type: 'string' }, options),
   integer: (options) => describe({ type: 'integer' }, options),

@@ -4,6 +4,7 @@ import type { Awaitable, Context, Definition, Duration, Selector } from './conte
 import type { ScoringTest } from './extension-tests.js';
 import type { ObjectOf } from './kind.js';
 
+/** The argument of `scoring`. */
 export interface ScoringDefinition<External, Fake> extends Definition<External> {
   /** Multiplies the points: an integer from 1 to 10. The default is 1. */
   readonly weight?: number;
@@ -20,6 +21,7 @@ export interface ScoringDefinition<External, Fake> extends Definition<External> 
   readonly test?: ScoringTest<Fake>;
 }
 
+/** @internal */
 export interface Scoring extends ScoringDefinition<unknown, unknown> {
   readonly type: 'scoring';
 }

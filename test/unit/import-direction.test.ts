@@ -66,7 +66,7 @@ test('every imported package is a direct dependency', (t) => {
   const imported = new Set(
     files
       .flatMap(({ text }) => importsOf(text))
-      .filter((target) => !/^(\.|node:)/.test(target))
+      .filter((target) => !/^(\.|node:|troupe\/sdk$)/.test(target))
       .map(packageOf),
   );
   t.deepEqual(

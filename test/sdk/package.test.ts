@@ -1,0 +1,90 @@
+/** The SDK as a project's compiler and Node.js see it. */
+import { mkdirSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import { parseAllDocuments } from 'yaml';
+import { root } from '../harness/source-rules.js';
+import { EXAMPLES, exampleText, installedProject, Project } from './project.js';
+
+const tsc = `'${process.execPath}' '${path.join(root, 'node_modules', 'typescript', 'bin', 'tsc')}'`;
+
+/** An example, a part of it, and a mistake to put there. */
+const MISTAKES = [
+  ['preview', 'spec.hours', 'spec.huors'],
+  ['preview', 'ready, url', 'ready, raedy: true, url'],
+  ['preview', 'ready, url', "ready: 'yes', url"],
+  ['preview', 'children: [web', 'childs: [web'],
+  ['preview', '{ delete: true }', '{ delete: true, agian: {} }'],
+  ['preview', '{ delete: true }', '{ again: { hours: 1, minuts: 1 } }'],
+  ['preview', 'targetPort', 'targetProt'],
+  ['preview', 'readyReplicas', 'readyReplica'],
+  ['preview', 'owns:', 'own:'],
+  ['preview', 'minimum: 1', 'minimun: 1'],
+  ['preview', 'default: 80', "default: '80'"],
+  ['preview', 'port: 8080', 'prot: 8080'],
+  ['require-owner', 'object.metadata.labels', 'object.metadata.lables'],
+  ['require-owner', "'Fail'", "'fail'"],
+  ['cheap-power', '?.data?.', '?.date?.'],
+  ['cheap-power', 'weight', 'wieght'],
+] as const;
+
+test('the examples compile under strict without skipLibCheck, and each misspelt field is an error', async (t) => {
+  const project = new Project(t);
+  await project.ok('troupe extension new first');
+  for (const name of EXAMPLES) project.write(`${name}.ts`, exampleText(name));
+  const files = MISTAKES.map(([name, part, mistake], i) => {
+    t.true(exampleText(name).includes(part), part);
+    return path.basename(project.write(`mistake-${i}.ts`, exampleText(name).replace(part, mistake)));
+  });
+  // An installed package is found through its `exports`, without the `paths` that `new` writes for other installations.
+  const { stdout } = await project.run(
+    installedProject ? `${tsc} --ignoreConfig --noEmit --strict --module preserve *.ts` : tsc,
+  );
+  t.deepEqual(new Set(stdout.match(/^\S[^(\n]*/gm)), new Set(files), stdout);
+});
+
+test('an extension that imports a package is bundled with the esbuild of its project', async (t) => {
+  const project = new Project(t);
+  const install = (name: string) =>
+    symlinkSync(path.join(root, 'node_modules', name), path.join(project.directory, 'node_modules', name));
+  mkdirSync(path.join(project.directory, 'node_modules'));
+  install('yaml');
+  project.write(
+    'power.ts',
+    `import { parse } from 'yaml';\nconsole.log(parse('loaded'));\n${exampleText('cheap-power')}`,
+  );
+  t.regex(
+    await project.fails('troupe extension deploy power.ts --print'),
+    /uses yaml, so it has to be bundled: run `npm install/,
+  );
+  install('esbuild');
+  const { stdout } = await project.run('troupe extension deploy power.ts --print');
+  const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+  t.is(objects[0].kind, 'Namespace');
+  project.write('alone/bundle.mjs', objects.find(({ kind }) => kind === 'ConfigMap').data['file-1']);
+  const printed = await project.ok(
+    'rm -r node_modules; troupe extension deploy alone/bundle.mjs --print 2>&1 > /dev/null || true',
+  );
+  t.regex(printed, /^loaded\n/);
+});
+
+if (installedProject) {
+  test("the system's Node.js imports troupe/sdk, and the package's other files as before", async (t) => {
+    const project = new Project(t);
+    project.write(
+      'main.mjs',
+      `import { createRequire } from 'node:module';
+      import { Pod } from 'troupe/sdk';
+      console.log(Pod.plural, createRequire(import.meta.url)('troupe/package.json').name);`,
+    );
+    t.is(await project.ok('PATH=/usr/bin:$PATH node main.mjs'), 'pods troupe\n');
+  });
+
+  for (const name of EXAMPLES)
+    test.serial(`${name} passes troupe extension test`, async (t) => {
+      const project = new Project(t);
+      project.write(`${name}.ts`, exampleText(name));
+      t.log(await project.ok(`troupe extension test ${name}.ts`));
+      t.pass();
+    });
+}
