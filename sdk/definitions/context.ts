@@ -56,19 +56,21 @@ export interface Context<External = unknown> {
 export type Awaitable<T> = T | Promise<T>;
 
 /**
- * @internal Rejects the fields of `Actual` that `Expected` lacks. TypeScript does not check the results of callbacks
- * for excess properties, so a misspelt optional field would compile.
+ * @internal The paths of the fields of `Actual` that `Expected` lacks. TypeScript does not check the results of
+ * callbacks for excess properties, so a misspelt optional field would compile.
  */
-export type Exact<Actual, Expected> = Actual extends readonly (infer Item)[]
-  ? readonly Exact<Item, Extract<Expected, readonly unknown[]>[number]>[]
-  : Actual extends object
-    ? unknown extends Expected
-      ? unknown
-      : {
-          [Field in keyof Actual]: Field extends keyof Extract<Expected, object>
-            ? Field extends 'children'
-              ? unknown
-              : Exact<Actual[Field], Extract<Expected, object>[Field]>
-            : { readonly unknownField: Field } | undefined;
-        }
-    : Actual;
+export type UnknownFields<Actual, Expected, Prefix extends string = ''> = unknown extends Actual | Expected
+  ? never
+  : Actual extends readonly (infer Item)[]
+    ? UnknownFields<Item, Extract<Expected, readonly unknown[]>[number], Prefix>
+    : Actual extends object
+      ? {
+          [Field in keyof Actual & string]: UnknownField<Actual[Field], Extract<Expected, object>, Field, Prefix>;
+        }[keyof Actual & string]
+      : never;
+
+type UnknownField<Value, Expected, Field extends string, Prefix extends string> = Field extends keyof Expected
+  ? UnknownFields<Value, Expected[Field], `${Prefix}${Field}.`>
+  : [Value] extends [undefined]
+    ? never
+    : `${Prefix}${Field}`;

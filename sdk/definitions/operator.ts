@@ -1,6 +1,6 @@
 /** Operators: controllers that turn each object of a kind into children and a status. */
 import type { IOwnerReference } from '../../schemas/api/meta-v1.js';
-import type { Awaitable, Context, Definition, Duration, Exact } from './context.js';
+import type { Awaitable, Context, Definition, Duration, UnknownFields } from './context.js';
 import type { OperatorTest } from './extension-tests.js';
 import type { Kind, Manifest, ObjectOf } from './kind.js';
 import type { Resource } from './resource.js';
@@ -54,7 +54,11 @@ export interface Result<Status = never> {
   readonly again?: Duration;
 }
 
-type ResultFor<K> = Result<K extends Resource<Schema, infer Status> ? InputOf<Status> : never> | void;
+type StatusOf<K> = K extends Resource<Schema, infer Status> ? InputOf<Status> & { observedGeneration?: number } : never;
+type Misspelt<K, R> = UnknownFields<Awaited<R>, Omit<Result<StatusOf<K>>, 'children'> & { children?: unknown }>;
+type WithoutMisspelt<Fields> = [Fields] extends [never]
+  ? unknown
+  : { readonly 'reconcile returns unknown fields': Fields };
 
 /** The second argument of `operator`. */
 export interface OperatorDefinition<K extends Kind, External, Fake, R> extends Definition<External> {
@@ -70,7 +74,7 @@ export interface OperatorDefinition<K extends Kind, External, Fake, R> extends D
    * Runs whenever the object, a child or something that it read has changed, and may run at any other time. It never
    * runs twice at once for one object. If it throws, it is retried with back-off.
    */
-  reconcile(object: ObjectOf<K>, context: OperatorContext<External>): Awaitable<R & Exact<R, ResultFor<K>>>;
+  reconcile(object: ObjectOf<K>, context: OperatorContext<External>): R;
   /**
    * Cleans up outside the cluster. A finalizer keeps a deleted object until this has succeeded without returning
    * `again`. It may run more than once, and even if `reconcile` never ran.
@@ -81,7 +85,7 @@ export interface OperatorDefinition<K extends Kind, External, Fake, R> extends D
 }
 
 /** @internal */
-export interface Operator extends OperatorDefinition<Kind, unknown, unknown, Result<object> | void> {
+export interface Operator extends OperatorDefinition<Kind, unknown, unknown, Awaitable<Result<object> | void>> {
   readonly type: 'operator';
   readonly kind: Kind;
 }
@@ -89,9 +93,9 @@ export interface Operator extends OperatorDefinition<Kind, unknown, unknown, Res
 /** Defines an operator for a `resource`, or for an existing kind, whose status it then cannot write. */
 export function operator<
   K extends Kind,
-  R extends ResultFor<K>,
+  const R extends Awaitable<Result<StatusOf<K>> | void>,
   External = undefined,
   Fake extends External = External,
->(kind: K, definition: OperatorDefinition<K, External, Fake, R>): Operator {
+>(kind: K, definition: OperatorDefinition<K, External, Fake, R> & NoInfer<WithoutMisspelt<Misspelt<K, R>>>): Operator {
   return { ...definition, type: 'operator', kind } as unknown as Operator;
 }

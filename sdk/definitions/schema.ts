@@ -62,13 +62,15 @@ type Described<Value, Input, D> = Schema<Value, Input, [D] extends [never] ? 're
 /** The schema builders. A field is required unless it has a default or is wrapped in `s.optional`. */
 export interface SchemaBuilders {
   /** A string. */
-  string<D = never>(options?: WithDefault<StringOptions, D>): Described<string, string, NoInfer<D>>;
+  string<D extends string = never>(options?: WithDefault<StringOptions, D>): Described<string, string, NoInfer<D>>;
   /** A whole number. */
-  integer<D = never>(options?: WithDefault<NumberOptions, D>): Described<number, number, NoInfer<D>>;
+  integer<D extends number = never>(options?: WithDefault<NumberOptions, D>): Described<number, number, NoInfer<D>>;
   /** Any number. */
-  number<D = never>(options?: WithDefault<NumberOptions, D>): Described<number, number, NoInfer<D>>;
+  number<D extends number = never>(options?: WithDefault<NumberOptions, D>): Described<number, number, NoInfer<D>>;
   /** True or false. */
-  boolean<D = never>(options?: WithDefault<SchemaOptions<boolean>, D>): Described<boolean, boolean, NoInfer<D>>;
+  boolean<D extends boolean = never>(
+    options?: WithDefault<SchemaOptions<boolean>, D>,
+  ): Described<boolean, boolean, NoInfer<D>>;
   /** One of the given strings. */
   enum<const V extends string, D extends V = never>(
     values: readonly V[],

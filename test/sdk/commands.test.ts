@@ -40,7 +40,7 @@ check("the tutorial's operator runs, deletes an expired object, and is removed",
       Preview,
       Preview.of('shop', { metadata: { namespace: 'default' }, spec: { image: 'nginx:1.29' } }),
     );
-  else t.regex(await project.ok(scriptOf(TUTORIAL, 'Create a Preview')), /^shop +true +http:\/\/shop\.default /m);
+  else await project.until(scriptOf(TUTORIAL, 'Create a Preview'), /^shop +true +http:\/\/shop\.default /m);
   t.like(await stage.until(Service, 'default/shop'), { spec: { selector: { 'example.dev/preview': 'shop' } } });
   await stage.patch(Preview, 'default/shop', { spec: { hours: 0 } });
   await stage.untilGone(Preview, 'default/shop');

@@ -45,7 +45,7 @@ check(
       await project.ok(scriptOf(TUTORIAL, 'Deploy it')),
       /^ +deployments\.apps +\(all\) +get, list, watch, create/m,
     );
-    t.regex(await project.ok(scriptOf(TUTORIAL, 'Create a Preview')), /^shop +true /m);
+    await project.until(scriptOf(TUTORIAL, 'Create a Preview'), /^shop +true /m);
     const account = '--as system:serviceaccount:troupe-extensions:preview';
     for (const action of ['get secrets -A', `update leases/other ${OWN}`, 'create clusterrolebindings'])
       t.is((await troupe.kubectl.run(`auth can-i ${action} ${account}`)).stdout, 'no\n');

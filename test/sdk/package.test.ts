@@ -28,10 +28,36 @@ const MISTAKES = [
   ['cheap-power', 'weight', 'wieght'],
 ] as const;
 
+/** Code that must compile, with the less common types and results of several shapes. */
+const CORRECT = `import { ConfigMap, type Infer, kind, Namespace, type ObjectOf, operator, resource, s } from 'troupe/sdk';
+const Certificate = kind<{ spec: { host: string } }>('cert-manager.io/v1', 'Certificate');
+const spec = s.object({ size: s.enum(['s', 'm'], { default: 's' }), tags: s.optional(s.array(s.string())), any: s.optional(s.unknown()) });
+const status = s.object({ phase: s.enum(['New', 'Done']), parts: s.optional(s.array(s.object({ at: s.record(s.integer()) }))) });
+const Bucket = resource('example.dev/v1', 'Bucket', { spec, status });
+export const size: Infer<typeof spec>['size'] = 'm';
+const hostOf = (certificate: ObjectOf<typeof Certificate>) => certificate.spec.host;
+operator(Bucket, {
+  name: 'bucket',
+  external: () => ({ create: async (name: string) => name.length, remove: async () => {} }),
+  async reconcile({ metadata, spec, status }, { external, list }) {
+    if (spec.size === 's') return;
+    if (list(Certificate).map(hostOf).length > 0) return {};
+    if (spec.tags) return { status: { ...status, phase: 'New' }, again: { seconds: 5 } };
+    if (spec.any) return { status: { phase: 'New', parts: JSON.parse('[]') } };
+    const at = { id: await external.create(metadata.name) };
+    return { children: [Certificate.of('a', { spec: { host: 'a' } })], status: { phase: 'Done', parts: [{ at }] } };
+  },
+  finalize: (_, { external }) => external.remove(),
+  test: { fake: () => ({ count: 0, create: async () => 1, remove: async () => {} }), check: ({ fake }) => void fake.count },
+});
+operator(Namespace, { name: 'plain', reconcile: ({ status }) => ({ children: status?.phase ? [ConfigMap.of('a', {})] : [] }) });
+operator(Namespace, { name: 'empty', reconcile() {} });`;
+
 test('the examples compile under strict without skipLibCheck, and each misspelt field is an error', async (t) => {
   const project = new Project(t);
   await project.ok('troupe extension new first');
   for (const name of EXAMPLES) project.write(`${name}.ts`, exampleText(name));
+  project.write('correct.ts', CORRECT);
   const files = MISTAKES.map(([name, part, mistake], i) => {
     t.true(exampleText(name).includes(part), part);
     return path.basename(project.write(`mistake-${i}.ts`, exampleText(name).replace(part, mistake)));
@@ -40,7 +66,12 @@ test('the examples compile under strict without skipLibCheck, and each misspelt 
   const { stdout } = await project.run(
     installedProject ? `${tsc} --ignoreConfig --noEmit --strict --module preserve *.ts` : tsc,
   );
-  t.deepEqual(new Set(stdout.match(/^\S[^(\n]*/gm)), new Set(files), stdout);
+  const failed = new Set(stdout.match(/^\S[^(\n]*/gm));
+  t.deepEqual(
+    stdout.split(/^(?=\S)/m).filter((error) => !error.startsWith('mistake-')),
+    [],
+  );
+  t.deepEqual([...failed].sort(), files.sort());
 });
 
 test('an extension that imports a package is bundled with the esbuild of its project', async (t) => {

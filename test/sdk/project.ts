@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { type CommandResult, RunningCommand } from '../harness/kubectl-session.js';
+import { type CommandResult, RunningCommand, until } from '../harness/kubectl-session.js';
 import { installCommand } from '../harness/manual.js';
 import { root } from '../harness/source-rules.js';
 
@@ -53,6 +53,15 @@ export class Project {
     const { code, stdout, stderr } = await this.run(script);
     if (code !== 0) throw new Error(`${script}: exit code ${code}\n${stdout}${stderr}`);
     return stdout + stderr;
+  }
+
+  /** Repeats a script until its output matches. */
+  until(script: string, pattern: RegExp): Promise<string> {
+    return until(
+      () => this.ok(script),
+      (output) => pattern.test(output),
+      60_000,
+    );
   }
 
   /** Returns the last line of the error output. Rejects if the script succeeds. */

@@ -22,6 +22,7 @@ export function addExtension(program: Command): void {
   const extension = program
     .command('extension')
     .helpCommand(false)
+    .hook('preAction', async () => process.chdir((await import('../stack/stack-session.js')).userDirectory()))
     .description('Write, test and deploy operators, admission rules and scoring policies in TypeScript')
     .addHelpText('after', examples('extension', ['new preview', 'run preview.ts', 'deploy preview.ts']));
   extension

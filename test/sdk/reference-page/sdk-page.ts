@@ -46,7 +46,7 @@ function typeOf(text: string): string {
     .replaceAll('readonly ', '')
     .replaceAll(/WithDefault<(.*), D>\)/g, '$1)')
     .replace(/: Described<.*/, '')
-    .replace(/R & Exact<R, ResultFor<K>>/, 'Result');
+    .replace(/: R$/, ': Awaitable<Result | void>');
   return plain.includes('`') ? `\`\` ${cell(plain)} \`\`` : `\`${cell(plain)}\``;
 }
 
