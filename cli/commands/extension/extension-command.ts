@@ -1,4 +1,5 @@
 /** Defines `troupe extension`. */
+import path from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { timeoutOption, withCluster } from '../addon/addon-command.js';
@@ -12,6 +13,10 @@ const withContext = (command: Command): Command =>
 const exitSoon = () =>
   void setImmediate(() => process.stdout.write('', () => process.stderr.write('', () => process.exit())));
 
+/** Relative to where the user typed the command, which under `npm run` is not the working directory. */
+const userPath = async (name: string): Promise<string> =>
+  path.resolve((await import('../stack/stack-session.js')).userDirectory(), name);
+
 function parseReplicas(text: string): number {
   if (!/^[1-9]\d*$/.test(text) || Number(text) > REPLICAS_MAX)
     throw new InvalidArgumentError(`Use a number from 1 to ${REPLICAS_MAX}.`);
@@ -22,7 +27,6 @@ export function addExtension(program: Command): void {
   const extension = program
     .command('extension')
     .helpCommand(false)
-    .hook('preAction', async () => process.chdir((await import('../stack/stack-session.js')).userDirectory()))
     .description('Write, test and deploy operators, admission rules and scoring policies in TypeScript')
     .addHelpText('after', examples('extension', ['new preview', 'run preview.ts', 'deploy preview.ts']));
   extension
@@ -35,13 +39,15 @@ export function addExtension(program: Command): void {
         .default('operator'),
     )
     .addHelpText('after', examples('extension new', ['preview', 'require-owner --type admission']))
-    .action(async (name, options) => (await import('./new-extension.js')).createExtension(name, options));
+    .action(async (name, options) =>
+      (await import('./new-extension.js')).createExtension(name, options, await userPath('.')),
+    );
   withContext(extension.command('run'))
     .description("Run an extension in this terminal, with the kubeconfig's permissions")
     .argument('<file>', "The extension's file")
     .addHelpText('after', examples('extension run', ['preview.ts']))
     .action(async (file, options) =>
-      (await import('./run-extension.js')).runExtension(file, options).finally(exitSoon),
+      (await import('./run-extension.js')).runExtension(await userPath(file), options).finally(exitSoon),
     );
   withContext(extension.command('deploy'))
     .description('Show the permissions that an extension needs, and install or update it in a cluster')
@@ -55,7 +61,7 @@ export function addExtension(program: Command): void {
     .addOption(timeoutOption())
     .addHelpText('after', examples('extension deploy', ['preview.ts', 'preview.ts --print > preview.yaml']))
     .action(async (file, options) =>
-      (await import('./deploy-extension.js')).deployExtension(file, options).finally(exitSoon),
+      (await import('./deploy-extension.js')).deployExtension(await userPath(file), options).finally(exitSoon),
     );
   withContext(extension.command('remove'))
     .alias('rm')

@@ -25,7 +25,12 @@ function compilerSettings(): object {
   return { compilerOptions };
 }
 
-export function createExtension(given: string, { type }: { readonly type: Extension['type'] }): void {
+export function createExtension(
+  given: string,
+  { type }: { readonly type: Extension['type'] },
+  directory: string,
+): void {
+  process.chdir(directory);
   const name = given.replace(/\.ts$/, '');
   validateName(name);
   const file = `${name}.ts`;

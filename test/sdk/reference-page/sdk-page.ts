@@ -14,6 +14,7 @@ const SECTIONS = {
   'Kinds and resources': ['definitions/kind', 'definitions/resource'],
   Schemas: ['definitions/schema'],
   'Test settings': ['definitions/extension-tests'],
+  'Test clusters': ['start-cluster'],
 };
 
 const HEAD = `# SDK reference
@@ -51,7 +52,7 @@ function typeOf(text: string): string {
 }
 
 function describeInterface(body: string): string[] {
-  const parent = /^(?:<[^]*?>)?\s+extends (?!IObjectMeta)(\w+)[^\n]*\{/.exec(body)?.[1];
+  const parent = /^(?:<[^]*?>)?\s+extends (?!IObjectMeta|AsyncDisposable)(\w+)[^\n]*\{/.exec(body)?.[1];
   const rows = [...body.slice(body.search(/\{\n/)).matchAll(MEMBER)]
     .filter(([, doc]) => !doc?.includes('@internal'))
     .map(([, doc, name, type]) => `| \`${name}\` | ${typeOf(type!)} | ${cell(proseOf(doc))} |`);
@@ -69,7 +70,7 @@ function describeFile(name: string): string[] {
     .toSorted((a, b) => isFunction(b) - isFunction(a))
     .flatMap(([, doc, form, title, body]) => [
       `### ${title}${form === 'function' ? '()' : ''}`,
-      ...(doc ? [wrapped(proseOf(doc))] : []),
+      ...(doc ? [wrapped(proseOf(doc).replace(/@example (.*)/, 'Example: `$1`'))] : []),
       ...(form === 'interface' ? describeInterface(body!) : []),
     ]);
 }

@@ -89,7 +89,7 @@ test('comments that cite the protocol name one of its headings', (t) => {
 });
 
 test('scripts, files and directories that the pages name exist', (t) => {
-  const files = namesOf(`{${directories}}/**/*.*`);
+  const files = namesOf(`{${directories},deploy}/**/*.*`);
   const isThere = (name: string, page: string) =>
     exists(name) || exists(path.join(path.dirname(page), name)) || files.some((file) => file.endsWith(`/${name}`));
   const missing = [
