@@ -166,3 +166,25 @@ on('above 200 nodes, the map has one cell per node', async (t, cluster) => {
   t.is(await cells.count(), 200);
   t.deepEqual(await tab.accessibilityViolations(), []);
 });
+
+on('the map shows the fair shares once they are on, and an editor sees the share beside a pod', async (t, cluster) => {
+  const spec = { fairShares: { weights: { shop: 3 } } };
+  await cluster.apply({
+    apiVersion: 'scheduling.troupe.dev/v1',
+    kind: 'QueuePolicy',
+    metadata: { name: 'default' },
+    spec,
+  });
+  const admin = await cluster.admin();
+  await admin.go('/map');
+  const rows = admin.page.getByRole('table', { name: 'Shares of the namespaces' }).getByRole('row');
+  t.regex(await rows.filter({ hasText: 'shop' }).innerText(), /^shop\s+[\d.]+%\s+\S+\s+3\s+[\d.]+%\s+1$/);
+  await admin.pressOn(admin.page.getByRole('button', { name: 'shop/huge' }));
+  await admin.page.getByText('no other namespace is waiting').waitFor();
+  t.deepEqual(await admin.accessibilityViolations(), []);
+  const editor = await cluster.editor('shop');
+  await editor.go('/map');
+  await editor.pressOn(editor.page.getByRole('button', { name: 'shop/huge' }));
+  await editor.page.getByText(/^namespace shop: .* weight 3/).waitFor();
+  t.is(await editor.page.getByText('Fair shares').count(), 0);
+});

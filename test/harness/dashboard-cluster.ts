@@ -23,7 +23,7 @@ export interface Manifest {
 
 /** The editor is this ServiceAccount, with a RoleBinding of the same name to the ClusterRole `edit`. */
 export const EDITOR = 'editor';
-const CLUSTER_SCOPED = /^(Namespace|Node|PersistentVolume|Cluster.*|CustomResourceDefinition|.*Class)$/;
+const CLUSTER_SCOPED = /^(Namespace|Node|PersistentVolume|Cluster.*|CustomResourceDefinition|QueuePolicy|.*Class)$/;
 
 export class DashboardCluster {
   /** Sends requests as the administrator. */

@@ -14,6 +14,7 @@ import { GROUPINGS, groupNodes, type Measure, sortNodes, troubleOf } from './map
 import { MapPanel } from './map-panel.js';
 import { NodeGroups } from './node-groups.js';
 import { NodeTable } from './node-table.js';
+import { SharesCard } from './shares-card.js';
 import { usePlacement } from './use-placement.js';
 import './map.css';
 
@@ -135,6 +136,7 @@ export function MapScreen(): ReactElement {
               </Notice>
             )}
             {drawNodes()}
+            <SharesCard />
             {nodes.length > 0 && !mayReadNodes && (
               <p className="muted small">
                 Only the nodes that run your pods are shown. Their zones, capacity and status need permission to list
