@@ -30,8 +30,8 @@ export class GroupAuction {
 
   /**
    * Auctions the ready pods of a group, and cancels their placements if there are too few. Returns false if nothing
-   * could be decided because bidders did not answer. Beyond the minimum, at most `limit` pods are placed, and the others
-   * stay ready.
+   * could be decided because bidders did not answer. Beyond the minimum, at most `limit` pods are placed, and the
+   * others stay ready.
    */
   async auction(group: PodGroup, limit?: number): Promise<boolean> {
     const missing = group.min - this.#countPlaced(group);

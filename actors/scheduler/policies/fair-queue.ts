@@ -2,8 +2,8 @@
  * Orders the scheduling queue by weighted dominant-resource fairness (Ghodsi et al., NSDI 2011): within a priority, the
  * namespace with the lowest weighted share takes a turn with its oldest pods.
  *
- * Freed capacity must not go to whichever pod leaves its backoff first. So before a ready pod takes its turn, the pods in
- * backoff that rank ahead of it are tried early. That is called a probe.
+ * Freed capacity must not go to whichever pod leaves its backoff first. So before a ready pod takes its turn, the pods
+ * in backoff that rank ahead of it are tried early. That is called a probe.
  */
 import type { ShareExplanation } from '../../../schemas/messages/placement.js';
 import type { NamespaceShare } from '../../../schemas/scheduling/queue-policy.js';

@@ -1,7 +1,7 @@
 /**
  * Reserves freed capacity for one gang at a time: the oldest of the highest priority that could fit and has time left.
- * The reservation exists only in the auctioneer. Calls for other pods list its slots as `besides`, so that bidders count
- * them as used.
+ * The reservation exists only in the auctioneer. Calls for other pods list its slots as `besides`, so that bidders
+ * count them as used.
  */
 import type { ReservationExplanation } from '../../../schemas/messages/placement.js';
 import type { Timer } from '../../../runtime/process/clock.js';

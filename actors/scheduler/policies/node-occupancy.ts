@@ -12,7 +12,7 @@ export interface LastingPod {
   readonly isPermanent: boolean;
 }
 
-/** Bound pods that never finish by themselves. DaemonSet and static pods are permanent: they stay as long as the node. */
+/** Bound pods that never finish by themselves. DaemonSet and static pods are permanent: they leave with the node. */
 export const lastingPodsView: ViewSpec<LastingPod> = {
   type: 'pods',
   concerns: (key, fields) => boundPodsView.concerns!(key, fields),

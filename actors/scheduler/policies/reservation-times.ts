@@ -43,7 +43,7 @@ export class ReservationTimes {
     this.#running = { group, sinceMs: this.clock.monotonic(), since: formatTime(this.clock.now()) };
   }
 
-  /** After a reservation in vain, its namespace gets none for as long, so that new gangs cannot hold capacity forever. */
+  /** After a reservation in vain, its namespace gets none for as long, so new gangs cannot hold capacity forever. */
   end(wasInVain: boolean): void {
     const { group, sinceMs } = this.#running!;
     const nowMs = this.clock.monotonic();

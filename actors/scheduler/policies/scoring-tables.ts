@@ -1,6 +1,6 @@
 /**
- * Decides which ScoringPolicies are in effect, and computes the points that a call for bids carries. Only the auctioneer
- * reads the policies, so all bidders agree on the tables and on when they expire. A change of a table wakes no pod.
+ * Decides which ScoringPolicies are in effect, and computes the points that a call for bids carries. Only the
+ * auctioneer reads the policies, so all bidders agree on the tables and their expiry. A new table wakes no pod.
  */
 import type { PodIdentity } from '../../../schemas/messages/auction.js';
 import type { MatchingPolicy } from '../../../schemas/messages/placement.js';

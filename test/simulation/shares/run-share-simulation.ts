@@ -1,4 +1,4 @@
-/** Simulates fair shares, gang reservations and ScoringPolicies on three hosts, while the auctioneer's host is killed. */
+/** Simulates fair shares, gang reservations and ScoringPolicies on three hosts, and kills the auctioneer's host. */
 // Loaded before the simulation starts, because reading a file takes real time that the seed does not control.
 import '../../../actors/scheduler/policies/queue-rules.js';
 import '../../../actors/scheduler/policies/scoring-tables.js';

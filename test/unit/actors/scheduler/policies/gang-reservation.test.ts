@@ -1,5 +1,8 @@
+import assert from 'node:assert/strict';
 import test from 'ava';
 import { policyFacts } from '../../../../../schemas/placement/policy-texts.js';
+import { fc } from '../../../../harness/fast-check.js';
+import { sized } from '../../../../harness/test-size.js';
 import { gangOf, nodes, PolicyHall } from './policy-hall.js';
 
 const ON = { gangReservation: { maxSeconds: 60 } };
@@ -204,4 +207,51 @@ test('turning the reservation off frees its capacity', async (t) => {
   hall.setPolicy({});
   await hall.run(10);
   t.is(hall.running('small').length, 12);
+});
+
+test('a higher priority preempts on a reserved node, and the gang itself evicts nothing', async (t) => {
+  const hall = await fullCluster();
+  hall.submit('ml', 3, WHOLE_NODE, gangOf('g', 3, { priority: 1 }));
+  await hall.run();
+  const terminating = () => hall.running().filter((key) => hall.store.of('pods').get(key)!.metadata.deletionTimestamp);
+  t.deepEqual(terminating(), []);
+  const urgent = hall.submit('x', 1, { cpu: '1' }, { spec: { priority: 2 } });
+  await hall.run();
+  t.is(terminating().length, 1);
+  hall.remove(...terminating());
+  await hall.run();
+  t.true(isRunning(hall, urgent));
+});
+
+test('interleaved gangs never run in part or deadlock, and each runs in the end despite small pods', async (t) => {
+  const between = (min: number, max: number) => fc.integer({ min, max });
+  const job = fc.record({ namespace: fc.constantFrom('a', 'b'), size: between(2, 3), cpu: between(1, 4) });
+  const property = fc.asyncProperty(
+    fc.array(job, { minLength: 3, maxLength: 6 }),
+    fc.boolean(),
+    async (jobs, isFair) => {
+      const hall = await fullCluster({ gangReservation: { maxSeconds: 600 }, ...(isFair && { fairShares: {} }) });
+      const gangs = jobs.map((): string[] => []);
+      for (let member = 0; member < 3; member++)
+        for (const [i, { namespace, size, cpu }] of jobs.entries())
+          if (member < size) gangs[i]!.push(...hall.submit(namespace, 1, { cpu: `${cpu}` }, gangOf(`g${i}`, size)));
+      const waiting = new Set(gangs);
+      for (let step = 0; step < 100 && waiting.size > 0; step++) {
+        hall.remove(...hall.running('small').slice(0, 2));
+        if (hall.store.of('pods').size < 40) hall.submit('small', 2);
+        await hall.run(3);
+        for (const gang of waiting) {
+          if (!gang.some((key) => hall.nodeOf(key))) continue;
+          assert.ok(isRunning(hall, gang));
+          hall.remove(...gang);
+          waiting.delete(gang);
+        }
+      }
+      assert.deepEqual(
+        [...waiting].flat().map((key) => hall.messageOf(key)),
+        [],
+      );
+    },
+  );
+  await t.notThrowsAsync(fc.assert(property, { numRuns: sized({ short: 8, long: 200 }) }));
 });
