@@ -57,7 +57,7 @@ function ownPermissions(extension: Extension): Permission[] {
   const { name } = extension;
   const lease = permit({ kind: Lease, namespace: EXTENSION_NAMESPACE }, ['get', 'create', 'update', 'patch'], '', name);
   if (extension.type === 'operator') return [...operatorPermissions(extension), lease];
-  return [permit({ kind: Node }, WATCH), permit({ kind: ScoringPolicy }, ['patch'], '/status', name), lease];
+  return [permit({ kind: Node }, WATCH), permit({ kind: ScoringPolicy }, ['get', 'patch'], '/status', name), lease];
 }
 
 /** One entry for each resource and namespace. */

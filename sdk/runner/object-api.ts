@@ -42,8 +42,8 @@ export class ObjectApi {
     this.#query = `?fieldManager=${fieldManager}&fieldValidation=Strict`;
   }
 
-  get(kind: Kind, key: ObjectKey): Promise<KubeObject | undefined> {
-    return this.api.json<KubeObject>('GET', pathOf(kind, key)).catch(unlessNotFound);
+  get(kind: Kind, key: ObjectKey, subresource = ''): Promise<KubeObject | undefined> {
+    return this.api.json<KubeObject>('GET', pathOf(kind, key) + subresource).catch(unlessNotFound);
   }
 
   create(kind: Kind, body: Manifest): Promise<KubeObject> {

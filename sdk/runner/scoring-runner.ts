@@ -93,11 +93,14 @@ export class ScoringRunner {
     const { api, clock } = this.ports;
     const [last, nowMs, { name }] = [this.#published, clock.monotonic(), this.policy];
     if (last && nowMs < last.renewAtMs && deepEqual(last.scores, scores)) return;
+    const objects = new ObjectApi(api, name);
+    // The precondition keeps a paused leader's write from replacing its successor's table.
+    const resourceVersion = (await objects.get(ScoringPolicy, name, '/status'))?.metadata.resourceVersion;
     this.term.confirm();
     this.#published = undefined; // The write may take effect even if it fails.
     const status = { nodes: scores, renewTime: formatMicroTime(clock.now()) };
-    const manifest = { ...ScoringPolicy.of(name, {}), status };
-    await new ObjectApi(api, name).apply(ScoringPolicy, manifest, { subresource: '/status' });
+    const manifest = { ...ScoringPolicy.of(name, { metadata: { resourceVersion } }), status };
+    await objects.apply(ScoringPolicy, manifest, { subresource: '/status' });
     this.#published = { scores, renewAtMs: nowMs + this.#validMs / 3 };
   }
 }
