@@ -70,16 +70,9 @@ const requireHttp = {
 const defineRequire = `const require = globalThis.process.getBuiltinModule('module').createRequire(import.meta.url);`;
 
 const outdir = path.join(compiled, 'bundle');
-const { metafile } = await build({
-  entryPoints: {
-    main: path.join(compiled, 'cli/main.js'),
-    'root-worker': path.join(compiled, 'node-agent/root-work/root-worker.js'),
-    'lease-worker': path.join(compiled, 'runtime/shards/lease-worker.js'),
-    'log-worker': path.join(compiled, 'node-agent/logs/store/log-worker.js'),
-  },
+const options = {
   outdir,
   bundle: true,
-  splitting: true,
   format: 'esm',
   platform: 'node',
   target: 'node24',
@@ -92,6 +85,22 @@ const { metafile } = await build({
   banner: { js: defineRequire },
   external: ['lmdb'], // Native code.
   metafile: true,
+};
+const { metafile } = await build({
+  ...options,
+  entryPoints: {
+    main: path.join(compiled, 'cli/main.js'),
+    'root-worker': path.join(compiled, 'node-agent/root-work/root-worker.js'),
+    'lease-worker': path.join(compiled, 'runtime/shards/lease-worker.js'),
+    'log-worker': path.join(compiled, 'node-agent/logs/store/log-worker.js'),
+  },
+  splitting: true,
+});
+
+// One file: loading a chunk takes real time, which a seed cannot control, and sharing would split the server's chunks.
+const simulator = await build({
+  ...options,
+  entryPoints: [path.join(compiled, 'simulator/extension/simulator-worker.js')],
 });
 
 // `troupe/sdk` runs in users' own processes, and the runner in the pods of their extensions. Each is one file.
@@ -115,6 +124,7 @@ await build({
 
 // Running servers may still load chunks of earlier bundles, so those are removed only before packaging.
 if (process.env.npm_lifecycle_event === 'prepare') {
-  const written = new Set(Object.keys(metafile.outputs).map((file) => path.basename(file)));
+  const outputs = { ...metafile.outputs, ...simulator.metafile.outputs };
+  const written = new Set(Object.keys(outputs).map((file) => path.basename(file)));
   for (const name of readdirSync(outdir)) if (!written.has(name)) rmSync(path.join(outdir, name));
 }

@@ -7,6 +7,7 @@ import { ClusterControllers } from '../../server/wiring/cluster-controllers.js';
 import { actorTypes, ClusterActors } from '../../server/wiring/cluster-actors.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { GatewayCore } from '../../gateway/gateway-server.js';
+import { OfferedTypes } from '../../gateway/offered/offered-types.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { CommitEntry, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
@@ -34,6 +35,8 @@ export interface ControlPlaneDependencies {
   readonly openHelmSession?: ((delegation: Delegation, parent: SimProcess) => HelmSession) | undefined;
   /** Without it, every user has full access. */
   readonly authorization?: Authorization | undefined;
+  /** Whether the CRDs that come with Troupe are installed on first use. */
+  readonly offersTypes?: boolean;
   /** Calls admission webhooks. */
   readonly postToWebhook?: PostJson | undefined;
   /** Wraps each controller, to check what it writes. */
@@ -80,7 +83,8 @@ export class SimControlPlane {
     this.controlPlane = controlPlane;
     if (authorization) await authorization.follow(container.resolve(LiveViews), container.resolve(DenialReport));
     const options = container.resolve(ApiServerFactory).gatewayOptions();
-    this.gateway = new GatewayCore({ ...options, authorizer: authorization?.authorizer });
+    const offered = this.parts.offersTypes ? new OfferedTypes(options) : undefined;
+    this.gateway = new GatewayCore({ ...options, offered, authorizer: authorization?.authorizer });
     await controlPlane.ensure(
       bootstrapObjects({
         caCertificatePem: FIXED_CA,

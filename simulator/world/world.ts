@@ -45,7 +45,7 @@ export class World {
   readonly #timers = new TimerHeap<WorldTimer>();
   readonly #ready: SimProcess[] = [];
   readonly #chance: SeededRandom;
-  readonly #epochMs: number;
+  #epochMs: number;
   #elapsedMs = 0;
   #order = 0;
   #steps = 0;
@@ -66,6 +66,11 @@ export class World {
 
   get steps(): number {
     return this.#steps;
+  }
+
+  /** Sets the wall clock forward. Timers and monotonic clocks are unaffected. */
+  advanceWallClock(ms: number): void {
+    this.#epochMs += ms;
   }
 
   random(label: string): SeededRandom {

@@ -1,6 +1,7 @@
 /**
  * `npm run check:sdk`: installs the packed package in an empty project, and runs the SDK's tests with it, first against
- * Troupe and then against kube-apiserver. `troupe` or `kubernetes` as the argument selects one part.
+ * Troupe and then against kube-apiserver. Before that, `troupe extension test` must find the planted bugs. `bugs`,
+ * `troupe` or `kubernetes` as the argument selects one part.
  */
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,10 +9,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { Progress } from '../../server/process/progress.js';
+import { sweepPlantedBugs } from '../extension-bugs/planted-bugs.js';
 import { findKubernetes } from '../federation-lab/kubernetes/programs.js';
 import { root } from '../harness/source-rules.js';
 
-const PARTS = ['troupe', 'kubernetes'];
+const PARTS = ['bugs', 'troupe', 'kubernetes'];
 const run = promisify(execFile);
 const progress = new Progress();
 
@@ -30,7 +32,9 @@ function runTests(files: readonly string[], env: NodeJS.ProcessEnv): void {
 }
 
 async function check(parts: readonly string[]): Promise<void> {
-  if (parts.some((part) => !PARTS.includes(part))) throw new Error(`the parts are ${PARTS.join(' and ')}`);
+  if (parts.some((part) => !PARTS.includes(part))) throw new Error(`the parts are ${PARTS.join(', ')}`);
+  if (parts.includes('bugs')) await sweepPlantedBugs((line) => progress.print(line));
+  if (parts.every((part) => part === 'bugs')) return;
   const project = mkdtempSync(path.join(tmpdir(), 'troupe-project-'));
   process.on('exit', () => rmSync(project, { recursive: true, force: true }));
   await progress.step('Installing the packed package in an empty project', () => installPackage(project));

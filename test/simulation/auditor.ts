@@ -4,7 +4,7 @@
 import type { LogEntry } from '../../runtime/snapshots/snapshot-store.js';
 import type { KubeObject, Node, Pod, Service } from '../../schemas/meta/object.js';
 import { BatchAudit } from './batch-audit.js';
-import { type Committed, History } from './history.js';
+import { type Committed, History } from '../../simulator/cluster/history.js';
 import { cpuMillisOf, isFinishedPod, memoryBytesOf, type Room, roomOf } from './pod-room.js';
 import { QuotaAudit } from './quota-audit.js';
 import { whyNotIts } from './service-audit.js';

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { Auditor } from './auditor.js';
-import type { Committed } from './history.js';
+import type { Committed } from '../../simulator/cluster/history.js';
 import type { World } from '../../simulator/world/world.js';
 
 export class ReadCheck {

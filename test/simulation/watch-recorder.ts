@@ -6,7 +6,7 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import { ApiClient } from './api-client.js';
 import type { Cluster } from './cluster.js';
-import type { Committed } from './history.js';
+import type { Committed } from '../../simulator/cluster/history.js';
 import type { ReadCheck } from './read-check.js';
 import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 

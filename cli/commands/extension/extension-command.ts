@@ -3,6 +3,7 @@ import path from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { timeoutOption, withCluster } from '../addon/addon-command.js';
+import { addTest } from './test-command.js';
 
 const REPLICAS_MAX = 10;
 
@@ -28,7 +29,10 @@ export function addExtension(program: Command): void {
     .command('extension')
     .helpCommand(false)
     .description('Write, test and deploy operators, admission rules and scoring policies in TypeScript')
-    .addHelpText('after', examples('extension', ['new preview', 'run preview.ts', 'deploy preview.ts']));
+    .addHelpText(
+      'after',
+      examples('extension', ['new preview', 'test preview.ts', 'run preview.ts', 'deploy preview.ts']),
+    );
   extension
     .command('new')
     .description('Write an example extension to NAME.ts, and a tsconfig.json if there is none')
@@ -42,6 +46,7 @@ export function addExtension(program: Command): void {
     .action(async (name, options) =>
       (await import('./new-extension.js')).createExtension(name, options, await userPath('.')),
     );
+  addTest(extension, userPath);
   withContext(extension.command('run'))
     .description("Run an extension in this terminal, with the kubeconfig's permissions")
     .argument('<file>', "The extension's file")

@@ -4,7 +4,7 @@ import type { LogEntry } from '../../../runtime/snapshots/snapshot-store.js';
 import { StatusError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { Faults } from '../faults.js';
-import { Committed } from '../history.js';
+import { Committed } from '../../../simulator/cluster/history.js';
 import { judged } from '../controller-judge.js';
 import { type CrashPoint, SimControlPlane } from '../../../simulator/cluster/sim-control-plane.js';
 import { SimBus } from '../../../simulator/world/sim-bus.js';

@@ -1,0 +1,70 @@
+/** Formats a finding of `troupe extension test`, and the steps that lead to it. */
+import type { FindingType } from '../../../simulator/extension/findings/finding.js';
+import type { StoryLine } from '../../../simulator/extension/findings/story.js';
+import type { SeedResult } from '../../../simulator/extension/test-seed.js';
+import { printable, printableLogLine } from '../../output/printable.js';
+
+const LINES_MAX = 30;
+/** A loop is recognizable after this many rounds. */
+const REPEATS_MAX = 3;
+const GENERATED_SUFFIX = /-[bcdfghj-np-tv-xz24-9]{5}\b/g;
+
+const ADVICE: Readonly<Record<FindingType, string>> = {
+  duplicate: "Derive the name from the owner's, so that a repeated create cannot succeed.",
+  orphan: 'Return it in children, add owner to its ownerReferences, or delete it in finalize.',
+  'endless-writes':
+    'Each write starts another run. Write a time or a random value only when something else has changed.',
+  'stuck-finalizer': 'finalize must also succeed if its work is already done, or was never needed.',
+  'missing-permission':
+    'Permissions follow from reads, owns and writes. An extension can grant only what it has itself.',
+  'stale-delete':
+    "Put the owner's UID into the name, or make the object a child and leave its deletion to the cluster.",
+  'missed-change': 'Compute the result from the current objects in every run, and keep no state in variables.',
+  error: 'If the extension needs other objects or valid settings, add test.objects or test.samples.',
+  'failed-check': 'test.check still threw after the faults had ended and 15 more minutes had passed.',
+  'wrong-verdict': 'The rule sees only the operations, namespaces and labels that its definition selects.',
+  'repeated-change': 'The API server may call change more than once. Skip what is already there.',
+  crash: 'Await every promise, and catch errors in callbacks.',
+  hang: 'If the code waits for real I/O, move that behind external, and add test.fake.',
+  'real-io': 'Move the call behind external, and add test.fake.',
+  nondeterminism: 'Look for file access, key generation, process.hrtime, and state in globalThis or in a package.',
+};
+
+export function formatFailure({ seed, finding, story }: SeedResult, isComplete: boolean): string {
+  const { type, message } = finding!;
+  const text = message.split('\n').map((line) => `  ${printableLogLine(line)}`.trimEnd());
+  const steps = formatStory(story, isComplete);
+  return [`FAILED at seed ${seed}: ${type}`, text.join('\n'), steps && `Steps:\n${steps}`, ADVICE[type]]
+    .filter(Boolean)
+    .join('\n\n');
+}
+
+/** Unless `isComplete`, it leaves out logs, and the middle of a long story. */
+export function formatStory(story: readonly StoryLine[], isComplete: boolean): string {
+  const shown = story.filter(({ isDetail }) => isComplete || !isDetail);
+  const width = Math.max(0, ...shown.map(({ actor }) => actor.length));
+  const note = (text: string) => `${' '.repeat(width + 13)}(${text})`;
+  const lines = withoutRepeats(shown).map((line) =>
+    typeof line === 'number'
+      ? note(`${line} more like these`)
+      : `${(line.atMs / 1_000).toFixed(2).padStart(7)} s  ${line.actor.padEnd(width)}  ${printable(line.text)}`,
+  );
+  const omitted = lines.length - LINES_MAX;
+  if (!isComplete && omitted > 1) lines.splice(LINES_MAX / 2, omitted, note(`${omitted} more lines`));
+  return lines.join('\n');
+}
+
+/** Replaces lines that the extension keeps repeating with their number. */
+function withoutRepeats(story: readonly StoryLine[]): (StoryLine | number)[] {
+  const kept: (StoryLine | number)[] = [];
+  const counts = new Map<string, number>();
+  for (const line of story) {
+    const [key, last] = [`${line.actor} ${line.text.replace(GENERATED_SUFFIX, '')}`, kept.at(-1)];
+    if (['user', 'FAULT', 'clock'].includes(line.actor)) counts.clear();
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+    if (counts.get(key)! <= REPEATS_MAX) kept.push(line);
+    else if (typeof last === 'number') kept[kept.length - 1] = last + 1;
+    else kept.push(1);
+  }
+  return kept;
+}

@@ -1,0 +1,70 @@
+/** What must hold once the cluster has settled. Each check returns a finding, or undefined. */
+import { controllerOf, type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
+import { ROUTINE_TYPES } from '../../cluster/simulated-cluster.js';
+import type { Finding } from './finding.js';
+import type { RunContext } from './run-context.js';
+import { nameOf } from './story.js';
+import type { Creation } from './write-log.js';
+
+export function findStuckObject(
+  objects: readonly KubeObject[],
+  failureOf: (key: string) => string | undefined,
+): Finding | undefined {
+  const stuck = objects.find(({ metadata }) => metadata.deletionTimestamp && metadata.finalizers?.length);
+  if (!stuck) return undefined;
+  const failure = failureOf(keyOfObject(stuck));
+  const cause = failure === undefined ? '' : `\nEach attempt fails: ${failure}`;
+  const message = `${nameOf(stuck)} was deleted, but keeps the finalizer ${stuck.metadata.finalizers!.join(', ')}.${cause}`;
+  return { type: 'stuck-finalizer', message };
+}
+
+/** Call it only when all of the workload's objects are gone, because an object without an owner may be shared. */
+export function findOrphan({ cluster }: RunContext, created: readonly Creation[]): Finding | undefined {
+  if (created.length === 0) return undefined;
+  const types = [...cluster.history.types].filter((type) => !ROUTINE_TYPES.has(type));
+  const uids = new Set(types.flatMap((type) => cluster.list(type).map(({ metadata }) => metadata.uid)));
+  const isKept = ({ object, subject }: Creation) =>
+    [...(object.metadata.ownerReferences ?? []), subject?.metadata].some((owner) => owner && uids.has(owner.uid));
+  // No operator can prevent a former leader's last request from arriving after the cleanup.
+  const orphan = created.find((creation) => !creation.isLate && !isKept(creation));
+  if (!orphan) return undefined;
+  const owner = orphan.subject ? nameOf(orphan.subject) : 'its owner';
+  return { type: 'orphan', message: `${nameOf(orphan.object)} still exists, although ${owner} is gone.` };
+}
+
+/** The objects of one type that the extension has created for one object. */
+export interface Siblings {
+  readonly count: number;
+  /** Those that were created with the same content. Empty unless there are several. */
+  readonly twins: readonly KubeObject[];
+}
+
+/** The keys contain no UIDs, so they are the same in another run. */
+export function groupSiblings(created: readonly Creation[]): ReadonlyMap<string, Siblings> {
+  const groups = Map.groupBy(
+    created.filter(({ object }) => !object.metadata.deletionTimestamp),
+    ({ type, object, subject }) =>
+      `${type} ${object.metadata.namespace} ${controllerOf(object)?.name ?? subject?.metadata.name}`,
+  );
+  return new Map(
+    [...groups].map(([key, siblings]) => {
+      const twins = [...Map.groupBy(siblings, ({ content }) => content).values()].find(({ length }) => length > 1);
+      return [key, { count: siblings.length, twins: twins?.map(({ object }) => object) ?? [] }];
+    }),
+  );
+}
+
+/** Identical objects may be intended, like a ReplicaSet's pods. They are duplicates if a run without faults has fewer. */
+export function findDuplicate(
+  groups: ReadonlyMap<string, Siblings>,
+  withoutFaults: ReadonlyMap<string, Siblings> | undefined,
+): Finding | undefined {
+  for (const [key, { count, twins }] of groups) {
+    const expected = withoutFaults?.get(key)?.count;
+    if (twins.length === 0 || expected === undefined || count <= expected) continue;
+    const names = twins.map(keyOfObject).join(', ');
+    const message = `The extension created the same ${twins[0]!.kind} ${twins.length} times: ${names}. Without faults, there would be ${expected} instead of ${count}.`;
+    return { type: 'duplicate', message };
+  }
+  return undefined;
+}

@@ -1,0 +1,64 @@
+import test from 'ava';
+import { type SourceOptions, testSource } from './planted-bugs.js';
+
+const oneSeed: SourceOptions = { first: 1, count: 1, shrinkRunsMax: 0 };
+
+const anOperator = (members: string) => `
+import { ConfigMap, operator, resource, Role, s } from 'troupe/sdk';
+const Thing = resource('example.test/v1', 'Thing', { spec: s.object({ size: s.integer() }) });
+export default operator(Thing, { name: 'things', ${members} });`;
+
+const aRule = (members: string) => `
+import { admission, ConfigMap } from 'troupe/sdk';
+export default admission(ConfigMap, { name: 'rule', failurePolicy: 'Fail', ${members} });`;
+
+const grant = `Role.of('r', { rules: [{ apiGroups: [''], resources: ['secrets'], verbs: ['get'] }] })`;
+
+const cases: Readonly<Record<string, readonly [source: string, type: string, message: RegExp]>> = {
+  'an endless loop': [anOperator('reconcile() { for (;;); }'), 'hang', /endless loop in or after reconcile for Thing /],
+  'a promise that never settles': [anOperator('reconcile: () => new Promise(() => {})'), 'hang', /did not finish/],
+  'a request that RBAC refuses': [
+    anOperator(`owns: [Role], reconcile: () => ({ children: [${grant}] })`),
+    'missing-permission',
+    /attempting to grant/,
+  ],
+  'a real request': [
+    anOperator(`reconcile: async () => void (await fetch('http://127.0.0.1:1'))`),
+    'real-io',
+    /called fetch.*\(extension\.ts:4\)/,
+  ],
+  'state that outlives a process': [
+    anOperator(`owns: [ConfigMap], reconcile({ metadata: { name } }) {
+      globalThis.runs = (globalThis.runs ?? 0) + 1;
+      return { children: [ConfigMap.of(name, { data: { first: String(globalThis.runs < 2) } })] };
+    }`),
+    'nondeterminism',
+    /Two runs of the same seed differ/,
+  ],
+  'a rule that admits what it should reject': [
+    aRule(`check() {}, test: { rejects: [ConfigMap.of('bad', {})] }`),
+    'wrong-verdict',
+    /admits ConfigMap default\/bad/,
+  ],
+  'a policy that fails for a node without labels': [
+    `import { scoring } from 'troupe/sdk';
+     export default scoring({ name: 'zones', score: (node) => node.metadata.labels['topology.kubernetes.io/zone'].length });`,
+    'error',
+    /Node node-3 fails: TypeError/,
+  ],
+};
+
+// Serial, because an endless loop is recognized by the CPU time of the whole process.
+for (const [title, [source, type, message]] of Object.entries(cases))
+  test.serial(`${title} is reported as ${type}`, async (t) => {
+    const stepCpuMsMax = title === 'an endless loop' ? 2_000 : undefined;
+    const finding = (await testSource(source, { ...oneSeed, stepCpuMsMax }))?.finding;
+    t.is<unknown, string>(finding?.type, type, finding?.message);
+    t.regex(finding!.message, message);
+  });
+
+test.serial('a misspelt setting is refused with the valid ones', async (t) => {
+  await t.throwsAsync(testSource(anOperator('reconcile() {}, test: { sample: [] }'), oneSeed), {
+    message: 'test has the unknown field sample: use samples, objects, fake, check, allow',
+  });
+});
