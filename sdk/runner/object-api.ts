@@ -7,7 +7,7 @@ import type { Kind, Manifest } from '../definitions/kind.js';
 export const hasCode = (error: unknown, ...codes: readonly number[]): boolean =>
   error instanceof StatusError && codes.includes(error.code);
 
-function unlessNotFound(error: unknown): undefined {
+export function unlessNotFound(error: unknown): undefined {
   if (!hasCode(error, 404)) throw error;
   return undefined;
 }
@@ -18,9 +18,10 @@ function segment(name: string): string {
   return encodeURIComponent(name);
 }
 
+export const apiPath = (apiVersion: string): string => `/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}`;
+
 export function collectionPath({ apiVersion, plural }: Kind, namespace: string | undefined): string {
-  const root = `/${apiVersion.includes('/') ? 'apis' : 'api'}/${apiVersion}`;
-  return `${root}${namespace === undefined ? '' : `/namespaces/${segment(namespace)}`}/${plural}`;
+  return `${apiPath(apiVersion)}${namespace === undefined ? '' : `/namespaces/${segment(namespace)}`}/${plural}`;
 }
 
 function pathOf(kind: Kind, key: ObjectKey): string {

@@ -138,3 +138,13 @@ check("remove leaves no finalizer behind, and one extension cannot take another'
   await project.ok('troupe extension remove preview --force');
   t.falsy((await stage.get(Preview, 'shop'))!.metadata.finalizers?.length);
 });
+
+check('a kind that the cluster lacks, or knows by another plural, is refused', async (t, stage) => {
+  const project = new Project(t, stage.kubeconfig);
+  const rule = (type: string) => `import { admission, kind } from 'troupe/sdk';
+    export default admission(kind('v1', '${type}'), { name: 'rule', failurePolicy: 'Fail', check() {} });`;
+  project.write('missing.ts', rule('Widget'));
+  project.write('plural.ts', rule('Endpoints'));
+  t.regex(await project.fails('troupe extension run missing.ts'), /has no Widget in v1/);
+  t.regex(await project.fails('troupe extension run plural.ts'), /pass \{ plural: 'endpoints', namespaced: true }/);
+});

@@ -89,9 +89,11 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
           await client.patch(Namespace, metadata.name, { metadata: { annotations: { at: String(Math.random()) } } });
         } });`,
   };
+  // `deploy` itself would wait for pods that never become ready.
+  const [{ image }] = (await troupe.kubectl.get(`deployment preview ${OWN}`)).spec.template.spec.containers;
   for (const [name, text] of Object.entries(bad))
     await project.ok(
-      `troupe extension deploy '${project.write(`${name}.ts`, text)}' --print --image "$(troupe k get deployment preview ${OWN} -o jsonpath='{.spec.template.spec.containers[0].image}')" > all.yaml; troupe k apply -f all.yaml`,
+      `troupe extension deploy '${project.write(`${name}.ts`, text)}' --print --image ${image} > all.yaml; troupe k apply -f all.yaml`,
     );
   const lastStop = (name: string) => `get pods ${OWN} -l troupe.dev/extension=${name} -o jsonpath={..lastState}`;
   await untilPrinted(lastStop('crashes'), /OOMKilled/);

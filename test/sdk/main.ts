@@ -26,7 +26,7 @@ async function installPackage(project: string): Promise<void> {
 
 function runTests(files: readonly string[], env: NodeJS.ProcessEnv): void {
   const runner = path.join(root, 'build', 'tools', 'test-runner', 'run-tests.js');
-  const args = [runner, '--concurrency=1', '--timeout=30m', ...files];
+  const args = [runner, '--timeout=30m', ...files];
   const { status } = spawnSync(process.execPath, args, { stdio: 'inherit', env: { ...process.env, ...env } });
   if (status !== 0) process.exitCode = 1;
 }

@@ -218,11 +218,14 @@ check('the operator keeps working when its CRD is changed, or deleted and create
     operator(Note, { name: 'note', reconcile: ({ metadata }) => ({ status: { note: metadata.name } }) }),
   );
   const { spec, metadata } = await stage.patch(Crd, 'notes.example.dev', { spec: { names: { shortNames: ['nt'] } } });
-  await stage.create(Note, Note.of('changed', { spec: {} }));
+  // kube-apiserver rejects requests for a moment while it replaces a CRD's handler.
+  const create = (name: string) =>
+    until(() => stage.create(Note, Note.of(name, { spec: {} })).catch(() => undefined), Boolean);
+  await create('changed');
   await stage.until(Note, 'changed', hasNote('changed'));
   await stage.delete(Crd, metadata.name);
   await stage.untilGone(Crd, metadata.name);
   await cluster.apply([{ apiVersion: Crd.apiVersion, kind: Crd.kind, metadata: { name: metadata.name }, spec }]);
-  await until(() => stage.create(Note, Note.of('again', { spec: {} })).catch(() => undefined), Boolean);
+  await create('again');
   t.truthy(await stage.until(Note, 'again', hasNote('again')));
 });

@@ -14,6 +14,7 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { awaitRollout } from './await-rollout.js';
+import { checkKinds } from './check-kinds.js';
 import { describeAccess } from './describe-access.js';
 import { ExtensionCluster } from './extension-cluster.js';
 import { chooseImage, publicImage } from './node-image.js';
@@ -47,6 +48,7 @@ export async function requireConfirmation(question: string, { yes }: { readonly 
 async function install(extension: Extension, workload: Workload, options: DeployOptions, progress: Progress) {
   const [{ name }, cluster] = [extension, await ExtensionCluster.open(options)];
   const { provide, ...image } = chooseImage((await cluster.list(Node)) as NodeObject[], options);
+  await checkKinds(cluster, extension);
   const secret = await cluster.objects.get(Secret, keyOf(EXTENSION_NAMESPACE, tlsSecretNameOf(name)));
   const { first, webhooks } = manifestsOf(extension, { ...workload, ...image }, secret?.['data']);
   await cluster.check(name, [...first, ...webhooks]);
@@ -65,6 +67,7 @@ export async function deployExtension(file: string, options: DeployOptions): Pro
   const { memory, cpu, replicas, image = publicImage.image } = options;
   for (const [flag, text] of Object.entries({ memory, cpu }))
     if (!isQuantity(text)) throw new Error(`--${flag} must be a quantity such as 512Mi or 500m, not ${text}`);
+  if (!/^\S+$/.test(image)) throw new Error('--image must name an image');
   console.log = console.info = console.error; // What the extension prints while it loads must not get into the manifests.
   const loaded = await loadExtension(file);
   const [{ extension }, progress] = [loaded, new Progress()];

@@ -58,7 +58,14 @@ export function addExtension(program: Command): void {
     .description('Show the permissions that an extension needs, and install or update it in a cluster')
     .argument('<file>', "The extension's file")
     .option('--yes', 'Do not ask for confirmation')
-    .option('--print', 'Write the manifests to stdout instead, for any Kubernetes cluster')
+    .addOption(
+      new Option('--print', 'Write the manifests to stdout instead, for any Kubernetes cluster').conflicts([
+        'kubeconfig',
+        'context',
+        'data',
+        'timeout',
+      ]),
+    )
     .option('--image <name>', 'An image with Node.js 24 (default: built on a single node, otherwise from Docker Hub)')
     .option('--replicas <count>', 'Number of pods (default: 2 for an admission rule, otherwise 1)', parseReplicas)
     .option('--memory <quantity>', 'Memory limit of each pod', '256Mi')

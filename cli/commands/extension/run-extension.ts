@@ -14,6 +14,7 @@ import { serveWebhook } from '../../../sdk/process/webhook-server.js';
 import type { RunningExtension } from '../../../sdk/runner/start-extension.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
+import { checkKinds } from './check-kinds.js';
 import { ExtensionCluster, waitUntil } from './extension-cluster.js';
 import { issueWebhookCertificate } from './webhook-certificate.js';
 
@@ -55,6 +56,7 @@ export async function runExtension(file: string, options: ConnectOptions): Promi
     throw new Error(
       `the API server at ${url} cannot call a webhook on this machine's loopback address: deploy it instead`,
     );
+  await checkKinds(cluster, extension);
   const definitions = definitionManifests(extension);
   await cluster.check(name, definitions);
   await cluster.apply(definitions);
