@@ -12,7 +12,7 @@ export const scorePartOf = (policy: string): string => `ScoringPolicy/${policy}`
 
 export const percentText = (fraction: number): string => `${Number((100 * fraction).toFixed(1))}%`;
 
-export function shareText({ dominantResource, dominantShare, weight }: NamespaceShare): string {
+function shareText({ dominantResource, dominantShare, weight }: NamespaceShare): string {
   if (dominantResource === undefined) return `nothing in use, weight ${weight}`;
   return `${percentText(dominantShare)} of the cluster's ${dominantResource}, weight ${weight}, weighted ${percentText(dominantShare / weight)}`;
 }

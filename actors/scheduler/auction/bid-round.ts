@@ -32,7 +32,7 @@ export interface BidResults {
 export type Call = Omit<CallForBids, 'assignment' | 'rules'>;
 
 /** Returns the call with what the policies add for one pool. */
-export function withAdditions<C extends Call>(call: C, added: ReturnType<CallAdditions> | undefined): C {
+function withAdditions<C extends Call>(call: C, added: ReturnType<CallAdditions> | undefined): C {
   if (!added) return call;
   return { ...call, ...added, ...(added.besides && call.besides && { besides: [...call.besides, ...added.besides] }) };
 }

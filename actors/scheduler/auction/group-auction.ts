@@ -19,7 +19,7 @@ export interface GroupDependencies {
   readonly rounds: Rounds;
   readonly policies: LazyPolicies;
   /** Marks the extended resources that a DeviceClass provides. */
-  delegate(pod: UnboundPod): UnboundPod;
+  readonly delegate: (pod: UnboundPod) => UnboundPod;
   sendAwards(won: readonly Placement[]): Promise<void>;
   readonly statusWriter: PodStatusWriter;
   decline(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void>;

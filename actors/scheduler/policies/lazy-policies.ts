@@ -39,7 +39,7 @@ export interface PolicyDependencies {
   readonly bound: View<BoundPod>;
   readonly unbound: View<UnboundPod>;
   /** `causes` is a bit mask of `cause`. */
-  wake(causes: number): void;
+  readonly wake: (causes: number) => void;
 }
 
 /** What the policies add to a call, for each pool. */

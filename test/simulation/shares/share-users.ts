@@ -18,7 +18,8 @@ export class ShareUsers {
   async start(): Promise<void> {
     const { cluster } = this;
     cluster.faults.isQuiet = true;
-    for (const machine of cluster.machines.values()) machine.isCalm = true;
+    // Old images would put a node under disk pressure, and the story counts on all three.
+    for (const { disk } of cluster.machines.values()) disk.images.clear();
     cluster.startAll();
     await cluster.sleep(5_000);
   }
