@@ -89,7 +89,10 @@ function validateOperator(operator: Operator): void {
 
 function validateAdmission(rule: Admission): void {
   const operations = operationsOf(rule);
-  ensure(rule.change ?? rule.check, 'an admission rule needs the function change or check');
+  ensure(
+    [typeof rule.change, typeof rule.check].includes('function'),
+    'an admission rule needs the function change or check',
+  );
   ensure(['Fail', 'Ignore'].includes(rule.failurePolicy), "failurePolicy must be 'Fail' or 'Ignore'");
   const areKnown = Array.isArray(operations) && operations.every((one) => /^(CREATE|UPDATE|DELETE)$/.test(one));
   ensure(areKnown && operations.length > 0, 'operations must list CREATE, UPDATE or DELETE');

@@ -48,7 +48,7 @@ export class Children {
   async sync(api: ObjectApi, owner: KubeObject, manifests: readonly Manifest[]): Promise<void> {
     const desired = desiredChildren(this.operator, controllerRef(owner), owner.metadata.namespace, manifests);
     for (const [id, child] of desired) await this.#apply(api, owner, id, child);
-    for (const [id, child] of [...this.#ownedBy(owner)]) {
+    for (const [id, child] of new Map(this.#ownedBy(owner))) {
       if (desired.has(id) || child.metadata.deletionTimestamp) continue;
       const kind = this.operator.owns!.find((owned) => isSameKind(owned, child))!;
       await api.delete(kind, keyOfObject(child), preconditionsOf(child));

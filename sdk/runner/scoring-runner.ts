@@ -72,7 +72,7 @@ export class ScoringRunner {
     const scores = new Map<string, number>();
     const failed: { key: string; error: Error }[] = [];
     this.#reads.forget(TABLE);
-    for (const [key, node] of [...this.#nodes.objects]) {
+    for (const [key, node] of new Map(this.#nodes.objects)) {
       signal.throwIfAborted();
       try {
         const points = await this.policy.score(node, this.#reads.context({ key }, TABLE));
