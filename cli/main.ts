@@ -94,14 +94,14 @@ function commandsFor(word: string): Command {
     .helpCommand(false);
   addUp(program);
   if (word === 'up') return program;
-  const testCluster = addTestCluster(program);
   if (word === 'test-cluster') {
-    program.enablePositionalOptions();
-    testCluster.passThroughOptions();
+    // Flags after the first argument belong to the user's command.
+    addTestCluster(program.enablePositionalOptions()).passThroughOptions();
     return program;
   }
   addDown(program);
   addStatus(program);
+  addTestCluster(program);
   addDoctor(program);
   addSupportBundle(program);
   addCerts(program);

@@ -14,14 +14,14 @@ export interface TlsCredentials {
 const DAY_MS = 86_400_000;
 
 /** Creates a CA and uses it to sign a server and a client certificate. */
-export function makeCertificates(): { server: TlsCredentials; client: TlsCredentials } {
+export function makeCertificates(group = 'bench'): { server: TlsCredentials; client: TlsCredentials } {
   const now = Date.now();
   const times = { notBeforeMs: now - DAY_MS, notAfterMs: now + DAY_MS };
   const ca = makeCertificate({ commonName: 'bench', use: 'ca', serial: randomBytes(16), ...times });
   const issued = (use: 'server' | 'client'): TlsCredentials => {
     const request = {
       commonName: use,
-      organizations: ['bench'],
+      organizations: [group],
       use,
       serial: randomBytes(16),
       dnsNames: ['localhost'],

@@ -22,7 +22,7 @@ const WORKERS = 16;
 
 /** Writes the files that the flags refer to. */
 export function prepareDirectory(folder: string, port: number): Target {
-  const { server, client } = makeCertificates();
+  const { server, client } = makeCertificates('system:masters');
   const cluster = {
     server: `https://${HOST}:${port}`,
     'certificate-authority': 'ca.crt',

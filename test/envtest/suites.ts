@@ -15,7 +15,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     test: 'TestAPIs',
     failures: {
       'JobSet controller when the ElasticJobSet feature gate is disabled Elastic scaling behavior is blocked rejects updates to parallelism and completions':
-        "It expects a webhook's rejection, but the suite installs none. It passes only if its update gets a conflict with the controller's status update",
+        "It expects a webhook's rejection, but the suite installs none. It passes only if its update gets a conflict, and fails on kube-apiserver too",
     },
   },
   'jobset-webhook': { package: 'sigs.k8s.io/jobset/test/integration/webhook', test: 'TestAPIs', failures: {} },

@@ -11,13 +11,20 @@ import type { Definition } from './read-definitions.js';
 import { admissionFlagsOf, type TestClusterOptions } from './test-cluster-options.js';
 import { untilCached } from './until-cached.js';
 
+/** The output is the command's, so the node does not report that its network works. */
+class WarningsOnly extends Progress {
+  override print(line: string): void {
+    if (!line.startsWith('The data path test passed')) super.print(line);
+  }
+}
+
 /** Throws a one-line Error, after stopping whatever was started. */
 export async function startTemporaryCluster(
   dataDirectory: string,
   options: TestClusterOptions,
   definitions: readonly Definition[],
 ): Promise<EmbeddedCluster> {
-  const progress = new Progress();
+  const progress = new WarningsOnly();
   const isApiOnly = options.controllers === 'none';
   const { runtime = 'simulated', nodes = isApiOnly ? 0 : 1 } = options;
   const logger = fileLogger(options.logFile ? createLogFile(options.logFile) : path.join(dataDirectory, 'troupe.log'));

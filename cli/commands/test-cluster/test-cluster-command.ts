@@ -14,22 +14,20 @@ function parseNodes(text: string): number {
 }
 
 const controllersHelp =
-  'With none, only the API server runs, as in envtest: no controllers, no scheduler and no nodes (default: all)';
+  'With none, only the API server runs, as in envtest: no controllers, no scheduler and no nodes';
 
 export function addTestCluster(program: Command): Command {
   const command = program
     .command('test-cluster')
     .description('Run a command, such as a test suite, against its own temporary cluster')
-    .argument('[command...]', 'The command and its arguments. It gets KUBECONFIG and USE_EXISTING_CLUSTER=true')
-    .usage('[options] <command...>')
-    .addOption(new Option('--controllers <set>', controllersHelp).choices(['all', 'none']))
+    .argument('[args...]', 'The command and its arguments. It gets KUBECONFIG and USE_EXISTING_CLUSTER=true')
+    .usage('[options] <args...>')
+    .addOption(new Option('--controllers <set>', controllersHelp).choices(['all', 'none']).default('all'))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1)', parseNodes)
     .addOption(
-      new Option('--runtime <name>', 'Container runtime (default: simulated)').choices([
-        'simulated',
-        'docker',
-        'containerd',
-      ]),
+      new Option('--runtime <name>', 'Container runtime')
+        .choices(['simulated', 'docker', 'containerd'])
+        .default('simulated'),
     )
     .option(
       '--crds <path>',
