@@ -25,7 +25,9 @@ onIsolatedMachine('two clusters run at once, and nothing remains after an exit o
     networks: (await docker.listNetworks()).map(({ Name }) => Name).toSorted(),
     addresses: (await machine.ip('-4 -brief address')).replaceAll(/ +[A-Z]+ +/g, ' '),
     routes: await machine.ip('-4 route'),
-    rules: execFileSync(enter, [...args, nft, 'list', 'ruleset'], { encoding: 'utf8', stdio: 'pipe' }).match(/.*troupe.*/gi),
+    rules: execFileSync(enter, [...args, nft, 'list', 'ruleset'], { encoding: 'utf8', stdio: 'pipe' }).match(
+      /.*troupe.*/gi,
+    ),
   });
   const before = await observe();
   const line = ['--runtime', 'docker', 'sh', '-c', 'echo "$KUBECONFIG"; read _'];

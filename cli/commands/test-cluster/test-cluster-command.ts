@@ -13,8 +13,7 @@ function parseNodes(text: string): number {
   return Number(text);
 }
 
-const controllersHelp =
-  'With none, only the API server runs, as in envtest: no controllers, no scheduler and no nodes';
+const controllersHelp = 'With none, only the API server runs, as in envtest: no controllers, no scheduler and no nodes';
 
 export function addTestCluster(program: Command): Command {
   const command = program
