@@ -74,9 +74,7 @@ class Supervisor {
       if (this.#activity === undefined) this.#outcome.reject(error);
       else this.#abort('crash', `The process crashed in or after ${this.#activity}: ${error.message}`);
     });
-    worker.on('exit', () =>
-      this.#abort('hang', `The code in ${this.#activity} called process.exit, or awaits something that never happens.`),
-    );
+    worker.on('exit', () => this.#abort('hang', `The code in ${this.#activity} awaits something that never happens.`));
     const watchdog = setInterval(() => this.#checkProgress(), WATCH_MS);
     try {
       return await this.#outcome.promise;

@@ -12,6 +12,7 @@ export interface TestFlags {
 
 /** Without a terminal, progress is a new line this often. */
 const PROGRESS_MS = 10_000;
+const ADD_EXAMPLES = 'add test.samples, or test.accepts for an admission rule';
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
@@ -41,18 +42,14 @@ export async function runTest(file: string, { seeds, seed }: TestFlags): Promise
     return 1;
   }
   if (total.rejected === total.seeds)
-    throw new Error(
-      `the API server rejects all generated objects: add examples to test. ${printable(last!.rejection!)}`,
-    );
+    throw new Error(`the API server rejects all generated objects: ${ADD_EXAMPLES}. ${printable(last!.rejection!)}`);
   if (seed !== undefined) print(`\n${formatStory(last!.story, true)}\n\nDigest: ${last!.digest.slice(0, 16)}`);
   const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
   print(
     `Passed: ${counted(count, 'seed')}, ${counted(total.steps, 'step')} and ${counted(total.faults, 'fault')} in ${seconds} s`,
   );
   if (total.rejected > 0)
-    print(
-      `In ${counted(total.rejected, 'seed')}, the API server rejected all generated objects. Add examples to test.`,
-    );
+    print(`In ${counted(total.rejected, 'seed')}, the API server rejected all generated objects: ${ADD_EXAMPLES}.`);
   return 0;
 }
 

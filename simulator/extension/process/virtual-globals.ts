@@ -17,6 +17,11 @@ export function installVirtualGlobals(): void {
   installSeededRandomness();
   for (const name of ['log', 'info', 'debug', 'warn', 'error'])
     replaceInScope(console, name, ({ log }, ...args: unknown[]) => log(format(...args)));
+  replaceInScope(process, 'exit', ({ report }) => {
+    const error = new Error('The extension called process.exit');
+    report({ type: 'crash', message: `${describeError(error)}.` });
+    throw error;
+  });
   block(globalThis, 'fetch', 'called fetch');
   block(Socket.prototype, 'connect', 'opened a network connection');
   for (const name of ['spawnSync', 'execSync', 'execFileSync']) block(childProcess, name, 'started a program');
