@@ -69,7 +69,7 @@ export class WatchNetwork {
 
   breakAll(): void {
     this.#brokenUntilMs = this.world.elapsedMs + OUTAGE_MS;
-    for (const watch of [...this.#open]) watch.fail(new Error('connection reset'));
+    for (const watch of this.#open) watch.fail(new Error('connection reset'));
   }
 
   /** Connects a server's stream to a client. Settles as `ApiTransport.watch` does. */

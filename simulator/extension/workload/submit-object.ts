@@ -49,7 +49,10 @@ export async function submitObject(
       return undefined;
     }
     const [error] = processes.leader?.failures.values() ?? [];
-    if (error) return void report({ type: 'error', message: `The rule fails for ${nameOf(object)}: ${error}` });
+    if (error) {
+      report({ type: 'error', message: `The rule fails for ${nameOf(object)}: ${error}` });
+      return undefined;
+    }
     if (!failure) continue;
     if (!DENIED.test(failure) && expected) throw new SetupError(`the API server rejects ${nameOf(object)}: ${failure}`);
     if (!DENIED.test(failure)) return failure;
