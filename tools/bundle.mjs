@@ -66,6 +66,16 @@ const requireHttp = {
   },
 };
 
+/** An extension's pod has no Troupe to start. */
+const omitStartCluster = {
+  name: 'omit-start-cluster',
+  setup({ onLoad }) {
+    onLoad({ filter: /\/sdk\/start-cluster\.js$/ }, () => ({
+      contents: `export async function startCluster() { throw new Error('startCluster is for tests, and is not available in a deployed extension'); }`,
+    }));
+  },
+};
+
 /** Bundled CommonJS packages call `require`, which an ES module has to create. */
 const defineRequire = `const require = globalThis.process.getBuiltinModule('module').createRequire(import.meta.url);`;
 
@@ -118,7 +128,7 @@ await build({
   target: 'node24',
   minifySyntax: true,
   minifyWhitespace: true,
-  plugins: [requireHttp],
+  plugins: [requireHttp, omitStartCluster],
   banner: { js: defineRequire },
 });
 

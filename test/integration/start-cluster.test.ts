@@ -1,7 +1,7 @@
 /** `startCluster()` with real processes. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { type ClusterOptions, startCluster } from '../../sdk/start-cluster.js';
@@ -59,4 +59,10 @@ test('bad options are rejected with their cause', async (t) => {
   await t.throwsAsync(startCluster({ nodes: -1 }), {
     message: /^failed to start the test cluster: .*'-1' is invalid\. Must be an integer from 0 to 10000\.$/,
   });
+});
+
+test("the package contains startCluster, and the runner in an extension's pod does not", (t) => {
+  const contains = (name: string) =>
+    readFileSync(new URL(`../../sdk-package/${name}`, import.meta.url), 'utf8').includes('--until-stdin-closes');
+  t.deepEqual(['sdk.js', 'runner.mjs'].map(contains), [true, false]);
 });
