@@ -56,7 +56,7 @@ export class Scenario implements Observations {
 
   async #settle(index: number): Promise<void> {
     await this.#settler.settle(this.control.siblings?.get(index));
-    this.siblings.set(index, groupSiblings(this.parts.processes.writes.created()));
+    this.siblings.set(index, groupSiblings(this.parts, this.parts.processes.writes.created()));
     this.#isSettled = true;
   }
 

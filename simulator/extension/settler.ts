@@ -89,7 +89,7 @@ export class Settler {
     const findings = [
       findStuckObject([...objects, ...created.map(({ object }) => object)], (key) => failures?.get(key)),
       this.#findLastingFailure(),
-      findDuplicate(groupSiblings(created), withoutFaults),
+      findDuplicate(groupSiblings(this.parts, created), withoutFaults),
       objects.length === 0 ? findOrphan(this.parts, created) : undefined,
     ];
     return findings.find((it) => it && !isAllowed(extension, it.type)) ?? this.#runUserCheck();

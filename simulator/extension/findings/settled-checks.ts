@@ -2,7 +2,7 @@
 import { controllerOf, type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
 import { ROUTINE_TYPES } from '../../cluster/simulated-cluster.js';
 import type { Finding } from './finding.js';
-import type { RunContext } from './run-context.js';
+import { type RunContext, typeOf } from './run-context.js';
 import { nameOf } from './story.js';
 import type { Creation } from './write-log.js';
 
@@ -40,9 +40,16 @@ export interface Siblings {
 }
 
 /** The keys contain no UIDs, so they are the same in another run. */
-export function groupSiblings(created: readonly Creation[]): ReadonlyMap<string, Siblings> {
+export function groupSiblings(
+  { cluster, extension }: RunContext,
+  created: readonly Creation[],
+): ReadonlyMap<string, Siblings> {
+  // What is left of an earlier object with the same name is an orphan at worst, and no duplicate.
+  const isCurrent = (subject: KubeObject) =>
+    extension.type === 'operator' &&
+    cluster.get(typeOf(extension.kind), keyOfObject(subject))?.metadata.uid === subject.metadata.uid;
   const groups = Map.groupBy(
-    created.filter(({ object }) => !object.metadata.deletionTimestamp),
+    created.filter(({ object, subject }) => !object.metadata.deletionTimestamp && (!subject || isCurrent(subject))),
     ({ type, object, subject }) =>
       `${type} ${object.metadata.namespace} ${controllerOf(object)?.name ?? subject?.metadata.name}`,
   );
