@@ -1,4 +1,4 @@
-/** Measures the server's memory one minute after `kubectl explain`, `apply`, and `get` of five kinds. */
+/** Measures the server's memory two minutes after `kubectl explain`, `apply`, and `get` of five kinds. */
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -7,7 +7,8 @@ import { dockerSocket } from '../harness/docker.js';
 import type { Figure } from '../harness/report.js';
 import { TroupeServer } from '../harness/troupe-server.js';
 
-const settleMs = Number(process.env['BENCH_SETTLE_MS'] ?? 60_000);
+/** V8 shrinks its young generation only after 100 to 110 s without a major collection. */
+const settleMs = Number(process.env['BENCH_SETTLE_MS'] ?? 120_000);
 const kinds = ['pods', 'deployments', 'configmaps', 'nodes', 'events'];
 const bareProgram = "require('node:http2').createSecureServer({}).listen(0)";
 const mb = (value: number) => `${Math.round(value)} MB`;

@@ -10,9 +10,9 @@ import { newDataDirectory } from '../harness/troupe-process.js';
 import { unsharedPssKb } from '../harness/unshared-memory.js';
 
 /** The kernel's kB are 1,024 bytes. */
-const pssMaxKb = 120_000_000 / 1_024;
-/** How long V8 may take to free the memory that only startup needed. */
-const idleWithinMs = 60_000;
+const pssMaxKb = 105_000_000 / 1_024;
+/** V8 frees the memory that only startup needed, about 20 MB, 100 to 110 s after its last major collection. */
+const idleWithinMs = 180_000;
 const lookEveryMs = 5_000;
 
 interface Started {
@@ -71,7 +71,7 @@ async function idleKb(pids: readonly number[]): Promise<number> {
 }
 
 test.serial(
-  'an idle `npm start` consists of only npm and the server, and the server uses less than 120 MB',
+  'an idle `npm start` consists of only npm and the server, and the server uses less than 105 MB',
   async (t) => {
     const { npm, data } = await npmStart(t);
     const { pid } = JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')) as { pid: number };
