@@ -46,7 +46,7 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Node options:':
     /^(node-(shapes|labels|taints|container)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
   'Scheduling options:': /^(scheduler-|rebalance|node-monitor-)/,
-  'Network options:': /^(network|dns|service-(cidr|driver)|load-balancer|(cluster|node)-cidr)/,
+  'Network options:': /^(network|dns|service-(cidr|driver|proxy)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,
   'Dashboard options:': /^(no-)?dashboard/,
   'Helm options:': /^helm/,
