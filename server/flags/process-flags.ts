@@ -17,7 +17,7 @@ import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
 import { parseDirectory, parseHostAndPort, integerUpTo, withCertificateYears } from './shared-flags.js';
 import { withTracing, withTracingEndpoint } from './tracing-flags.js';
-import { parseRuntimeFlag, RUNTIME_VALUES } from './runtime-flag.js';
+import { runtimeOption } from './runtime-flag.js';
 
 const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
 const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
@@ -72,7 +72,7 @@ export function defineUp(program: Command): Command {
       'API listen address; port 0 picks a free port (default: the last port used, else 127.0.0.1:6443 or the next free port)',
       parseHostAndPort,
     )
-    .option('--runtime <name>', `Container runtime: ${RUNTIME_VALUES} (default: docker if available)`, parseRuntimeFlag)
+    .addOption(runtimeOption('docker if available'))
     .addOption(new Option('--node-container <switch>', nodeContainerHelp).choices(['on', 'off']))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
@@ -227,7 +227,7 @@ export function defineNode(program: Command): Command {
       parseDirectory,
       './.troupe/node',
     )
-    .option('--runtime <name>', `Container runtime: ${RUNTIME_VALUES} (default: docker if available)`, parseRuntimeFlag)
+    .addOption(runtimeOption('docker if available'))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)

@@ -13,7 +13,7 @@ import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 import { addRollout } from './rollout-commands.js';
 import { addStoreServers } from './store-commands.js';
-import { parseRuntimeFlag, RUNTIME_VALUES } from '../../../server/flags/runtime-flag.js';
+import { CRI_SOCKET_HELP, parseRuntimeFlag, runtimeOption } from '../../../server/flags/runtime-flag.js';
 
 const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
@@ -53,7 +53,7 @@ export function addFleet(program: Command): void {
     .action(async (token, options) => (await import('../../../fleet/install/join.js')).join(token, options));
   withFleetFlag(program.command('run'))
     .description("Run this machine's processes in the foreground, as its systemd unit or container does")
-    .addOption(runtimeOption(' (default: as at the last start)'))
+    .addOption(runtimeOption('as at the last start'))
     .action(async (options) => (await import('../../../fleet/supervisor/run.js')).run(options));
   withFleetFlag(program.command('reset'))
     .description('Uninstall: remove what `troupe init` or `troupe join` created on this machine')
@@ -61,7 +61,7 @@ export function addFleet(program: Command): void {
     .action(async (options) => (await import('../../../fleet/install/reset.js')).reset(options));
   withFleetFlag(program.command('change-runtime'))
     .description("Change this machine's container runtime; drain its node first")
-    .argument('<runtime>', 'docker, containerd, or a CRI socket such as unix:///run/crio/crio.sock', parseRuntimeFlag)
+    .argument('<runtime>', `docker, containerd, or ${CRI_SOCKET_HELP}`, parseRuntimeFlag)
     .addHelpText('after', examples('change-runtime', ['containerd']))
     .action(async (runtime, options) =>
       (await import('../../../fleet/install/change-runtime.js')).changeMachineRuntime(runtime, options),
@@ -321,9 +321,6 @@ const withPublicFlags = (command: Command): Command =>
   command
     .option('--public', 'Connect through the endpoints of `troupe machines expose` (default in a site, if any exist)')
     .option('--no-public', "Connect directly to the control-plane nodes' own ports");
-
-const runtimeOption = (note = ''): Option =>
-  new Option('--runtime <name>', `Container runtime: ${RUNTIME_VALUES}${note}`).argParser(parseRuntimeFlag);
 
 const withSetupFlags = (command: Command): Command =>
   withFleetFlag(command)
