@@ -15,6 +15,13 @@ const snapshotClass = {
   deletionPolicy: 'Delete',
 };
 
+const immediateClass = {
+  apiVersion: 'storage.k8s.io/v1',
+  kind: 'StorageClass',
+  metadata: { name: 'immediate' },
+  provisioner: KUBERNETES_DRIVER,
+};
+
 const snapshotOf = (name: string, persistentVolumeClaimName: string) => ({
   apiVersion: `${GROUP}/v1`,
   kind: 'VolumeSnapshot',
@@ -39,7 +46,7 @@ check('a restored snapshot and a clone have the files of their source, and outli
   const fromClaim = { kind: 'PersistentVolumeClaim', name: 'source' };
 
   // The claim that restores the snapshot comes first, as in a directory of manifests.
-  await k.apply(snapshotClass, claim('source'), user('source'));
+  await k.apply(snapshotClass, immediateClass, claim('source'), user('source'));
   await k.apply(claim('restored', { dataSourceRef: fromSnapshot }), user('restored'));
   await ready('source');
   await write('source', 'monday');
@@ -52,6 +59,23 @@ check('a restored snapshot and a clone have the files of their source, and outli
   await k.apply(claim('clone', { dataSource: fromClaim }), user('clone'));
   await Promise.all([ready('restored'), ready('clone')]);
   t.deepEqual([await read('restored'), await read('clone')], ['monday\n', 'tuesday\n']);
+
+  await k.apply(
+    claim('small', { dataSource: fromSnapshot, resources: { requests: { storage: '1Mi' } } }),
+    user('small'),
+  );
+  await k.apply(claim('block', { dataSource: fromSnapshot, volumeMode: 'Block', storageClassName: 'immediate' }));
+  await Promise.all([reported('small', 'is less than the size'), reported('block', 'modifies the mode')]);
+  await k.ok('delete pod/small pvc/small pvc/block --timeout=120s');
+  const change = JSON.stringify({ spec: snapshotOf('monday', 'clone').spec });
+  t.regex((await k.run(['patch', 'vs', 'monday', '--type=merge', '-p', change])).stderr, /is immutable/);
+
+  // A snapshot waits for its claim's volume, and a namespace can be deleted with both in it.
+  const other = k.in('other');
+  await k.ok('create namespace other');
+  await other.apply(snapshotOf('early', 'late'), claim('late', { storageClassName: 'immediate' }));
+  await other.ok('wait --for=jsonpath={.status.readyToUse}=true volumesnapshot/early --timeout=120s');
+  await k.ok('delete namespace other --timeout=180s');
 
   await k.apply(claim('directory', { storageClassName: 'standard', dataSource: fromSnapshot }), user('directory'));
   await reported('directory', 'use the StorageClass of a CSI driver');

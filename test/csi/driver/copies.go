@@ -47,5 +47,9 @@ func copyOnce(from, to string) error {
 	if _, err := os.Stat(to); !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
+	// A volume that was never mounted has no directory yet.
+	if err := os.MkdirAll(from, 0o755); err != nil {
+		return err
+	}
 	return os.CopyFS(to, os.DirFS(from))
 }

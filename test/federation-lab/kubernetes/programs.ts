@@ -48,7 +48,7 @@ async function buildWithGo(progress: Progress): Promise<string> {
   progress.print(`Building Kubernetes ${version} with Go. The first time takes about half an hour on two cores.`);
   for (const name of COMMANDS)
     await progress.step(`Building ${name}`, async () => {
-      if (!goProgram(`kubernetes/${name}`, MODULE, `k8s.io/kubernetes/cmd/${name}`, flags))
+      if (!goProgram(`kubernetes/${name}`, MODULE, `k8s.io/kubernetes/cmd/${name}`, { flags }))
         throw new Error('go is not on the PATH');
     });
   return path.join(root, 'build', 'kubernetes');
