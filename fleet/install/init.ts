@@ -14,6 +14,7 @@ import { ClusterClient } from '../../client/cluster-client.js';
 import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { Progress } from '../../server/process/progress.js';
 import { parseServiceRangeFlag } from '../../server/control-plane/service-ranges.js';
+import { joinArgumentsOf } from '../settings/plugin-change.js';
 import { checkSettings } from '../settings/check-settings.js';
 import { ensureFleetCertificates } from '../state/fleet-ca.js';
 import { hashCaKey } from '../../schemas/fleet/join-token.js';
@@ -126,7 +127,7 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   const token = await createInitialToken(directory, fleet, ports);
   if (options.kubeconfigMerge)
     await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(directory.kubeconfig, progress);
-  return `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`;
+  return `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token, ...joinArgumentsOf(settings.flags)])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`;
 }
 
 /** The part of a machine record that holds its per-machine settings. */

@@ -12,6 +12,7 @@ import {
 import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
+import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { requestJoin, type JoinTarget, findJoinServer } from '../join/join-client.js';
 import { checkSettings } from '../settings/check-settings.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -19,6 +20,7 @@ import { eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
 import { settingHashes } from '../settings/join-settings.js';
 import { describeRejoin, interfaceOf, ownAddress } from '../state/own-address.js';
 import { ensureProcessKeys } from '../state/own-keys.js';
+import { PLUGIN_FLAG } from '../settings/plugin-change.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
@@ -74,6 +76,9 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
       `${directory.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
     );
   }
+  const plugin = target.facts.hasExternalNetwork && { [PLUGIN_FLAG]: ['external'], ...ownSettings.flags };
+  const pluginProblem = plugin && findSettingsPluginProblem(plugin, options.runtime);
+  if (pluginProblem) assertNoProblems([`with the cluster's settings, ${pluginProblem}`]);
   const { ports, cluster, storeAddress } = target.facts.fleet;
   const { isControl, id, secret } = token;
   const own = ownAddress(options.address ?? target.localAddress);

@@ -19,6 +19,8 @@ export interface FleetFacts {
   readonly hasNonVoting?: boolean;
   /** The RDB version that the node's Redis or Valkey writes. Absent in earlier releases, and on non-voting nodes. */
   readonly snapshotFormat?: number | undefined;
+  /** Set if the cluster has `--network-plugin external`, so that a machine refuses Docker before it installs it. */
+  readonly hasExternalNetwork?: boolean;
   /** Set by a drained non-voting node once its hosts and its gateway have stopped. */
   readonly isDrained?: boolean;
 }

@@ -18,6 +18,7 @@ import type { RolloutWatch } from '../rollout/rollout-watch.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
 import { serverProgram } from '../state/server-programs.js';
+import { isPluginExternal } from '../settings/plugin-change.js';
 import { snapshotFormatOf } from '../state/snapshot-format.js';
 import type { FleetFacts, JoinResult, JoinRequest, WorkerUpdate } from './join-messages.js';
 import { workerSettings } from '../settings/join-settings.js';
@@ -152,6 +153,7 @@ export class JoinServer {
       hasTunnel: true,
       hasNonVoting: true,
       snapshotFormat: this.#snapshotFormat,
+      ...(isPluginExternal(this.deps.directory.readSettings().flags) && { hasExternalNetwork: true }),
       ...(this.deps.isDrained?.() && { isDrained: true }),
     };
   }

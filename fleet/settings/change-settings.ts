@@ -3,8 +3,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type FleetSettings, isNewer, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
-import { type MachinesOptions } from '../state/cluster-access.js';
+import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
+import { findPluginChangeProblems, PLUGIN_FLAG } from './plugin-change.js';
 import { poolProblems } from './pool-problems.js';
 import { assertNoProblems } from '../state/preflight.js';
 import { checkSettings } from './check-settings.js';
@@ -72,6 +73,8 @@ async function changeClusterSettings(
     ...poolProblems(directory.read(), values.flags),
     ...availabilityProblems(states, changed),
   ]);
+  if (changed.includes(PLUGIN_FLAG))
+    assertNoProblems(await withCluster(options, (_, client) => findPluginChangeProblems(client, values.flags)));
   if (options.dryRun) return progress.print(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
   const next: FleetSettings = { ...values, revision: before.revision + 1, changedOn: directory.read().machine };
   const addressOf = (machine: string) => states.find(({ name }) => name === machine)!.address;

@@ -10,6 +10,7 @@ import { assertNoProblems } from '../state/preflight.js';
 import { isNodeSetting, settingCatalog } from './setting-flags.js';
 import type { ChangeOptions } from './change-settings.js';
 import { checkSettings } from './check-settings.js';
+import { findPluginChangeProblems, PLUGIN_FLAG } from './plugin-change.js';
 import { changedFlags, pickSettings, withoutFiles } from './process-settings.js';
 import { changeProblems } from './setting-changes.js';
 import { SETTINGS_POLL_MS } from './settings-follower.js';
@@ -41,6 +42,8 @@ export function changeMachineSettings(
     await checkSettings(pickSettings(after, isCheckable));
     const inEffect = (own: SettingValues) => withoutFiles({ ...directory.readSettings().flags, ...own.flags });
     assertNoProblems(changeProblems(inEffect(before), inEffect(after), 1));
+    if (changed.includes(PLUGIN_FLAG))
+      assertNoProblems(await findPluginChangeProblems(client, inEffect(after).flags, nodesOf(machine)));
     if (options.dryRun) return progress.print(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
     // Update the Node first: until the record changes, a retried command still knows which labels and taints to remove.
     for (const node of nodesOf(machine)) await updateNode(client, node, before.flags, after.flags);

@@ -2,7 +2,7 @@
 import type { EncryptionRule } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { encryptionFile } from '../../server/control-plane/encryption-file.js';
-import { networkPluginFlagNames } from '../../server/flags/network-plugin-flags.js';
+import { findSettingsPluginProblem, networkPluginFlagNames } from '../../server/flags/network-plugin-flags.js';
 import { changedFlags } from './process-settings.js';
 
 export const ENCRYPTION_FLAG = '--encryption-config';
@@ -22,6 +22,8 @@ export function changeProblems(before: SettingValues, after: SettingValues, cont
       return `${flag} cannot be unset, because its last value would stay in effect: set the value that you want`;
     return [];
   });
+  const pluginProblem = findSettingsPluginProblem(after.flags);
+  if (pluginProblem !== undefined) problems.push(pluginProblem);
   if (!changed.includes(ENCRYPTION_FLAG)) return problems;
   // If another flag failed, the rollback would remove a key that has already encrypted data.
   if (changed.length > 1) problems.push(`${ENCRYPTION_FLAG} must be changed alone: change the other settings first`);

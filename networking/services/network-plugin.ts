@@ -9,8 +9,25 @@ export interface ExternalNetworkChoice {
   readonly policies: Provider;
 }
 
+/** Whether the pods' traffic must pass Troupe's nftables rules. */
+export const usesTroupeRules = ({ services, policies }: ExternalNetworkChoice): boolean =>
+  services === 'troupe' || policies === 'troupe';
+
 /** Matches the usual directories, and those of distributions such as k3s and GKE, which charts may default to. */
-const CNI_DIRECTORY = /\/cni\/(net\.d|bin)(\/|$)/;
+const CNI_DIRECTORY = /\/cni\/(net\.d|bin)(\/|$)|^\/(etc|opt)\/cni\/?$/;
+
+/** The runtime turns them into arguments of the plug-in `bandwidth`. Other plug-ins read annotations from the API. */
+const BANDWIDTH_ANNOTATIONS = ['kubernetes.io/ingress-bandwidth', 'kubernetes.io/egress-bandwidth'];
+/** Longer than any valid rate. The runtime returns the annotations with every listing, whose size is limited. */
+const RATE_CHARS_MAX = 64;
+
+export const cniAnnotationsOf = ({ metadata: { annotations = {} } }: Pod): Record<string, string> =>
+  Object.fromEntries(
+    BANDWIDTH_ANNOTATIONS.filter((name) => name in annotations).map((name) => [
+      name,
+      annotations[name]!.slice(0, RATE_CHARS_MAX),
+    ]),
+  );
 
 /** Whether the pod can write to a node's CNI directories. Monitoring agents only read them. */
 export function installsCniPlugin(spec: Partial<Pod['spec']> | undefined): boolean {

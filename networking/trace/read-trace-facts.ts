@@ -1,9 +1,11 @@
 /** Reads the facts of a trace. What a user of one namespace may not read is left out. */
+import { hasExternalNetwork } from '../../schemas/addresses/pod-ranges.js';
 import type { EndpointSlice } from '../../schemas/kinds/networking/endpoint-slice.js';
 import type { KubeObject, Node, Pod, Service } from '../../schemas/meta/object.js';
 import type { NetworkPolicy } from '../policies/compile-policy.js';
 import { delegatesPolicies, enforcesPolicies } from '../policies/enforcement.js';
 import type { NetworkStatus } from '../services/network-status.js';
+import { takenPortsOf } from '../services/node-network-condition.js';
 import { type ApiReader, FORBIDDEN, ignoreCodes, NOT_FOUND, type ReadQuery } from './api-reader.js';
 import type { ServiceReference } from './service-reference.js';
 import { isSelected, type TracedPolicies, type TraceFacts } from './trace-facts.js';
@@ -67,13 +69,20 @@ async function readNode(reader: ApiReader, pod: Pod, service: string): Promise<P
   } catch (error) {
     if (reader.codeOf(error) === FORBIDDEN) return { nodeGap: 'forbidden' };
     if (reader.codeOf(error) !== NOT_FOUND) throw error;
-    return (await isSimulatedNode(reader, name)) ? { nodeGap: 'simulated' } : {};
+    const node = await readNodeObject(reader, name);
+    if (isSimulated(node)) return { nodeGap: 'simulated' };
+    return node && hasExternalNetwork(node) && !takenPortsOf(node) ? { nodeGap: 'external' } : {};
   }
 }
 
+const readNodeObject = (reader: ApiReader, name: string) =>
+  ifReadable(reader, reader.get<Node>(`/api/v1/nodes/${encodeURIComponent(name)}`));
+
+const isSimulated = (node: Node | undefined): boolean =>
+  node?.status?.nodeInfo?.containerRuntimeVersion.startsWith(SIMULATED) ?? false;
+
 export async function isSimulatedNode(reader: ApiReader, name: string): Promise<boolean> {
-  const node = await ifReadable(reader, reader.get<Node>(`/api/v1/nodes/${encodeURIComponent(name)}`));
-  return node?.status?.nodeInfo?.containerRuntimeVersion.startsWith(SIMULATED) ?? false;
+  return isSimulated(await readNodeObject(reader, name));
 }
 
 /** `pods` are the pods on both sides. A node that cannot be read is assumed to enforce policies. */
@@ -98,6 +107,7 @@ async function readPolicies(
   return {
     policies,
     namespaces: new Map(namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}])),
+    delegatedAt: nodes.filter(delegatesPolicies).map(({ metadata }) => metadata.name),
     ignoredAt: nodes
       .filter((node) => !enforcesPolicies(node) && !delegatesPolicies(node))
       .map(({ metadata }) => metadata.name),

@@ -165,6 +165,8 @@ function traceRule(facts: TraceFacts, service: Service, servicePort: Port): Trac
   const where = `node ${client.spec?.nodeName}`;
   if (nodeGap === 'simulated')
     return traceWithoutNode(facts, servicePort, `${where} is simulated: it has no rules and carries no traffic`);
+  if (nodeGap === 'external')
+    return traceWithoutNode(facts, servicePort, `${where} leaves Services to another proxy, whose rules are unknown`);
   if (nodeGap === 'forbidden')
     return traceWithoutNode(facts, servicePort, `checking the rules of ${where} requires get on nodes/network`);
   if (!node) {

@@ -19,7 +19,7 @@ export interface TraceFacts {
   /** The network status of the client's node. Undefined if that node does not route Service addresses. */
   readonly node?: NetworkStatus | undefined;
   /** Why `node` is absent although nothing is known to be wrong with the node. */
-  readonly nodeGap?: 'simulated' | 'forbidden' | undefined;
+  readonly nodeGap?: 'simulated' | 'forbidden' | 'external' | undefined;
   readonly policies: TracedPolicies;
 }
 
@@ -27,6 +27,8 @@ export interface TraceFacts {
 export interface TracedPolicies extends KnownPolicies {
   /** Those nodes of the client and the backend pods that do not enforce NetworkPolicies. */
   readonly ignoredAt: readonly string[];
+  /** Those that leave NetworkPolicies to their CNI plug-in, which may not enforce them. */
+  readonly delegatedAt?: readonly string[];
 }
 
 /** Considers only running pods, because a terminated pod's address may have been reused. */

@@ -95,6 +95,8 @@ export interface SandboxSpec {
     readonly options: readonly string[];
   };
   readonly ports: readonly PortMapping[];
+  /** The pod's annotations that the runtime passes on to an installed CNI plug-in. */
+  readonly cniAnnotations?: Readonly<Record<string, string>>;
   readonly sysctls: Readonly<Record<string, string>>;
   /** The runtime picks a level if none is given. */
   readonly seLinux?: SeLinuxOptions | undefined;

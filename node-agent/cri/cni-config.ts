@@ -1,20 +1,23 @@
-/** Finds out whether the machine's installed CNI plug-in is ready, and which plug-in makes the pods' interfaces. */
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+/** Finds out whether the machine's installed CNI plug-in is ready, and makes the runtime notice its configuration. */
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Clock } from '../../runtime/process/clock.js';
 import { textOf } from '../cgroups/cgroup-tree.js';
+import { pluginChainOf } from './cni-chain.js';
 import type { CriClient } from './cri-client.js';
 import { cri } from './methods.js';
 import { parseInfo } from './runtime-facts.js';
 
+/** A runtime that still watches its directory loads a configuration within milliseconds. */
+const LOAD_MS = 5_000;
+
 export const isCniConfig = (name: string): boolean => /\.(conf|conflist|json)$/.test(name);
 
-interface CniConfig {
-  readonly type?: unknown;
-  readonly plugins?: readonly CniConfig[];
-  /** Flannel's settings for the plug-in that it calls. */
-  readonly delegate?: CniConfig;
-  /** Multus's default network comes first. */
-  readonly delegates?: readonly CniConfig[];
+export interface ExternalPlugin {
+  /** Receives the result of `pluginChainOf`, and returns why the node must not use these plug-ins. */
+  findProblem(chain: readonly string[]): string | undefined;
+  /** Absent if Troupe does not run the runtime. Containers keep running. Must not reject. */
+  readonly restartRuntime?: (() => Promise<void>) | undefined;
 }
 
 /** What containerd's verbose status shows as `cniconfig`. */
@@ -22,22 +25,14 @@ interface LoadedNetworks {
   readonly Networks: readonly { readonly IFName?: string; readonly Config?: { readonly Source?: string } }[] | null;
 }
 
-function mainTypeOf({ type, plugins, delegate, delegates }: CniConfig): unknown {
-  const inner = plugins?.[0] ?? delegates?.[0];
-  if (inner) return mainTypeOf(inner);
-  return type === 'flannel' ? (delegate?.type ?? 'bridge') : type;
-}
-
-/** Returns undefined if the configuration names no plug-in. */
-export function mainPluginOf(config: string | undefined): string | undefined {
-  const type = mainTypeOf(parseInfo<CniConfig>(config));
-  return typeof type === 'string' ? type : undefined;
-}
-
 /** Runtimes use the first file by name. */
-function readFirstConfig(directory: string): string | undefined {
-  const [first] = existsSync(directory) ? readdirSync(directory).filter(isCniConfig).sort() : [];
-  return first && textOf(join(directory, first));
+function findFirstConfig(directory: string): string | undefined {
+  try {
+    const [first] = readdirSync(directory).filter(isCniConfig).sort();
+    return first && join(directory, first);
+  } catch {
+    return undefined;
+  }
 }
 
 /** containerd reloads the directory when a file is written or deleted, but misses one that is moved or linked there. */
@@ -53,25 +48,46 @@ function triggerReload(directory: string): void {
 
 export class InstalledPlugin {
   #lastRead: string | undefined;
+  /** When the runtime is restarted unless it has loaded `#lastRead` by then. Infinite once that was done. */
+  #restartAtMs: number | undefined;
 
-  /** `check` receives the type of the main plug-in, and returns why the node must not use it. */
   constructor(
     private readonly client: CriClient,
-    private readonly check: (type: string | undefined) => string | undefined,
+    private readonly clock: Clock,
+    private readonly plugin: ExternalPlugin,
   ) {}
 
   /** Returns why pods cannot be connected now. Throws RuntimeError. */
   async findProblem(directory: string): Promise<string | undefined> {
-    const onDisk = readFirstConfig(directory);
-    if (onDisk !== this.#lastRead) triggerReload(directory);
-    this.#lastRead = onDisk;
+    const file = findFirstConfig(directory);
+    const onDisk = file && textOf(file);
+    if (onDisk !== this.#lastRead) {
+      [this.#lastRead, this.#restartAtMs] = [onDisk, undefined];
+      triggerReload(directory);
+    }
     const { status, info } = await this.client.call(cri.status, { verbose: true });
     const { isTrue, message = '' } = status?.conditions?.find(({ type }) => type === 'NetworkReady') ?? {};
-    // It starts like the kubelet's message, which users search for.
-    if (!isTrue)
-      return `container runtime network not ready: NetworkReady=false message:${message}; install a CNI plug-in that writes its configuration to ${directory}`;
+    if (!isTrue) {
+      if (file) this.#restartIfStuck();
+      const fix = file
+        ? `check that ${file} is valid`
+        : `install a CNI plug-in that writes its configuration to ${directory}`;
+      // It starts like the kubelet's message, which users search for.
+      return `container runtime network not ready: NetworkReady=false message:${message}; ${fix}`;
+    }
+    this.#restartAtMs = undefined;
     // What the runtime has loaded counts, if it shows that: the file may be newer.
     const loaded = parseInfo<LoadedNetworks>(info?.['cniconfig']).Networks?.find(({ IFName }) => IFName !== 'lo');
-    return this.check(mainPluginOf(loaded ? loaded.Config?.Source : onDisk));
+    const config = loaded ? loaded.Config?.Source : onDisk;
+    return this.plugin.findProblem(pluginChainOf(config, (name) => textOf(join(directory, name))));
+  }
+
+  /** containerd 1 no longer watches a directory that was deleted and created again. */
+  #restartIfStuck(): void {
+    const nowMs = this.clock.monotonic();
+    this.#restartAtMs ??= nowMs + LOAD_MS;
+    if (nowMs < this.#restartAtMs) return;
+    this.#restartAtMs = Number.POSITIVE_INFINITY;
+    void this.plugin.restartRuntime?.();
   }
 }

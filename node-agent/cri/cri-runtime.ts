@@ -90,7 +90,7 @@ export class CriRuntime implements ContainerRuntime {
       client,
       clock,
       hasOwnNetwork: network.isOwn,
-      checkExternalPlugin: options.checkExternalPlugin,
+      externalPlugin: options.externalPlugin,
       ensureSandboxImage: async () =>
         void (sandboxImage && (await ensureSandboxImage(sandboxImage, ctr, images, clock))),
     }));
@@ -108,7 +108,7 @@ export class CriRuntime implements ContainerRuntime {
       this.#setUp.findNetworkProblem(),
     ]);
     if (unreadiness !== undefined) throw new RuntimeError('unavailable', unreadiness);
-    return this.options.checkExternalPlugin ? { ...info, callsCniPlugins: true, networkProblem } : info;
+    return this.options.externalPlugin ? { ...info, callsCniPlugins: true, networkProblem } : info;
   }
 
   async list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }> {

@@ -30,7 +30,7 @@ class Once<T> {
   }
 }
 
-interface Dependencies extends Pick<NetworkPorts, 'checkExternalPlugin'> {
+interface Dependencies extends Pick<NetworkPorts, 'externalPlugin'> {
   readonly client: CriClient;
   readonly clock: Clock;
   readonly hasOwnNetwork: boolean;
@@ -44,7 +44,7 @@ export class RuntimeSetUp {
   readonly #installed: InstalledPlugin | undefined;
 
   constructor(private readonly deps: Dependencies) {
-    this.#installed = deps.checkExternalPlugin && new InstalledPlugin(deps.client, deps.checkExternalPlugin);
+    this.#installed = deps.externalPlugin && new InstalledPlugin(deps.client, deps.clock, deps.externalPlugin);
   }
 
   /** Huge pages are read each time, because they can be reserved while the node runs. */

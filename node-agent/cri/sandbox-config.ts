@@ -69,7 +69,8 @@ export function sandboxConfigOf(
     ...(secondAddress && { [labels.secondAddress]: secondAddress }),
     ...(!spec.hostNetwork && spec.ports.length > 0 && { [labels.ports]: JSON.stringify(spec.ports) }),
   });
-  return { ...config, ...own, annotations: { ...own.annotations, [CONFIG_ANNOTATION]: JSON.stringify(config) } };
+  const annotations = { ...spec.cniAnnotations, ...own.annotations, [CONFIG_ANNOTATION]: JSON.stringify(config) };
+  return { ...config, ...own, annotations };
 }
 
 /** What the driver remembers about a sandbox. */

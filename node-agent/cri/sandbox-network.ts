@@ -3,6 +3,7 @@ import { RuntimeError, type SandboxSpec } from '../containers/container-runtime.
 import type { HostPorts } from '../containers/host-ports.js';
 import type { Owner } from '../containers/identity.js';
 import type { PodInterfaces } from '../containers/pod-interfaces.js';
+import type { ExternalPlugin } from './cni-config.js';
 import { PLUGIN_PID, writePlan } from './cni-plugin.js';
 import { isOnHostNetwork, type KnownSandbox } from './sandbox-config.js';
 
@@ -10,11 +11,8 @@ export interface NetworkPorts {
   /** Without `linkCommands`, the runtime's own CNI plug-in assigns addresses. */
   readonly interfaces?: PodInterfaces | undefined;
   readonly hostPorts?: HostPorts | undefined;
-  /**
-   * Set if the machine's installed CNI plug-in connects the pods. Receives its type, and returns why the node must not
-   * use it.
-   */
-  readonly checkExternalPlugin?: ((type: string | undefined) => string | undefined) | undefined;
+  /** Set if the machine's installed CNI plug-in connects the pods. */
+  readonly externalPlugin?: ExternalPlugin | undefined;
 }
 
 export const NO_NETWORK =
@@ -32,7 +30,7 @@ export class SandboxNetwork {
 
   /** Whether sandboxes are connected by Troupe's own CNI plug-in. */
   get isOwn(): boolean {
-    return !this.ports.checkExternalPlugin && this.ports.interfaces?.linkCommands !== undefined;
+    return !this.ports.externalPlugin && this.ports.interfaces?.linkCommands !== undefined;
   }
 
   /** Runs `create` with the new sandbox's addresses, if the agent assigns them. They are released if it fails. */

@@ -17,6 +17,7 @@ import { ensureMachineSettings, ensureSourceValidation } from './machine-setting
 import { markOf } from './machines/peer-routes.js';
 import { hasTable, findExecutable } from './executables.js';
 import { type MachineRoute, machineRoutes, findOverlappingNetwork } from './machine-routes.js';
+import { openGatewayPorts } from './firewall/gateway-ports.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks, type PodLinksOptions } from './pod-links.js';
 import { gatewayOf } from '../../networking/services/pod-gateway.js';
@@ -133,6 +134,7 @@ export class NodeNetwork {
     this.#context = location;
     const onConflictsChanged = (taken: readonly string[]) => void (this.taken = taken);
     this.#follower = followServices({ ...options, feeds, location, rules, onConflictsChanged });
+    openGatewayPorts(feeds, location.addresses, firewall);
     const reportBridged = ({ size }: ReadonlySet<string>) => void firewall.update({ hasBridgedPods: size > 0 });
     reportBridged(this.links.bridged);
     this.links.onBridged = (addresses) => {

@@ -1,5 +1,5 @@
 /** Manages one pod's sandbox. It is created before the containers, recreated if it dies, and removed with the pod. */
-import { describeUnusedPlugin, installsCniPlugin } from '../../networking/services/network-plugin.js';
+import { cniAnnotationsOf, describeUnusedPlugin, installsCniPlugin } from '../../networking/services/network-plugin.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../cgroups/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
@@ -14,6 +14,7 @@ import type { PodServices } from './pod-services.js';
 export class PodSandbox {
   /** The IDs of earlier sandboxes. They are stopped and are removed with the pod. */
   readonly #old: string[] = [];
+  #stoppedId: string | undefined;
 
   constructor(
     private readonly services: PodServices,
@@ -59,11 +60,21 @@ export class PodSandbox {
       this.services.event(pod, 'Warning', 'CNIPluginNotUsed', describeUnusedPlugin('this node'));
     const hostname = kernelNameOf(pod, this.services.clusterDomain);
     const seLinux = machine.hasSeLinux && { seLinux: seLinuxOptionsOf(pod) };
-    const spec = { ...sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler), ...seLinux };
+    const cni = machine.callsCniPlugins && { cniAnnotations: cniAnnotationsOf(pod) };
+    const spec = { ...sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler), ...seLinux, ...cni };
     // Frees the address for the new sandbox. The old one is removed with the pod.
-    if (before) await runtime.stopSandbox(before.id).catch(() => undefined);
+    const isFreed = !before || (await this.#tryStop(before));
     this.record.sandbox = await runtime.createSandbox(spec, () => !this.host.terminating);
     if (before) this.#old.push(before.id);
+    // After a reboot, a CNI plug-in may have become ready only between the two calls.
+    if (!isFreed && machine.callsCniPlugins) await this.#tryStop(before);
+  }
+
+  #tryStop({ id }: Sandbox): Promise<boolean> {
+    return this.services.runtime.stopSandbox(id).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Without this Event, a process that waits for a cluster DNS name would hang with no explanation. */
@@ -92,6 +103,13 @@ export class PodSandbox {
   async stop(sandbox: Sandbox): Promise<void> {
     await this.services.runtime.stopSandbox(sandbox.id);
     this.record.sandbox = { ...sandbox, running: false };
+    this.#stoppedId = sandbox.id;
+  }
+
+  /** A CNI plug-in keeps the address of a sandbox that has died, as in a reboot, until the sandbox is stopped. */
+  get mayHoldAddress(): boolean {
+    const { sandbox } = this.record;
+    return Boolean(this.services.machine.callsCniPlugins && sandbox && sandbox.id !== this.#stoppedId);
   }
 
   /** Removes the sandbox and those of earlier attempts. */

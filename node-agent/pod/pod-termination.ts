@@ -83,8 +83,10 @@ export class PodTermination {
     this.#areClaimsReleased = true;
   }
 
-  /** Releases the volumes of a pod that stays only for its logs, so that other pods can use them. */
+  /** Releases the address and the volumes of a pod that stays only for its logs, so that other pods can use them. */
   #release(): void {
+    if (this.sandbox.mayHoldAddress && !this.#isDeleted)
+      this.#runTask('sandbox', () => this.sandbox.stop(this.containers.record.sandbox!));
     if (!this.#isReleased && !this.#isDeleted)
       this.#runTask('volumes', async () => {
         await this.services.volumes.release(this.host.uid);

@@ -52,7 +52,7 @@ export function externalNetworkOf(
 export function findNetworkPluginProblem(flags: NetworkFlags, before?: ExternalNetworkChoice): string | undefined {
   if (!externalNetworkOf(flags, before)) {
     const [left] = Object.entries(networkPluginFlagValues(flags)).find(([, value]) => value === 'external') ?? [];
-    return left && `${left} external requires --network-plugin external: add that flag, or remove this one`;
+    return left && `${left} external requires --network-plugin external: add that flag, or use ${left} troupe`;
   }
   if (flags.runtime !== 'simulated' && !isCriRuntime(flags.runtime))
     return '--network-plugin external does not work with Docker, which never calls CNI plug-ins: use --runtime containerd, or --network-plugin troupe';
@@ -63,10 +63,10 @@ export function findNetworkPluginProblem(flags: NetworkFlags, before?: ExternalN
   return undefined;
 }
 
-/** The same for a machine of a fleet, whose settings are lists of values by flag. */
+/** The same for a machine of a fleet, whose settings are lists of values by flag. The default runtime fits any flags. */
 export function findSettingsPluginProblem(
   settings: Readonly<Record<string, readonly string[]>>,
-  runtime: string,
+  runtime = 'containerd',
 ): string | undefined {
   const last = (flag: string) => settings[flag]?.at(-1);
   const [networkPlugin, serviceProxy, networkPolicies] = networkPluginFlagNames.map(last) as (Provider | undefined)[];

@@ -4,11 +4,13 @@ import { Progress } from '../../server/process/progress.js';
 import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
 import { newestContainerd } from '../containerd/newest-containerd.js';
 import type { PlatformContext } from '../platforms/platform.js';
+import { checkChained } from './chained.js';
 import { checkSingleNode } from './single-node.js';
 import { checkTwoMachines } from './two-machines.js';
 
 const cases: Readonly<Record<string, (context: Omit<PlatformContext, 'note'>) => Promise<void>>> = {
   'single-node': async (context) => checkSingleNode(context, await newestContainerd(context)),
+  chained: checkChained,
   'two-machines': checkTwoMachines,
 };
 

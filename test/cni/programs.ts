@@ -1,40 +1,44 @@
 /** Fetches the reference CNI plug-ins, and builds Flannel and images under the names that its manifest uses. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { BusyboxOptions } from '../../node-agent/containers/busybox-archive.js';
 import { busyboxImage } from '../../node-agent/cri/import-images.js';
 import type { Progress } from '../../server/process/progress.js';
 import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
+import { goModuleDirectory, goProgram } from '../harness/go-program.js';
 import { cachedDirectory } from '../platforms/debian-root.js';
 
 const FLANNEL = 'github.com/flannel-io/flannel@v0.28.11';
 const PACKAGE = 'containernetworking-plugins';
+/** The last release of Debian whose package includes the plug-in `flannel`. It has version 0.4.0 of the specification. */
+const SUITE_WITH_FLANNEL = 'bullseye';
 const IPTABLES = '/usr/sbin/xtables-nft-multi';
 const buildDirectory = path.resolve(import.meta.dirname, '..', '..', 'cni-programs');
 
 /** Returns the directory of the plug-ins. */
-export async function referencePlugins(progress: Progress): Promise<string> {
-  const suite = machineSuite();
+export async function referencePlugins(progress: Progress, suite = machineSuite()): Promise<string> {
   if (suite === undefined) throw new Error('this check requires Debian');
   const directory = await cachedDirectory(`${suite}-${PACKAGE}`, (into) =>
-    progress.step(`Fetching ${PACKAGE}`, () => unpackPackage(into, { name: PACKAGE, suite, withDependencies: false })),
+    progress.step(`Fetching ${PACKAGE} from Debian ${suite}`, () =>
+      unpackPackage(into, { name: PACKAGE, suite, withDependencies: false }),
+    ),
   );
   return path.join(directory, 'usr/lib/cni');
 }
 
-const go = (cwd: string, ...args: readonly string[]): string =>
-  execFileSync('go', args, { cwd, encoding: 'utf8', stdio: 'pipe', env: { ...process.env, CGO_ENABLED: '0' } });
-
 /** Leaves out the UDP backend, which needs cgo, and that of Tencent's cloud, which is slow to compile. */
-function buildFlanneld(source: string): Buffer {
-  const [program, copy] = [path.join(buildDirectory, 'flanneld'), path.join(buildDirectory, 'flannel')];
+function buildProgram(source: string, name: string, directory: string): Buffer {
+  const [program, copy] = [path.join(buildDirectory, name), path.join(buildDirectory, 'flannel')];
   if (existsSync(program)) return readFileSync(program);
   rmSync(copy, { recursive: true, force: true });
   cpSync(source, copy, { recursive: true });
   const main = path.join(copy, 'main.go');
   writeFileSync(main, readFileSync(main, 'utf8').replaceAll(/^.*pkg\/backend\/(udp|tencentvpc)"\n/gm, ''));
-  go(copy, 'build', '-ldflags', '-s -w', '-o', program, '.');
+  goProgram(`cni-programs/${name}`, copy, directory, {
+    flags: ['-ldflags', '-s -w'],
+    kubernetesLibraries: { except: [] },
+  });
   return readFileSync(program);
 }
 
@@ -51,29 +55,24 @@ function iptablesFiles(): BusyboxOptions['files'] {
   ]);
 }
 
-/** Stands in for Flannel's own CNI plug-in, a separate project that likewise calls `bridge` with flanneld's subnet. */
-const DELEGATE = `#!/bin/sh
-. /run/flannel/subnet.env
-exec /opt/cni/bin/bridge << END
-{"cniVersion": "1.0.0", "name": "cbr0", "type": "bridge", "mtu": $FLANNEL_MTU, "hairpinMode": true, "isDefaultGateway": true,
- "ipam": {"type": "host-local", "ranges": [[{"subnet": "\${FLANNEL_SUBNET%.*}.0/24"}]], "routes": [{"dst": "$FLANNEL_NETWORK"}]}}
-END
-`;
-
-/** Returns Flannel's unchanged manifest, and image archives for it. Requires Go. */
-export async function buildFlannel(): Promise<{ manifest: string; images: readonly Buffer[] }> {
-  mkdirSync(buildDirectory, { recursive: true });
-  const { Dir: source } = JSON.parse(go(buildDirectory, 'mod', 'download', '-json', FLANNEL)) as { Dir: string };
-  const manifest = path.join(source, 'Documentation', 'kube-flannel.yml');
-  const [plugin, daemon] = readFileSync(manifest, 'utf8').match(/(?<=image: )\S+/g)!;
+/** Returns Flannel's manifest, in which only `cniVersion` is lowered, and image archives for it. Requires Go. */
+export async function buildFlannel(progress: Progress): Promise<{ manifest: string; images: readonly Buffer[] }> {
+  const plugin = readFileSync(path.join(await referencePlugins(progress, SUITE_WITH_FLANNEL), 'flannel'));
+  progress.print('Building Flannel');
+  const source = goModuleDirectory(FLANNEL);
+  const manifest = readFileSync(path.join(source, 'Documentation', 'kube-flannel.yml'), 'utf8');
+  const [pluginImage, daemonImage] = manifest.match(/(?<=image: )\S+/g)!;
   const files = {
     ...iptablesFiles(),
-    '/opt/bin/flanneld': executable(buildFlanneld(source)),
-    '/opt/bin/install-conf': executable('#!/bin/sh\nexec cp "$1" "$2"\n'),
+    '/opt/bin/flanneld': executable(buildProgram(source, 'flanneld', '.')),
+    '/opt/bin/install-conf': executable(buildProgram(source, 'install-conf', './cmd/install_conf')),
   };
   const images = [
-    busyboxImage(plugin, { files: { '/flannel': executable(DELEGATE) } }),
-    busyboxImage(daemon!, { files }),
+    busyboxImage(pluginImage, { files: { '/flannel': executable(plugin) } }),
+    busyboxImage(daemonImage!, { files }),
   ];
-  return { manifest, images: await Promise.all(images) };
+  return {
+    manifest: manifest.replace('"cniVersion": "1.0.0"', '"cniVersion": "0.3.1"'),
+    images: await Promise.all(images),
+  };
 }

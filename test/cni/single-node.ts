@@ -1,30 +1,28 @@
 /** `troupe up` with an external network whose addresses are outside the node's pod CIDR, as Calico's are. */
 import assert from 'node:assert/strict';
-import path from 'node:path';
-import { startBareMachine } from '../containerd/bare-machine.js';
-import { importTestImage } from '../containerd/containerd-case.js';
+import { spawn } from 'node:child_process';
+import { goProgram } from '../harness/go-program.js';
 import { until } from '../harness/kubectl-session.js';
-import { runTroupe, startTroupe } from '../harness/troupe-process.js';
+import { runTroupe } from '../harness/troupe-process.js';
 import type { PlatformContext } from '../platforms/platform.js';
-import { INSTALL_PLUGINS, referenceConfig, WRITE_CONFIG } from './cni-machine.js';
-import { referencePlugins } from './programs.js';
-import { onlyFrom, podOn, runTrafficJob, untilCondition } from './traffic-job.js';
+import { referenceConfig, startCniMachine, WRITE_CONFIG } from './cni-machine.js';
+import { expectAnswers, onlyFrom, podOn, runTrafficJob, untilCondition } from './traffic-job.js';
 
-const SUBNET = '172.29.0.0/24';
+const SUBNET = ['172.29.0.0/24'];
+/** It leaves the kernel's settings alone, of which some are not the machine's own. */
+const KUBE_PROXY_FLAGS = ['--proxy-mode=nftables', '--conntrack-max-per-core=0', '--oom-score-adj=0'];
 
 /** `setUp` may cover the machine's containerd with another. */
 export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, setUp = ''): Promise<void> {
   const { progress } = context;
-  const machine = await startBareMachine(setUp);
-  context.teardown(() => machine.stop());
-  await machine.sh(`mount -t tmpfs tmpfs /var/lib; ${INSTALL_PLUGINS}`, await referencePlugins(progress));
-  const [data, as] = [path.join(machine.directory, 'data'), { entering: machine.entering }];
-  const up = (...flags: string[]) =>
-    startTroupe(context, { runtime: 'containerd', data, as, flags, api: '0.0.0.0:6443' });
-  const troupe = await progress.step('troupe up', () => up('--network-plugin', 'external'));
-  await importTestImage(troupe, machine.directory);
+  progress.print('Building kube-proxy');
+  const kubeProxy = goProgram('kube-proxy', 'test/oracle/kubernetes/go', 'k8s.io/kubernetes/cmd/kube-proxy');
+  const { machine, troupe, node, up, data, as } = await startCniMachine(
+    context,
+    ['--network-plugin', 'external'],
+    setUp,
+  );
   const k = troupe.kubectl;
-  const node = await k.ok('get nodes -o jsonpath={.items[0].metadata.name}');
 
   await progress.step('Without a plug-in, only pods on the host network start, and they reach the API', async () => {
     await untilCondition(k, node, 'Ready', /NetworkReady=false/);
@@ -59,20 +57,32 @@ export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, se
     await troupe.stop();
     await assert.rejects(up('--network-plugin', 'troupe'), /cannot change the network plug-in while pods run/);
   });
-  await progress.step('Services and policies can be left to the plug-in', async () => {
-    const again = await up('--service-proxy', 'external', '--network-policies', 'external');
-    await untilCondition(again.kubectl, node, 'ServicesRouted', /does not route/);
-    const { stderr } = await again.kubectl.run('create -f -', { input: JSON.stringify(onlyFrom('far')) });
+  const again = await progress.step('Services and policies are no longer handled by Troupe', async () => {
+    const started = await up('--service-proxy', 'external', '--network-policies', 'external');
+    await untilCondition(started.kubectl, node, 'ServicesRouted', /does not route/);
+    const { stderr } = await started.kubectl.run('create -f -', { input: JSON.stringify(onlyFrom('far')) });
     assert.match(stderr, /only if the CNI plug-in does that/);
     await until(
       () => machine.sh('/usr/sbin/nft list ruleset'),
       (rules) => !/chain inside|-policies/.test(rules),
     );
-    assert.match(
-      await again.kubectl.ok('exec client -- nslookup far.default.svc.cluster.local'),
-      /Name:.*\sAddress: 10\./,
-    );
+    const { stdout } = await runTroupe(['network', 'trace', 'client', 'far', '--kubeconfig', started.kubeconfig], as);
+    assert.match(stdout, /leaves Services to another proxy.*only if the CNI plug-in/s);
+    return started;
   });
+  const inClient = (script: string) => again.kubectl.ok(['exec', 'client', '--', 'sh', '-c', script]);
+  assert.match(await inClient('nslookup far.default.svc.cluster.local'), /Name:.*\sAddress: 10\./);
+  await expectAnswers(inClient, { far: 'nobody' });
+  if (kubeProxy === undefined) progress.print('Skipped kube-proxy, because Go is not installed.');
+  else
+    await progress.step('kube-proxy routes Services, DNS and the API', async () => {
+      const [nsenter, ...args] = [...machine.entering, kubeProxy, ...KUBE_PROXY_FLAGS];
+      const flags = [`--kubeconfig=${again.kubeconfig}`, `--hostname-override=${node}`];
+      const proxy = spawn(nsenter!, [...args, ...flags], { stdio: 'ignore' });
+      context.teardown(() => proxy.kill());
+      await expectAnswers(inClient, { far: 'far', client: 'client' });
+      await inClient('nc -w 10 kubernetes 443 < /dev/null');
+    });
   await progress.step('troupe down finishes although the plug-in fails', async () => {
     await machine.sh('ln -sf /bin/false /opt/cni/bin/ptp');
     const { stdout, stderr } = await runTroupe(['down', '--data', data], as);

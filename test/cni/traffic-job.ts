@@ -4,7 +4,7 @@ import type { Progress } from '../../server/process/progress.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 
-const DEADLINE_MS = 120_000;
+export const DEADLINE_MS = 120_000;
 const [HOST_PORT, NODE_PORT] = [8090, 30_080];
 
 /** It answers with its name, and at /cgi-bin/peer with the client's address. */
@@ -12,7 +12,7 @@ const SERVE = `mkdir -p /www/cgi-bin; hostname > /www/index.html
 printf '#!/bin/sh\\necho\\necho $REMOTE_ADDR\\n' > /www/cgi-bin/peer; chmod +x /www/cgi-bin/peer
 exec httpd -f -p 0.0.0.0:8080 -h /www`;
 
-export const podOn = (name: string, nodeName: string, container: object = {}, more: object = {}) => ({
+export const podOn = (name: string, nodeName: string | undefined, container: object = {}, more: object = {}) => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name, labels: { app: name } },
@@ -24,7 +24,7 @@ export const podOn = (name: string, nodeName: string, container: object = {}, mo
   },
 });
 
-const serviceOf = (name: string, nodePort?: number) => ({
+export const serviceOf = (name: string, nodePort?: number) => ({
   apiVersion: 'v1',
   kind: 'Service',
   metadata: { name },
@@ -60,7 +60,11 @@ export interface TrafficSetting {
 const fetchScript = (urls: readonly string[]) =>
   urls.map((url) => `busybox timeout 3 busybox wget -Y off -qO- http://${url} 2> /dev/null || echo nobody`).join('; ');
 
-async function expectAnswers(run: (script: string) => Promise<string>, wanted: Record<string, string>): Promise<void> {
+/** Waits until each URL gives this answer, or `nobody`. */
+export async function expectAnswers(
+  run: (script: string) => Promise<string>,
+  wanted: Record<string, string>,
+): Promise<void> {
   const expected = `${Object.values(wanted).join('\n')}\n`;
   await until(
     () => run(fetchScript(Object.keys(wanted))),

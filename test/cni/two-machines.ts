@@ -10,13 +10,13 @@ import type { Progress } from '../../server/process/progress.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { TEST_IMAGE } from '../harness/images.js';
-import { KubectlSession } from '../harness/kubectl-session.js';
+import { KubectlSession, until } from '../harness/kubectl-session.js';
 import { lastLogLines, mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { clientOf } from '../operations/scenario.js';
 import type { PlatformContext } from '../platforms/platform.js';
 import { INSTALL_PLUGINS, referenceConfig, WRITE_CONFIG } from './cni-machine.js';
 import { buildFlannel, referencePlugins } from './programs.js';
-import { runTrafficJob, type TrafficSetting, untilCondition } from './traffic-job.js';
+import { DEADLINE_MS, podOn, runTrafficJob, type TrafficSetting, untilCondition } from './traffic-job.js';
 
 const CONTAINERD = ['--runtime', 'containerd'];
 /** The one that Flannel's manifest expects. */
@@ -42,8 +42,12 @@ async function createCluster(lab: BareLab, progress: Progress): Promise<KubectlS
     await sh(machine, `${INSTALL_PLUGINS}; mount -t tmpfs tmpfs /var/log; mount --make-rshared /`, plugins);
   const flags = ['--network-plugin', 'external', '--cluster-cidr', CLUSTER_CIDR];
   assert.match((await runOn(m1, 'init', ...flags)).stderr, /does not work with Docker.*--runtime containerd/);
-  const token = parseJoinToken(
-    await progress.step('troupe init', () => mustRunOn(m1, 'init', ...flags, ...CONTAINERD)),
+  const printed = await progress.step('troupe init', () => mustRunOn(m1, 'init', ...flags, ...CONTAINERD));
+  assert.match(printed, /join troupe1\.\S+ --runtime containerd\n/);
+  const token = parseJoinToken(printed);
+  assert.match(
+    (await runOn(m2, 'join', token)).stderr,
+    /cluster's settings.*not work with Docker.*--runtime containerd/,
   );
   await progress.step('troupe join', () => mustRunOn(m2, 'join', token, ...CONTAINERD));
   await importImages(lab, [await busyboxImage(TEST_IMAGE)]);
@@ -58,7 +62,7 @@ async function withReferencePlugins(lab: BareLab, setting: TrafficSetting, progr
   const ranges = (await k.ok('get nodes -o jsonpath={..podCIDR}')).split(' ');
   assert.deepEqual(ranges, ['10.244.0.0/24', '10.244.1.0/24']);
   for (const [i, machine] of lab.machines.entries()) {
-    await sh(machine, WRITE_CONFIG, referenceConfig('bridge', ranges[i]!));
+    await sh(machine, WRITE_CONFIG, referenceConfig('bridge', [ranges[i]!]));
     await sh(machine, 'ip route add "$1" via "$2"', ranges[1 - i]!, lab.machines[1 - i]!.plan.address);
   }
   await k.ok('wait --for=condition=Ready nodes --all --timeout=120s');
@@ -70,12 +74,12 @@ async function withReferencePlugins(lab: BareLab, setting: TrafficSetting, progr
 
 async function withFlannel(lab: BareLab, setting: TrafficSetting, progress: Progress): Promise<void> {
   const k = setting.kubectl;
-  const { manifest, images } = await progress.step('Building Flannel', buildFlannel);
+  const { manifest, images } = await buildFlannel(progress);
   await importImages(lab, images);
   for (const node of setting.nodes) await untilCondition(k, node, 'Ready', /NetworkReady=false/);
   await progress.step("Flannel's manifest makes the nodes ready", async () => {
     const flannel = k.in('kube-flannel');
-    assert.doesNotMatch((await flannel.run(['apply', '-f', manifest])).stderr, /never called|error/i);
+    assert.doesNotMatch((await flannel.run('apply -f -', { input: manifest })).stderr, /never called|error/i);
     await flannel.ok('rollout status daemonset/kube-flannel-ds --timeout=240s');
     await k.ok('wait --for=condition=Ready nodes --all --timeout=120s');
   });
@@ -85,10 +89,21 @@ async function withFlannel(lab: BareLab, setting: TrafficSetting, progress: Prog
 }
 
 async function withDisagreeingNodes([m1]: readonly LabMachine[], k: KubectlSession): Promise<void> {
-  await mustRunOn(m1!, 'settings', 'set', '--machine', 'm2', '--network-plugin', 'troupe');
+  const change = ['settings', 'set', '--machine', 'm2', '--network-plugin', 'troupe'];
+  assert.match((await runOn(m1!, ...change)).stderr, /cannot be changed on m2.*kubectl drain/);
+  await k.ok('drain m2 --ignore-daemonsets --force');
+  await mustRunOn(m1!, ...change);
   await untilCondition(k, 'm1', 'DataPathReady', /pods cannot reach those on m2/);
   const { stdout } = await runOn(m1!, 'doctor');
   assert.match(stdout, /on m1, pods cannot reach those on m2.*same --network-plugin/s);
+  const volumes = [{ name: 'cni', hostPath: { path: '/etc/cni/net.d' } }];
+  const installer = podOn('installer', 'm2', { volumeMounts: [{ name: 'cni', mountPath: '/cni' }] }, { volumes });
+  assert.match((await k.run('create -f -', { input: JSON.stringify(installer) })).stderr, /never called on node m2:/);
+  await until(
+    () => k.ok('get events --field-selector involvedObject.name=installer'),
+    (events) => events.includes('CNIPluginNotUsed'),
+    DEADLINE_MS,
+  );
 }
 
 export async function checkTwoMachines({ progress, teardown }: Omit<PlatformContext, 'note'>): Promise<void> {

@@ -7,6 +7,7 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
+import { joinArgumentsOf } from '../../../fleet/settings/plugin-change.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { createJoinToken, type TokenOptions, tokenContextOf } from '../../../fleet/join/join-tokens.js';
@@ -63,8 +64,9 @@ export async function printJoinToken(
 }
 
 function createJoinCommand(records: FleetRecords, options: MachinesOptions, wanted: TokenOptions): Promise<string> {
-  const context = tokenContextOf(new FleetDirectory(options.fleet), records);
-  return createJoinToken(wanted, context, Date.now()).then((token) => commandLine('join', [token]));
+  const directory = new FleetDirectory(options.fleet);
+  const [context, more] = [tokenContextOf(directory, records), joinArgumentsOf(directory.readSettings().flags)];
+  return createJoinToken(wanted, context, Date.now()).then((token) => commandLine('join', [token, ...more]));
 }
 
 /** Prints a join command. Nothing changes until the new machine runs it. */

@@ -14,6 +14,7 @@ import { serviceRangeFeed } from '../../../schemas/messages/service-range-feed.j
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import { coveringRanges } from '../covering-ranges.js';
+import { openGatewayPorts } from '../firewall/gateway-ports.js';
 import { networksOfMachine } from '../machines/machine-networks.js';
 import { getNetworkStatus } from '../network-status.js';
 import { assertMachineFits, type NodeNetworkOptions, NoNetworkError, tableOf } from '../node-network.js';
@@ -21,7 +22,7 @@ import { followServices } from '../services/follow-services.js';
 import type { ServiceFollower } from '../services/service-follower.js';
 import { ExternalLinks } from './external-links.js';
 import { ExternalRules } from './external-rules.js';
-import { ensureExternalSettings, externalGatewayOf, filterBridges } from './external-settings.js';
+import { ensureExternalSettings, externalGatewayOf, loadBridgeFilter } from './external-settings.js';
 import { findDisagreement } from './plugin-problems.js';
 
 /** How long an address, route or table can stay missing. */
@@ -70,12 +71,11 @@ export class ExternalNetwork {
     const network = new ExternalNetwork(options, { [NETWORKS_ANNOTATION]: networksOfMachine(routes) });
     options.onApplied({ gateway: network.#gateway, services6 });
     try {
-      await network.#rules.prepare();
+      await Promise.all([network.#rules.prepare(), loadBridgeFilter(choice)]);
       await ensureExternalSettings({ ...options, gateway: network.#gateway }, choice);
     } catch (error) {
       throw new NoNetworkError((error as Error).message);
     }
-    if (choice.services === 'troupe' || choice.policies === 'troupe') await filterBridges();
     const unserved = choice.services === 'external' && { frontends: undefined, healthChecks: undefined };
     await options.firewall.update({ isMultiNode: false, ipvs: undefined, hasBridgedPods: true, ...unserved });
     return network;
@@ -95,6 +95,7 @@ export class ExternalNetwork {
     this.#ranges.onChange(() => this.#applyRanges());
     this.#applyRanges();
     const location = await resolveContext({ gateway: this.#gateway, hasIpv6: true });
+    openGatewayPorts(feeds, location.addresses, this.options.firewall);
     const ranges = this.options.isMultiNode ? feeds.subscribe(serviceRangeFeed) : undefined;
     const serve = () => this.#enqueue(() => this.#serve(feeds, location, ranges?.items.get(DEFAULT_SERVICE_CIDR)));
     void this.links.adopted.then(() => {

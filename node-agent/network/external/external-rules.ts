@@ -19,7 +19,7 @@ export class ExternalRules extends SwitchableRules {
     const noRange = { pods: '', podAddresses: [], gateway };
     const six = services6 === undefined ? undefined : { ...noRange, services: services6 };
     const config = { ...noRange, services, six, table: tableOf(clusterId), driver: 'nftables' } as const;
-    const text = externalTableText(config, choice.services === 'troupe');
+    const text = externalTableText(config, choice);
     const rules = new NftServiceRules(config, clock, logger, text);
     super(rules, { current: 'nftables', isOnTrial: false }, async () => rules);
     this.services6 = services6;

@@ -1,7 +1,7 @@
 /** The address, route and sysctls that Troupe needs on a machine whose pods a CNI plug-in connects. */
 import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
-import type { ExternalNetworkChoice } from '../../../networking/services/network-plugin.js';
+import { type ExternalNetworkChoice, usesTroupeRules } from '../../../networking/services/network-plugin.js';
 import { ipRangeText } from '../../../schemas/go/ip-address.js';
 import { textOf } from '../../cgroups/cgroup-tree.js';
 import { runExecutable } from '../executables.js';
@@ -21,10 +21,14 @@ export function externalGatewayOf(clusterId: string): string {
 export const areBridgesFiltered = (): boolean => BRIDGE_FILTERS.every((file) => textOf(file) === '1');
 
 /** Makes traffic between two pods on a bridge pass the node's rules. `areBridgesFiltered` shows a failure. */
-export async function filterBridges(): Promise<void> {
-  const ignore = () => {};
-  if (textOf(BRIDGE_FILTERS[0]!) === undefined) await runExecutable('modprobe', ['br_netfilter']).catch(ignore);
-  for (const file of BRIDGE_FILTERS) if (textOf(file) === '0') await writeFile(file, '1').catch(ignore);
+async function filterBridges(): Promise<void> {
+  for (const file of BRIDGE_FILTERS) if (textOf(file) === '0') await writeFile(file, '1').catch(() => {});
+}
+
+/** Call before `ensureExternalSettings`. `areBridgesFiltered` shows a failure. */
+export async function loadBridgeFilter(choice: ExternalNetworkChoice): Promise<void> {
+  if (usesTroupeRules(choice) && textOf(BRIDGE_FILTERS[0]!) === undefined)
+    await runExecutable('modprobe', ['br_netfilter']).catch(() => {});
 }
 
 /** Idempotent, and starts no process if nothing is missing. */
@@ -32,6 +36,7 @@ export async function ensureExternalSettings(
   { gateway, services }: { readonly gateway: string; readonly services: string },
   choice: ExternalNetworkChoice,
 ): Promise<void> {
+  if (usesTroupeRules(choice)) await filterBridges();
   // With the scope of the host, the kernel never picks it as the source of a packet to a pod.
   if (!hasAddress(gateway))
     await runExecutable('ip', ['addr', 'replace', `${gateway}/32`, 'dev', 'lo', 'scope', 'host']);

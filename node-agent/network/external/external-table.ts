@@ -2,6 +2,7 @@
  * Renders the nftables table of a node whose pods a CNI plug-in connects. It has the sets and maps of the usual table,
  * but knows pods only by their addresses in `bridged`, and leaves their outbound traffic to the plug-in. Pure.
  */
+import type { ExternalNetworkChoice } from '../../../networking/services/network-plugin.js';
 import { frontendOf, ruleFamilies } from '../services/rule-families.js';
 import { familiesOf, lookupChains, REFUSE_CHAIN, type RuleTableConfig, setsText } from '../services/rule-table.js';
 
@@ -15,12 +16,19 @@ const protectionChains = ({ gateway }: RuleTableConfig): string => `chain only_p
     iifname != "lo" ip daddr 127.0.0.0/8 drop
   }`;
 
+/** Pods on one bridge could reach each other at their link-local IPv6 addresses, which policies do not cover. */
+const LINK_LOCAL_CHAIN = `chain link_local {
+    type filter hook forward priority -6
+    iifname "cni*" meta l4proto != ipv6-icmp ip6 saddr fe80::/10 drop
+    iifname "cni*" meta l4proto != ipv6-icmp ip6 daddr fe80::/10 drop
+  }`;
+
 /** A pod that reaches itself through a Service or a host port would drop a packet with its own source address. */
 const hairpinRules = Object.values(ruleFamilies).map(
   ({ ip, digit }) => `ct status dnat ${ip} saddr . ${ip} daddr @itself${digit} masquerade`,
 );
 
-export function externalTableText(config: RuleTableConfig, routesServices: boolean): string {
+export function externalTableText(config: RuleTableConfig, choice: ExternalNetworkChoice): string {
   const families = familiesOf(config);
   return `table inet ${config.table} {
   set asked { type mark; }
@@ -30,7 +38,8 @@ export function externalTableText(config: RuleTableConfig, routesServices: boole
     type nat hook postrouting priority srcnat - 1
     ${hairpinRules.slice(0, families.length).join('\n    ')}
   }
-  ${routesServices ? serviceChains(config) : ''}
+  ${choice.policies === 'troupe' ? LINK_LOCAL_CHAIN : ''}
+  ${choice.services === 'troupe' ? serviceChains(config) : ''}
 }`;
 }
 

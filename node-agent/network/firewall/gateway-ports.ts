@@ -1,8 +1,10 @@
 /** Finds the ports at which the gateway of multi-cluster Services listens on this node. It checks its clients itself. */
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
-import type { EndpointSliceItem } from '../../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed, type EndpointSliceItem } from '../../../schemas/messages/service-feeds.js';
 import { GATEWAY_KEY, gatewayPorts } from '../../../schemas/multicluster/multicluster-service.js';
+import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
+import type { NodeFirewall } from './node-firewall.js';
 import type { ExposedFrontend } from './node-rules.js';
 
 function listenersOf(slice: EndpointSliceItem | undefined, own: readonly string[]): ExposedFrontend[] {
@@ -37,3 +39,11 @@ export function followGatewayPorts(
   slices.onChange(update);
   update(slices.items.keys());
 }
+
+/** Keeps those ports open in the machine's firewall. */
+export const openGatewayPorts = (
+  feeds: Pick<FeedSubscriptions, 'subscribe'>,
+  addresses: readonly string[],
+  firewall: Pick<NodeFirewall, 'update'>,
+): void =>
+  followGatewayPorts(feeds.subscribe(endpointSliceFeed), addresses, (gateway) => void firewall.update({ gateway }));

@@ -13,6 +13,9 @@ import type { HeldAddress } from './policy-rules.js';
 
 const families = Object.values(ruleFamilies);
 
+/** Pods on a CNI plug-in's bridge need it to reach each other at all. A routed packet has a lower hop limit. */
+const NEIGHBOR_DISCOVERY = 'icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } ip6 hoplimit 255 accept';
+
 /** Regardless of policies, the machine can reach its own pods, as probes require, and a pod can reach itself. */
 export const tableText = (table: string): string => `table inet ${table} {
   set asked { type mark; }
@@ -21,12 +24,14 @@ export const tableText = (table: string): string => `table inet ${table} {
     type filter hook postrouting priority srcnat - 11
     ct direction reply accept
     ct state related accept
+    ${NEIGHBOR_DISCOVERY}
     ${families.flatMap(({ digit, ip }) => [toItself(digit), `${ip} saddr vmap @from${digit}`]).join('\n    ')}
   }
   chain entering {
     type filter hook postrouting priority srcnat - 10
     ct direction reply accept
     ct state related accept
+    ${NEIGHBOR_DISCOVERY}
     fib saddr type local accept
     ${families.flatMap(({ digit, ip }) => [toItself(digit), `${ip} daddr vmap @to${digit}`]).join('\n    ')}
   }

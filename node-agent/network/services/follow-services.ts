@@ -1,9 +1,7 @@
 /** Keeps a node's Service rules, health checks, load balancer addresses and firewall in step with the control plane. */
 import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
-import { endpointSliceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { announceOnDemand } from '../balancers/announce-on-demand.js';
-import { followGatewayPorts } from '../firewall/gateway-ports.js';
 import type { NodeFirewall } from '../firewall/node-firewall.js';
 import { HealthChecks } from './health-checks.js';
 import { listeningPorts } from './listening-ports.js';
@@ -20,7 +18,7 @@ interface Dependencies extends Pick<ServiceFollowerDependencies, 'rules' | 'cloc
 }
 
 export function followServices(deps: Dependencies): ServiceFollower {
-  const { feeds, location, firewall, onConflictsChanged } = deps;
+  const { location, firewall, onConflictsChanged } = deps;
   const { addresses } = location;
   const onChange = (): void => void firewall.update({ healthChecks: checks.endpoints });
   const checks = new HealthChecks({ ...deps, onChange });
@@ -32,7 +30,6 @@ export function followServices(deps: Dependencies): ServiceFollower {
     onExposed: (frontends) => void firewall.update({ frontends, healthChecks: checks.endpoints }),
     flows: new StaleFlows(deps.clock, deps.logger),
   });
-  followGatewayPorts(feeds.subscribe(endpointSliceFeed), addresses, (gateway) => void firewall.update({ gateway }));
   announceOnDemand(deps);
   return follower;
 }

@@ -91,7 +91,8 @@ export function containerdConfig(settings: ContainerdSettings): string {
       {
         sandbox_image: has('2') ? undefined : SANDBOX_IMAGE,
         restrict_oom_score_adj: !canLowerOomScore,
-        netns_mounts_under_state_dir: true,
+        // The daemons of Multus, Cilium and Istio look for the pods' network namespaces in /run/netns.
+        netns_mounts_under_state_dir: !settings.isNetworkExternal,
         // As in Docker and in containerd 2.
         enable_unprivileged_ports: true,
         enable_unprivileged_icmp: true,

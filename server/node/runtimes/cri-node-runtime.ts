@@ -24,7 +24,8 @@ export async function openCriRuntime(
   const warn = (what: string) => (error: Error) => logger.warn({ error: error.message }, what);
   preparePodSlices().catch(warn('failed to stop the systemd slices of deleted pods'));
   const revive = async () => containerd?.start().catch(warn('failed to restart containerd'));
-  const checkExternalPlugin = external && (await pluginCheckOf(external));
+  const restartRuntime = containerd && (() => containerd.restart().catch(warn('failed to restart containerd')));
+  const externalPlugin = external && { findProblem: await pluginCheckOf(external), restartRuntime };
   return {
     hasLocalSocket: true,
     usesSystemLogs: true,
@@ -32,7 +33,7 @@ export async function openCriRuntime(
     openDriver(deps) {
       if (containerd && !deps.interfaces && !external)
         progress.print('Without Service routing (--network on), only hostNetwork pods can run in containerd.');
-      return new CriRuntime({ ...deps, ...options, revive, checkExternalPlugin });
+      return new CriRuntime({ ...deps, ...options, revive, externalPlugin });
     },
     stop: () => {},
   };
@@ -43,5 +44,5 @@ async function pluginCheckOf(choice: ExternalNetworkChoice) {
     import('../../../node-agent/network/external/plugin-problems.js'),
     import('../../../node-agent/network/external/external-settings.js'),
   ]);
-  return (type: string | undefined) => findPluginProblem(type, choice, areBridgesFiltered);
+  return (chain: readonly string[]) => findPluginProblem(chain, choice, areBridgesFiltered);
 }

@@ -65,6 +65,12 @@ export class OwnContainerd {
     }
   }
 
+  /** Containers keep running. Throws a one-line Error. */
+  async restart(): Promise<void> {
+    await this.#stopProcess();
+    await this.start();
+  }
+
   /** Call this once its containers are removed. Images stay. Idempotent. */
   async stop(): Promise<void> {
     await this.#stopProcess();

@@ -12,6 +12,8 @@ import { fleetPorts } from '../../../../fleet/install/init.js';
 import { settingHashes, findSettingsMismatch, workerSettings } from '../../../../fleet/settings/join-settings.js';
 import { nodePatch } from '../../../../fleet/settings/machine-settings.js';
 import { processSettings, withoutFiles } from '../../../../fleet/settings/process-settings.js';
+import { pluginChangeProblems } from '../../../../fleet/settings/plugin-change.js';
+import type { Node } from '../../../../schemas/meta/object.js';
 import { changeProblems } from '../../../../fleet/settings/setting-changes.js';
 import { embedFiles } from '../../../../fleet/settings/setting-files.js';
 import { settingsCredential } from '../../../../fleet/settings/settings-client.js';
@@ -136,6 +138,27 @@ test('a CIDR cannot be changed, and a flag that its process persists cannot be u
   for (const flag of ['--network', '--service-driver', ...edgeFlags])
     t.regex(problems({ [flag]: ['x'] }, {}), /cannot be unset/);
   t.is(problems({ '--rebalance': [], '--edge': ['on'] }, { '--edge': ['off'] }), '');
+});
+
+test('the network plug-in changes only on drained nodes without Docker, and only to flags that fit together', (t) => {
+  const node = (name: string, runtime: string, unschedulable: boolean) =>
+    ({
+      metadata: { name },
+      spec: { unschedulable },
+      status: { nodeInfo: { containerRuntimeVersion: `${runtime}://1` } },
+    }) as Node;
+  const nodes = [
+    node('a', 'docker', true),
+    node('b', 'containerd', false),
+    node('c', 'containerd', true),
+    node('d', 'simulated', false),
+  ];
+  const external = { '--network-plugin': ['external'] };
+  t.regex(pluginChangeProblems(nodes, external).join('\n'), /^.* on a: Docker.*\n.* on b: .*kubectl drain.*$/);
+  t.deepEqual(pluginChangeProblems(nodes, { '--network-plugin': ['troupe'] }), []);
+  const problems = (flags: SettingValues['flags']) => changeProblems(withoutFiles(), withoutFiles(flags), 1).join();
+  t.regex(problems({ '--network-policies': ['external'] }), /requires --network-plugin external/);
+  t.is(problems({ ...external, '--network-policies': ['external'] }), '');
 });
 
 test('an encryption key can be used for writes only after all control-plane nodes can read with it', (t) => {

@@ -1,37 +1,37 @@
 import test from 'ava';
 import { dataPathLines, PLUGIN_NOT_TESTED, toDataPathCondition } from '../../../../networking/services/data-path.js';
 import { takenPortsOf, toServicesCondition } from '../../../../networking/services/node-network-condition.js';
-import { mainPluginOf } from '../../../../node-agent/cri/cni-config.js';
+import { pluginChainOf } from '../../../../node-agent/cri/cni-chain.js';
 import { ExternalLinks } from '../../../../node-agent/network/external/external-links.js';
 import { findDisagreement, findPluginProblem } from '../../../../node-agent/network/external/plugin-problems.js';
 import { PLUGIN_ANNOTATION } from '../../../../schemas/addresses/pod-ranges.js';
 import type { Node } from '../../../../schemas/meta/object.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
-test('the main plug-in is found behind Flannel and Multus', (t) => {
+test('the plug-ins are found behind Flannel and Multus', (t) => {
   const flannel = { plugins: [{ type: 'flannel', delegate: { hairpinMode: true } }, { type: 'portmap' }] };
-  const configs = [
-    flannel,
-    { type: 'flannel', delegate: { type: 'ipvlan' } },
-    { type: 'multus', delegates: [flannel] },
-  ];
-  t.deepEqual(
-    configs.map((config) => mainPluginOf(JSON.stringify(config))),
-    ['bridge', 'ipvlan', 'bridge'],
-  );
-  for (const text of [undefined, '{', 'null', '{"plugins": [null]}', '{"type": 1}'])
-    t.is(mainPluginOf(text), undefined);
+  const shim = (name: string) => ({ type: 'multus-shim', clusterNetwork: `/host/etc/cni/net.d/${name}` });
+  const files: Record<string, object> = { '10.conflist': flannel, '00.conf': shim('00.conf') };
+  const chainOf = (config: unknown) => pluginChainOf(JSON.stringify(config), (name) => JSON.stringify(files[name]));
+  for (const config of [flannel, { type: 'multus', delegates: [flannel] }, shim('10.conflist')])
+    t.deepEqual(chainOf(config), ['bridge', 'portmap']);
+  t.deepEqual(chainOf({ type: 'flannel', delegate: { type: 'ipvlan' } }), ['ipvlan']);
+  t.deepEqual(chainOf({ type: 'bridge', vlan: 7 }), ['bridge with a VLAN']);
+  const named = { type: 'multus', clusterNetwork: 'attachment', delegates: [flannel] };
+  for (const config of [undefined, null, { plugins: [null] }, { type: 1 }, shim('00.conf'), shim('absent'), named])
+    t.deepEqual(chainOf(config), ['']);
 });
 
 test('a plug-in whose traffic would bypass the rules of Troupe is refused', (t) => {
-  const problem = (plugin: string | undefined, policies: 'troupe' | 'external', isFiltered = true) =>
-    findPluginProblem(plugin, { services: 'troupe', policies }, () => isFiltered);
+  const problem = (chain: string, policies: 'troupe' | 'external', isFiltered = true) =>
+    findPluginProblem(chain.split(' '), { services: 'troupe', policies }, () => isFiltered);
   t.deepEqual(
-    [problem('bridge', 'troupe'), problem('ptp', 'troupe', false), problem('cilium-cni', 'external')],
+    [problem('bridge portmap istio-cni', 'troupe'), problem('ptp', 'troupe', false), problem('cilium-cni', 'external')],
     [undefined, undefined, undefined],
   );
-  t.regex(problem('cilium-cni', 'troupe')!, /"cilium-cni".*--network-policies external/);
-  t.regex(problem(undefined, 'troupe')!, /an unknown CNI plug-in/);
+  for (const chain of ['cilium-cni', 'ptp portmap cilium-cni'])
+    t.regex(problem(chain, 'troupe')!, /"cilium-cni".*--network-policies external/);
+  for (const chain of ['', 'ptp ']) t.regex(problem(chain, 'troupe')!, /an unknown CNI plug-in/);
   t.regex(problem('bridge', 'external', false)!, /br_netfilter/);
 });
 

@@ -148,6 +148,17 @@ const cases: readonly Case[] = [
     remedy: /NetworkUnavailable/,
   },
   {
+    title: 'a node that leaves Services and policies to its CNI plug-in',
+    changes: {
+      node: undefined,
+      nodeGap: 'external',
+      policies: { ...withPolicies({ closed: ofWeb }).policies, delegatedAt: ['a'] },
+    },
+    outcome: 'no answer',
+    says: /not allowed by any rule, but blocked only if the CNI plug-in of node a enforces/,
+    remedy: /needs an ingress rule/,
+  },
+  {
     title: 'a simulated node',
     changes: { node: undefined, nodeGap: 'simulated' },
     outcome: 'may connect',
