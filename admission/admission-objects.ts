@@ -1,9 +1,9 @@
-/** The webhook configurations, policies or bindings of one type: first those from manifests, then those from the API. */
+/** The webhook configurations, policies or bindings of one type, from the API or from manifests. */
 import type { ResourceCaches } from '../runtime/views/resource-cache.js';
 import type { WriteKind } from '../runtime/writes/admission-plugin.js';
 import { ADMISSION_GROUP } from '../schemas/kinds/admission/webhook-configuration.js';
 import type { KubeObject } from '../schemas/meta/object.js';
-import { type DerivedValue, watchObjects } from './derived-value.js';
+import { watchObjects } from './derived-value.js';
 
 const NONE: readonly never[] = [];
 
@@ -14,34 +14,29 @@ export interface StaticManifests {
   onChange(listener: () => void): void;
 }
 
-export class AdmissionObjects<T extends KubeObject> {
-  readonly #stored: DerivedValue<readonly T[]>;
+export interface AdmissionObjects<T extends KubeObject> {
+  /** The objects that apply to such a write, or undefined while they are loading. */
+  currentFor(write: WriteKind): readonly T[] | undefined;
+  loadFor(write: WriteKind): Promise<readonly T[]>;
+  onChange(listener: () => void): void;
+}
 
-  constructor(
-    caches: ResourceCaches,
-    private readonly type: string,
-    private readonly manifests: StaticManifests | undefined,
-  ) {
-    this.#stored = watchObjects(caches, type);
+/** Returns the objects in `manifests` if that is given, and otherwise those in the API. */
+export function admissionObjects<T extends KubeObject>(
+  caches: ResourceCaches,
+  type: string,
+  manifests: StaticManifests | undefined,
+): AdmissionObjects<T> {
+  if (manifests) {
+    const currentFor = () => (manifests.of(type) ?? NONE) as readonly T[];
+    return { currentFor, loadFor: async () => currentFor(), onChange: (listener) => manifests.onChange(listener) };
   }
-
-  get fromManifests(): readonly T[] {
-    return (this.manifests?.of(this.type) ?? NONE) as readonly T[];
-  }
-
-  /** The API's objects that apply to such a write, or undefined while they are loading. */
-  storedFor(write: WriteKind): readonly T[] | undefined {
-    return isOwnGroup(write) ? NONE : this.#stored.current;
-  }
-
-  async loadFor(write: WriteKind): Promise<readonly T[]> {
-    return isOwnGroup(write) ? NONE : this.#stored.load();
-  }
-
-  onChange(listener: () => void): void {
-    this.#stored.onChange(listener);
-    this.manifests?.onChange(listener);
-  }
+  const stored = watchObjects<T>(caches, type);
+  return {
+    currentFor: (write) => (isOwnGroup(write) ? NONE : stored.current),
+    loadFor: async (write) => (isOwnGroup(write) ? NONE : stored.load()),
+    onChange: (listener) => stored.onChange(listener),
+  };
 }
 
 /**

@@ -20,6 +20,7 @@ import { defaultPriorityClass } from './plugins/default-priority-class.js';
 import { defaultStorageClass } from './plugins/default-storage-class.js';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
 import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
+import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
@@ -52,6 +53,7 @@ import { validatingAdmissionWebhook } from './plugins/validating-admission-webho
 import { whenEnforced } from './plugins/when-enforced.js';
 import type { DenialReport } from '../runtime/writes/denial-report.js';
 import type { Asks } from '../runtime/writes/resource-client.js';
+import type { StaticManifests } from './admission-objects.js';
 import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
 import { WebhookCaller } from './webhooks/webhook-caller.js';
 
@@ -77,7 +79,11 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
   const webhooks = new WebhookCaller(deps);
   const rehearsal = deps.denials && new PluginDryRun(deps.denials);
   const enforced = (plugin: AdmissionPlugin) => whenEnforced(lookup, plugin, rehearsal);
-  const manifests = choice?.manifests;
+  /** The objects from files run first, in a plugin of their own, which no write to the API can turn off. */
+  const external = (create: (manifests?: StaticManifests) => AdmissionPlugin): AdmissionPlugin[] => {
+    const fromFiles = choice?.manifests && create(choice.manifests);
+    return [...(fromFiles ? [{ ...fromFiles, name: `Static${fromFiles.name}` }] : []), enforced(create())];
+  };
   const all = [
     namespaceLifecycle,
     federatedNamespaces(authorizer),
@@ -105,16 +111,17 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     podTopologyLabels(lookup),
     nodeDeclaredFeatureValidator(lookup),
     podResizeValidator(lookup),
+    olderAgentCheck(lookup),
     deviceAdminAccess(lookup),
     claimStatusPermissions(authorizer),
     unlessFederated(lookup, unenforcedPolicyWarning(lookup)),
     unlessFederated(lookup, unservedIngressWarning(lookup)),
     unlessFederated(lookup, unusedCniWarning(lookup)),
     droppedSourceWarning,
-    enforced(mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
-    enforced(mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
-    enforced(validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
-    enforced(validatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
+    ...external((manifests) => mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
+    ...external((manifests) => mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
+    ...external((manifests) => validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
+    ...external((manifests) => validatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
     serviceAllocation(caches, random),
     disruptionBudgets(caches, clock),
     enforced(resourceQuotaPlugin(caches, asks, choice?.limitedResources)),

@@ -7,7 +7,7 @@ import type {
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { AdmissionObjects, type StaticManifests } from '../admission-objects.js';
+import { type AdmissionObjects, admissionObjects, type StaticManifests } from '../admission-objects.js';
 import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
 import type { WriteKind } from '../../runtime/writes/admission-plugin.js';
 
@@ -32,7 +32,6 @@ export interface BoundPolicy<P, B> {
   readonly bindings: readonly B[];
 }
 
-/** A binding from a manifest refers to a policy from a manifest, and one from the API to a policy from the API. */
 function joinBindings<P extends Policy, B extends Binding>(policies: readonly P[], bindings: readonly B[]) {
   const byPolicy = Map.groupBy(bindings, ({ spec }) => spec.policyName);
   return policies.flatMap((policy): BoundPolicy<P, B>[] => {
@@ -44,7 +43,7 @@ function joinBindings<P extends Policy, B extends Binding>(policies: readonly P[
 export class BoundPolicies<P extends Policy, B extends Binding> {
   readonly #policies: AdmissionObjects<P>;
   readonly #bindings: AdmissionObjects<B>;
-  /** By the API's policies that apply. Computed on demand and cleared on every change. */
+  /** By the policies that apply. Computed on demand and cleared on every change. */
   readonly #bound = new Map<readonly P[], readonly BoundPolicy<P, B>[]>();
 
   constructor(
@@ -53,8 +52,8 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
     types: { readonly policies: string; readonly bindings: string },
     manifests: StaticManifests | undefined,
   ) {
-    this.#policies = new AdmissionObjects(caches, types.policies, manifests);
-    this.#bindings = new AdmissionObjects(caches, types.bindings, manifests);
+    this.#policies = admissionObjects(caches, types.policies, manifests);
+    this.#bindings = admissionObjects(caches, types.bindings, manifests);
     this.onChange(() => this.#bound.clear());
   }
 
@@ -69,9 +68,9 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
   mayMatch(write: WriteKind): boolean {
     const versions = this.kinds.versionsOf(write.definition.type);
     if (isExemptFromRules(write.definition, versions)) return false;
-    const [policies, bindings] = [this.#policies.storedFor(write), this.#bindings.storedFor(write)];
+    const [policies, bindings] = [this.#policies.currentFor(write), this.#bindings.currentFor(write)];
     if (!policies || !bindings) return true;
-    return this.#withManifests(policies, bindings).some(({ policy: { spec } }) => {
+    return this.#join(policies, bindings).some(({ policy: { spec } }) => {
       const { resourceRules: rules, matchPolicy } = spec.matchConstraints ?? {};
       return findMatchingVersion({ rules, matchPolicy }, write, versions) !== undefined;
     });
@@ -79,15 +78,12 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
 
   async all(write: WriteKind): Promise<readonly BoundPolicy<P, B>[]> {
     const [policies, bindings] = await Promise.all([this.#policies.loadFor(write), this.#bindings.loadFor(write)]);
-    return this.#withManifests(policies, bindings);
+    return this.#join(policies, bindings);
   }
 
-  #withManifests(policies: readonly P[], bindings: readonly B[]): readonly BoundPolicy<P, B>[] {
+  #join(policies: readonly P[], bindings: readonly B[]): readonly BoundPolicy<P, B>[] {
     let bound = this.#bound.get(policies);
-    if (!bound) {
-      const fromManifests = joinBindings(this.#policies.fromManifests, this.#bindings.fromManifests);
-      this.#bound.set(policies, (bound = [...fromManifests, ...joinBindings(policies, bindings)]));
-    }
+    if (!bound) this.#bound.set(policies, (bound = joinBindings(policies, bindings)));
     return bound;
   }
 }

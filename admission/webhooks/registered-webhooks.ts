@@ -1,8 +1,8 @@
-/** The mutating or the validating webhooks, in call order, which is by origin and then by name. */
+/** The mutating or the validating webhooks, in call order, which is by configuration name. */
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
-import { AdmissionObjects, type StaticManifests } from '../admission-objects.js';
+import { type AdmissionObjects, admissionObjects, type StaticManifests } from '../admission-objects.js';
 import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
 import { matchesSelectors } from '../matching/match-selectors.js';
 import type { AdmissionRequest, WriteKind } from '../../runtime/writes/admission-plugin.js';
@@ -24,14 +24,14 @@ export class RegisteredWebhooks {
     private readonly deps: WebhookRegistryDependencies,
     type: string,
   ) {
-    this.#configurations = new AdmissionObjects(deps.caches, type, deps.manifests);
+    this.#configurations = admissionObjects(deps.caches, type, deps.manifests);
   }
 
   /** Whether any webhook may match such a write. True while the configurations are loading. */
   mayMatch(write: WriteKind): boolean {
     if (isExemptFromRules(write.definition, this.#versionsOf(write))) return false;
-    const stored = this.#configurations.storedFor(write);
-    return !stored || this.#matchRules(stored, write).length > 0;
+    const current = this.#configurations.currentFor(write);
+    return !current || this.#matchRules(current, write).length > 0;
   }
 
   /** Calls `listener` whenever the result of `mayMatch` may have changed. */
@@ -42,10 +42,8 @@ export class RegisteredWebhooks {
 
   /** Returns the webhooks whose rules match. `selects` checks their selectors and conditions. */
   async matching(write: WriteKind): Promise<readonly Invocation[]> {
-    return this.#matchRules(
-      this.#configurations.storedFor(write) ?? (await this.#configurations.loadFor(write)),
-      write,
-    );
+    const current = this.#configurations.currentFor(write);
+    return this.#matchRules(current ?? (await this.#configurations.loadFor(write)), write);
   }
 
   /**
@@ -61,9 +59,9 @@ export class RegisteredWebhooks {
     return matchesWebhookConditions(invocation, request, this.deps);
   }
 
-  #matchRules(stored: readonly WebhookConfiguration[], write: WriteKind): readonly Invocation[] {
+  #matchRules(configurations: readonly WebhookConfiguration[], write: WriteKind): readonly Invocation[] {
     const versions = this.#versionsOf(write);
-    return [...this.#configurations.fromManifests, ...stored].flatMap(({ metadata, webhooks = [] }) =>
+    return configurations.flatMap(({ metadata, webhooks = [] }) =>
       webhooks.flatMap((webhook) => {
         const version = findMatchingVersion(webhook, write, versions);
         return version ? [{ webhook, version, id: `${metadata.name}/${webhook.name}` }] : [];
