@@ -3,8 +3,10 @@ import { MemberBidder } from '../actors/scheduler/members/member-bidder.js';
 import { loadOnce } from '../actors/node-links/feeds/follow-type.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { Random } from '../runtime/process/random.js';
+import { StatusError } from '../schemas/errors.js';
 import type { CallForClusterBids, ClusterAward, ClusterBid } from '../schemas/federation/bid.js';
 import { type MemberCapacity, sumCapacity } from '../schemas/federation/member-capacity.js';
+import { resourcesOfClass } from '../schemas/kinds/devices/claims-of-pod.js';
 import type { ResourceQuota } from '../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject, Node, ObjectKey, Pod } from '../schemas/meta/object.js';
 import type { MemberApi } from './member-api.js';
@@ -15,6 +17,7 @@ export class ClusterBids {
   readonly #nodes = this.#watch<Node>('Node');
   readonly #pods = this.#watch<Pod>('Pod');
   readonly #quotas = this.#watch<ResourceQuota>('ResourceQuota');
+  readonly #classes = this.#watch<KubeObject>('DeviceClass', 'resource.k8s.io/v1');
 
   constructor(
     private readonly api: MemberApi,
@@ -27,17 +30,18 @@ export class ClusterBids {
 
   /** Rejects if the member cannot tell, which the hub treats as no answer rather than as no capacity. */
   async bid(call: CallForClusterBids): Promise<ClusterBid> {
-    const [found, rejection, nodes, pods, quotas] = await Promise.all([
+    const [found, rejection, nodes, pods, quotas, deviceResources] = await Promise.all([
       this.api.get(call.manifest),
       this.#tryOut(call),
       this.#nodes(),
       this.#pods(),
       this.#quotas(),
+      this.#deviceResources(call),
     ]);
     const exists = found !== undefined;
     if (rejection !== undefined) return { fits: 0, reason: rejection, exists };
     const state = { nodes: [...nodes.values()], pods: [...pods.values()], quotas: [...quotas.values()] };
-    return { ...this.#bidder.bid(call, state), exists };
+    return { ...this.#bidder.bid(call, { ...state, deviceResources }), exists };
   }
 
   /** Undefined if the nodes cannot be read. */
@@ -62,14 +66,29 @@ export class ClusterBids {
     return undefined;
   }
 
-  #watch<T>(kind: string): () => Promise<ReadonlyMap<ObjectKey, T>> {
+  /** Reads DeviceClasses only for pods with extended resources. A member may not serve them, or may forbid it. */
+  async #deviceResources({ template: { spec } }: CallForClusterBids): Promise<readonly string[]> {
+    const names = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].flatMap(({ resources }) =>
+      Object.keys({ ...resources?.limits, ...resources?.requests }),
+    );
+    if (!names.some((name) => name.includes('/'))) return [];
+    const classes = await this.#classes().catch((error: unknown) => {
+      if (error instanceof StatusError && [403, 404].includes(error.code)) return undefined;
+      throw error;
+    });
+    return [...(classes?.values() ?? [])].flatMap(({ metadata, spec: own }) =>
+      resourcesOfClass(metadata.name, own?.extendedResourceName),
+    );
+  }
+
+  #watch<T>(kind: string, apiVersion = 'v1'): () => Promise<ReadonlyMap<ObjectKey, T>> {
     return loadOnce(async () => {
       const objects = new Map<ObjectKey, T>();
       const keep = (key: ObjectKey, object: KubeObject | undefined) => {
         if (object) objects.set(key, { ...object, metadata: { ...object.metadata, managedFields: undefined } } as T);
         else objects.delete(key);
       };
-      await this.api.watch({ apiVersion: 'v1', kind }, keep, this.signal);
+      await this.api.watch({ apiVersion, kind }, keep, this.signal);
       return objects;
     });
   }

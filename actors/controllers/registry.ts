@@ -196,7 +196,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       ...(dependencies.toStorageVersion ? [new StorageMigrationController(kinds, dependencies.toStorageVersion)] : []),
     ]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),
-    byNamespace(() => [new ClaimProtectionController(), new UnusedClaimsController()]),
+    byNamespace(() => [new ClaimProtectionController(), local(new UnusedClaimsController(), 'persistentvolumeclaims')]),
     new ControllerShard(() => [new VolumeProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
     new ControllerShard(() => [local(balancerController(balancerPool))]),

@@ -13,6 +13,11 @@ export interface PreparedDevice {
 
 export type ClaimName = Pick<AllocatedClaim, 'namespace' | 'name' | 'uid'>;
 
+export interface DeviceHealth {
+  readonly health: 'Healthy' | 'Unhealthy' | 'Unknown';
+  readonly message?: string;
+}
+
 /** Both calls are idempotent, as the API requires of drivers. */
 export interface ClaimDriver {
   prepare(claim: AllocatedClaim): Promise<readonly PreparedDevice[]>;
@@ -53,6 +58,8 @@ export interface ClaimHost {
   save(records: ClaimRecords): Promise<void>;
   /** Throws if the driver is not registered. */
   driver(name: string): ClaimDriver;
+  /** Returns undefined unless the driver has reported the device's health recently. */
+  healthOf?(driver: string, pool: string, device: string): DeviceHealth | undefined;
 }
 
 /** For nodes without containers, on which every claim is prepared at once. */

@@ -4,9 +4,10 @@ import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { PluginKind } from '../volumes/csi/plugin-registry.js';
-import type { ClaimDriver } from './claim-host.js';
-import { DRA_VERSIONS } from './dra-messages.js';
+import type { ClaimDriver, DeviceHealth } from './claim-host.js';
+import { DRA_VERSIONS, HEALTH_SERVICES } from './dra-messages.js';
 import { DraPlugin } from './dra-plugin.js';
+import { ReportedHealth } from './reported-health.js';
 
 const CHECK_INTERVAL_MS = 5_000;
 /** As in the kubelet: long enough for a driver's pod to be replaced without its devices disappearing. */
@@ -20,10 +21,18 @@ interface DraDriversDependencies {
   readonly logger: Logger;
   /** Deletes a driver's ResourceSlices for this node. Throws on failure. */
   readonly removeSlices: (driver: string) => Promise<void>;
+  /** A driver has registered, or the health of a device has changed. */
+  readonly onDevicesChanged: () => void;
+}
+
+interface Driver {
+  readonly plugin: DraPlugin;
+  readonly health: ReportedHealth;
+  seenMs: number;
 }
 
 export class DraDrivers implements PluginKind {
-  readonly #drivers = new Map<string, { readonly plugin: DraPlugin; seenMs: number }>();
+  readonly #drivers = new Map<string, Driver>();
   #timer: Timer | undefined;
   #saving = Promise.resolve();
   #isStopped = false;
@@ -40,13 +49,21 @@ export class DraDrivers implements PluginKind {
     return plugin?.isRegistered ? plugin : undefined;
   }
 
+  healthOf(driver: string, pool: string, device: string): DeviceHealth | undefined {
+    return this.#drivers.get(driver)?.health.of(pool, device);
+  }
+
   async add(name: string, path: string, services: readonly string[]): Promise<void> {
     if (!DRIVER_NAME.test(name)) throw new Error(`${JSON.stringify(name)} is not a valid name for a DRA driver`);
     const version = DRA_VERSIONS.find((each) => services.includes(`${each}.DRAPlugin`));
     if (!version)
       throw new Error(`driver ${name} supports ${services.join(', ')}, but this node requires v1.DRAPlugin`);
-    this.#track(name).register({ path, version });
+    const healthService = HEALTH_SERVICES.find((each) => services.includes(each));
+    const { plugin, health } = this.#track(name);
+    plugin.register({ path, version, healthService });
+    if (healthService && !this.#isStopped) health.follow(path, healthService);
     await this.#save();
+    this.deps.onDevicesChanged();
   }
 
   remove(name: string): void {
@@ -56,14 +73,18 @@ export class DraDrivers implements PluginKind {
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
+    for (const { health } of this.#drivers.values()) health.stop();
   }
 
-  #track(name: string): DraPlugin {
-    const { clock } = this.deps;
-    const plugin = this.#drivers.get(name)?.plugin ?? new DraPlugin(name, clock);
-    this.#drivers.set(name, { plugin, seenMs: clock.monotonic() });
+  /** Makes a new entry, by which a check in progress notices that the driver is back. */
+  #track(name: string): Driver {
+    const { clock, onDevicesChanged } = this.deps;
+    const { plugin = new DraPlugin(name, clock), health = new ReportedHealth(clock, onDevicesChanged) } =
+      this.#drivers.get(name) ?? {};
+    const driver = { plugin, health, seenMs: clock.monotonic() };
+    this.#drivers.set(name, driver);
     this.#schedule();
-    return plugin;
+    return driver;
   }
 
   #schedule(): void {
@@ -75,12 +96,18 @@ export class DraDrivers implements PluginKind {
   async #check(): Promise<void> {
     const { clock, logger, removeSlices } = this.deps;
     for (const [name, driver] of Array.from(this.#drivers)) {
-      if (await driver.plugin.findEndpoint()) driver.seenMs = clock.monotonic();
+      const endpoint = await driver.plugin.findEndpoint();
+      if (endpoint) driver.seenMs = clock.monotonic();
+      if (endpoint?.healthService && !this.#isStopped) driver.health.follow(endpoint.path, endpoint.healthService);
+      driver.health.expire();
       if (clock.monotonic() - driver.seenMs < ABSENCE_MS || this.#drivers.get(name) !== driver) continue;
       try {
         await removeSlices(name);
         // A driver that has registered meanwhile notices the deletion and publishes its slices again.
-        if (this.#drivers.get(name) === driver) this.#drivers.delete(name);
+        if (this.#drivers.get(name) !== driver) continue;
+        this.#drivers.delete(name);
+        driver.health.stop();
+        this.deps.onDevicesChanged();
         await this.#save();
       } catch (error) {
         logger.debug({ driver: name, error: (error as Error).message }, 'failed to delete ResourceSlices; will retry');

@@ -1,5 +1,8 @@
-/** The kubelet's DRAPlugin service (k8s.io/kubelet/pkg/apis/dra). Its two versions have the same messages. */
-import { list, message, text } from '../../runtime/grpc/protobuf.js';
+/**
+ * The kubelet's DRAPlugin service (k8s.io/kubelet/pkg/apis/dra). Its two versions have the same messages, as have
+ * those of the optional DRAResourceHealth service.
+ */
+import { list, message, text, whole } from '../../runtime/grpc/protobuf.js';
 
 /** In order of preference. A plugin names them as `<version>.DRAPlugin`. */
 export const DRA_VERSIONS = ['v1', 'v1beta1'] as const;
@@ -32,4 +35,21 @@ export const unprepareResources = (version: DraVersion) =>
     path: `${serviceOf(version)}/NodeUnprepareResources`,
     request,
     reply: { claims: [1, list(message({ uid: [1, text], result: [2, message({ error: [1, text] })] }))] },
+  }) as const;
+
+/** In order of preference. */
+export const HEALTH_SERVICES = ['v1.DRAResourceHealth', 'v1alpha1.DRAResourceHealth'];
+
+const deviceHealth = {
+  id: [1, message({ pool: [1, text], device: [2, text] })],
+  health: [2, whole],
+  timeoutSeconds: [4, whole],
+  message: [5, text],
+} as const;
+
+export const watchHealth = (service: string) =>
+  ({
+    path: `/${service}/NodeWatchResources`,
+    request: {},
+    reply: { devices: [1, list(message(deviceHealth))] },
   }) as const;

@@ -15,6 +15,8 @@ const ENDPOINTS_MAX = 4;
 interface Endpoint {
   readonly path: string;
   readonly version: DraVersion;
+  /** Undefined if the driver does not report the health of its devices. */
+  readonly healthService: string | undefined;
 }
 
 /** A killed driver leaves its socket behind. */

@@ -12,16 +12,19 @@ interface MachineClaimOptions {
   readonly reportDamage: ReportDamage;
   /** Returns undefined for a driver that is not registered. Absent on a node that cannot have plugins. */
   readonly findDriver: ((name: string) => ClaimDriver | undefined) | undefined;
+  readonly healthOf?: ClaimHost['healthOf'];
 }
 
 export class MachineClaimHost implements ClaimHost {
   readonly bootId: string;
   readonly hasRecords: boolean;
+  readonly healthOf: ClaimHost['healthOf'];
   readonly #file: string;
   #saving = Promise.resolve();
 
   constructor(private readonly options: MachineClaimOptions) {
     this.bootId = options.bootId;
+    this.healthOf = options.healthOf;
     this.#file = join(options.dataDirectory, 'resource-claims.json');
     this.hasRecords = existsSync(this.#file);
   }

@@ -1,6 +1,7 @@
 /** The agent's access to its prepared ResourceClaims. Their code is loaded with the first pod that has a claim. */
+import type { IResourceHealth } from '../../schemas/api/core-v1.js';
 import { usesClaims } from '../../schemas/kinds/devices/claims-of-pod.js';
-import type { PreparedClaim } from '../../schemas/messages/prepared-claims.js';
+import type { ContainerClaim, PreparedClaim } from '../../schemas/messages/prepared-claims.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -21,6 +22,7 @@ interface NodeClaimsDependencies {
 export class NodeClaims {
   readonly #host: ClaimHost;
   #opening: Promise<PreparedClaims> | undefined;
+  #claims: PreparedClaims | undefined;
   #retryTimer: Timer | undefined;
   #isStopped = false;
 
@@ -40,7 +42,24 @@ export class NodeClaims {
 
   /** Returns what has been prepared for a container. */
   async devicesOf(podUid: string, container: string): Promise<readonly ContainerDevices[]> {
-    return this.isInUse ? (await this.#open()).devicesOf(podUid, container) : [];
+    return this.isInUse ? (await this.#open()).devicesOf(podUid, (use) => use.container === container) : [];
+  }
+
+  /** Returns the health of the devices of one entry in a container's `resources.claims`. Empty before `load`. */
+  healthOf(podUid: string, { container, entry, request }: Omit<ContainerClaim, 'claim'>): IResourceHealth[] {
+    const isWanted = (use: ContainerClaim) =>
+      use.container === container && use.entry === entry && use.request === (request || undefined);
+    const devices = this.#claims?.devicesOf(podUid, isWanted).flatMap((claim) => claim.devices) ?? [];
+    const healths = devices.map(({ driver, pool, device, cdi }) => ({
+      resourceID: cdi[0] ?? `${driver}/${pool}/${device}`,
+      ...(this.#host.healthOf?.(driver, pool, device) ?? { health: 'Unknown' as const }),
+    }));
+    return [...new Map(healths.map((health) => [health.resourceID, health])).values()];
+  }
+
+  /** Reads the records of an earlier agent. */
+  async load(): Promise<void> {
+    if (this.isInUse) await this.#open();
   }
 
   /** Call once the pod's containers have stopped. Idempotent. */
@@ -73,8 +92,8 @@ export class NodeClaims {
   #open(): Promise<PreparedClaims> {
     const read = ({ metadata: { namespace = '', name, uid } }: Pod) =>
       this.deps.link.ask('resourceClaims', { namespace, pod: { name, uid } });
-    return (this.#opening ??= import('./prepared-claims.js').then((module) =>
-      module.PreparedClaims.open(this.#host, read),
+    return (this.#opening ??= import('./prepared-claims.js').then(
+      async (module) => (this.#claims = await module.PreparedClaims.open(this.#host, read)),
     ));
   }
 }

@@ -4,6 +4,7 @@
  */
 import {
   type AllocatedClaim,
+  type ContainerClaim,
   devicesKey,
   type PodClaims,
   type PreparedClaim,
@@ -137,8 +138,9 @@ export class PreparedClaims {
     return this.host.save({ claims: [...this.#claims.values()], pods: [...this.#pods.values()] });
   }
 
-  devicesOf(podUid: string, container: string): ContainerDevices[] {
-    const uses = (this.#pods.get(podUid)?.containers ?? []).filter((use) => use.container === container);
+  /** Returns the devices of those of the pod's container claims that `isWanted` selects. */
+  devicesOf(podUid: string, isWanted: (use: ContainerClaim) => boolean): ContainerDevices[] {
+    const uses = (this.#pods.get(podUid)?.containers ?? []).filter(isWanted);
     return [...Map.groupBy(uses, (use) => use.claim)].flatMap(([uid, ofClaim]) => {
       const claim = this.#claims.get(uid);
       const isUsed = ({ requests }: PreparedDevice) =>

@@ -1,5 +1,6 @@
 /** The client for one device plugin. It tracks the plugin's devices and allocates them to containers. */
 import type { GrpcClient } from '../../runtime/grpc/grpc-client.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Granted } from './device-checkpoint.js';
 import { allocate, listAndWatch, preferredAllocation, preStartContainer } from './device-messages.js';
 
@@ -21,15 +22,20 @@ export class DevicePlugin {
     private readonly options: PluginOptions,
   ) {}
 
-  /** Watches the plugin's devices and resolves when the plugin has disconnected. */
-  async follow(): Promise<void> {
+  /** Watches the plugin's devices and resolves when the plugin has disconnected. `onChange` is for `healthy`. */
+  async follow(onChange: () => void): Promise<void> {
+    const setHealthy = (ids: readonly string[]) => {
+      if (deepEqual(ids, this.healthy)) return;
+      this.healthy = ids;
+      onChange();
+    };
     await this.client
       .listen(listAndWatch, {}, ({ devices = [] }) => {
         this.all = devices.map(({ id = '' }) => id);
-        this.healthy = devices.filter(({ health }) => health === HEALTHY).map(({ id = '' }) => id);
+        setHealthy(devices.filter(({ health }) => health === HEALTHY).map(({ id = '' }) => id));
       })
       .catch(() => {}); // A broken stream also just means that the plugin is gone.
-    this.healthy = [];
+    setHealthy([]);
   }
 
   /** `included` is a subset of `available` that must be part of the result. Throws GrpcError. */

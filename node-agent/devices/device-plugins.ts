@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { KeyedMutex } from '../keyed-mutex.js';
+import type { IResourceStatus } from '../../schemas/api/core-v1.js';
 import type { PluginKind } from '../volumes/csi/plugin-registry.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import { GrpcServer } from '../../runtime/grpc/grpc-server.js';
@@ -43,6 +44,7 @@ export class DevicePlugins implements PluginKind {
   constructor(
     private readonly directory: string,
     private readonly clock: Clock,
+    private readonly onHealthChanged = () => {},
   ) {
     this.#checkpoint = new DeviceCheckpoint(join(directory, 'troupe-devices.json'));
   }
@@ -87,6 +89,16 @@ export class DevicePlugins implements PluginKind {
   /** The IDs of each resource's healthy devices, whether or not they are allocated. */
   get healthy(): readonly { readonly resource: string; readonly ids: readonly string[] }[] {
     return [...this.#plugins].flatMap(([resource, { healthy: ids }]) => (ids.length > 0 ? [{ resource, ids }] : []));
+  }
+
+  /** The health of a container's devices. It is unknown until their plugin has registered with this agent. */
+  healthOf(pod: string, container: string): IResourceStatus[] {
+    const own = this.#checkpoint.all.filter((each) => each.pod === pod && each.container === container);
+    return own.map(({ resource: name, ids }) => {
+      const plugin = this.#plugins.get(name);
+      const healthOf = (id: string) => (!plugin ? 'Unknown' : plugin.healthy.includes(id) ? 'Healthy' : 'Unhealthy');
+      return { name, resources: ids.map((resourceID) => ({ resourceID, health: healthOf(resourceID) })) };
+    });
   }
 
   /** Returns the same devices each time while the pod exists. Throws DeviceError or GrpcError. */
@@ -136,6 +148,6 @@ export class DevicePlugins implements PluginKind {
     this.#plugins.get(resource)?.close();
     const plugin = new DevicePlugin(client, options);
     this.#plugins.set(resource, plugin);
-    void plugin.follow();
+    void plugin.follow(this.onHealthChanged);
   }
 }

@@ -30,6 +30,7 @@ export interface NodeOptions {
   /** The firmware's UUID. Defaults to `machineId`. */
   readonly systemUuid?: string;
   readonly bootId?: string;
+  readonly isInUserNamespace?: boolean;
   readonly version?: string;
   /** The port of the node's kubelet API. If absent, the API is reachable only through nodes/proxy. */
   readonly agentPort?: number | undefined;
@@ -146,6 +147,7 @@ export function nodeStatus(
       machineID: options.machineId ?? '',
       systemUUID: options.systemUuid ?? options.machineId ?? '',
       bootID: options.bootId ?? '',
+      ...(options.isInUserNamespace !== undefined && { runningInUserNamespace: options.isInUserNamespace }),
       kernelVersion: info?.kernelVersion ?? '',
       osImage: info?.osImage ?? '',
       containerRuntimeVersion: info ? `${info.name}://${info.version}` : '',

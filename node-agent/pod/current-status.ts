@@ -2,6 +2,7 @@
 import { parseTime } from '../../schemas/meta/time.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import { withDeviceHealth } from './device-health.js';
 import type { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
 import { podStatus, type PodVerdict, rejectedStatus } from './pod-status.js';
@@ -58,7 +59,8 @@ export class CurrentStatus {
     const { pod, terminating, hasFinished, stopped } = this.host;
     if (this.#final) return this.#final;
     if (this.rejection) return (this.#newest ??= rejectedStatus(pod, this.rejection, clock.now()));
-    this.#newest = podStatus(pod, this.record, this.#newest ?? pod.status, {
+    const before = this.#newest ?? pod.status;
+    const status = podStatus(pod, this.record, before, {
       runtimeName: machine.runtimeName,
       hasRecursiveReadOnly: machine.hasRecursiveReadOnly,
       hostIPs: machine.hostIPs,
@@ -69,6 +71,6 @@ export class CurrentStatus {
       ...(this.verdict ? { verdict: this.verdict } : {}),
       ...(this.pendingResize ? { pendingResize: this.pendingResize } : {}),
     });
-    return this.#newest;
+    return (this.#newest = withDeviceHealth(this.services, pod, status, before));
   }
 }

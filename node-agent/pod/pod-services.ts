@@ -78,7 +78,7 @@ export interface PodServices {
   readonly localApi?: LocalApiHooks | undefined;
   readonly claims: NodeClaims;
   /** Absent, or returns undefined, if the node has no device plugins. */
-  readonly devices?: () => Pick<DevicePlugins, 'grant'> | undefined;
+  readonly devices?: () => Pick<DevicePlugins, 'grant' | 'healthOf'> | undefined;
   /**
    * Whether this node's ingress proxy or another node may still send traffic to the terminating pod at this address.
    */

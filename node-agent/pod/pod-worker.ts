@@ -131,6 +131,7 @@ export class PodWorker {
       this.#containers.adopt(found.containers);
     }
     if (!found && this.#services.workMetrics) this.#admittedMs = this.#services.clock.monotonic();
+    if (found && usesClaims(this.#pod)) void this.#services.claims.load().then(() => this.wake());
     if (found?.isOld) this.#inspection.all(found.containers);
     const { status } = this.#pod;
     if (status && isTerminalPhase(status.phase)) {
@@ -206,6 +207,12 @@ export class PodWorker {
   configChanged(): void {
     this.#tasks.releaseAll();
     this.#volumes.refresh();
+    this.wake();
+  }
+
+  /** Called when a DRA driver has registered, or the health of a device has changed. */
+  devicesChanged(): void {
+    if (usesClaims(this.#pod)) this.#tasks.releaseAll();
     this.wake();
   }
 

@@ -35,6 +35,7 @@ const LOCAL_TYPES = [
   'nodes',
   'leases.coordination.k8s.io',
   'controllerrevisions.apps',
+  'podcertificaterequests.certificates.k8s.io',
   `serviceimports.${MULTICLUSTER_GROUP}`,
   CLUSTER_PROFILE_TYPE,
   WORK_TYPE,

@@ -1,18 +1,23 @@
 /** Merges an agent's reported pod status with the stored one to get the status to commit. Pure. */
+import { CLAIM_FIELDS } from '../kinds/pod/claim-fields.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { Condition, Pod, PodStatus } from '../meta/object.js';
 import { isTerminalPhase } from '../meta/pod-phase.js';
 import { PULLED_CONDITION } from '../sites/image-pulls.js';
 
 /**
- * Preserves the conditions set by the scheduler and for readiness gates. A terminal phase never changes. Returns
- * undefined if there is nothing to commit.
+ * Preserves the pod's claims, and the conditions set by the scheduler and for readiness gates. A terminal phase never
+ * changes. Returns undefined if there is nothing to commit.
  */
 export function mergePodStatus(pod: Pod, reported: PodStatus): PodStatus | undefined {
   const current = pod.status ?? {};
   if (isTerminalPhase(current.phase) && !isTerminalPhase(reported.phase)) return undefined;
   const { reason: _reason, message: _message, ...kept } = current;
   const merged: PodStatus = { ...kept, ...reported, conditions: conditionsOf(current, reported) };
+  for (const field of CLAIM_FIELDS) {
+    if (current[field]) Object.assign(merged, { [field]: current[field] });
+    else if (field in merged) delete merged[field];
+  }
   if (isTerminalPhase(current.phase)) merged.phase = current.phase;
   if (!reported.conditions && !merged.conditions?.length) delete merged.conditions;
   return deepEqual(merged, current) ? undefined : merged;

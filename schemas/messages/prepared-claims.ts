@@ -16,6 +16,8 @@ export interface AllocatedClaim {
 /** A container gets the devices of one request of a claim, or of all its requests. */
 export interface ContainerClaim {
   readonly container: string;
+  /** The claim's name in the pod's spec. */
+  readonly entry: string;
   /** The claim's UID. */
   readonly claim: string;
   readonly request?: string;

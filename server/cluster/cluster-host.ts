@@ -35,8 +35,9 @@ export class ClusterHostFactory {
   /** Resolves once the host has joined the cluster. Which shards it owns depends on the other hosts. */
   async start({ membership, heartbeats }: HostSharing, facts: ClusterFacts): Promise<ClusterHost> {
     heartbeats.start();
+    const hasOlderHosts = () => [...membership.peers()].some(({ kubernetesMinor }) => kubernetesMinor === undefined);
     const running = await this.host.join(membership, {
-      actors: this.actors.definitions({ ...facts, holdAfterGenerationBumpMs }),
+      actors: this.actors.definitions({ ...facts, holdAfterGenerationBumpMs, hasOlderHosts }),
       controllers: this.controllers.shards(facts),
     });
     const { events, expiry } = this;

@@ -9,6 +9,10 @@ export const machineIds = () => ({
   bootId: textIn('/proc/sys/kernel/random/boot_id'),
 });
 
+/** Only the initial user namespace maps all user IDs. */
+export const isInUserNamespace = (): boolean =>
+  !/^0\s+0\s+4294967295$/.test(textIn('/proc/self/uid_map') ?? '0 0 4294967295');
+
 function textIn(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8').trim() || undefined;

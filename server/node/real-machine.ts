@@ -32,7 +32,7 @@ import { createArchiveOpener } from './machine-logs.js';
 import { createCollectorDirectories, logRootsOf } from './log-roots.js';
 import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
-import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
+import { addressesOf, diskOf, isInUserNamespace, machineIds, podsMaxOf } from './machine-facts.js';
 import { openExternalNetwork, openGuardedLinks, openHostPorts, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
@@ -142,6 +142,7 @@ export async function startRealMachine(
     clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
     serviceLinks: true,
     ...machineIds(),
+    isInUserNamespace: isInUserNamespace(),
     addresses,
     podsMax: Math.min(
       podsMaxOf(totalmem()),
@@ -198,7 +199,8 @@ export async function startRealMachine(
       dataDirectory: deps.dataDirectory,
       bootId: options.bootId ?? '',
       reportDamage: damage.report,
-      findDriver: plugins && ((name) => plugins.findClaimDriver(name)),
+      findDriver: plugins && ((name) => plugins.claimDrivers?.find(name)),
+      healthOf: (...device) => plugins?.claimDrivers?.healthOf(...device),
     }),
     isStillRouted: (address) => network?.links.hasNewClients?.(address) || ingressProxy.isRoutingTo(address),
     host: new LinuxHost(
@@ -284,6 +286,9 @@ async function nodePlugins(
     bootId,
     reportDrivers: (drivers) => agent().reportDrivers(drivers),
     removeSlices: (driver) => agent().removeSlices(driver),
+    onDevicesChanged: () => {
+      for (const pod of agent().pods) pod.devicesChanged();
+    },
     podResources: {
       activePods: () => [...agent().pods].flatMap(({ holdsResources, pod }) => (holdsResources ? [pod] : [])),
       claimedDevices: (podUid, container) => agent().claims.devicesOf(podUid, container),

@@ -48,6 +48,8 @@ export interface ClusterFacts {
    * run. Absent for a store that cannot lose commits.
    */
   readonly holdAfterGenerationBumpMs?: number;
+  /** Whether a host of a release for an earlier Kubernetes version is running. Absent in a single process. */
+  readonly hasOlderHosts?: () => boolean;
 }
 
 @injectable()
@@ -62,14 +64,14 @@ export class ClusterActors {
 
   /** Returns the interleaving actors, in start order. */
   definitions(facts: ClusterFacts): readonly ActorDefinition[] {
-    const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0 } = facts;
+    const { tokens, scheduler = defaultConfiguration, holdAfterGenerationBumpMs: holdMs = 0, hasOlderHosts } = facts;
     const { caches, heartbeats, sites } = this;
     const podsGeneration = async () => {
       const { cache, release } = caches.borrow('pods', NO_ROUTES);
       return (await cache.finally(release)).storeGeneration;
     };
     return [
-      ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler, this.ports.metrics?.scheduler),
+      ...schedulerDefinitions({ holdMs, podsGeneration, hasOlderHosts }, scheduler, this.ports.metrics?.scheduler),
       ...nodeLinkDefinitions({
         caches,
         heartbeats,

@@ -73,6 +73,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
       bootId,
       reportDrivers: tell,
       removeSlices: async () => {},
+      onDevicesChanged: () => {},
       podResources: { activePods: () => [], claimedDevices: async () => [] },
       asRoot: performRootTask,
     });

@@ -1,31 +1,36 @@
 /** Uses Kubernetes' DRA test driver through kubectl. The driver keeps one CDI file for each prepared claim. */
 import assert from 'node:assert/strict';
-import { copyFileSync } from 'node:fs';
-import path from 'node:path';
+import { readdirSync } from 'node:fs';
 import { listPodResources } from '../../node-agent/devices/pod-resources-messages.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import type { ResourceClaim } from '../../schemas/kinds/devices/resource-claim.js';
-import type { BareMachine } from '../containerd/bare-machine.js';
-import { importTestImage } from '../containerd/containerd-case.js';
 import { aPod, type WorkloadOptions } from '../harness/a-workload.js';
 import { claiming } from '../harness/device-objects.js';
+import { goProgram } from '../harness/go-program.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
-import { runTroupe, startTroupe } from '../harness/troupe-process.js';
+import { runTroupe, type TroupeProcess } from '../harness/troupe-process.js';
 import type { PlatformContext } from '../platforms/platform.js';
 import { driverDaemonSet, driverObjects } from './driver-manifests.js';
 
 const SLEEP = ['sh', '-c', 'trap exit TERM; sleep 10000 & wait'];
 
-export async function runDriverJob(context: PlatformContext, machine: BareMachine, built: string): Promise<void> {
+const DRIVER = 'k8s.io/kubernetes/test/e2e/dra/test-driver';
+
+/** Returns the path of the program. */
+export async function buildDriver({ progress }: PlatformContext): Promise<string> {
+  const program = await progress.step('Build the driver', async () =>
+    goProgram('dra-test-driver', 'test/dra/driver', DRIVER),
+  );
+  if (!program) throw new Error('this case requires Go');
+  return program;
+}
+
+/** `pid` is a process in the mount namespace of the node. */
+export async function runDriverJob(context: PlatformContext, troupe: TroupeProcess, pid: number, program: string) {
   const step = context.progress.step.bind(context.progress);
-  const [data, program] = [path.join(machine.directory, 'data'), path.join(machine.directory, 'driver')];
-  copyFileSync(built, program);
-  const as = { entering: machine.entering };
-  const troupe = await step('troupe up', () => startTroupe(context, { runtime: 'containerd', data, as }));
-  await importTestImage(troupe, machine.directory);
-  const k = troupe.kubectl;
+  const [k, root] = [troupe.kubectl, `/proc/${pid}/root`];
   const create = (name: string, options: WorkloadOptions) =>
     k.apply(aPod(name, { image: TEST_IMAGE, command: SLEEP, ...options }));
   const environmentOf = async (name: string) => {
@@ -40,7 +45,7 @@ export async function runDriverJob(context: PlatformContext, machine: BareMachin
       ({ items }) => items.length === count,
       90_000,
     );
-  const prepared = async () => Number(await machine.sh('ls /run/cdi | wc -l'));
+  const prepared = () => readdirSync(`${root}/run/cdi`).length;
 
   await step('The driver registers and publishes two devices', async () => {
     await k.apply(...driverObjects, driverDaemonSet(program));
@@ -57,11 +62,13 @@ export async function runDriverJob(context: PlatformContext, machine: BareMachin
     const devices = claims.map(({ status }) => status?.allocation?.devices?.results?.[0]?.device);
     assert.deepEqual(devices.sort(), ['device-00', 'device-01', undefined]);
     assert.equal((await k.get('pod c')).status.phase, 'Pending');
-    const explained = await runTroupe(['explain-placement', 'c', '--kubeconfig', troupe.kubeconfig], as);
+    const [health] = (await k.get('pod a')).status.containerStatuses[0].allocatedResourcesStatus;
+    assert.deepEqual([health.name, health.resources[0].health], ['claim:gpu', 'Unknown']);
+    const explained = await runTroupe(['explain-placement', 'c', '--kubeconfig', troupe.kubeconfig], troupe.owner);
     assert.match(explained.stdout, /needs 1 device of class test: matching devices are in use/);
   });
   await step('The pod-resources socket lists them', async () => {
-    const socket = `/proc/${machine.pid}/root/var/lib/kubelet/pod-resources/kubelet.sock`;
+    const socket = `${root}/var/lib/kubelet/pod-resources/kubelet.sock`;
     const client = new GrpcClient(socket, new SystemClock(), { keepsProcessAlive: true });
     const { pods = [] } = await client.call(listPodResources, {}, 10_000).finally(() => client.close());
     const devices = pods.flatMap(({ containers }) => containers?.[0]?.claims?.[0]?.devices?.[0]?.device ?? []);
@@ -71,7 +78,7 @@ export async function runDriverJob(context: PlatformContext, machine: BareMachin
     await troupe.crash();
     await k.ok('delete pod a');
     assert.match(await environmentOf('c'), /claim_c_gpu/);
-    assert.equal(await prepared(), 2);
+    assert.equal(prepared(), 2);
   });
   await step('A pod waits for its driver to unprepare it', async () => {
     await k.ok('delete daemonset dra-driver --cascade=foreground');

@@ -132,7 +132,11 @@ check('a NoExecute rule evicts the pods of its devices, after a dry run that cou
   const { api, driver, publish, create, running, pending, pod } = await setUp(t, place);
   await publish('fabric', ['x'], { allNodes: true });
   await create('a', claiming({ template: 'gpu' }));
-  await running('a');
+  const { nodeName } = (await running('a')).spec;
+  // Another node's slice cannot taint the device.
+  const pool = { name: `${place.namespace}-fabric`, generation: 2, resourceSliceCount: 1 };
+  const taints = [{ key: 'example.com/forged', effect: 'NoExecute' as const }];
+  await publish('impostor', [{ name: 'x', taints }], { nodeName: `not-${nodeName}`, pool });
   const rule = async (): Promise<{ message: string }> =>
     (await api('GET', `${GROUP}/devicetaintrules/${place.namespace}`)).body.status?.conditions?.[0];
   await place.k.apply(aTaintRule(place.namespace, { driver }, 'None'));

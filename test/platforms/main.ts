@@ -15,6 +15,7 @@ const CASES = [
   'runtime-change',
   'containerd-fleet',
   'dra',
+  'dra-docker',
   'desktop',
   'non-root',
   'firewalld',

@@ -68,16 +68,20 @@ export class TaintEvictor {
     if (!key.includes('/')) return this.#report(key, client);
     for (const [name] of this.rules.all()) this.context.enqueue(name, STATUS_INTERVAL_MS);
     const claim = this.claims.get(key);
-    const atMs = claim ? evictionTimeOf(claim, (device) => this.#taintsOf(device)) : NEVER;
-    if (!claim || atMs === NEVER) return done;
+    if (!claim) return done;
+    const pods = this.#podsOf(claim);
+    const atMs = evictionTimeOf(claim, (device) => this.#taintsOf(device, pods));
+    if (atMs === NEVER) return done;
     const leftMs = atMs - this.context.clock.now();
     if (leftMs > 0) return again(leftMs);
-    await inBatches(this.#podsOf(claim), (pod) => this.#evict(pod, client));
+    await inBatches(pods, (pod) => this.#evict(pod, client));
     return done;
   }
 
-  #taintsOf(name: DeviceName): IDeviceTaint[] {
-    const slices = [...this.slices.by('pool', `${name.driver}/${name.pool}`)];
+  /** Ignores the slices of other nodes, which could otherwise evict any pod by using the name of its pool. */
+  #taintsOf(name: DeviceName, pods: readonly Pod[]): IDeviceTaint[] {
+    const all = [...this.slices.by('pool', `${name.driver}/${name.pool}`)];
+    const slices = all.filter(({ nodeName }) => !nodeName || pods.some(({ spec }) => spec.nodeName === nodeName));
     const latest = slices.reduce((generation, { pool }) => Math.max(generation, pool.generation ?? 0), 0);
     const devices = slices.flatMap(({ pool, devices = [] }) => ((pool.generation ?? 0) === latest ? devices : []));
     const ruled = [...this.rules.all()].flatMap(([, { spec }]) => (ruleSelects(spec, name) ? [spec.taint] : []));

@@ -9,13 +9,19 @@ import type { NodeDevices } from './inventory.js';
 import type { Match, Selectors, WorkBudget } from './selectors.js';
 import { type Pick, Trial } from './trial.js';
 
-/** Constraints can make the search exponential. Ordinary claims take a few steps per device. */
-const STEPS_MAX = 20_000;
-/** The time to examine one device, in units of CEL's cost. */
+/**
+ * Constraints can make the search exponential, so its work on one node is limited, in units of CEL's cost. This is less
+ * than a pod's budget, so that every attempt reaches a verdict for one more node.
+ */
+const NODE_WORK_MAX = 1_000_000;
+/** For all claims of a pod together. It limits the depth of the recursion. */
+const PICKS_MAX = 512;
+/** The time to examine one device or one quantity. */
 const STEP_COST = 5;
 
 export const TOO_COMPLEX = 'timed out trying to allocate devices';
 const CANNOT_ALLOCATE = 'cannot allocate all claims';
+const TOO_MANY = `${CANNOT_ALLOCATE} (they need more than ${PICKS_MAX} devices)`;
 
 type SearchResult =
   | { readonly picks: readonly Pick[] }
@@ -62,7 +68,7 @@ class Search {
   readonly #trial: Trial;
   /** For each request of each claim, the alternatives that could be satisfied on their own. */
   readonly #requests: (readonly Option[])[] = [];
-  #steps = 0;
+  #work = 0;
 
   constructor(
     private readonly claims: readonly WantedClaim[],
@@ -92,7 +98,7 @@ class Search {
   #optionOf(claim: WantedClaim, request: Alternative): Option | string {
     const matching = this.node.devices.flatMap((device) => this.#candidate(claim, request, device) ?? []);
     const tolerated = matching.filter(isTolerated);
-    const candidates = tolerated.filter((candidate) => this.#trial.isAvailable(candidate));
+    const candidates = tolerated.filter((candidate) => this.#isAvailable(candidate));
     const isAll = request.allocationMode === 'All';
     const count = isAll ? Math.max(matching.length, 1) : (request.count ?? 1);
     const [unusable] = this.node.unusable;
@@ -111,12 +117,29 @@ class Search {
 
   #candidate(claim: WantedClaim, request: Alternative, device: Device): Candidate | undefined {
     const { selectors, budget } = this.context;
-    budget.spend(STEP_COST);
+    const {
+      class: { selectors: ofClass = [] },
+      selectors: own = [],
+      tolerations = [],
+    } = request;
+    this.#spend(1 + ofClass.length + own.length + tolerations.length * device.taints.length);
     if (claim.only?.some((each) => each.request === request.name && idOfResult(each) === device.id) === false) return;
-    let match = selectors.match(device, request.class.selectors ?? [], `class ${request.class.name}`, budget);
-    if (match === true) match = selectors.match(device, request.selectors ?? [], claim.label, budget);
-    const capacity = match === false ? undefined : consumedCapacity(device, request.capacity?.requests);
+    let match = selectors.match(device, ofClass, `class ${request.class.name}`, budget);
+    if (match === true) match = selectors.match(device, own, claim.label, budget);
+    if (match === false) return undefined;
+    this.#spend(STEP_COST * Object.keys({ ...device.spec.capacity, ...request.capacity?.requests }).length);
+    const capacity = consumedCapacity(device, request.capacity?.requests);
     return capacity && { claim, request, device, capacity, match };
+  }
+
+  #spend(units: number): void {
+    if ((this.#work += units) > NODE_WORK_MAX) throw new SearchAborted({ reason: TOO_COMPLEX });
+    this.context.budget.spend(units);
+  }
+
+  #isAvailable(candidate: Candidate): boolean {
+    this.#spend(STEP_COST + this.#trial.costOf(candidate));
+    return this.#trial.isAvailable(candidate);
   }
 
   #checkSelectors({ match }: Candidate): void {
@@ -127,6 +150,7 @@ class Search {
   #fill(index: number): boolean {
     const options = this.#requests[index];
     if (!options) return true;
+    if (this.#trial.picks.length >= PICKS_MAX) throw new SearchAborted({ reason: TOO_MANY });
     const { claim } = options[0]!.candidates[0]!;
     const room = CLAIM_ITEMS_MAX - this.#trial.picks.filter((pick) => pick.claim === claim).length;
     return options.some(({ candidates, count }) => count <= room && this.#pick(index, candidates, 0, count));
@@ -137,16 +161,25 @@ class Search {
     if (count === 0) return this.#fill(index + 1);
     const trial = this.#trial;
     for (let i = start; i + count <= candidates.length; i++) {
-      if (++this.#steps > STEPS_MAX) throw new SearchAborted({ reason: TOO_COMPLEX });
-      this.context.budget.spend(STEP_COST);
       const candidate = candidates[i]!;
-      if (!trial.isAvailable(candidate)) continue;
+      if (!this.#isAvailable(candidate)) continue;
       this.#checkSelectors(candidate);
       if (!trial.meetsConstraints(candidate)) continue;
       trial.picks.push(candidate);
-      if (this.#pick(index, candidates, i + 1, count - 1)) return true;
+      const isFirst = trial.picks.at(-2)?.request !== candidate.request;
+      const rest =
+        isFirst && count > 1 && candidate.claim.spec.constraints ? this.#narrow(candidates, i + 1) : undefined;
+      if (this.#pick(index, rest ?? candidates, rest ? 0 : i + 1, count - 1)) return true;
       trial.picks.pop();
     }
     return false;
+  }
+
+  /**
+   * Returns the candidates from `start` on that go with the picks so far. A group of devices that is too small for a
+   * `matchAttribute` is then given up at once, instead of after each of its subsets.
+   */
+  #narrow(candidates: readonly Candidate[], start: number): Candidate[] {
+    return candidates.slice(start).filter((each) => this.#isAvailable(each) && this.#trial.meetsConstraints(each));
   }
 }

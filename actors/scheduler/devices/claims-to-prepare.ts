@@ -52,7 +52,7 @@ function containerClaimsOf({ spec, status }: Pod, uids: ReadonlyMap<string, stri
   }));
   return [...named, ...extended].flatMap(({ container, entry, request }) => {
     const claim = uids.get(entry);
-    return claim === undefined ? [] : [{ container, claim, ...(request && { request }) }];
+    return claim === undefined ? [] : [{ container, entry, claim, ...(request && { request }) }];
   });
 }
 

@@ -1,5 +1,6 @@
 /** Assembles a pool of devices from its ResourceSlices. Pure. */
 import type { IDevice, IDeviceTaint, IDeviceTaintRuleSpec } from '../../../schemas/api/resource-v1.js';
+import { qualify } from '../../../schemas/kinds/devices/device-selector.js';
 import { ruleSelects } from '../../../schemas/kinds/devices/device-taints.js';
 import type { NodeTerm } from '../../../schemas/messages/auction.js';
 import { type LabeledNode, matchesTerm } from '../../../schemas/meta/node-terms.js';
@@ -21,6 +22,8 @@ export interface Device {
   readonly pool: DevicePool;
   readonly spec: IDevice;
   readonly reach: Reach;
+  /** By qualified name. Each value includes its type, so that constraints can compare them. */
+  readonly attributes: ReadonlyMap<string, string>;
   /** Its own taints and those of DeviceTaintRules, except those without effect. */
   readonly taints: readonly IDeviceTaint[];
   readonly consumes: Counters;
@@ -51,10 +54,24 @@ type CounterValues = Readonly<Record<string, { readonly value: string | number }
 const amountsOf = (set: string, counters: CounterValues): [string, bigint][] =>
   Object.entries(counters).map(([name, { value = 0 }]) => [`${set}/${name}`, nanosOfQuantity(value)]);
 
+const attributesOf = ({ attributes = {} }: IDevice, driver: string): Device['attributes'] =>
+  new Map(Object.entries(attributes).map(([name, value]) => [qualify(name, driver), JSON.stringify(value)]));
+
 const hasDuplicates = (names: readonly string[]): boolean => new Set(names).size < names.length;
 
+/** Only the slices of a pool's latest generation count. */
+function latestOf(all: readonly Slice[]): Slice[] {
+  const generation = all.reduce((latest, { pool }) => Math.max(latest, pool.generation ?? 0), 0);
+  return all.filter(({ pool }) => (pool.generation ?? 0) === generation);
+}
+
+export function isComplete(all: readonly Slice[]): boolean {
+  const slices = latestOf(all);
+  return slices.length > 0 && slices.every(({ pool }) => pool.resourceSliceCount === slices.length);
+}
+
 function findProblem(slices: readonly Slice[], { devices, counters }: DevicePool): string | undefined {
-  if (slices.some(({ pool }) => pool.resourceSliceCount !== slices.length)) return 'is incomplete';
+  if (!isComplete(slices)) return 'is incomplete';
   if (hasDuplicates(devices.map(({ id }) => id))) return 'has two devices with the same name';
   if (hasDuplicates(slices.flatMap(({ sharedCounters = [] }) => sharedCounters.map(({ name }) => name))))
     return 'has two counter sets with the same name';
@@ -62,11 +79,9 @@ function findProblem(slices: readonly Slice[], { devices, counters }: DevicePool
   return unknown && `does not define the counter ${unknown}`;
 }
 
-/** `all` are the slices of one pool, at least one. Only those of its latest generation count. */
+/** `all` are the slices of one pool, at least one. */
 export function buildPool(all: readonly Slice[], rules: readonly IDeviceTaintRuleSpec[]): DevicePool {
-  const generation = all.reduce((latest, { pool }) => Math.max(latest, pool.generation ?? 0), 0);
-  const slices = all.filter(({ pool }) => (pool.generation ?? 0) === generation);
-  slices.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const slices = latestOf(all).sort((a, b) => (a.name < b.name ? -1 : 1));
   const first = slices[0]!;
   const sets = slices.flatMap(({ sharedCounters = [] }) => sharedCounters);
   const pool = {
@@ -88,6 +103,7 @@ export function buildPool(all: readonly Slice[], rules: readonly IDeviceTaintRul
         pool,
         spec,
         reach: reachOf(slice.perDeviceNodeSelection ? spec : slice),
+        attributes: attributesOf(spec, pool.driver),
         taints: [...(spec.taints ?? []), ...ruled].filter(({ effect }) => effect !== 'None'),
         consumes: new Map(consumed),
       });

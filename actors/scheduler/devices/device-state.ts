@@ -22,6 +22,7 @@ import { type NodeVerdicts, type Verdict, VerdictCache } from './verdict-cache.j
 const WORK_MAX = 2_000_000;
 /** The largest number of alternatives in `firstAvailable`. */
 const RANKS = 8;
+const OLDER_HOSTS = 'cannot allocate devices until all control-plane hosts are upgraded';
 
 /** The allocations that a pod needs on one node. They count as used until the plan is forgotten. */
 export interface DevicePlan {
@@ -41,6 +42,7 @@ export class DeviceState {
   constructor(
     readonly views: DeviceViews,
     private readonly prepared: (claimUid: string) => readonly AllocatedDevice[] | undefined,
+    private readonly hasOlderHosts = () => false,
   ) {
     this.inventory = new Inventory(views);
   }
@@ -80,10 +82,10 @@ export class DeviceState {
     return verdicts;
   }
 
-  #verdict({ allocated, wanted }: PodNeeds, node: NodeFacts, cached: NodeVerdicts, budget: WorkBudget): Verdict {
-    if (allocated.length + wanted.length > 0 && !node.features.includes(runtimeFeature.resourceClaims))
-      return { reason: OLD_AGENT };
-    if (!allocated.every(({ allocation }) => isAvailableOn(allocation, node))) return { reason: NOT_AVAILABLE };
+  #verdict(needs: PodNeeds, node: NodeFacts, cached: NodeVerdicts, budget: WorkBudget): Verdict {
+    const { wanted } = needs;
+    const reason = this.#findObstacle(needs, node);
+    if (reason) return { reason };
     if (wanted.length === 0) return {};
     const known = cached.get(node.name);
     if (known?.node === node) return known.verdict;
@@ -94,6 +96,14 @@ export class DeviceState {
     const verdict = 'picks' in result ? { preference } : result;
     cached.set(node.name, { node, verdict });
     return verdict;
+  }
+
+  /** Returns what rules the node out whichever devices are free. */
+  #findObstacle({ allocated, wanted }: PodNeeds, node: NodeFacts): string | undefined {
+    if (allocated.length + wanted.length === 0) return undefined;
+    if (!node.features.includes(runtimeFeature.resourceClaims)) return OLD_AGENT;
+    if (!allocated.every(({ allocation }) => isAvailableOn(allocation, node))) return NOT_AVAILABLE;
+    return this.hasOlderHosts() ? OLDER_HOSTS : undefined;
   }
 
   /** Returns undefined if the budget is exhausted. */
@@ -117,7 +127,8 @@ export class DeviceState {
     const found = findClaims(this.views.claims, pod);
     const needs = typeof found === 'string' ? found : this.#needs(pod, found, lackedBy(node, delegated));
     if (typeof needs === 'string') return needs;
-    if (!needs.allocated.every(({ allocation }) => isAvailableOn(allocation, node))) return NOT_AVAILABLE;
+    const obstacle = this.#findObstacle(needs, node);
+    if (obstacle) return obstacle;
     const result = this.#search(needs.wanted, node, new WorkBudget(WORK_MAX)) ?? { reason: TOO_COMPLEX };
     if ('reason' in result) return result.reason;
     const chosen = needs.wanted.map((each) => ({

@@ -1,13 +1,13 @@
 /** The scheduler's views of the objects of dynamic resource allocation. */
 import type { IDeviceClassSpec, IDeviceTaintRuleSpec, IResourceSliceSpec } from '../../../schemas/api/resource-v1.js';
 import {
-  CLASS_RESOURCE_PREFIX,
   DEVICE_CLASSES,
   EXTENDED_RESOURCES,
   generatedClaimOf,
   podClaimsOf,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
+  resourcesOfClass,
   TAINT_RULES,
   usesClaims,
 } from '../../../schemas/kinds/devices/claims-of-pod.js';
@@ -53,12 +53,7 @@ const classesView: ViewSpec<DeviceClass> = {
     name: metadata.name,
     created: metadata.creationTimestamp,
   }),
-  indexes: {
-    resource: ({ name, extendedResourceName }) => [
-      CLASS_RESOURCE_PREFIX + name,
-      ...(extendedResourceName ? [extendedResourceName] : []),
-    ],
-  },
+  indexes: { resource: ({ name, extendedResourceName }) => resourcesOfClass(name, extendedResourceName) },
 };
 
 const slicesView: ViewSpec<Slice> = {

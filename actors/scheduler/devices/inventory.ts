@@ -1,6 +1,6 @@
 /** The published devices, by node. Pools are assembled when they are first needed after a change. */
 import type { LabeledNode } from '../../../schemas/meta/node-terms.js';
-import { buildPool, type Device, type DevicePool, reaches } from './device-pool.js';
+import { buildPool, type Device, type DevicePool, isComplete, reaches } from './device-pool.js';
 import { type DeviceViews, poolIdOf } from './device-views.js';
 
 /** What one node can use. */
@@ -14,7 +14,8 @@ export interface NodeDevices {
 const hasBindingConditions = ({ spec }: Device): boolean => (spec.bindingConditions?.length ?? 0) > 0;
 
 export class Inventory {
-  readonly #pools = new Map<string, DevicePool>();
+  /** By ID, and then by the node whose part it is. `''` stands for the whole pool. */
+  readonly #pools = new Map<string, Map<string, DevicePool>>();
 
   constructor(private readonly views: Pick<DeviceViews, 'slices' | 'taintRules'>) {}
 
@@ -24,14 +25,20 @@ export class Inventory {
     else this.#pools.delete(poolId);
   }
 
-  pool(id: string): DevicePool | undefined {
-    const known = this.#pools.get(id);
+  /**
+   * Returns the whole pool or, for a `node`, the pool without the slices of other nodes if that is complete. A node that
+   * publishes under the name of another node's pool thus cannot hide that pool's devices.
+   */
+  pool(id: string, node = ''): DevicePool | undefined {
+    const known = this.#pools.get(id)?.get(node);
     if (known) return known;
     const slices = [...this.views.slices.by('pool', id)];
     if (slices.length === 0) return undefined;
+    const own = node ? slices.filter(({ nodeName = node }) => nodeName === node) : slices;
+    const isWhole = own.length === slices.length || !isComplete(own);
     const rules = [...this.views.taintRules.all()].map(([, rule]) => rule);
-    const pool = buildPool(slices, rules);
-    this.#pools.set(id, pool);
+    const pool = node && isWhole ? this.pool(id)! : buildPool(own, rules);
+    this.#pools.set(id, (this.#pools.get(id) ?? new Map()).set(node, pool));
     return pool;
   }
 
@@ -46,7 +53,7 @@ export class Inventory {
     const ids = new Set([...slices.by('node', node.name), ...slices.by('node', '')].map(poolIdOf));
     const pools = [...ids]
       .sort()
-      .map((id) => this.pool(id)!)
+      .map((id) => this.pool(id, node.name)!)
       .filter((pool) => pool.reaches.some((reach) => reaches(reach, node)));
     const devices = pools
       .flatMap((pool) => (pool.problem ? [] : pool.devices))

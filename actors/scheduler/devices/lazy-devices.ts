@@ -28,6 +28,7 @@ export interface DeviceDependencies {
   readonly statusWriter: PodStatusWriter;
   readonly profiles: ReadonlyMap<string, SchedulerProfile>;
   readonly holdMs: number;
+  readonly hasOlderHosts: (() => boolean) | undefined;
   readonly signal: AbortSignal;
   /** The next step for placements whose claims are reserved. */
   award(won: readonly Placement[]): Promise<void>;

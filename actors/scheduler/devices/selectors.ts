@@ -5,6 +5,9 @@ import { compileSelector, deviceVariable, SELECTOR_COST_MAX } from '../../../sch
 import type { Device } from './device-pool.js';
 
 const EXPRESSIONS_MAX = 256;
+/** The time to compile one character, and to set up one evaluation, in units of CEL's cost. */
+const CHARACTER_COST = 20;
+const EVALUATION_COST = 30;
 
 /** Whether the device matches, or why the selector failed. */
 export type Match = boolean | string;
@@ -40,7 +43,7 @@ export class Selectors {
   }
 
   #matchOne({ spec, pool }: Device, text: string, budget: WorkBudget): Match {
-    const { compiled, results } = this.#selector(text);
+    const { compiled, results } = this.#selector(text, budget);
     if ('errors' in compiled) return `CEL compile error: ${compiled.errors.split('\n')[0]}`;
     const known = results.get(spec);
     if (known !== undefined) return known;
@@ -49,15 +52,16 @@ export class Selectors {
     if ('failure' in result) match = `CEL runtime error: ${result.failure}`;
     else match = typeof result.value === 'boolean' ? result.value : 'CEL runtime error: the result is not a bool';
     results.set(spec, match);
-    budget.spend(result.cost);
+    budget.spend(EVALUATION_COST + result.cost);
     return match;
   }
 
-  #selector(text: string): Selector {
+  #selector(text: string, budget: WorkBudget): Selector {
     let selector = this.#known.get(text);
     if (!selector) {
       if (this.#known.size >= EXPRESSIONS_MAX) this.#known.delete(this.#known.keys().next().value!);
       this.#known.set(text, (selector = { compiled: compileSelector(text), results: new WeakMap() }));
+      budget.spend(CHARACTER_COST * text.length);
     }
     return selector;
   }

@@ -1,6 +1,5 @@
 /** The devices that a search has picked so far, and the rules for adding one more. */
 import type { IDeviceConstraint } from '../../../schemas/api/resource-v1.js';
-import { qualify } from '../../../schemas/kinds/devices/device-selector.js';
 import { type Capacities, fitsCapacity } from './consumed-capacity.js';
 import type { Device, DevicePool } from './device-pool.js';
 import { type Alternative, appliesTo, type WantedClaim } from './device-requests.js';
@@ -13,11 +12,8 @@ export interface Pick {
   readonly capacity: Capacities;
 }
 
-/** Returns the attribute with its type, for comparison, or undefined if the device lacks it. */
-function attributeOf({ spec, pool }: Device, name: string): string | undefined {
-  const found = Object.entries(spec.attributes ?? {}).find(([key]) => qualify(key, pool.driver) === name);
-  return found && JSON.stringify(found[1]);
-}
+/** How many picks can be compared in one unit of CEL's cost. */
+const PICKS_PER_UNIT = 4;
 
 export class Trial {
   readonly picks: Pick[] = [];
@@ -26,6 +22,15 @@ export class Trial {
 
   /** `usesOf` returns a device's uses by other claims. */
   constructor(private readonly usesOf: (deviceId: string) => readonly DeviceUse[]) {}
+
+  /** The work of `isAvailable` and `meetsConstraints`, in units of CEL's cost. */
+  costOf({ claim, device, capacity }: Pick): number {
+    const perPick = 1 + (claim.spec.constraints?.length ?? 0) + device.consumes.size;
+    const shares = device.spec.allowMultipleAllocations ? this.usesOf(device.id).length + this.picks.length + 1 : 0;
+    return (
+      Math.ceil((perPick * (this.picks.length + 1)) / PICKS_PER_UNIT) + shares * (1 + Object.keys(capacity).length)
+    );
+  }
 
   /** Admin access ignores other claims. */
   isAvailable({ claim, request, device, capacity }: Pick): boolean {
@@ -54,10 +59,10 @@ export class Trial {
   ): boolean {
     if (!appliesTo(requests, request)) return true;
     const name = matchAttribute ?? distinctAttribute ?? '';
-    const value = attributeOf(device, name);
+    const value = device.attributes.get(name);
     const others = this.picks.filter((other) => other.claim === claim && appliesTo(requests, other.request));
     const mustEqual = matchAttribute !== undefined;
-    return value !== undefined && others.every((other) => (attributeOf(other.device, name) === value) === mustEqual);
+    return value !== undefined && others.every((other) => (other.device.attributes.get(name) === value) === mustEqual);
   }
 
   /** A device consumes its counters once, however many claims share it. */

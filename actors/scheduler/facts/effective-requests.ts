@@ -1,7 +1,8 @@
 /**
- * The effective requests of a bound pod during an in-place resize (KEP-1287): for each container, the larger of its
- * spec and its current allocation. If the resize is infeasible, only the current allocation counts.
+ * The effective requests of a bound pod during an in-place resize (KEP-1287): the largest of its containers' desired,
+ * allocated and actual totals. If the resize is infeasible, the desired total does not count.
  */
+import { heldOf } from '../../../schemas/kinds/quota/pod-usage.js';
 import type { Container, Pod } from '../../../schemas/meta/object.js';
 import { compareQuantities } from '../../../schemas/meta/quantity.js';
 
@@ -14,7 +15,7 @@ interface ResourceStatus {
   readonly resources?: { readonly requests?: Requests };
 }
 
-/** Returns the pod with its effective requests. Usually that is the same object, so other pods cost no allocation. */
+/** Returns the pod with its effective requests at pod level. Without a resize, that is the same object. */
 export function withEffectiveRequests(pod: Pod): Pod {
   const status = (pod.status ?? {}) as ResourceStatus & {
     containerStatuses?: readonly ResourceStatus[];
@@ -22,42 +23,27 @@ export function withEffectiveRequests(pod: Pod): Pod {
   };
   const { containerStatuses = [], initContainerStatuses = [] } = status;
   if (containerStatuses.length + initContainerStatuses.length === 0) return pod;
-  const { containers, initContainers } = pod.spec;
+  const { containers, initContainers = [] } = pod.spec;
   const infeasible = isInfeasible(pod);
-  const counted = effectiveContainers(containers, containerStatuses, infeasible);
-  const countedInit = initContainers && effectiveContainers(initContainers, initContainerStatuses, infeasible);
-  const whole = pod.spec.resources?.requests && status.resources && effectiveRequests(pod.spec, status, infeasible);
-  if (counted === containers && countedInit === initContainers && !whole) return pod;
-  const spec = {
-    ...pod.spec,
-    containers: counted,
-    ...(countedInit ? { initContainers: countedInit } : {}),
-    ...(whole ? { resources: { ...pod.spec.resources, requests: whole } } : {}),
-  };
-  return { ...pod, spec };
+  const isResizing =
+    differs(containers, containerStatuses, infeasible) || differs(initContainers, initContainerStatuses, infeasible);
+  const own = pod.spec.resources?.requests;
+  const whole = own && status.resources && effectiveRequests(pod.spec, status, infeasible);
+  if (!isResizing && !whole) return pod;
+  const requests = { ...(isResizing && heldOf(pod, 'requests')), ...(whole ?? own) };
+  return { ...pod, spec: { ...pod.spec, resources: { ...pod.spec.resources, requests } } };
 }
 
 const isInfeasible = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible') === true;
 
-function effectiveContainers(
-  containers: Container[],
-  statuses: readonly ResourceStatus[],
-  infeasible: boolean,
-): Container[] {
-  let counted: Container[] | undefined;
-  for (let i = 0; i < containers.length; i++) {
-    const container = containers[i]!;
+const differs = (containers: readonly Container[], statuses: readonly ResourceStatus[], infeasible: boolean): boolean =>
+  containers.some((container, i) => {
     // Fast path: the agent reports statuses in the order of the spec.
     const status =
       statuses[i]?.name === container.name ? statuses[i] : statuses.find(({ name }) => name === container.name);
-    const requests = status && effectiveRequests(container, status, infeasible);
-    if (!requests) continue;
-    counted ??= [...containers];
-    counted[i] = { ...container, resources: { ...container.resources, requests } } as Container;
-  }
-  return counted ?? containers;
-}
+    return status !== undefined && effectiveRequests(container, status, infeasible) !== undefined;
+  });
 
 /** Returns undefined if the requests in the spec apply unchanged. */
 function effectiveRequests(

@@ -2,6 +2,7 @@
  * What a pod may need from a node's container runtime and agent. It follows from the node's status,
  * and the scheduler treats it like a declared feature. The names are never stored.
  */
+import { hasOlderAgent, projectsCertificates } from '../../../schemas/kinds/pod/older-agents.js';
 import type { Node, PodSpec } from '../../../schemas/meta/object.js';
 
 export const runtimeFeature = {
@@ -10,15 +11,15 @@ export const runtimeFeature = {
   userNamespacesInAnyHandler: 'runtime/UserNamespacesInAnyHandler',
   strictGroups: 'runtime/SupplementalGroupsPolicy',
   resourceClaims: 'agent/ResourceClaims',
+  certificates: 'agent/Certificates',
 } as const;
 
 const OF_RUNTIME = Object.values(runtimeFeature).filter((feature) => feature.startsWith('runtime/'));
-/** These agents would run a pod without the devices that it claims. */
-const WITHOUT_CLAIMS = /^v1\.36\.\d+\+troupe/;
+const OF_AGENT = [runtimeFeature.resourceClaims, runtimeFeature.certificates];
 
 /** A node that reports nothing about its runtime, such as a simulated one, is not excluded. */
 export function runtimeFeaturesOf(status: Node['status']): readonly string[] {
-  const ofAgent = WITHOUT_CLAIMS.test(status?.nodeInfo?.kubeletVersion ?? '') ? [] : [runtimeFeature.resourceClaims];
+  const ofAgent = hasOlderAgent(status) ? [] : OF_AGENT;
   if (!status?.features && !status?.runtimeHandlers) return [...ofAgent, ...OF_RUNTIME];
   const handlers = (status.runtimeHandlers ?? []).filter(({ features }) => features?.userNamespaces);
   return [
@@ -36,5 +37,6 @@ export function neededRuntimeFeatures(spec: PodSpec): readonly string[] {
     ...(hostUsers === false ? [runtimeClassName ? userNamespacesInAnyHandler : userNamespaces] : []),
     ...(securityContext?.supplementalGroupsPolicy === 'Strict' ? [strictGroups] : []),
     ...(resourceClaims?.length ? [runtimeFeature.resourceClaims] : []),
+    ...(projectsCertificates(spec) ? [runtimeFeature.certificates] : []),
   ];
 }

@@ -12,6 +12,7 @@ const RUNTIME_FAILURES: Readonly<Record<string, FilterFailure>> = {
   [runtimeFeature.userNamespaces]: NO_USER_NAMESPACES,
   [runtimeFeature.userNamespacesInAnyHandler]: NO_USER_NAMESPACES,
   [runtimeFeature.resourceClaims]: unresolvable(OLD_AGENT),
+  [runtimeFeature.certificates]: unresolvable('node(s) had an agent of a release without projected certificates'),
   [runtimeFeature.strictGroups]: unresolvable('node(s) had a container runtime without supplementalGroupsPolicy'),
 };
 

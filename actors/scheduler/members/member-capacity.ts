@@ -2,6 +2,7 @@
 import type { Random } from '../../../runtime/process/random.js';
 import { usageOfPod } from '../../../schemas/kinds/quota/pod-usage.js';
 import { additionalUsage, enforcedLimitsOf, type ResourceQuota } from '../../../schemas/kinds/quota/quota-usage.js';
+import type { PodRequest } from '../../../schemas/messages/auction.js';
 import { type Node, keyOfObject, type Pod } from '../../../schemas/meta/object.js';
 import { milliOf } from '../../../schemas/meta/quantity.js';
 import { declineMessage } from '../auction/decline-message.js';
@@ -18,6 +19,8 @@ export interface MemberState {
   readonly pods: readonly Pod[];
   /** Those of the workload's namespace. Others are ignored. */
   readonly quotas: readonly ResourceQuota[];
+  /** The extended resources that the cluster's DeviceClasses provide. */
+  readonly deviceResources?: readonly string[];
 }
 
 export interface Capacity {
@@ -26,7 +29,10 @@ export interface Capacity {
   readonly reason: string | undefined;
 }
 
-/** Inter-pod rules and volumes are not considered. Replicas that they keep unschedulable return to the auction. */
+/**
+ * Inter-pod rules, volumes and the devices of ResourceClaims are not considered. Replicas that they keep unschedulable
+ * return to the auction.
+ */
 export class MemberCapacity {
   readonly #ledger = new Ledger();
   /** Pods that no quota has counted yet. */
@@ -46,7 +52,7 @@ export class MemberCapacity {
 
   /** Takes the capacity of `count` unbound pods, as far as they fit. `uncreated` of them do not exist yet. */
   assume(pod: Pod, count: number, uncreated: number): void {
-    const request = podRequestOf(pod);
+    const request = this.#requestOf(pod);
     for (const { node } of findOffers(this.#ledger, { request, count, profile: compiledDefault }, this.random).offers)
       this.#ledger.reserve(`assumed-${this.#assumed++}`, node, request);
     if (uncreated > 0) this.#uncounted.push({ pod, count: uncreated });
@@ -54,13 +60,20 @@ export class MemberCapacity {
 
   /** Counts up to `countMax`. */
   capacityFor(pod: Pod, countMax: number): Capacity {
-    const query = { request: podRequestOf(pod), count: countMax, profile: compiledDefault };
+    const query = { request: this.#requestOf(pod), count: countMax, profile: compiledDefault };
     const { offers, decline } = findOffers(this.#ledger, query, this.random);
     const byNodes = { fits: offers.length, reason: decline && declineMessage(decline, '') };
     return this.state.quotas
       .filter(({ metadata }) => metadata.namespace === pod.metadata.namespace)
       .flatMap((quota) => this.#capacitiesIn(quota, pod))
       .reduce((least, capacity) => (capacity.fits < least.fits ? capacity : least), byNodes);
+  }
+
+  /** A node that lacks an extended resource may get it through a claim. */
+  #requestOf(pod: Pod): PodRequest {
+    const request = podRequestOf(pod);
+    const delegated = Object.keys(request.others).filter((name) => this.state.deviceResources?.includes(name));
+    return delegated.length > 0 ? { ...request, delegated } : request;
   }
 
   #capacitiesIn(quota: ResourceQuota, pod: Pod): Capacity[] {

@@ -6,7 +6,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { NodeUpProtocol } from '../../../schemas/messages/node-link.js';
 import type { RootWork } from '../../root-work/root-tasks.js';
-import type { ClaimDriver } from '../../claims/claim-host.js';
+import type { DraDrivers } from '../../claims/dra-drivers.js';
 import type { PodResourceSources } from '../../devices/pod-resources.js';
 import type { DevicePlugins } from '../../devices/device-plugins.js';
 import type { CsiVolumes } from './csi-volumes.js';
@@ -29,6 +29,8 @@ export interface NodePluginsDependencies {
   /** Deletes this node's ResourceSlices of a DRA driver. Throws on failure. */
   readonly removeSlices: (driver: string) => Promise<void>;
   readonly podResources: PodResourceSources;
+  /** A DRA driver has registered, or the health of a device has changed. */
+  readonly onDevicesChanged: () => void;
 }
 
 export class NodePlugins {
@@ -70,8 +72,8 @@ export class NodePlugins {
     return this.#open?.devices;
   }
 
-  findClaimDriver(name: string): ClaimDriver | undefined {
-    return this.#open?.claimDrivers.find(name);
+  get claimDrivers(): DraDrivers | undefined {
+    return this.#open?.claimDrivers;
   }
 
   /** Releases a pod's CSI volumes and devices. Can be retried after a failure. */

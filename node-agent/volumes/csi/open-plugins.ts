@@ -27,7 +27,7 @@ export class OpenPlugins {
     const drivers = new CsiDrivers(clock, logger, reportDrivers);
     const volumes = new CsiVolumes({ root, asRoot, clock, bootId, driver: (name) => drivers.get(name) });
     await volumes.open();
-    const devices = new DevicePlugins(join(root, 'device-plugins'), clock);
+    const devices = new DevicePlugins(join(root, 'device-plugins'), clock, deps.onDevicesChanged);
     await devices.open();
     const claimDrivers = new DraDrivers({ ...deps, file: join(root, 'plugins', '.troupe-dra-drivers') });
     await claimDrivers.open();

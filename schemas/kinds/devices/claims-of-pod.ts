@@ -44,6 +44,11 @@ export function podClaimsOf({ spec, status }: Pod): PodClaim[] {
   return name ? [...claims, { entry: EXTENDED_RESOURCES, name, isGenerated: true }] : claims;
 }
 
+export const resourcesOfClass = (name: string, extendedResourceName: string | undefined): string[] => [
+  CLASS_RESOURCE_PREFIX + name,
+  ...(extendedResourceName ? [extendedResourceName] : []),
+];
+
 /** Whether a claim provides this extended resource to the pod, instead of its node. */
 export const isClaimedResource = ({ status }: Pod, resource: string): boolean =>
   status?.extendedResourceClaimStatus?.requestMappings.some(({ resourceName }) => resourceName === resource) ?? false;

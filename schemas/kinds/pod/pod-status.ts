@@ -4,6 +4,7 @@ import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, forbidden, IMMUTABLE, invalid, pushInvalid } from '../../meta/field-errors.js';
 import { dns1123Subdomain, qualifiedName } from '../../meta/names.js';
+import { CLAIM_FIELDS } from './claim-fields.js';
 import type { Input, PodInput } from '../input.js';
 import { isIpv4 } from '../networking/ip-rules.js';
 import { checkPodAnnotationUpdate } from './pod-annotations.js';
@@ -35,8 +36,6 @@ function withGenerations(
     return observedGeneration ? { ...condition, observedGeneration } : condition;
   });
 }
-
-const CLAIM_FIELDS = ['resourceClaimStatuses', 'extendedResourceClaimStatus'] as const;
 
 /** Resets in place on `next` everything except the status, labels, annotations and finalizers. */
 export function preparePodStatusUpdate(next: PodInput, previous: PodInput): void {

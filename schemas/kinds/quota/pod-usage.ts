@@ -51,7 +51,7 @@ function aggregate({ containers, initContainers = [] }: PodSpec, read: AmountsOf
  * Returns the largest of the containers' desired, allocated and actual totals, because during a resize the node may
  * still provide the old amount. An infeasible resize is not counted.
  */
-function heldOf({ spec, status }: Pod, which: Which): Sum {
+export function heldOf({ spec, status }: Pod, which: Which): Sum {
   const isInfeasible = status?.conditions?.find(({ type }) => type === 'PodResizePending')?.reason === 'Infeasible';
   const desired: AmountsOf = (container) => (isInfeasible ? undefined : listOf(container, which));
   const total = aggregate(spec, desired);

@@ -1,18 +1,19 @@
 /** Kubernetes' own DRA test driver, as a DaemonSet on the newest containerd. */
+import path from 'node:path';
+import { importTestImage } from '../../containerd/containerd-case.js';
 import { startMachineFor, newestContainerd } from '../../containerd/newest-containerd.js';
-import { runDriverJob } from '../../dra/driver-job.js';
-import { goProgram } from '../../harness/go-program.js';
+import { buildDriver, runDriverJob } from '../../dra/driver-job.js';
+import { startTroupe } from '../../harness/troupe-process.js';
 import type { Platform } from '../platform.js';
-
-const DRIVER = 'k8s.io/kubernetes/test/e2e/dra/test-driver';
 
 export const platform: Platform = {
   summary: "Kubernetes' DRA test driver on containerd",
   async run(context) {
-    const program = await context.progress.step('Build the driver', async () =>
-      goProgram('dra-test-driver', 'test/dra/driver', DRIVER),
-    );
-    if (!program) throw new Error('this case requires Go');
-    await runDriverJob(context, await startMachineFor(context, await newestContainerd(context)), program);
+    const program = await buildDriver(context);
+    const { directory, entering, pid } = await startMachineFor(context, await newestContainerd(context));
+    const options = { runtime: 'containerd', data: path.join(directory, 'data'), as: { entering } } as const;
+    const troupe = await context.progress.step('troupe up', () => startTroupe(context, options));
+    await importTestImage(troupe, directory);
+    await runDriverJob(context, troupe, pid, program);
   },
 };

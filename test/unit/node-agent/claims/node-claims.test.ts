@@ -4,19 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { DraDrivers } from '../../../../node-agent/claims/dra-drivers.js';
-import { prepareResources, unprepareResources } from '../../../../node-agent/claims/dra-messages.js';
+import { prepareResources, unprepareResources, watchHealth } from '../../../../node-agent/claims/dra-messages.js';
 import { MachineClaimHost } from '../../../../node-agent/claims/machine-claim-host.js';
 import { NodeClaims } from '../../../../node-agent/claims/node-claims.js';
 import { getPodResources, listPodResources } from '../../../../node-agent/devices/pod-resources-messages.js';
 import { servePodResources } from '../../../../node-agent/devices/pod-resources.js';
 import type { UpLink } from '../../../../node-agent/node/up-link.js';
+import { withDeviceHealth } from '../../../../node-agent/pod/device-health.js';
 import { getPlugin, notifyRegistrationStatus } from '../../../../node-agent/volumes/csi/csi-messages.js';
 import { PluginRegistry } from '../../../../node-agent/volumes/csi/plugin-registry.js';
 import { GrpcClient } from '../../../../runtime/grpc/grpc-client.js';
 import { GrpcServer } from '../../../../runtime/grpc/grpc-server.js';
 import { silentLogger as logger } from '../../../../runtime/process/logger.js';
 import type { PodClaims, PodOnNode } from '../../../../schemas/messages/prepared-claims.js';
-import type { Pod } from '../../../../schemas/meta/object.js';
+import type { Pod, PodStatus } from '../../../../schemas/meta/object.js';
 import { waitFor } from '../../../harness/deadlines.js';
 import { DEVICE_DRIVER as driver } from '../../../harness/device-objects.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
@@ -25,18 +26,23 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 const aPod = (name: string) =>
   ({
     metadata: { namespace: 'default', name, uid: name },
-    spec: { resourceClaims: [{ name: 'gpu' }], containers: [{ name: 'main' }, { name: 'picky' }] },
+    spec: {
+      resourceClaims: [{ name: 'gpu' }],
+      containers: [{ name: 'main', resources: { claims: [{ name: 'gpu', request: 'gpu' }] } }, { name: 'picky' }],
+    },
   }) as Pod;
 
 function claimsOf({ pod }: PodOnNode): PodClaims {
   const name = pod.name.split('-')[0]!;
   const devices = [{ request: 'gpu/big', driver, pool: 'node', device: name.split('.')[0]! }];
   const containers = [
-    { container: 'main', claim: name, request: 'gpu' },
-    { container: 'picky', claim: name, request: 'other' },
+    { container: 'main', entry: 'gpu', claim: name, request: 'gpu' },
+    { container: 'picky', entry: 'gpu', claim: name, request: 'other' },
   ];
   return { claims: [{ namespace: 'default', name, uid: name, devices }], containers };
 }
+
+const versions = ['v1beta1.DRAPlugin', 'v1.DRAPlugin', 'v1.DRAResourceHealth'];
 
 function aMachine(t: ExecutionContext) {
   const directory = mkdtempSync(join(tmpdir(), 'claims-'));
@@ -51,13 +57,21 @@ function aMachine(t: ExecutionContext) {
     removed: [] as string[],
     error: '',
     reads: 0,
+    changes: 0,
+    /** Set once the agent follows the devices' health. */
+    report: undefined as ((health: number, message?: string) => void) | undefined,
     onRead: async () => {},
   };
 
   async function startDriver(socket = 'driver.sock'): Promise<GrpcServer> {
     const called = (what: string, uid = '') => machine.calls.push(`${what} ${uid}`) && uid;
     const server = new GrpcServer()
-      .answer(getPlugin, () => ({ type: 'DRAPlugin', name: driver, versions: ['v1beta1.DRAPlugin', 'v1.DRAPlugin'] }))
+      .answer(getPlugin, () => ({ type: 'DRAPlugin', name: driver, versions }))
+      .stream(watchHealth(versions[2]!), (_, send) => {
+        machine.report = (health, message) =>
+          send({ devices: [{ id: { pool: 'node', device: 'x' }, health, message }] });
+        return new Promise(() => {});
+      })
       .answer(notifyRegistrationStatus, () => ({}))
       .answer(prepareResources('v1'), ({ claims = [] }) => ({
         claims: claims.map(({ uid }) => {
@@ -78,7 +92,8 @@ function aMachine(t: ExecutionContext) {
 
   async function startAgent(bootId = 'first') {
     const removeSlices = async (name: string) => void machine.removed.push(name);
-    const drivers = new DraDrivers({ file: join(directory, 'drivers'), clock, logger, removeSlices });
+    const onDevicesChanged = () => void machine.changes++;
+    const drivers = new DraDrivers({ file: join(directory, 'drivers'), clock, logger, removeSlices, onDevicesChanged });
     const registry = new PluginRegistry(sockets, { DRAPlugin: drivers }, clock, logger);
     await drivers.open();
     await registry.start();
@@ -89,6 +104,7 @@ function aMachine(t: ExecutionContext) {
       dataDirectory: directory,
       bootId,
       findDriver,
+      healthOf: (...device) => drivers.healthOf(...device),
       reportDamage: (file) => t.fail(file),
     });
     const ask = async (_: string, message: PodOnNode) => {
@@ -210,4 +226,33 @@ test('the pod-resources socket lists the devices of claims and of device plugins
   await t.throwsAsync(client.call(getPodResources, { name: 'y', namespace: 'default' }, 1_000), {
     message: /not found/,
   });
+});
+
+test("a pod's status has the health that the driver reports until that expires, and keeps the last one", async (t) => {
+  const machine = aMachine(t);
+  await machine.startDriver();
+  const { claims } = await machine.startAgent();
+  const pod = aPod('x-1');
+  await claims.prepare(pod);
+  const plain = { containerStatuses: [{ name: 'main' }, { name: 'picky' }] } as PodStatus;
+  const statusOf = (before?: PodStatus) => withDeviceHealth({ claims }, pod, plain, before);
+  const healthOf = (status = statusOf()) => status.containerStatuses!.map((one) => one.allocatedResourcesStatus);
+  const expected = (health: object) => [
+    [{ name: 'claim:gpu/gpu', resources: [{ resourceID: 'example.com/gpu=x', ...health }] }],
+    undefined,
+  ];
+  t.deepEqual(healthOf(), expected({ health: 'Unknown' }));
+  await waitFor(() => machine.report !== undefined);
+  t.is(machine.changes, 1);
+  machine.report!(2, 'too hot');
+  await waitFor(() => machine.changes === 2);
+  const failed = statusOf();
+  t.deepEqual(healthOf(failed), expected({ health: 'Unhealthy', message: 'too hot' }));
+  await waitFor(() => {
+    machine.clock.advance(5_000);
+    return machine.changes === 3;
+  });
+  t.deepEqual(healthOf(), expected({ health: 'Unknown' }));
+  await claims.release('x-1');
+  t.deepEqual(statusOf(failed), failed);
 });

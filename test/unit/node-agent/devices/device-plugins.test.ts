@@ -47,6 +47,13 @@ test('devices are counted, and a container keeps its allocation across an agent 
   plugin.setHealthy(['b', 'c']);
   await waitFor(() => first.counts.allocatable[TOY] === '2');
   t.is(first.counts.capacity[TOY], '3');
+  plugin.setHealthy(['b']);
+  await waitFor(() => first.counts.allocatable[TOY] === '1');
+  const resources = [
+    { resourceID: 'b', health: 'Healthy' },
+    { resourceID: 'c', health: 'Unhealthy' },
+  ];
+  t.deepEqual(first.healthOf('p1', 'main'), [{ name: TOY, resources }]);
   first.stop();
   const second = await start();
   t.is(second.counts.allocatable[TOY], '0');

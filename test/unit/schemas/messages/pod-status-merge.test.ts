@@ -57,3 +57,13 @@ test('a stale copy of a foreign condition in a report does not overwrite the cur
   )!;
   t.deepEqual(merged.conditions as unknown, [condition('Ready'), gate('True')]);
 });
+
+test("a report cannot change a pod's claims", (t) => {
+  const resourceClaimStatuses = [{ name: 'gpu', resourceClaimName: 'own' }];
+  const forged = {
+    phase: 'Running' as const,
+    resourceClaimStatuses: [{ name: 'gpu' }],
+    extendedResourceClaimStatus: { resourceClaimName: 'other', requestMappings: [] },
+  };
+  t.deepEqual(mergePodStatus(aPod({ resourceClaimStatuses }), forged), { phase: 'Running', resourceClaimStatuses });
+});

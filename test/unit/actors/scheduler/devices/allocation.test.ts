@@ -240,3 +240,40 @@ test('a node with an agent that would ignore claims is rejected', async (t) => {
   const verdicts = state.assess(podFor(one()), [], [nodeFacts(old as unknown as KubeObject)]) as Map<string, object>;
   t.deepEqual(verdicts.get('a'), { reason: 'node(s) had an agent of a release without resourceclaims' });
 });
+
+test('nothing is allocated while a host would ignore the guard', async (t) => {
+  const { state, podFor } = await stateWith(local('x'));
+  const mixed = new DeviceState(
+    state.views,
+    () => undefined,
+    () => true,
+  );
+  const reason = 'cannot allocate devices until all control-plane hosts are upgraded';
+  t.deepEqual(mixed.assess(podFor(one()), [], [nodeA]), new Map([['a', { reason }]]));
+  t.is(mixed.plan(podFor(one()), [], nodeA), reason);
+});
+
+test("a node cannot hide another node's devices by publishing under the name of their pool", async (t) => {
+  const pool = { name: 'a', generation: 99, resourceSliceCount: 5 };
+  const { pick } = await stateWith(local('x'), aSlice('impostor', ['y'], { nodeName: 'b', pool }));
+  t.is(pick(one()), 'x');
+});
+
+test('a group of devices that is too small for a constraint does not exhaust the search', async (t) => {
+  const devices = Array.from({ length: 64 }, (_, i) => onNuma(`cpu-${i}`, i < 31 ? 0 : 1));
+  const { pick } = await stateWith(local(...devices));
+  const constraints = [{ matchAttribute: 'gpu.example.com/numa' }];
+  t.regex(pick({ ...one({ count: 32 }), constraints }), /^cpu-31,.*,cpu-62$/);
+});
+
+test('a pod with thousands of claims is rejected without overflowing the stack', async (t) => {
+  const { state, store } = await stateWith(local('x'));
+  const resourceClaims = Array.from({ length: 5_000 }, (_, i) => {
+    const name = `many-${i}`;
+    const claim = aClaim(name, one({ adminAccess: true }));
+    store.put(RESOURCE_CLAIMS, { ...claim, metadata: { name, namespace: 'default' } });
+    return { name, resourceClaimName: name };
+  });
+  const pod = store.put('pods', aPod('greedy', {}, { resourceClaims })) as Pod;
+  t.is(state.plan(pod, [], nodeA), 'cannot allocate all claims (they need more than 512 devices)');
+});

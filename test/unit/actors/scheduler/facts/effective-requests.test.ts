@@ -34,3 +34,10 @@ test('during an infeasible resize, a pod counts with its current resources', (t)
   const held = { allocatedResources: { cpu: '1' }, resources: { requests: { cpu: '1500m' } } };
   t.is(cpuOf(aPod({ cpu: '64' }, held, infeasible)), 1500);
 });
+
+test('a resize that moves CPU between containers needs no more CPU', (t) => {
+  const container = (name: string, cpu: string) => ({ name, image: 'x', resources: { requests: { cpu } } });
+  const held = (name: string, cpu: string) => ({ ...container(name, cpu), allocatedResources: { cpu } });
+  const spec = { containers: [container('a', '1'), container('b', '3')] };
+  t.is(cpuOf({ ...aPod({}, {}), spec, status: { containerStatuses: [held('a', '3'), held('b', '1')] } }), 4000);
+});

@@ -82,3 +82,10 @@ test("the namespace's quota limits a bid, and reservations count against it", (t
   t.is(bidder.bid(call('web', 2), state).fits, 5);
   t.deepEqual(bidder.bid(call('api', 4), state), { fits: 3, reason: 'exceeded quota: team, resource: requests.cpu' });
 });
+
+test("an extended resource that no node has fits if one of the member's DeviceClasses provides it", (t) => {
+  const containers = [{ name: 'app', image: 'app', resources: { limits: { cpu: '1', 'example.com/gpu': '1' } } }];
+  const wanting = call('web', 2, { template: { spec: { containers } } });
+  t.is(aBidder().bidder.bid(wanting, empty).fits, 0);
+  t.is(aBidder().bidder.bid(wanting, { ...empty, deviceResources: ['example.com/gpu'] }).fits, 10);
+});
