@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LogFile } from '../../node-agent/containers/container-runtime.js';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import type { Figure } from '../harness/report.js';
 import { Subprocess } from '../harness/subprocess.js';
 import { dockerLogLines, HOUR, RARE_WORD } from '../load/docker-log-lines.js';

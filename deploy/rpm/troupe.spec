@@ -14,7 +14,7 @@ License: Apache-2.0
 AutoReqProv: no
 Requires: glibc >= 2.34, libstdc++ >= 11, iproute, nftables, perl-interpreter, util-linux
 Requires(pre,posttrans,postun): coreutils, findutils
-Recommends: (moby-engine or docker-ce), ipvsadm
+Recommends: (moby-engine or docker-ce or containerd or containerd.io or cri-o), ipvsadm
 Suggests: valkey, nats-server, etcd, haproxy, nfs-utils
 
 %description

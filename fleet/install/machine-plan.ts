@@ -13,10 +13,9 @@ import {
   ENGINE_DEPENDENCIES,
   NETWORK_DEPENDENCIES,
 } from '../../server/dependencies/dependency-table.js';
-import { programPath } from '../../server/dependencies/inspect-dependency.js';
+import { programPath, onPath } from '../../server/dependencies/inspect-dependency.js';
 import { type DependencyPlan, planDependencies } from '../../server/dependencies/plan-dependencies.js';
-import { systemSocket } from '../../server/node/docker-address.js';
-import { isEngineReachable, onPath } from '../../server/node/docker-engine.js';
+import { hasUnpackagedEngine } from '../../server/node/runtimes/docker-engine.js';
 import { isCriRuntime, runsContainers, socketOf } from '../../server/flags/runtime-name.js';
 import { Progress } from '../../server/process/progress.js';
 import { userExists } from '../supervisor/launcher.js';
@@ -87,9 +86,7 @@ const isRootOnLinux = (): boolean => process.platform === 'linux' && process.get
 
 export async function planPackages(names: readonly DependencyName[]): Promise<DependencyPlan> {
   if (!isRootOnLinux()) return { packages: [], problems: [] };
-  // An engine from a snap has no dockerd on the PATH. A second engine would take over its socket.
-  const hasOtherEngine =
-    names.includes('docker') && !onPath('dockerd') && (await isEngineReachable({ socketPath: systemSocket }));
+  const hasOtherEngine = names.includes('docker') && (await hasUnpackagedEngine());
   return planDependencies(hasOtherEngine ? names.filter((name) => name !== 'docker') : names, new Progress());
 }
 

@@ -15,7 +15,7 @@ const environment = Object.entries(mallocSettings).map(([name, value]) => `${nam
 export const machineUnit = (command: readonly string[], data: string): string => `[Unit]
 Description=Troupe on this machine: all that belongs to its cluster
 Wants=network-online.target
-After=network-online.target docker.service
+After=network-online.target docker.service containerd.service crio.service
 RequiresMountsFor=${JSON.stringify(data)}
 StartLimitIntervalSec=0
 

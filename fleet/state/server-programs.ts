@@ -3,8 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
-import { inspectDependency, programPath } from '../../server/dependencies/inspect-dependency.js';
-import { findExecutable } from '../../server/node/docker-engine.js';
+import { inspectDependency, programPath, findExecutable } from '../../server/dependencies/inspect-dependency.js';
 import { readInstallManifest } from './install-manifest.js';
 
 export const SERVER_NAMES = ['redis', 'nats', 'etcd'] as const;

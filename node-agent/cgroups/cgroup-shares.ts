@@ -1,5 +1,5 @@
 /**
- * Applies pod-level cgroup settings. Docker creates a pod's cgroup without any, so requests would otherwise have no
+ * Applies pod-level cgroup settings. A runtime creates a pod's cgroup without any, so requests would otherwise have no
  * effect between pods.
  */
 import { writeFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** Reads resource usage from Linux. Supports cgroup v1 and v2 with either of Docker's cgroup drivers. */
+/** Reads resource usage from Linux. Supports cgroup v1 and v2 with the cgroupfs and systemd drivers. */
 import { existsSync, readFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { cpus, freemem, totalmem, uptime } from 'node:os';

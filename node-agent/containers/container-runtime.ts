@@ -174,7 +174,7 @@ export interface ContainerSpec {
   /** Replaces the image's stop signal. */
   readonly stopSignal?: string | undefined;
   /** The IPv4 DNS server that must also answer at 127.0.0.11 in the sandbox. */
-  readonly dockerDnsServer?: string | undefined;
+  readonly loopbackDnsServer?: string | undefined;
   readonly resources: ContainerResources;
   readonly security: {
     readonly privileged: boolean;

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import Docker from 'dockerode';
 import { type DockerAddress, dockerOptions } from './docker-address.js';
 import { jsonLines } from './docker/json-lines.js';
-import { buildBusyboxImage, type BusyboxImageOptions } from './local-image.js';
+import { buildBusyboxImage, type BusyboxImageOptions } from './docker/local-image.js';
 
 /** Returns the image ID. Idempotent: an existing image with the same content is left unchanged. */
 export function putBusyboxImage(docker: DockerAddress, tag: string, options: BusyboxImageOptions): Promise<string> {

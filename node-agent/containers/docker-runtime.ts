@@ -254,7 +254,7 @@ export class DockerRuntime implements ContainerRuntime {
     // An adopted sandbox did not wait for its policies in `createSandbox`.
     if (interfaces?.waitForPolicies && !(await this.sandboxes.namespaces(sandboxId)).hostNetwork)
       await interfaces.waitForPolicies(spec.pod.uid);
-    if (spec.dockerDnsServer) await this.sandboxes.redirectDockerDns(sandboxId, spec.dockerDnsServer);
+    if (spec.loopbackDnsServer) await this.sandboxes.redirectLoopbackDns(sandboxId, spec.loopbackDnsServer);
     return this.containers.create(sandboxId, spec, onWarning);
   }
 

@@ -42,7 +42,7 @@ export interface PodInterfaces {
    */
   checkConnected?(): Promise<((address: string) => boolean) | undefined>;
   /** Forwards a connected sandbox's DNS queries for 127.0.0.11 to `server`. Idempotent. */
-  redirectDockerDns?(pid: number, address: string, server: string): Promise<void>;
+  redirectLoopbackDns?(pid: number, address: string, server: string): Promise<void>;
   /** Whether new connections still arrive at a terminating pod, so that it should wait. */
   hasNewClients?(address: string): boolean;
   /** Enforces the pod's network policies on these addresses until `release`. Idempotent. */

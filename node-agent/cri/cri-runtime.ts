@@ -159,7 +159,7 @@ export class CriRuntime implements ContainerRuntime {
   ): Promise<string> {
     const sandbox = await this.#sandboxes.get(sandboxId);
     await this.#network.activate(sandbox); // An adopted sandbox did not wait for its policies in `createSandbox`.
-    if (spec.dockerDnsServer) await this.#network.redirectDns(sandbox, spec.dockerDnsServer);
+    if (spec.loopbackDnsServer) await this.#network.redirectDns(sandbox, spec.loopbackDnsServer);
     const id = await this.#containers.create(sandbox, spec);
     for (const warning of findIgnoredOptions(spec)) onWarning?.(warning);
     return id;

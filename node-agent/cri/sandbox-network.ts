@@ -86,7 +86,7 @@ export class SandboxNetwork {
 
   async redirectDns({ sandbox, address, pid }: KnownSandbox, server: string): Promise<void> {
     if (sandbox.running && address && pid)
-      await this.ports.interfaces?.redirectDockerDns?.(pid, address, server).catch(startFailed);
+      await this.ports.interfaces?.redirectLoopbackDns?.(pid, address, server).catch(startFailed);
   }
 
   /** Call before the interface is removed, or clients would hang. A failure is retried at the next listing. */

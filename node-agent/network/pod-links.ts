@@ -136,7 +136,7 @@ export class PodLinks implements PodInterfaces {
   /** Connects a process of the data path test like a pod, with a spare address. Throws one line if there is none. */
   async joinProbe(pid: number): Promise<ProbeLink> {
     const { addresses, addressOwners } = this.options;
-    if (this.#processes.areRemote) throw new Error('pods use the Docker network');
+    if (this.#processes.areRemote) throw new Error("pods use the container runtime's own network");
     const [isConnected, owners] = [await this.checkConnected(), addressOwners?.()];
     const address = addresses.borrow((candidate) => !isConnected(candidate) && !owners?.has(candidate));
     if (address === undefined) throw new Error(`the pod CIDR ${ipRangeText(addresses.range)} has no address to spare`);
@@ -148,8 +148,8 @@ export class PodLinks implements PodInterfaces {
     return { address, device: this.#nameOf(address), remove };
   }
 
-  async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {
-    await (await import('./docker-dns.js')).redirectDockerDns(pid, address, server);
+  async redirectLoopbackDns(pid: number, address: string, server: string): Promise<void> {
+    await (await import('./loopback-dns.js')).redirectLoopbackDns(pid, address, server);
   }
 
   hasNewClients(address: string): boolean {

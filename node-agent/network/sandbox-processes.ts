@@ -45,7 +45,7 @@ export class SandboxProcesses {
     this.#location ??= 'elsewhere';
     throw new Error(
       this.areRemote
-        ? "the Docker Engine's processes are not visible on this machine, so pods use the Docker network"
+        ? "the container runtime's processes are not visible on this machine, so pods use its own network"
         : `the sandbox did not start within ${START_MS / 1_000} s`,
     );
   }

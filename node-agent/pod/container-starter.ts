@@ -76,7 +76,7 @@ export async function createContainer(services: PodServices, order: StartRequest
       targetId: order.targetId(),
     });
     await fillVolumes(services, order, options.fillVolumes ?? [], image, mounts);
-    const dns = options.dockerDns && { dockerDnsServer: await dnsServerOf(services, pod) };
+    const dns = options.dockerDns && { loopbackDnsServer: await dnsServerOf(services, pod) };
     const labels = { ...spec.labels, ...simulatedLabels(pod, isSidecar(container)) };
     const warn = (reason: string, message: string) => services.event(pod, 'Warning', reason, message, container.name);
     const onWarning = (message: string) => warn('ContainerRuntimeWarning', message);

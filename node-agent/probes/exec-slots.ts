@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../runtime/process/clock.js';
 
-/** A slot is released after this time, so that one hung Docker call cannot block the probes of other containers. */
+/** A slot is released after this time, so that one hung call cannot block the probes of other containers. */
 const HELD_MS_MAX = 15_000;
 
 export class ExecSlots {

@@ -85,7 +85,7 @@ export class ProbeWorker {
     if (result.kind === 'failure') this.#options.onFailure(`${type} probe failed: ${result.message}`);
     if (result.kind === 'errored') {
       this.#options.onFailure(`${type} probe errored and resulted in unknown state: ${result.message}`);
-      return; // An error says nothing about the container: Docker may be unavailable.
+      return; // An error says nothing about the container: the runtime may be unavailable.
     }
     const success = result.kind === 'success';
     this.#hasSucceeded ||= success;

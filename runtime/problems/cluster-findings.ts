@@ -114,7 +114,7 @@ export function findInNode(node: KubeObject): Finding[] {
       graceMs: isJoining ? Math.max(0, timeOr(node) + JOIN_GRACE_MS - sinceMs) : 0,
       cause: failing ? `The node is not ready: ${sentence(failing.message)}` : 'The node has stopped reporting.',
       advice: failing
-        ? "Check Docker and the agent's log on the machine."
+        ? "Check the container runtime and the agent's log on the machine."
         : 'Check that the machine is on, that its agent runs, and that it can reach the control plane.',
     },
   ];

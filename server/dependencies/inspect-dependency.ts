@@ -1,6 +1,6 @@
 /** Finds the installed program of a dependency, and checks its version. */
 import { spawnSync } from 'node:child_process';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { DEPENDENCIES, type Dependency, type DependencyName, etcdEnvironment } from './dependency-table.js';
 
@@ -22,6 +22,14 @@ export const searchedDirectories = (): readonly string[] =>
   [...(process.env['PATH'] ?? '').split(':'), ...EXTRA_DIRECTORIES].filter(
     (directory) => path.isAbsolute(directory) && !directory.endsWith('/node_modules/.bin'),
   );
+
+/** Returns an executable's absolute path. */
+export const findExecutable = (executable: string): string | undefined =>
+  searchedDirectories()
+    .map((directory) => path.resolve(directory, executable))
+    .find((file) => existsSync(file));
+
+export const onPath = (executable: string): boolean => findExecutable(executable) !== undefined;
 
 /**
  * Returns the first usable program, so that an old one from the distribution does not hide a newer one. Runs each

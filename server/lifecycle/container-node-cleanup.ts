@@ -7,7 +7,7 @@ import { knownClusterId } from '../node/cluster-id.js';
 import { NodeContainers } from '../node/container/node-containers.js';
 import { NODE_IMAGE } from '../node/container/node-image.js';
 import { runNodeProcess } from '../node/container/node-process.js';
-import { findEngineProblem } from '../node/docker-engine.js';
+import { findEngineProblem } from '../node/runtimes/docker-engine.js';
 import { displayPath } from '../process/command-line.js';
 import type { Progress } from '../process/progress.js';
 import { findRunningOriginal } from './twin-cluster.js';

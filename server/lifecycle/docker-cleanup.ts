@@ -6,8 +6,8 @@ import { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
 import { performRootTask, type RootWork } from '../../node-agent/root-work/root-tasks.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
-import { isSystemEngine, resolveDockerAddress } from '../node/docker-address.js';
-import { findEngineProblem } from '../node/docker-engine.js';
+import { isSystemEngine, resolveDockerAddress } from '../node/runtimes/docker-address.js';
+import { findEngineProblem } from '../node/runtimes/docker-engine.js';
 import type { RuntimeCleanup } from './runtime-cleanup.js';
 
 export function dockerCleanup(persisted: DockerAddress | undefined, clusterId: string): RuntimeCleanup {

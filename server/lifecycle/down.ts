@@ -24,7 +24,7 @@ export interface DownOptions {
   readonly purge: boolean;
   /** Stop only the Troupe process. */
   readonly keepPods?: boolean;
-  /** Purge without asking, even if the cluster is running or its Docker Engine is unreachable. */
+  /** Purge without asking, even if the cluster is running or its container runtime is unreachable. */
   readonly yes: boolean;
 }
 

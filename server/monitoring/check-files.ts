@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { MonitoringSettings } from '../../schemas/monitoring/monitoring-settings.js';
-import { findExecutable } from '../node/docker-engine.js';
+import { findExecutable } from '../dependencies/inspect-dependency.js';
 
 const CHECK_MS = 8_000;
 const ERROR_CHARACTERS_MAX = 600;

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { backOffMs } from '../../schemas/back-off.js';
-import { findExecutable } from './docker-engine.js';
+import { findExecutable } from '../dependencies/inspect-dependency.js';
 
 export interface LocalServerOptions {
   /** Also the name of its Debian package. */

@@ -19,7 +19,7 @@ import type { Obstacle } from '../../networking/services/data-path.js';
 import type { ExternalNetworkChoice } from '../../networking/services/network-plugin.js';
 import type { NodeNetworkContext } from '../../networking/services/frontends.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
-import type { EngineLocation } from './engine-location.js';
+import type { EngineLocation } from './runtimes/docker-location.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import type { Progress } from '../process/progress.js';
 
@@ -103,7 +103,7 @@ export function resolveNetworkSwitch(
 }
 
 /**
- * Returns undefined if pods use Docker's default network and Services are not routed. Unless that was requested, prints
+ * Returns undefined if pods use only the runtime's own network and Services are not routed. Unless that was requested, prints
  * why.
  */
 export async function openNetwork(

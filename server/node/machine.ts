@@ -22,7 +22,7 @@ import { dns1123Subdomain, labelValue } from '../../schemas/meta/names.js';
 import type { IngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import type { LogArchiveLimits } from '../flags/log-archive-flags.js';
 import type { ContainerNodeOptions } from './container/container-node.js';
-import type { EngineLocation } from './engine-location.js';
+import type { EngineLocation } from './runtimes/docker-location.js';
 import { createArchiveOpener } from './machine-logs.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';

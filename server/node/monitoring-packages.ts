@@ -1,6 +1,6 @@
 /** Installs Debian's monitoring packages, whose programs have the packages' names. */
 import { installDebianPackages, runVisibly } from '../process/debian-install.js';
-import { findExecutable, onPath } from './docker-engine.js';
+import { findExecutable, onPath } from '../dependencies/inspect-dependency.js';
 import type { Progress } from '../process/progress.js';
 
 export const missingPackages = (names: readonly string[]): string[] => names.filter((name) => !findExecutable(name));

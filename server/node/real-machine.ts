@@ -19,7 +19,7 @@ import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { PLUGIN_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
-import { registryCredentialFiles } from './docker-address.js';
+import { registryCredentialFiles } from './registry-credential-files.js';
 import type { Machine, MachineDependencies, RealMachineOptions } from './machine.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';

@@ -4,18 +4,16 @@
  */
 import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
-import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
-import { resolveDockerAddress } from './docker-address.js';
 import { type IngressProxyFlags, pickIngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import { type LogArchiveFlags, logArchiveLimitsOf } from '../flags/log-archive-flags.js';
 import { externalNetworkOf, findNetworkPluginProblem, type NetworkPluginFlags } from '../flags/network-plugin-flags.js';
-import { ensureEngine } from './docker-engine.js';
 import { type PersistedMachine, readPersistedMachine, withPersistedDefaults } from './persisted-machine.js';
 import type { MachineOptions } from './machine.js';
 import type { DnsChoice } from './node-dns.js';
 import { parseSystemReserved } from './reserved-resources.js';
+import { chooseDocker } from './runtimes/docker-choice.js';
 import { describeRuntime, isCriRuntime, runsContainers, type RuntimeName } from '../flags/runtime-name.js';
 import type { Progress } from '../process/progress.js';
 
@@ -90,22 +88,9 @@ async function resolveRuntime(
     const externalNetwork = externalNetworkOf(options, persisted?.externalNetwork);
     return { runtime: options.runtime, providers, dns, ...own, ...(externalNetwork && { externalNetwork }) };
   }
-  const engine = await ensureEngine(resolveDockerAddress(persisted?.docker), {
-    assumeYes: options.yes,
-    dataDirectory,
-    progress,
-  });
-  if (engine.kind === 'answers') {
-    warnAboutEngine(engine.docker, persisted, progress);
-    if (nodes > 1) progress.print(`The docker runtime runs one node, not ${nodes}. For more, use --runtime simulated`);
-    const engineLocation = await (await import('./engine-location.js')).locateEngine(engine.docker);
-    return { runtime: 'docker', docker: engine.docker, engineLocation, providers, dns, ...own };
-  }
-  if (options.runtime === 'docker')
-    throw new Error(
-      `${choice.runtime === undefined ? "this cluster's containers run in Docker, but " : ''}${engine.reason}. (--runtime simulated works without Docker)`,
-    );
-  progress.print(`Containers are only simulated: ${engine.reason}. (Use --runtime docker to require real containers.)`);
+  const wanted = { isRequired: options.runtime === 'docker', isRemembered: choice.runtime === undefined, nodes, yes };
+  const engine = await chooseDocker({ ...wanted, persisted: persisted?.docker, dataDirectory, progress });
+  if (engine) return { ...engine, providers, dns, ...own };
   return { runtime: 'simulated', nodes, isStandIn: true };
 }
 
@@ -133,14 +118,6 @@ function warnSimulatedNodes(nodes: number, persisted: PersistedMachine | undefin
     ? ` This cluster's existing ${runtime === 'docker' ? 'Docker ' : ''}containers are unmanaged until you start it with --runtime ${runtime}.`
     : '';
   progress.print(`--nodes ${nodes} creates simulated nodes, which run no real containers.${left}`);
-}
-
-/** Warns if the engine differs from the one used at the last start. */
-function warnAboutEngine(docker: DockerAddress, persisted: PersistedMachine | undefined, progress: Progress): void {
-  const dockerHost = dockerHostOf(docker);
-  const before = persisted?.docker && dockerHostOf(persisted.docker);
-  if (before !== undefined && before !== dockerHost)
-    progress.print(`Using the Docker Engine at ${dockerHost}; existing containers at ${before} are left there.`);
 }
 
 async function shapedMachineOptions({ runtime, nodes }: MachineChoice, file: string): Promise<MachineOptions> {

@@ -7,7 +7,7 @@ import Docker from 'dockerode';
 import { DnsServer } from '../../node-agent/dns/dns-server.js';
 import { codeOnly } from '../../node-agent/dns/reply.js';
 import { readQuery } from '../../node-agent/dns/query.js';
-import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
+import { buildBusyboxImage } from '../../node-agent/containers/docker/local-image.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { findServer } from '../harness/debian-binary.js';
 import { requestProxy, certificateFor } from '../harness/ingress-proxy-fixture.js';

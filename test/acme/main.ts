@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 
 const CERT_MANAGER = 'github.com/cert-manager/cert-manager@v1.11.5';
 /**

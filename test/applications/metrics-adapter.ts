@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import type { Lab } from '../../tools/lab/lab.js';
-import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
+import { buildBusyboxImage } from '../../node-agent/containers/docker/local-image.js';
 import { goProgram } from '../harness/go-program.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';
 import { manifest, patiently } from './manifests.js';

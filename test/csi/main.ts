@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import { goModuleDirectory, goProgram } from '../harness/go-program.js';
 import { root } from '../harness/source-rules.js';

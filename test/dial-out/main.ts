@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import Docker from 'dockerode';
 import { installDebianPackages } from '../../server/process/debian-install.js';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import type { Lab } from '../../tools/lab/lab.js';
 import { Progress } from '../../server/process/progress.js';
 import { checkInLab } from '../harness/check-in-lab.js';

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
-import { type BusyboxImageOptions, buildBusyboxImage } from '../../node-agent/containers/local-image.js';
+import { type BusyboxImageOptions, buildBusyboxImage } from '../../node-agent/containers/docker/local-image.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import type { LabNetwork } from '../../tools/lab/lab-network.js';
 import { waitFor } from '../harness/deadlines.js';

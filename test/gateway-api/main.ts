@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 
 const SUITE = 'sigs.k8s.io/gateway-api/conformance';
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');

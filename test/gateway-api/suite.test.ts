@@ -7,7 +7,7 @@ import path from 'node:path';
 import test from 'ava';
 import Docker from 'dockerode';
 import { parse } from 'yaml';
-import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
+import { buildBusyboxImage } from '../../node-agent/containers/docker/local-image.js';
 import { findServer } from '../harness/debian-binary.js';
 import { findSkipReason } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { buffer, json } from 'node:stream/consumers';
 import type { ContainerCreateOptions } from 'dockerode';
 import { dockerOptions } from '../../node-agent/containers/docker-address.js';
-import { resolveDockerAddress } from '../../server/node/docker-address.js';
+import { resolveDockerAddress } from '../../server/node/runtimes/docker-address.js';
 
 export interface EditedEngine {
   readonly socketPath: string;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { chmodSync, chownSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { resolveDockerAddress } from '../../server/node/docker-address.js';
+import { resolveDockerAddress } from '../../server/node/runtimes/docker-address.js';
 
 interface Test {
   teardown(end: () => void): void;

@@ -1,6 +1,6 @@
 /** Provides the test image, and finds a Docker Engine to run it. */
 import Docker from 'dockerode';
-import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
+import { buildBusyboxImage } from '../../node-agent/containers/docker/local-image.js';
 
 export const TEST_IMAGE = 'troupe/test-busybox:1';
 

@@ -45,7 +45,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
   { name: /^(msgpackr|@nats-io\/.*)$/, where: /^bus\// },
   { name: /^ioredis$/, where: /^(runtime\/(snapshots|shards)|fleet\/failover)\// },
   { name: /^lmdb$/, where: /^runtime\/snapshots\// },
-  { name: /^dockerode$/, where: /^node-agent\/containers\/(docker|local-image)/ },
+  { name: /^dockerode$/, where: /^node-agent\/containers\/docker[/-]/ },
   { name: /^tsyringe$/, where: /^server\// },
   { name: /^commander$/, where: /^(cli|tools|server\/flags|fleet\/settings)\// },
 ];

@@ -5,7 +5,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { goProgram } from '../harness/go-program.js';
 
 const buildDirectory = path.resolve(import.meta.dirname, '..', '..');

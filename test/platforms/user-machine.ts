@@ -6,7 +6,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
-import { isEngineReachable } from '../../server/node/docker-engine.js';
+import { isEngineReachable } from '../../server/node/runtimes/docker-engine.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { ensureTestImage } from '../harness/images.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';

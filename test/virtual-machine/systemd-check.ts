@@ -1,7 +1,7 @@
 /** The process that runs the `virtual-machine` case of `check:platforms`. README.md describes its variables. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { installDebianPackages } from '../../server/process/debian-install.js';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';

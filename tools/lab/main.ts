@@ -4,8 +4,9 @@
  */
 import path from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { resolveDockerAddress } from '../../server/node/docker-address.js';
-import { onPath, installEngine } from '../../server/node/docker-engine.js';
+import { resolveDockerAddress } from '../../server/node/runtimes/docker-address.js';
+import { installEngine } from '../../server/node/runtimes/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import { onStopSignal } from '../../server/process/stop-signals.js';
 import { ensureServer } from '../test-runner/test-servers.js';

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { stageInstalledFiles, stageUnits } from './debian-archive.js';
 import type { Source } from './runtime-files.js';
 import { seal } from './seal.js';

@@ -4,7 +4,8 @@
  */
 import { spawnSync } from 'node:child_process';
 import { installDebianPackages } from '../../server/process/debian-install.js';
-import { enginePackages, onPath } from '../../server/node/docker-engine.js';
+import { enginePackages } from '../../server/node/runtimes/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import type { Progress } from '../../server/process/progress.js';
 
 const packages = [

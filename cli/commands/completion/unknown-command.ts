@@ -51,8 +51,8 @@ const otherToolsCommands: Readonly<Record<string, string>> = {
 
 /** Advice for commands of those tools that have no direct counterpart here. */
 function adviceFor(word: string, next: string): string | undefined {
-  if (['load', 'image', 'images', 'ctr'].includes(word))
-    return "images do not need to be loaded: pods use the local Docker Engine's images directly";
+  if (['load', 'images', 'ctr'].includes(word))
+    return `to load an image, run ${commandText('image', 'import')}; a node that uses Docker already has that engine's images`;
   if (word === 'delete' && next === 'cluster') return `to delete a cluster, run ${commandText('down', '--purge')}`;
   if (word === 'get' && next === 'clusters') return `to list clusters, run ${commandText('status')}`;
   const isConfig = word === 'kubeconfig' || (word === 'get' && next === 'kubeconfig');

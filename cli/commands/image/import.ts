@@ -6,8 +6,7 @@ import { createGunzip } from 'node:zlib';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { formatImageReference, parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
-import { resolveDockerAddress } from '../../../server/node/docker-address.js';
-import { findEngineProblem } from '../../../server/node/docker-engine.js';
+import { exportDockerImage } from '../../../server/node/runtimes/docker-images.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { displayPath } from '../../../server/process/command-line.js';
@@ -47,12 +46,8 @@ async function openSource(source: string): Promise<Readable> {
   if (statSync(source, { throwIfNoEntry: false })?.isDirectory() === false) return unzipped(createReadStream(source));
   const reference = /\.(tar|tgz|gz)$/.test(source) ? undefined : parseImageReference(source);
   if (!reference) throw new Error('no such file');
-  const docker = resolveDockerAddress();
-  const problem = await findEngineProblem(docker);
-  if (problem !== undefined) throw new Error(`no such file, and ${problem}`);
-  const { saveImage } = await import('../../../node-agent/containers/docker-local-image.js');
-  const archive = await saveImage(docker, formatImageReference(reference));
-  if (!archive) throw new Error('no such file, and Docker has no such image');
+  const archive = await exportDockerImage(formatImageReference(reference));
+  if (typeof archive === 'string') throw new Error(`no such file, and ${archive}`);
   return archive;
 }
 

@@ -23,7 +23,7 @@ import { isMounted, unmount } from '../../../node-agent/volumes/mounts.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { nodeContainerName } from '../../../server/node/container/container-record.js';
 import { ENGINE_SOCKET } from '../../../server/node/container/messages.js';
-import { findEngineProblem } from '../../../server/node/docker-engine.js';
+import { findEngineProblem } from '../../../server/node/runtimes/docker-engine.js';
 
 /** Node cannot change its mount namespace. The arguments are a process in the engine's namespace, and an operation. */
 const MOUNTING = String.raw`

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
 import { type DirectoryLock, lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
 import { DONE, ENGINE_SOCKET } from '../../../server/node/container/messages.js';
-import { dockerImageStore } from '../../../server/node/runtimes/image-store.js';
+import { dockerImageStore } from '../../../server/node/runtimes/docker-images.js';
 import { Progress } from '../../../server/process/progress.js';
 import { EngineMachine } from './engine-machine.js';
 

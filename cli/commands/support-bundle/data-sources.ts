@@ -8,7 +8,7 @@ import { pickFields, within } from './pick-fields.js';
 import { FILE_BYTES_MAX, type Source } from './source.js';
 
 /** The audit log, the Events' log, the ingress proxy's logs and containers' logs hold users' data. */
-const LOG_NAME = /^(troupe|up|demo|run|dockerd|host|gateway|node|keeper)\.log(\.1)?$/;
+const LOG_NAME = /^(troupe|up|demo|run|dockerd|containerd|host|gateway|node|keeper)\.log(\.1)?$/;
 /** The directories of a fleet's processes. */
 const PROCESS_NAME = /^(host(-\d{1,2})?|gateway|node|keeper|machine)$/;
 /** Half of a file's limit, since redaction can make text longer. */
@@ -16,7 +16,7 @@ const TAIL_BYTES = FILE_BYTES_MAX / 2;
 
 const STATE_FIELDS: ReadonlyMap<string, string> = new Map([
   ['run.json', 'pid url runtime flags build'],
-  ['machine.json', 'runtime nodes docker apiHost apiPort authorizationMode'],
+  ['machine.json', 'runtime nodes docker cri externalNetwork apiHost apiPort authorizationMode'],
   ['network.json', 'network driver pods pods6 services services6'],
   ['data-path.json', 'report'],
   ['told.json', 'ready last failed'],

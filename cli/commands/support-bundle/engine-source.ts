@@ -3,7 +3,7 @@ import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
-import { resolveDockerAddress } from '../../../server/node/docker-address.js';
+import { resolveDockerAddress } from '../../../server/node/runtimes/docker-address.js';
 import { pickFields, within } from './pick-fields.js';
 import type { Source } from './source.js';
 

@@ -9,7 +9,7 @@ import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
-import { onPath } from '../../../server/node/docker-engine.js';
+import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { exampleFile } from '../../../server/process/installation.js';
 import { apply } from '../k/apply.js';

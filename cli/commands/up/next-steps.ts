@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { commandLine, dataFlag, shellWord, displayPath } from '../../../server/process/command-line.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
-import { onPath } from '../../../server/node/docker-engine.js';
+import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import type { Progress } from '../../../server/process/progress.js';
 

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { dockerHostOf } from '../../../node-agent/containers/docker-address.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
-import { resolveDockerAddress } from '../../../server/node/docker-address.js';
-import { isEngineReachable } from '../../../server/node/docker-engine.js';
+import { resolveDockerAddress } from '../../../server/node/runtimes/docker-address.js';
+import { isEngineReachable } from '../../../server/node/runtimes/docker-engine.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import { readPersistedMachine, withPersistedDefaults } from '../../../server/node/persisted-machine.js';
 import { describeRuntime } from '../../../server/flags/runtime-name.js';
@@ -50,7 +50,7 @@ export async function askForNodeContainer(given: UpOptions, dataDirectory: strin
   if (persistedSwitch(dataDirectory) !== undefined || findUnsupportedFlag(given) !== undefined) return undefined;
   const docker = resolveDockerAddress();
   if (!(await isEngineReachable(docker))) return undefined;
-  if ((await (await import('../../../server/node/engine-location.js')).locateEngine(docker)) !== 'here')
+  if ((await (await import('../../../server/node/runtimes/docker-location.js')).locateEngine(docker)) !== 'here')
     return undefined;
   return (await confirm(QUESTION, true)) ? 'on' : 'off';
 }

@@ -162,11 +162,11 @@ export class DockerSandboxes {
   }
 
   /** Does nothing for a sandbox on one of Docker's own networks. */
-  async redirectDockerDns(id: string, server: string): Promise<void> {
+  async redirectLoopbackDns(id: string, server: string): Promise<void> {
     const found = await this.inspect(id);
     const address = (found?.Config.Labels as Labels | undefined)?.[labels.address];
     if (!found?.State.Running || address === undefined) return;
-    await this.interfaces?.redirectDockerDns?.(found.State.Pid, address, server).catch(startFailed);
+    await this.interfaces?.redirectLoopbackDns?.(found.State.Pid, address, server).catch(startFailed);
   }
 
   /** Returns the sandbox's host PID and addresses, for port-forward. Throws `not-found`. */

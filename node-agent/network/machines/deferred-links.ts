@@ -71,8 +71,8 @@ export class DeferredLinks implements PodInterfaces {
     this.#links?.watchClients?.(pid, address);
   }
 
-  async redirectDockerDns(pid: number, address: string, server: string): Promise<void> {
-    await this.#links?.redirectDockerDns?.(pid, address, server);
+  async redirectLoopbackDns(pid: number, address: string, server: string): Promise<void> {
+    await this.#links?.redirectLoopbackDns?.(pid, address, server);
   }
 
   async checkConnected(): Promise<((address: string) => boolean) | undefined> {

@@ -15,7 +15,7 @@ import { removeForcibly } from '../../../node-agent/containers/docker/remove.js'
 import type { Logger } from '../../../runtime/process/logger.js';
 import { BackOff } from '../../../schemas/back-off.js';
 import { TEST_SIGNAL, writeDataPathState } from '../data-path-file.js';
-import { registryCredentialFiles } from '../docker-address.js';
+import { registryCredentialFiles } from '../registry-credential-files.js';
 import type { Machine, MachineDependencies } from '../machine.js';
 import type { MachineChoice } from '../resolve-machine-options.js';
 import { readContainerRecord, removeContainerRecord, writeContainerRecord } from './container-record.js';

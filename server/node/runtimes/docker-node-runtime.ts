@@ -3,7 +3,7 @@ import type { RootProcessOptions } from '../../../node-agent/containers/docker-r
 import { DockerRuntime } from '../../../node-agent/containers/docker-runtime.js';
 import type { ContainedRoot } from '../../../node-agent/root-work/contained-root.js';
 import { performRootTask } from '../../../node-agent/root-work/root-tasks.js';
-import { isSystemEngine } from '../docker-address.js';
+import { isSystemEngine } from './docker-address.js';
 import type { MachineDependencies, MachineOptions } from '../machine.js';
 import type { NodeRuntime } from './node-runtime.js';
 

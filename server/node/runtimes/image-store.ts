@@ -1,8 +1,8 @@
 /** Puts images into a node's container runtime without a registry. A driver is loaded only when it is used. */
 import { Readable } from 'node:stream';
 import type { BusyboxOptions } from '../../../node-agent/containers/busybox-archive.js';
-import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
-import { resolveDockerAddress } from '../docker-address.js';
+import { resolveDockerAddress } from './docker-address.js';
+import { dockerImageStore } from './docker-images.js';
 import { readPersistedMachine } from '../persisted-machine.js';
 import { type CriRuntimeName, isCriRuntime } from '../../flags/runtime-name.js';
 
@@ -16,15 +16,6 @@ export interface ImageStore {
     server: { readonly command: readonly string[]; readonly port: number },
   ): Promise<void>;
 }
-
-export const dockerImageStore = (docker: DockerAddress): ImageStore => ({
-  import: async (archive) =>
-    (await import('../../../node-agent/containers/docker-local-image.js')).loadImages(docker, archive),
-  async putBusyboxImage(name, content, { command, port }) {
-    const { putBusyboxImage } = await import('../../../node-agent/containers/docker-local-image.js');
-    await putBusyboxImage(docker, name, { ...content, changes: [`CMD ${JSON.stringify(command)}`, `EXPOSE ${port}`] });
-  },
-});
 
 function criImageStore(runtime: CriRuntimeName, dataDirectory: string): ImageStore {
   const importArchive = async (archive: Readable) => {

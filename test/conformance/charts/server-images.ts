@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
-import { buildBusyboxImage } from '../../../node-agent/containers/local-image.js';
+import { buildBusyboxImage } from '../../../node-agent/containers/docker/local-image.js';
 import { root } from '../../harness/source-rules.js';
 
 const postgresPrograms = ['postgres', 'initdb', 'pg_ctl', 'pg_isready', 'pg_dump', 'psql', 'createdb'];

@@ -3,7 +3,7 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { createWriteStream, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { BusyboxImageOptions } from '../../../node-agent/containers/local-image.js';
+import type { BusyboxImageOptions } from '../../../node-agent/containers/docker/local-image.js';
 import type { Progress } from '../../../server/process/progress.js';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';
 import type { LabNetwork } from '../../../tools/lab/lab-network.js';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { BusyboxImageOptions } from '../../../node-agent/containers/local-image.js';
+import type { BusyboxImageOptions } from '../../../node-agent/containers/docker/local-image.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { debianRoot } from '../../platforms/debian-root.js';
 

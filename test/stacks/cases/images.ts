@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { buildBusyboxImage } from '../../../node-agent/containers/local-image.js';
+import { buildBusyboxImage } from '../../../node-agent/containers/docker/local-image.js';
 import { Progress } from '../../../server/process/progress.js';
 import { ensureServer } from '../../../tools/test-runner/test-servers.js';
 import { contentOf, makeServerImages, whyNoServers, withLibraries } from '../../conformance/charts/server-images.js';

@@ -40,7 +40,7 @@ test('an unknown command gets a one-line error with a suggestion', (t) => {
   t.regex(describeUnknownCommand('get', commands, 'clusters'), /^to list clusters, run .*status$/);
   for (const [word, next] of [['kubeconfig'], ['get', 'kubeconfig']] as const)
     t.regex(describeUnknownCommand(word, commands, next), /^the kubeconfig is admin\.kubeconfig in the data directory/);
-  t.regex(describeUnknownCommand('load', commands, 'docker-image'), /^images do not need to be loaded/);
+  t.regex(describeUnknownCommand('load', commands, 'docker-image'), /^to load an image, run .*image import/);
   t.regex(describeUnknownCommand('bench', commands), /^bench is a development command and requires a source checkout/);
   t.notRegex(describeUnknownCommand('a\nb'.repeat(1_000), commands), /\n/);
 });

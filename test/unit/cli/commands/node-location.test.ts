@@ -4,7 +4,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { locateNode } from '../../../../cli/commands/up/node-location.js';
 import type { UpOptions } from '../../../../cli/commands/up/up.js';
-import type { EngineLocation } from '../../../../server/node/engine-location.js';
+import type { EngineLocation } from '../../../../server/node/runtimes/docker-location.js';
 import { Progress } from '../../../../server/process/progress.js';
 
 class SilentProgress extends Progress {

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { ensureEngine, installEngine, findEngineProblem } from '../../../../server/node/docker-engine.js';
+import { ensureEngine, installEngine, findEngineProblem } from '../../../../server/node/runtimes/docker-engine.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { packageManagerWith, softwareWith } from '../dependencies/fake-software.js';
 import { tlsFiles } from '../../../harness/tls-files.js';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { busyboxArchive, type BusyboxOptions } from './busybox-archive.js';
+import { busyboxArchive, type BusyboxOptions } from '../busybox-archive.js';
 
 export interface BusyboxImageOptions extends BusyboxOptions {
   /**

@@ -6,7 +6,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
+import { clientConfigDirectory } from '../registry-credential-files.js';
 
 /** The settings that the docker CLI reads. An empty variable counts as unset. */
 export interface DockerSettings {
@@ -37,12 +38,6 @@ export function resolveDockerAddress(persisted?: DockerAddress, settings = docke
   return { socketPath: settings.sockets.find((socket) => existsSync(socket)) ?? systemSocket };
 }
 
-/** The files with registry credentials: the kubelet's, and the one that `docker login` writes. */
-export const registryCredentialFiles = (): string[] => [
-  '/var/lib/kubelet/config.json',
-  path.join(dockerSettings().configDirectory, 'config.json'),
-];
-
 function dockerSettings(): DockerSettings {
   const runtimeDirectory = process.env['XDG_RUNTIME_DIR'];
   return {
@@ -50,7 +45,7 @@ function dockerSettings(): DockerSettings {
     context: process.env['DOCKER_CONTEXT'],
     tlsVerify: process.env['DOCKER_TLS_VERIFY'],
     certificates: process.env['DOCKER_CERT_PATH'],
-    configDirectory: process.env['DOCKER_CONFIG'] || path.join(homedir(), '.docker'),
+    configDirectory: clientConfigDirectory(),
     sockets: [
       systemSocket,
       ...(runtimeDirectory ? [path.join(runtimeDirectory, 'docker.sock')] : []), // Rootless Docker.

@@ -6,14 +6,14 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
-import { type DockerAddress, dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
+import { type DockerAddress, dockerHostOf, dockerOptions } from '../../../node-agent/containers/docker-address.js';
 import { systemSocket } from './docker-address.js';
-import { debianPackages, ENGINE_DEPENDENCIES } from '../dependencies/dependency-table.js';
-import { searchedDirectories } from '../dependencies/inspect-dependency.js';
-import type { Software } from '../dependencies/plan-dependencies.js';
-import { runVisibly } from '../process/debian-install.js';
-import type { Progress } from '../process/progress.js';
-import { confirm, isInteractive } from '../process/prompt.js';
+import { debianPackages, ENGINE_DEPENDENCIES } from '../../dependencies/dependency-table.js';
+import { onPath, searchedDirectories } from '../../dependencies/inspect-dependency.js';
+import type { Software } from '../../dependencies/plan-dependencies.js';
+import { runVisibly } from '../../process/debian-install.js';
+import type { Progress } from '../../process/progress.js';
+import { confirm, isInteractive } from '../../process/prompt.js';
 
 export type Engine =
   | { readonly kind: 'answers'; readonly docker: DockerAddress }
@@ -57,7 +57,7 @@ const withoutRoot = (reason: string): string =>
  * installed, or undefined if one is.
  */
 export async function installEngine({ assumeYes, progress, software }: InstallOptions): Promise<string | undefined> {
-  const { dependencyProblem, localSoftware, planDependencies } = await import('../dependencies/plan-dependencies.js');
+  const { dependencyProblem, localSoftware, planDependencies } = await import('../../dependencies/plan-dependencies.js');
   const machine = software ?? localSoftware();
   const problem = dependencyProblem('docker', machine);
   if (!problem) return undefined;
@@ -72,7 +72,7 @@ export async function installEngine({ assumeYes, progress, software }: InstallOp
   if (!assumeYes && !(await confirm(`No Docker Engine is installed. Install one with ${tool}?`, true))) return reason;
   const { packages, problems } = await planDependencies([...ENGINE_DEPENDENCIES, 'perl'], progress, machine);
   if (problems.length > 0) return problems.join('; ');
-  await (await import('../dependencies/install-dependencies.js')).installPackages(packages, progress);
+  await (await import('../../dependencies/install-dependencies.js')).installPackages(packages, progress);
   return dependencyProblem('docker', machine)?.cause;
 }
 
@@ -111,6 +111,10 @@ function startDetached(logPath: string): void {
 export const isEngineReachable = async (docker: DockerAddress): Promise<boolean> =>
   (await findEngineProblem(docker)) === undefined;
 
+/** An engine from a snap has no dockerd on the PATH. A second engine would take over its socket. */
+export const hasUnpackagedEngine = async (): Promise<boolean> =>
+  !onPath('dockerd') && (await isEngineReachable({ socketPath: systemSocket }));
+
 /** Returns why the engine does not respond to a ping, or undefined if it does. */
 export async function findEngineProblem(docker: DockerAddress): Promise<string | undefined> {
   const { protocol, ...connection } = dockerOptions(docker);
@@ -133,14 +137,6 @@ function describePingError(docker: DockerAddress, { code, message }: NodeJS.Errn
   const isPlain = code === undefined || ['ENOENT', 'ECONNREFUSED', 'ECONNRESET'].includes(code);
   return `no Docker Engine is reachable at ${dockerHost}${isPlain ? '' : ` (${message})`}`;
 }
-
-export const onPath = (executable: string): boolean => findExecutable(executable) !== undefined;
-
-/** Returns an executable's absolute path. */
-export const findExecutable = (executable: string): string | undefined =>
-  searchedDirectories()
-    .map((directory) => path.resolve(directory, executable))
-    .find((file) => existsSync(file));
 
 function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));

@@ -1,21 +1,22 @@
 /** Makes 127.0.0.11 answer DNS queries in a pod, as it does in Docker's networks. Proxies often name that address. */
 import { findExecutable, runExecutable } from './executables.js';
 
-const DOCKER_DNS = '127.0.0.11';
+const LOOPBACK_DNS = '127.0.0.11';
+/** Running pods have a table of this name. */
 const TABLE = 'ip troupe-docker-dns';
 
 /** Idempotent. `pid` is a process of the sandbox that has `address`; both addresses are IPv4. */
-export async function redirectDockerDns(pid: number, address: string, server: string): Promise<void> {
+export async function redirectLoopbackDns(pid: number, address: string, server: string): Promise<void> {
   const inside = (name: string, args: readonly string[], input?: string) =>
     runExecutable('nsenter', [`--net=/proc/${pid}/ns/net`, findExecutable(name) ?? name, ...args], input);
   // A query with a loopback source could not leave the pod. This also fails in any namespace but the pod's.
-  await inside('ip', ['route', 'replace', 'local', DOCKER_DNS, 'dev', 'lo', 'src', address, 'table', 'local']);
+  await inside('ip', ['route', 'replace', 'local', LOOPBACK_DNS, 'dev', 'lo', 'src', address, 'table', 'local']);
   const rules = [
     `add table ${TABLE}`,
     `add chain ${TABLE} output { type nat hook output priority -100; }`,
     `flush chain ${TABLE} output`,
     ...['udp', 'tcp'].map(
-      (kind) => `add rule ${TABLE} output ip daddr ${DOCKER_DNS} ${kind} dport 53 dnat to ${server}`,
+      (kind) => `add rule ${TABLE} output ip daddr ${LOOPBACK_DNS} ${kind} dport 53 dnat to ${server}`,
     ),
   ];
   await inside('nft', ['-f', '-'], `${rules.join('\n')}\n`);

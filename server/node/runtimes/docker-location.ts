@@ -4,12 +4,12 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { hostname, release } from 'node:os';
-import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
-import { Engine } from '../../node-agent/containers/docker/engine.js';
-import type { DockerInfo } from '../../node-agent/containers/docker/host-info.js';
-import { ensurePauseImage, PAUSE_IMAGE } from '../../node-agent/containers/docker/pause-image.js';
-import { removeForcibly } from '../../node-agent/containers/docker/remove.js';
-import { SystemClock } from '../../runtime/process/clock.js';
+import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
+import { Engine } from '../../../node-agent/containers/docker/engine.js';
+import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
+import { ensurePauseImage, PAUSE_IMAGE } from '../../../node-agent/containers/docker/pause-image.js';
+import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 
 /** `rootless` is an engine on this machine that runs without root. */
 export type EngineLocation = 'here' | 'rootless' | 'elsewhere';
