@@ -16,17 +16,20 @@ import type { Measurements } from '../runtimes/measure.js';
 
 type Say = (text: string) => void;
 
-async function measure(
-  runtime: string,
-  entering: readonly string[],
-  say: Say,
-  env: object = {},
-): Promise<Measurements> {
+interface Machine {
+  /** The prefix that runs a command on the machine. */
+  readonly entering: readonly string[];
+  stop(): Promise<void>;
+}
+
+/** Removes the machine afterwards. */
+async function measure(runtime: string, machine: Machine, say: Say, env: object = {}): Promise<Measurements> {
   const script = path.join(import.meta.dirname, '..', 'runtimes', 'measure.js');
-  const [program, ...args] = [...entering, process.execPath, ...process.execArgv, script, runtime, newDataDirectory()];
+  const [program, ...args] = [...machine.entering, process.execPath, ...process.execArgv, script, runtime, newDataDirectory()];
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
   createInterface(child.stderr).on('line', (line) => say(`${runtime}: ${line}`));
   const output = await text(child.stdout);
+  await machine.stop();
   if (output === '') throw new Error(`the measurement on ${runtime} failed`);
   return JSON.parse(output);
 }
@@ -71,12 +74,12 @@ function figuresOf(runtime: string, measured: Measurements): Figure[] {
 
 export async function runtimes(say: Say): Promise<readonly Figure[]> {
   if (process.geteuid?.() !== 0) return [{ name: 'Container runtimes', value: 'skipped', note: 'needs root' }];
-  const machine = await startBareMachine();
-  const containerd = await measure('containerd', machine.entering, say).finally(() => machine.stop());
-  const { engine, entering, stop } = await startTestEngine(undefined, { isolateMounts: true, isolateResolvers: true });
+  const containerd = await measure('containerd', await startBareMachine(), say);
+  const machine = await startTestEngine(undefined, { isolateMounts: true, isolateResolvers: true });
+  const { engine } = machine;
   if (engine.kind === 'absent')
     return [...figuresOf('containerd', containerd), { name: 'Docker', value: 'skipped', note: engine.reason }];
-  const docker = await measure('docker', entering, say, { DOCKER_HOST: dockerHostOf(engine.docker) }).finally(stop);
+  const docker = await measure('docker', machine, say, { DOCKER_HOST: dockerHostOf(engine.docker) });
   const [ours, theirs] = [startMs(containerd), startMs(docker)];
   return [
     ...figuresOf('containerd', containerd),

@@ -1,4 +1,4 @@
-/** The baselines: pods that a client starts with nothing but the runtime's own calls, and the same network. */
+/** The baselines: pods that a client starts with nothing but the runtime's own calls. */
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import Docker from 'dockerode';

@@ -30,7 +30,8 @@ export interface Measurements {
 const [runtime, data] = process.argv.slice(2) as ['docker' | 'containerd', string];
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 11);
 const count = Number(process.env['BENCH_PODS'] ?? 100);
-const settleMs = Number(process.env['BENCH_SETTLE_MS'] ?? 60_000);
+/** V8 and Go return unused memory within two minutes. */
+const settleMs = Number(process.env['BENCH_SETTLE_MS'] ?? 130_000);
 /** The runtimes get no faster with more. */
 const BARE_IN_FLIGHT = 8;
 const PODS = '/api/v1/namespaces/default/pods';
@@ -53,6 +54,7 @@ function runtimeMb(pid: string): number {
 }
 
 async function settledMemory(): Promise<Memory> {
+  process.stderr.write(`measuring memory in ${settleMs / 1_000} s\n`);
   await pause(settleMs);
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   return { troupe: memoryOf(troupe.pid).pssMb, runtime: pids.reduce((sum, pid) => sum + runtimeMb(pid), 0) };

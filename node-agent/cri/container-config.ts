@@ -11,6 +11,7 @@ import { logNameOf } from './log-files.js';
 import { splitLabels } from './long-labels.js';
 import type { ContainerConfig, Resources, SandboxConfig } from './messages.js';
 import type { RuntimeFacts } from './runtime-facts.js';
+import { criSignalOf } from './stop-signal.js';
 
 const PROPAGATION = { None: 0, HostToContainer: 1, Bidirectional: 2 } as const;
 
@@ -48,9 +49,9 @@ export function assertSupported({ cdiDevices, security, mounts }: ContainerSpec,
     refuse('recursive read-only mounts', 'use containerd 2 or later');
 }
 
-/** Returns a warning for each option of a Compose service that CRI has no field for. */
-export function findIgnoredOptions({ init, ulimits, stopSignal, resources }: ContainerSpec): string[] {
-  const given = { init, ulimits: Object.keys(ulimits ?? {}).length, stopSignal, pidsLimit: resources.pidsLimit };
+/** Returns a warning for each option of a Compose service that the runtime does not apply. */
+export function findIgnoredOptions({ init, ulimits, stopSignal }: ContainerSpec, hasStopSignal: boolean): string[] {
+  const given = { init, ulimits: Object.keys(ulimits ?? {}).length, stopSignal: !hasStopSignal && stopSignal };
   return Object.entries(given).flatMap(([name, value]) =>
     value ? `the container option ${name} is ignored, because this node's runtime has no such setting` : [],
   );
@@ -93,6 +94,7 @@ export function containerConfigOf(
     stdin: spec.stdin,
     stdinOnce: spec.stdinOnce,
     tty: spec.tty,
+    stopSignal: criSignalOf(spec.stopSignal),
     linux: { resources: resourcesOf(spec.resources, info), security: containerSecurityOf(spec, sandbox, maskedPaths) },
   };
 }

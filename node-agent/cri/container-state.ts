@@ -10,6 +10,8 @@ export const criLabels = {
   cgroupParent: 'io.troupe.cri.cgroup-parent',
   /** Which of stdin and a terminal the container has. */
   streams: 'io.troupe.cri.streams',
+  /** The number of the signal with which the agent itself stops the container. */
+  stopSignal: 'io.troupe.cri.stop-signal',
 } as const;
 
 const SIGNALLED = 128;

@@ -22,6 +22,7 @@ import { whileBusy } from './while-busy.js';
 import type { RuntimeSetUp } from './runtime-set-up.js';
 import type { KnownSandbox } from './sandbox-config.js';
 import { usageOf } from './stats.js';
+import { criSignalOf, signalAndWait, signalNumberOf } from './stop-signal.js';
 
 interface Dependencies {
   readonly client: CriClient;
@@ -49,11 +50,13 @@ export class CriContainers {
     const facts = await setUp.facts();
     assertSupported(spec, facts);
     await assertSourcesExist(spec);
+    const ownSignal = facts.info.name === 'containerd' ? signalNumberOf(spec.stopSignal) : undefined;
     const own = {
       ...containerLabels(owner, sandbox.id, spec),
       [criLabels.imageId]: await images.idOf(spec.image),
       [criLabels.cgroupParent]: spec.cgroupParent ?? '',
       [criLabels.streams]: [spec.stdin && 'stdin', spec.tty && 'tty'].filter(Boolean).join(),
+      ...(ownSignal && { [criLabels.stopSignal]: String(ownSignal) }),
     };
     const environment = { sandbox: sandboxConfig, labels: own, info: facts.info, maskedPaths: this.#throttleCounters };
     const request = {
@@ -72,6 +75,13 @@ export class CriContainers {
     });
     await this.find(id);
     return id;
+  }
+
+  /** Whether `stop` sends the container this signal. A runtime that honors CRI's field reports it back. */
+  async hasStopSignal(id: string, signal: string): Promise<boolean> {
+    if (this.known.get(id)?.labels[criLabels.stopSignal]) return true;
+    const { status } = (await this.deps.client.find(cri.containerStatus, { id })) ?? {};
+    return Boolean(status?.stopSignal) && status?.stopSignal === criSignalOf(signal);
   }
 
   async #findExisting({ pod, name, attempt }: ContainerSpec): Promise<string | undefined> {
@@ -160,8 +170,12 @@ export class CriContainers {
   }
 
   async stop(id: string, graceSeconds: number): Promise<void> {
-    const deadlineMs = graceSeconds * 1_000 + CALL_MS;
-    await this.deps.client.find(cri.stopContainer, { id, graceSeconds: Math.ceil(graceSeconds) }, { deadlineMs });
+    const { client } = this.deps;
+    const state = graceSeconds > 0 ? (this.known.get(id) ?? (await this.find(id))) : undefined;
+    const signal = Number(state?.labels[criLabels.stopSignal]);
+    const hasWaited = signal > 0 && (await signalAndWait(client, id, signal, graceSeconds * 1_000));
+    const left = hasWaited ? 0 : Math.ceil(graceSeconds);
+    await client.find(cri.stopContainer, { id, graceSeconds: left }, { deadlineMs: left * 1_000 + CALL_MS });
   }
 
   async remove(id: string): Promise<void> {

@@ -161,7 +161,8 @@ export class CriRuntime implements ContainerRuntime {
     await this.#network.activate(sandbox); // An adopted sandbox did not wait for its policies in `createSandbox`.
     if (spec.loopbackDnsServer) await this.#network.redirectDns(sandbox, spec.loopbackDnsServer);
     const id = await this.#containers.create(sandbox, spec);
-    for (const warning of findIgnoredOptions(spec)) onWarning?.(warning);
+    const hasStopSignal = spec.stopSignal !== undefined && (await this.#containers.hasStopSignal(id, spec.stopSignal));
+    for (const warning of findIgnoredOptions(spec, hasStopSignal)) onWarning?.(warning);
     return id;
   }
 
@@ -225,7 +226,7 @@ export class CriRuntime implements ContainerRuntime {
   async readImageDirectory(id: string, directory: string, reader: string, into: Into): Promise<void> {
     const { name } = (await this.#setUp.facts()).info;
     if (name !== 'containerd')
-      throw new RuntimeError('invalid', `cannot read the files of an image in ${name}: use containerd or Docker`);
+      throw new RuntimeError('invalid', `cannot read the files of an image in ${name}: use --runtime containerd or docker`);
     const { archiveDirectory } = await import('../containers/image-directory.js');
     const root = join(this.options.directory, 'images', reader);
     await this.#ctr.withImage(id, root, () => archiveDirectory(root, directory, into));

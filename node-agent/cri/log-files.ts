@@ -14,6 +14,8 @@ const FILE_BYTES_MAX = 10 * 1024 ** 2;
 const ROTATED_MAX = 4;
 /** A fifth of the kubelet's interval, so that a container that writes 5 MB/s keeps files of at most 20 MB. */
 const CHECK_EVERY_MS = 2_000;
+/** CRI-O may not answer for a container that is stopping, and the other containers' logs must not wait for it. */
+const REOPEN_MS = 5_000;
 
 /** Relative to the pod's directory. A container's name has no underscore. */
 export const logNameOf = ({ name, attempt }: Run): string => `${name}_${attempt}.log`;
@@ -100,6 +102,6 @@ export class LogFiles {
     const names = generationsOf(file);
     for (let n = bytes === undefined ? 0 : ROTATED_MAX; n > 0; n--)
       if (existsSync(names[n - 1]!)) renameSync(names[n - 1]!, names[n]!);
-    await this.deps.client.call(cri.reopenLog, { id });
+    await this.deps.client.call(cri.reopenLog, { id }, { deadlineMs: REOPEN_MS });
   }
 }

@@ -118,6 +118,7 @@ export const containerConfig = {
   tty: [14, flag],
   linux: [15, message({ resources: [1, message(resources)], security: [2, message(containerSecurity)] })],
   cdiDevices: [17, list(message({ name: [1, text] }))],
+  stopSignal: [18, whole],
 } as const;
 export type ContainerConfig = Message<typeof containerConfig>;
 
@@ -134,6 +135,7 @@ export const containerStatus = {
   labels: [12, textMap],
   annotations: [13, textMap],
   user: [18, message({ linux: [1, message({ uid: [1, whole], gid: [2, whole], groups: [3, wholes] })] })],
+  stopSignal: [19, whole],
 } as const;
 export type ContainerStatus = Message<typeof containerStatus>;
 

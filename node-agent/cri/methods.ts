@@ -111,10 +111,23 @@ export const cri = {
 /** The containerd namespace that holds CRI's images and containers. */
 export const CONTAINERD_NAMESPACE = 'k8s.io';
 
+const metadata = { 'containerd-namespace': CONTAINERD_NAMESPACE };
+
+/** From containerd's own API: signals a container's main process, and waits for its exit. */
+export const tasks = {
+  kill: {
+    path: '/containerd.services.tasks.v1.Tasks/Kill',
+    request: { ...id, signal: [3, whole] },
+    reply: {},
+    metadata,
+  },
+  wait: { path: '/containerd.services.tasks.v1.Tasks/Wait', request: id, reply: {}, metadata },
+} as const;
+
 /** From containerd's own API: streams a blob, such as an image's configuration. */
 export const readContent = {
   path: '/containerd.services.content.v1.Content/Read',
   request: { digest: [1, text], sizeBytes: [3, whole] },
   reply: { data: [2, bytes] },
-  metadata: { 'containerd-namespace': CONTAINERD_NAMESPACE },
+  metadata,
 } as const;

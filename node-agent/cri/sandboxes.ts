@@ -31,6 +31,10 @@ const HINTS: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [/cni (plugin|config) not initialized|no address to this pod/, NO_NETWORK],
   [/failed to find plugin/, 'install the reference CNI plug-ins in that directory: see docs/guides/cni-plugins.md'],
   [
+    /failed to mount rootfs.*overlay/,
+    "the file system of the runtime's images must support overlayfs, as ext4 and XFS do",
+  ],
+  [
     /can't get final child's PID|oom_score_adj/,
     'without CAP_SYS_RESOURCE, containerd needs restrict_oom_score_adj = true',
   ],

@@ -29,13 +29,16 @@ export function criSignalOf(text: string | undefined): number | undefined {
   return CRI_SIGNALS.findIndex((name) => NUMBERS[`SIG${name}`] === signal) + 1 || undefined;
 }
 
-/** Signals a container through containerd's own API, and waits at most `graceMs` for its exit. Throws RuntimeError. */
-export async function signalAndWait(client: CriClient, id: string, signal: number, graceMs: number): Promise<void> {
-  try {
-    await client.call(tasks.kill, { id, signal });
-    await client.call(tasks.wait, { id }, { deadlineMs: graceMs });
-  } catch (error) {
-    // The other errors mean that the time is over, or that the container is not running.
-    if (isKind(error, 'unavailable')) throw error;
-  }
+/**
+ * Signals a container through containerd's own API, and waits at most `graceMs` for its exit. Returns false if the signal
+ * was not sent, as to a container that is not running. Throws RuntimeError.
+ */
+export async function signalAndWait(client: CriClient, id: string, signal: number, graceMs: number): Promise<boolean> {
+  const isSent = (await client.call(tasks.kill, { id, signal }).catch(rethrowOutage)) !== undefined;
+  if (isSent) await client.call(tasks.wait, { id }, { deadlineMs: graceMs }).catch(rethrowOutage);
+  return isSent;
+}
+
+function rethrowOutage(error: Error): undefined {
+  if (isKind(error, 'unavailable')) throw error;
 }

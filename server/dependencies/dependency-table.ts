@@ -43,6 +43,7 @@ const table = {
     // The first with version 1 of CRI.
     version: { min: '1.6', flag: '--version' },
     otherwise: 'install it (https://github.com/containerd/containerd/releases) on the PATH',
+    hasUnusedService: true,
   },
   ctr: {
     ...tool('ctr', 'containerd', 'containerd'),

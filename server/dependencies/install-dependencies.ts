@@ -6,6 +6,10 @@ import { DEPENDENCIES } from './dependency-table.js';
 import { findPackageManager } from './package-manager.js';
 
 const UNIT_DIRECTORIES = ['/usr/lib/systemd/system', '/lib/systemd/system'];
+/** By package, where the names differ. */
+const UNIT_NAMES: Readonly<Record<string, string>> = { 'etcd-server': 'etcd', 'containerd.io': 'containerd' };
+
+const hasUnit = (unit: string): boolean => UNIT_DIRECTORIES.some((one) => existsSync(`${one}/${unit}`));
 
 /** Requires root. Rejects if the package manager fails, whose output goes to stderr. */
 export async function installPackages(packages: readonly string[], progress: Progress): Promise<void> {
@@ -14,12 +18,14 @@ export async function installPackages(packages: readonly string[], progress: Pro
   const servers = Object.values(DEPENDENCIES).filter(({ hasUnusedService }) => hasUnusedService);
   const units = packages
     .filter((name) => servers.some((server) => server.packages[manager.tool].includes(name)))
-    .map((name) => `${name === 'etcd-server' ? 'etcd' : name}.service`);
+    .map((name) => `${UNIT_NAMES[name] ?? name}.service`)
+    // Docker may be using a containerd that is only upgraded.
+    .filter((unit) => unit !== 'containerd.service' || !hasUnit(unit));
   try {
     await manager.install(packages, progress);
   } finally {
     // Also after a failure, because the next attempt does not install the same packages again.
-    await disableUnits(units.filter((unit) => UNIT_DIRECTORIES.some((one) => existsSync(`${one}/${unit}`))));
+    await disableUnits(units.filter(hasUnit));
   }
 }
 

@@ -242,6 +242,22 @@ const criChecks: Readonly<Record<string, (stage: CriStage) => Promise<void>>> = 
     assert.equal(await runtime.image('troupe/files:1'), undefined);
   },
 
+  "a stop signal replaces the image's, and a container that ignores it is killed": async (stage) => {
+    const { runtime } = stage;
+    const traps = (onSignal: string) => ({
+      ...script(`trap "exit 15" TERM; trap "${onSignal}" USR1; echo ready; while :; do sleep 1000 & wait; done`),
+      stopSignal: 'SIGUSR1',
+    });
+    const { id, add } = await started(stage, traps('exit 10'));
+    const stop = async (target: string, graceSeconds: number) => {
+      await stage.until(async () => (await logText(runtime, target)).startsWith('ready'));
+      await runtime.stopContainer(target, graceSeconds);
+      return (await runtime.container(target))?.exitCode;
+    };
+    assert.deepEqual([await stop(id, 600), await stop(id, 600)], [10, 10]);
+    assert.equal(await stop(await add({ name: 'deaf', ...traps(':') }), 1), 137);
+  },
+
   'a label may be longer than containerd allows': async (stage) => {
     const labels = { 'a/b': 'x'.repeat(10_000) };
     const { id, sandbox } = await started(stage, { labels }, { labels });

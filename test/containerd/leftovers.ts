@@ -4,23 +4,39 @@ import type { BareMachine } from './bare-machine.js';
 /** The first of the ten host ports that the rules are searched for. */
 export const HOST_PORT = 8_090;
 
-/** `$1` is the node's data directory, and the other arguments are pods' UIDs. */
+/** By kind, a script that prints a line for each. `$data` is the node's directory, and the arguments are pods' UIDs. */
+const SEARCHES = {
+  interface: 'ip -o link show type veth',
+  'network namespace': 'grep " /run/troupe/.*/netns/" /proc/mounts',
+  'runtime mount': 'grep " /run/troupe/" /proc/mounts | grep -v /netns/',
+  'volume mount': 'grep -E " ($data/|/var/lib/kubelet/pods/)" /proc/mounts',
+  file: 'ls -d /run/troupe/cni/* "$data"/cri/*/* "$data"/pods/*',
+  cgroup: `for uid; do find /sys/fs/cgroup -maxdepth 4 -name "*pod$(echo $uid | tr - '?')*"; done`,
+  'host port': `nft list ruleset | grep -w '${HOST_PORT / 10}[0-9]'`,
+  shim: `for process in /proc/[0-9]*; do
+    [ "$process/ns/mnt" -ef /proc/$$/ns/mnt ] && grep -l containerd-shim "$process/comm"
+  done`,
+  'sandbox or container': 'each_ctr containers list --quiet',
+  snapshot: 'each_ctr snapshots list | grep -w Active',
+};
+
+export const LEFTOVER_KINDS = Object.keys(SEARCHES);
+
 const SCRIPT = `
-ip -o link show type veth
-grep -E " ($1/|/run/troupe/|/var/lib/kubelet/pods/)" /proc/mounts || true
-ls -d /run/troupe/cni/* "$1"/cri/*/* "$1"/pods/* 2> /dev/null || true
+set +e
+data=$1
 shift
-for uid; do ls -d /sys/fs/cgroup/troupe/*/pod$uid /sys/fs/cgroup/*/troupe/*/pod$uid 2> /dev/null || true; done
-nft list ruleset | grep -w '${HOST_PORT / 10}[0-9]' || true
-for process in /proc/[0-9]*; do
-  if [ "$process/ns/mnt" -ef /proc/$$/ns/mnt ] && grep -qs containerd-shim "$process/comm"; then echo "shim $process"; fi
-done
-for socket in /run/troupe/containerd-*/containerd.sock; do
-  [ ! -S "$socket" ] || ctr --address "$socket" --namespace k8s.io containers list --quiet
-done
+each_ctr() {
+  for socket in /run/troupe/containerd-*/containerd.sock; do
+    [ ! -S "$socket" ] || ctr --address "$socket" --namespace k8s.io "$@" || echo 'ctr failed'
+  done
+}
+${Object.entries(SEARCHES)
+  .map(([kind, search]) => `{ ${search}; } 2> /dev/null | sed 's/^/${kind}: /'`)
+  .join('\n')}
 `;
 
-/** Returns a line for each interface, mount, file, cgroup, host port, shim and container. */
+/** Returns a line of the form `KIND: WHAT` for each. */
 export const findLeftovers = (
   machine: BareMachine,
   dataDirectory: string,

@@ -124,7 +124,7 @@ export function packageOf(target: string): string {
 }
 
 /** Keeps the comments' line breaks, so that line numbers do not change. */
-function withoutComments(text: string): string {
+export function withoutComments(text: string): string {
   return text
     .replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '))
     .replace(/(^|\s)\/\/.*$/gm, '$1');

@@ -2,7 +2,16 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { directoryCycles, fileCycles } from '../harness/import-cycles.js';
-import { brokenArrows, importsOf, packageOf, root, sourceFiles, unportedUses } from '../harness/source-rules.js';
+import {
+  brokenArrows,
+  importsOf,
+  packageOf,
+  root,
+  type SourceFile,
+  sourceFiles,
+  unportedUses,
+  withoutComments,
+} from '../harness/source-rules.js';
 
 const files = sourceFiles();
 
@@ -19,6 +28,35 @@ const namedIn = (text: string): string[] => [...text.matchAll(/^\| `([^`]+)` \|/
 test('imports follow the allowed directions, and restricted packages are imported only where allowed', (t) => {
   t.true(files.length > 100, 'the sources were found');
   t.deepEqual(files.flatMap(brokenArrows), []);
+});
+
+const DOCKER_DRIVER = /^node-agent\/(containers\/docker[/-]|root-work\/contained-root\.)/;
+/** A type and its text form, which machine.json stores. */
+const DOCKER_ADDRESS = 'node-agent/containers/docker-address.js';
+/** Docker's wiring, and the node container, which only Docker can run. */
+const DOCKER_USERS = [
+  'server/node/runtimes/docker-',
+  'server/lifecycle/docker-cleanup.ts',
+  'server/node/container/',
+  'server/lifecycle/container-node-cleanup.ts',
+  'cli/commands/node-container/',
+];
+const outsideDocker = files.filter(({ name }) => !/^(test|bench|tools)\//.test(name) && !DOCKER_DRIVER.test(name));
+
+test("only Docker's wiring imports the Docker driver", (t) => {
+  const importsDriver = ({ name, text }: SourceFile) =>
+    importsOf(text)
+      .map((target) => path.posix.join(path.posix.dirname(name), target))
+      .some((target) => DOCKER_DRIVER.test(target) && target !== DOCKER_ADDRESS);
+  const importers = outsideDocker.filter(importsDriver).map(({ name }) => name);
+  const places = importers.map((name) => DOCKER_USERS.find((place) => name.startsWith(place)) ?? name);
+  t.deepEqual([...new Set(places)].sort(), DOCKER_USERS.toSorted());
+});
+
+test('the agent and the control plane name Docker in no message outside its driver', (t) => {
+  const shared = outsideDocker.filter(({ name }) => /^(node-agent|runtime|actors|admission|gateway)\//.test(name));
+  const naming = shared.filter(({ text }) => /\bDocker\b/.test(withoutComments(text))).map(({ name }) => name);
+  t.deepEqual(naming, []);
 });
 
 test('there are no runtime import cycles between files or directories', (t) => {

@@ -10,7 +10,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { resolveDockerAddress } from '../../server/node/runtimes/docker-address.js';
-import { isEngineReachable, type Engine, ensureEngine, installEngine } from '../../server/node/runtimes/docker-engine.js';
+import {
+  isEngineReachable,
+  type Engine,
+  ensureEngine,
+  installEngine,
+} from '../../server/node/runtimes/docker-engine.js';
 import type { Progress } from '../../server/process/progress.js';
 import { isInteractive } from '../../server/process/prompt.js';
 

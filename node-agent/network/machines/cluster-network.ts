@@ -90,7 +90,9 @@ export class ClusterNetwork {
     private readonly wireguard: Wireguard | undefined,
   ) {
     this.links = new DeferredLinks(options.clock, () =>
-      options.print('The control plane has not assigned a pod CIDR to this node, so its pods cannot use the pod network.'),
+      options.print(
+        'The control plane has not assigned a pod CIDR to this node, so its pods cannot use the pod network.',
+      ),
     );
   }
 

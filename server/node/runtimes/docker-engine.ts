@@ -57,7 +57,9 @@ const withoutRoot = (reason: string): string =>
  * installed, or undefined if one is.
  */
 export async function installEngine({ assumeYes, progress, software }: InstallOptions): Promise<string | undefined> {
-  const { dependencyProblem, localSoftware, planDependencies } = await import('../../dependencies/plan-dependencies.js');
+  const { dependencyProblem, localSoftware, planDependencies } = await import(
+    '../../dependencies/plan-dependencies.js'
+  );
   const machine = software ?? localSoftware();
   const problem = dependencyProblem('docker', machine);
   if (!problem) return undefined;

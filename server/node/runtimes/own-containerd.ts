@@ -17,7 +17,8 @@ import { findHandlers } from './containerd-handlers.js';
 import { findCriProblem } from './cri-problem.js';
 import { containerdDirectory } from './runtime-directories.js';
 
-const OVERLAYFS_MAGIC = 0x794c7630;
+/** The types that cannot hold the upper layer of overlayfs: overlayfs itself, NFS, eCryptfs and FUSE. */
+const WITHOUT_OVERLAYS = new Set([0x794c7630, 0x6969, 0xf15f, 0x65735546]);
 const CAP_SYS_RESOURCE = 1n << 24n;
 const POLL_MS = 25;
 /** After a reboot, containerd loads every container before it answers. */
@@ -29,7 +30,6 @@ const INHERITED = /^(https?_proxy|no_proxy|SSL_CERT_(FILE|DIR))$/i;
 export class OwnContainerd {
   readonly socketPath: string;
   readonly logFile: string;
-  /** overlayfs cannot be stacked on itself, as in a container without a volume. */
   readonly snapshotter: string;
   readonly #directory: string;
   /** Not in the data directory: a socket's path is short, and a pod's user namespace must be able to reach it. */
@@ -46,10 +46,10 @@ export class OwnContainerd {
     this.#configFile = path.join(this.#runDirectory, 'config.toml');
     this.socketPath = path.join(this.#runDirectory, 'containerd.sock');
     this.logFile = path.join(real, 'containerd.log');
-    this.snapshotter = statfsSync(real).type === OVERLAYFS_MAGIC ? 'native' : 'overlayfs';
+    this.snapshotter = WITHOUT_OVERLAYS.has(statfsSync(real).type) ? 'native' : 'overlayfs';
   }
 
-  /** Stops containerd if its version or its configuration has changed, so that `start` applies that. Containers keep running. */
+  /** Stops containerd if its version, configuration or proxy has changed. Containers keep running. */
   async stopIfOutdated(): Promise<void> {
     if (textOf(this.#configFile) !== this.#config().trim()) await this.#stopProcess();
   }
@@ -81,7 +81,7 @@ export class OwnContainerd {
   #config(): string {
     const capabilities = /^CapBnd:\s*(\w+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0';
     const isInUserNamespace = !/^0\s+0\s+4294967295$/.test(textOf('/proc/self/uid_map') ?? '0 0 4294967295');
-    return containerdConfig({
+    const config = containerdConfig({
       version: findProgram().version ?? '2',
       directory: this.#directory,
       runDirectory: this.#runDirectory,
@@ -93,6 +93,7 @@ export class OwnContainerd {
       hasSeLinux: existsSync('/sys/fs/selinux/enforce'),
       canLowerOomScore: !isInUserNamespace && (BigInt(`0x${capabilities}`) & CAP_SYS_RESOURCE) !== 0n,
     });
+    return `${config}# Environment: ${hash('sha256', JSON.stringify(inheritedEnvironment()))}\n`;
   }
 
   #spawn(): void {
@@ -101,9 +102,8 @@ export class OwnContainerd {
     try {
       mkdirSync(this.#runDirectory, { recursive: true, mode: 0o711 });
       mkdirSync(path.join(this.#directory, 'cni', 'net.d'), { recursive: true, mode: 0o700 });
-      writeFileSync(this.#configFile, config);
-      const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name));
-      const env = { ...Object.fromEntries(inherited), PATH: searchedDirectories().join(':'), TZ: 'UTC' };
+      writeFileSync(this.#configFile, config, { mode: 0o600 });
+      const env = { ...Object.fromEntries(inheritedEnvironment()), PATH: searchedDirectories().join(':'), TZ: 'UTC' };
       const log = openSync(this.logFile, 'a', 0o600);
       const child = spawn(program, ['--config', this.#configFile], {
         env,
@@ -125,15 +125,9 @@ export class OwnContainerd {
     return pid === undefined ? undefined : Number(pid);
   }
 
+  /** If two commands have started containerd at once, the second process waits for the first one's database. */
   async #stopProcess(): Promise<void> {
-    const pid = this.findProcess();
-    if (pid === undefined) return;
-    process.kill(pid, 'SIGTERM');
-    for (let waitedMs = 0; textOf(`/proc/${pid}/cmdline`); waitedMs += POLL_MS) {
-      if (waitedMs === STOP_MS) process.kill(pid, 'SIGKILL');
-      if (waitedMs > 2 * STOP_MS) throw new Error(`containerd (process ${pid}) did not exit, even after SIGKILL`);
-      await pause(POLL_MS);
-    }
+    for (let pid = this.findProcess(); pid !== undefined; pid = this.findProcess()) await terminate(pid);
   }
 
   #lastLogLine(): string | undefined {
@@ -141,10 +135,27 @@ export class OwnContainerd {
   }
 }
 
+const inheritedEnvironment = () =>
+  Object.entries(process.env)
+    .filter(([name]) => INHERITED.test(name))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+
 function findProgram(): { readonly path: string; readonly version?: string } {
   const program = inspectDependency('containerd');
   if (program.kind === 'usable') return program;
   throw new Error(program.kind === 'missing' ? 'containerd is not installed' : program.reason);
+}
+
+async function terminate(pid: number): Promise<void> {
+  for (let waitedMs = 0; textOf(`/proc/${pid}/cmdline`); waitedMs += POLL_MS) {
+    if (waitedMs > 2 * STOP_MS) throw new Error(`containerd (process ${pid}) did not exit, even after SIGKILL`);
+    try {
+      if (waitedMs % STOP_MS === 0) process.kill(pid, waitedMs === 0 ? 'SIGTERM' : 'SIGKILL');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    }
+    await pause(POLL_MS);
+  }
 }
 
 const isRoot = (pid: string): boolean => /^Uid:\s+0\s/m.test(textOf(`/proc/${pid}/status`) ?? '');

@@ -11,8 +11,8 @@ import { Exposure } from '../firewalls/exposure.js';
 import { runScript } from '../firewalls/firewalled-machine.js';
 import type { Platform } from '../platform.js';
 
-/** A process returns the memory of its start within this time. */
-const SETTLE_MS = 60_000;
+/** If set, the idle worker's memory is measured after this time. V8 returns the memory of a start within two minutes. */
+const idleSeconds = Number(process.env['TROUPE_IDLE_SECONDS'] ?? 0);
 
 /** Prints the PSS of the agent, its supervisor and Troupe's containerd. */
 const MEMORY = `for process in /proc/[0-9]*; do
@@ -52,8 +52,8 @@ export const platform: Platform = {
       await mustRunOn(second, 'image', 'import', TEST_IMAGE);
       await k.ok('uncordon m2');
       await until(runtimes, (text) => /^containerd:\S+ containerd:/.test(text));
-      await pause(SETTLE_MS);
-      context.note(`an idle worker: ${await runScript(second, MEMORY)}PSS`);
+      await pause(idleSeconds * 1_000);
+      if (idleSeconds > 0) context.note(`an idle worker: ${await runScript(second, MEMORY)}PSS`);
       await assertTraffic();
     });
     await step('A power failure, and NetworkPolicies', async () => {

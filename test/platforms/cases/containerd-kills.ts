@@ -1,13 +1,15 @@
 /** Kills Troupe before, during and after each call that changes a pod, on a containerd that it reaches by a socket. */
 import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { networkFile } from '../../../server/node/machine-network.js';
 import { KillingProxy, TRAPPED_CALLS } from '../../containerd/killing-proxy.js';
-import { findLeftovers, HOST_PORT } from '../../containerd/leftovers.js';
+import { findLeftovers, HOST_PORT, LEFTOVER_KINDS } from '../../containerd/leftovers.js';
 import { newestContainerd, startMachineFor } from '../../containerd/newest-containerd.js';
 import { startRemoteDriver } from '../../containerd/remote-driver.js';
 import { aPod } from '../../harness/a-workload.js';
 import { TEST_IMAGE } from '../../harness/images.js';
-import { until } from '../../harness/kubectl-session.js';
+import { type KubectlSession, until } from '../../harness/kubectl-session.js';
 import { startTroupe } from '../../harness/troupe-process.js';
 import type { Platform } from '../platform.js';
 
@@ -31,6 +33,20 @@ const pods = Array.from({ length: TRAPPED_CALLS }, (_, index) =>
   }),
 );
 
+/** So small that a leaked address keeps a pod from starting. */
+const [POD_RANGE, ADDRESSES] = ['10.201.0.0/29', 5];
+
+/** Starts pods until every address is in use, and deletes them again. */
+async function assertNoAddressLeaked(k: KubectlSession, inUse: number): Promise<void> {
+  const names = Array.from({ length: ADDRESSES - inUse }, (_, index) => `filler-${index}`);
+  const command = ['sh', '-c', 'trap exit TERM; sleep 10000 & wait'];
+  await k.apply(...names.map((name) => aPod(name, { image: TEST_IMAGE, command })));
+  await k.ok('wait --for=condition=Ready pods --all --timeout=120s');
+  const addresses = (await k.ok('get pods -o jsonpath={.items[*].status.podIP}')).split(' ');
+  assert.equal(addresses.sort().join(), Array.from({ length: ADDRESSES }, (_, n) => `10.201.0.${n + 2}`).join());
+  await k.ok(['delete', 'pod', ...names]);
+}
+
 export const platform: Platform = {
   summary: 'Troupe killed at each step of a pod, with a CRI socket',
   async run(context) {
@@ -41,6 +57,8 @@ export const platform: Platform = {
     const proxy = new KillingProxy(`/proc/${machine.pid}/root${driver.socketPath}`);
     await proxy.listen(socket);
     context.teardown(() => proxy.close());
+    mkdirSync(data);
+    writeFileSync(path.join(data, networkFile), JSON.stringify({ network: 'on', pods: POD_RANGE }));
     const troupe = await startTroupe(context, {
       runtime: `unix://${socket}`,
       data,
@@ -62,9 +80,13 @@ export const platform: Platform = {
           );
         }
         assert.equal((await machine.sh('ip -o link show type veth')).trim().split('\n').length, pods.length);
+        await assertNoAddressLeaked(k, pods.length);
       });
       await context.progress.step(`Deleting them, killed in ${stopping}`, async () => {
         const uids = (await k.ok('get pods -o jsonpath={.items[*].metadata.uid}')).split(' ');
+        const found = await findLeftovers(machine, data, uids);
+        const unseen = LEFTOVER_KINDS.filter((kind) => !found.includes(`${kind}: `));
+        assert.deepEqual(unseen, [], 'the search for leftovers misses what running pods have');
         await killDuring(stopping, () => k.ok(`delete --raw /api/v1/namespaces/default/pods`));
         await until(
           () => k.ok('get pods -o name'),
@@ -75,6 +97,7 @@ export const platform: Platform = {
           () => findLeftovers(machine, data, uids),
           (text) => text === '',
         );
+        await assertNoAddressLeaked(k, 0);
       });
     }
     context.note(

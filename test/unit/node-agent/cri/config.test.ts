@@ -3,6 +3,7 @@ import type { RuntimeInfo } from '../../../../node-agent/containers/container-ru
 import { findIgnoredOptions, resourcesOf } from '../../../../node-agent/cri/container-config.js';
 import { containerStateOf, wasStartAbandoned } from '../../../../node-agent/cri/container-state.js';
 import { containerState, containerStatus } from '../../../../node-agent/cri/messages.js';
+import { criSignalOf, signalNumberOf } from '../../../../node-agent/cri/stop-signal.js';
 import { chooseUserIds, IDS_PER_POD } from '../../../../node-agent/cri/user-ids.js';
 import { allocatableOf } from '../../../../node-agent/node/node-status.js';
 import { decode } from '../../../../runtime/grpc/protobuf.js';
@@ -42,13 +43,17 @@ test('a limit that the kernel lacks is left out, so that the container starts', 
 
 test('each container option that CRI lacks causes a warning', (t) => {
   const pod = { namespace: 'a', name: 'b', uid: 'c' };
-  t.deepEqual(findIgnoredOptions(aContainer(pod, 'image', { init: false, ulimits: {} })), []);
-  t.is(
-    findIgnoredOptions(
-      aContainer(pod, 'image', { init: true, stopSignal: 'SIGINT', ulimits: { nofile: { soft: 1, hard: 1 } } }),
-    ).length,
-    3,
-  );
+  t.deepEqual(findIgnoredOptions(aContainer(pod, 'image', { init: false, ulimits: {} }), false), []);
+  const all = aContainer(pod, 'image', { init: true, stopSignal: 'SIGINT', ulimits: { nofile: { soft: 1, hard: 1 } } });
+  const ignored = (hasStopSignal: boolean) => findIgnoredOptions(all, hasStopSignal).map((text) => text.split(' ')[3]);
+  t.deepEqual(ignored(false), ['init', 'ulimits', 'stopSignal']);
+  t.deepEqual(ignored(true), ['init', 'ulimits']);
+});
+
+test("each spelling of a stop signal has its number in Linux and its value in CRI's enumeration", (t) => {
+  const texts = ['SIGINT', 'int', '2', 'SIGCLD', 'XFSZ', 'SIGRTMIN', 'RTMIN+3', 'SIGRTMAX-14', '64', '32', undefined];
+  t.deepEqual(texts.map(signalNumberOf), [2, 2, 2, 17, 25, 34, 37, 50, 64, 32, undefined]);
+  t.deepEqual(texts.map(criSignalOf), [10, 10, 10, 4, 34, 35, 38, 51, 65, undefined, undefined]);
 });
 
 test('user IDs never overlap, stay below 2^31, and run out with an error', (t) => {

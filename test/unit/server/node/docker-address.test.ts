@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
-import { resolveDockerAddress, type DockerSettings, systemSocket } from '../../../../server/node/runtimes/docker-address.js';
+import {
+  resolveDockerAddress,
+  type DockerSettings,
+  systemSocket,
+} from '../../../../server/node/runtimes/docker-address.js';
 import { type DockerAddress, dockerHostOf, dockerOptions } from '../../../../node-agent/containers/docker-address.js';
 
 function aFolder(t: ExecutionContext): string {
