@@ -13,7 +13,7 @@ import {
   ENGINE_DEPENDENCIES,
   NETWORK_DEPENDENCIES,
 } from '../../server/dependencies/dependency-table.js';
-import { programPath, onPath } from '../../server/dependencies/inspect-dependency.js';
+import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { type DependencyPlan, planDependencies } from '../../server/dependencies/plan-dependencies.js';
 import { hasUnpackagedEngine } from '../../server/node/runtimes/docker-engine.js';
 import { isCriRuntime, runsContainers, socketOf } from '../../server/flags/runtime-name.js';
