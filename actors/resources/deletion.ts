@@ -57,7 +57,7 @@ function later(
 
 function graceOf(object: KubeObject, { gracePeriodSeconds }: Delete, definition: KindDefinition): number {
   const own = definition.graceSecondsOf?.(object);
-  if (!own) return 0;
+  if (own === undefined || object.metadata.deletionGracePeriodSeconds === 0) return 0;
   // A repeated delete that doesn't name a grace period keeps the one that was set before.
   const seconds = gracePeriodSeconds ?? object.metadata.deletionGracePeriodSeconds ?? own;
   return Math.min(Math.max(0, seconds), GRACE_SECONDS_MAX);

@@ -125,7 +125,7 @@ export interface KindDefinition<T = KubeObject> {
   readonly requiresResourceVersionOnUpdate: boolean;
   /** A delete without a propagation policy orphans the dependents, as for the oldest workload kinds. */
   readonly orphansByDefault?: boolean;
-  /** Returns the deletion grace period in seconds. Only pods define it. */
+  /** Returns the default grace period of a deletion in seconds, or undefined if none is granted. Only pods define it. */
   graceSecondsOf?(object: T): number | undefined;
 
   /**

@@ -30,8 +30,8 @@ const subresources: readonly Subresource[] = [
 ];
 
 /** Unbound and terminated pods are deleted immediately. A negative grace period counts as 1. */
-function graceSecondsOf({ spec, status }: PodInput): number {
-  if (!spec?.nodeName || isTerminalPhase(status?.phase)) return 0;
+function graceSecondsOf({ spec, status }: PodInput): number | undefined {
+  if (!spec?.nodeName || isTerminalPhase(status?.phase)) return undefined;
   const seconds = spec.terminationGracePeriodSeconds ?? 0;
   return seconds < 0 ? 1 : seconds;
 }

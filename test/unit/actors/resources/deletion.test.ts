@@ -39,6 +39,17 @@ test('a delete without a grace period keeps the one that an earlier delete set',
   t.is(deletionOf(first.object, { preconditions: {}, gracePeriodSeconds: 20 }, pod, 1_000).kind, 'later');
 });
 
+test('a requested grace period overrides a terminationGracePeriodSeconds of 0, unless the pod is unbound', (t) => {
+  const metadata = { name: 'x', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
+  const deletion = (nodeName: string | undefined, options: object) => {
+    const spec = { nodeName, terminationGracePeriodSeconds: 0 };
+    return deletionOf({ apiVersion: 'v1', kind: 'Pod', metadata, spec }, { preconditions: {}, ...options }, pod, 0);
+  };
+  t.like(deletion('n', { gracePeriodSeconds: 60 }), { object: { metadata: { deletionGracePeriodSeconds: 60 } } });
+  t.is(deletion('n', {}).kind, 'now');
+  t.is(deletion(undefined, { gracePeriodSeconds: 60 }).kind, 'now');
+});
+
 test('the largest int64 grace period still gives a valid deletionTimestamp', (t) => {
   const metadata = { name: 'x', uid: 'u', resourceVersion: '1', creationTimestamp: '' };
   const spec = { nodeName: 'n', terminationGracePeriodSeconds: new ExactNumber('9223372036854775807') };

@@ -93,8 +93,8 @@ test('podIPs and hostIPs must be valid addresses, at most one per IP family', (t
 
 test('an unscheduled or finished pod has no grace period, and a negative one counts as 1 second', (t) => {
   const grace = (spec: object, status: object) => pod.graceSecondsOf?.({ ...aDefaultedPod(spec), status });
-  t.is(grace({}, { phase: 'Pending' }), 0);
+  t.is(grace({}, { phase: 'Pending' }), undefined);
   t.is(grace({ nodeName: 'n' }, { phase: 'Running' }), 30);
-  t.is(grace({ nodeName: 'n' }, { phase: 'Succeeded' }), 0);
+  t.is(grace({ nodeName: 'n' }, { phase: 'Succeeded' }), undefined);
   t.is(grace({ nodeName: 'n', terminationGracePeriodSeconds: -3 }, { phase: 'Running' }), 1);
 });
