@@ -57,8 +57,9 @@ export async function isMounted(path: string): Promise<boolean> {
   return real !== undefined && (await mountsBelow(real)).includes(real);
 }
 
+/** The sticky bit is set, as with the kubelet and in `/tmp`. */
 export async function mountTmpfs(path: string, sizeBytes: number | undefined): Promise<void> {
-  const options = ['mode=0777', ...(sizeBytes === undefined ? [] : [`size=${sizeBytes}`])];
+  const options = ['mode=1777', ...(sizeBytes === undefined ? [] : [`size=${sizeBytes}`])];
   await run('mount', ['-t', 'tmpfs', '-o', options.join(','), 'tmpfs', path]);
 }
 

@@ -109,7 +109,7 @@ asRoot('a Memory emptyDir is a tmpfs with its size limit, mounted once and unmou
   const mounts = (await readFile('/proc/mounts', 'utf8')).split('\n').filter((line) => line.includes(path));
   t.is(mounts.length, 1);
   t.regex(mounts[0] ?? '', /^tmpfs .* tmpfs rw,.*size=1024k/);
-  t.is(await modeOf(path), 0o777);
+  t.is(await modeOf(path), 0o1777);
   await disk.remove('uid-1');
   t.false((await readFile('/proc/mounts', 'utf8')).includes(path));
   t.deepEqual(await readdir(root), []);
