@@ -98,7 +98,7 @@ export interface PodObservation {
 /** Returns the current container with this name, unless it belongs to an earlier sandbox or restart round. */
 export function currentOf(
   pod: Pod,
-  seen: Pick<PodObservation, 'containers' | 'killDecisions' | 'sandbox'>,
+  seen: Pick<PodObservation, 'containers' | 'killDecisions' | 'sandbox' | 'waiting'>,
   name: string,
 ): ContainerState | undefined {
   const observed = seen.containers.get(name);

@@ -14,7 +14,7 @@ import {
   type PodObservation,
 } from './pod-observation.js';
 import { resizingOf } from './resizing.js';
-import { isOfEarlierRound, roundOf } from './restart-rounds.js';
+import { isOfEarlierRound, isRoundStarting, mayRestartAll, roundOf } from './restart-rounds.js';
 import { runtimeLabels } from './runtime-labels.js';
 
 export type PodAction =
@@ -178,6 +178,7 @@ class Planner implements PodPlan {
   #planMainContainers(): void {
     this.#isMainStarting = this.pod.spec.containers.some(({ name }) => this.seen.containers.get(name)?.starting);
     const round = roundOf(this.pod, this.seen);
+    const defersRestarts = mayRestartAll(this.pod) && isRoundStarting(this.pod, this.seen, round);
     let left = 0;
     for (const container of this.pod.spec.containers) {
       const observed = this.seen.containers.get(container.name);
@@ -186,10 +187,11 @@ class Planner implements PodPlan {
       // A container that completed in an earlier sandbox does not run again.
       if (!isNew && observed.current.state === 'exited' && !this.#restartsAfter(container, 'main', observed.current))
         continue;
+      left++;
+      if (defersRestarts && !isNew && observed.current.state === 'exited') continue;
       if (observed?.current.state === 'exited' && (current || isNew)) this.#restart(container, 'main', observed!);
       else if (!current || current.state === 'created') this.#start(container, 'main', observed);
       else this.#killOrResize(container, current);
-      left++;
     }
     this.finished = left === 0;
   }

@@ -19,7 +19,7 @@ const hasRule = ({ restartPolicyRules }: Container): boolean =>
 
 const roundIn = ({ labels }: ContainerState): number => Number(labels[runtimeLabels.round] ?? 0);
 
-type Seen = Pick<PodObservation, 'containers' | 'killDecisions'>;
+type Seen = Pick<PodObservation, 'containers' | 'killDecisions' | 'waiting'>;
 
 /** Returns the round of the containers that are running or about to start. */
 export function roundOf(pod: Pod, seen: Seen): number {
@@ -31,13 +31,25 @@ export function roundOf(pod: Pod, seen: Seen): number {
 /** Whether a container has triggered a restart of all containers and none has started since. */
 export const isRestartingAll = (pod: Pod, seen: Seen): boolean => mayRestartAll(pod) && lastRound(pod, seen)[1];
 
-function lastRound(pod: Pod, { containers, killDecisions }: Seen): [round: number, isOver: boolean] {
+function lastRound(pod: Pod, seen: Seen): [round: number, isOver: boolean] {
+  const { containers, killDecisions } = seen;
   const all = [...containers.values()].map(({ current }) => current).filter(({ kind }) => kind !== 'ephemeral');
   const round = Math.max(0, ...all.map(roundIn));
   // A container that the agent killed restarts alone.
   const hasEnded = (state: ContainerState) =>
     roundIn(state) === round && state.state === 'exited' && killDecisions.get(state.name)?.id !== state.id;
-  return [round, all.some((state) => hasEnded(state) && endsRound(pod, state))];
+  const triggers = all.filter((state) => hasEnded(state) && endsRound(pod, state));
+  return [round, triggers.some(({ kind }) => kind !== 'main' || !isRoundStarting(pod, seen, round))];
+}
+
+/**
+ * Whether a main container has neither started nor failed to start in this round. Like the kubelet, the agent tries
+ * them all before it acts on an exit. Otherwise a container that exits at once would keep the later ones from running.
+ */
+export function isRoundStarting(pod: Pod, { containers, waiting }: Seen, round: number): boolean {
+  const hasStarted = (state: ContainerState | undefined) =>
+    state !== undefined && state.state !== 'created' && roundIn(state) === round;
+  return pod.spec.containers.some(({ name }) => !hasStarted(containers.get(name)?.current) && !waiting.has(name));
 }
 
 function endsRound(pod: Pod, { name, exitCode = 1 }: ContainerState): boolean {

@@ -28,3 +28,23 @@ test('RestartAllContainers restarts every container in the same sandbox, even wi
   );
   t.is(status()!.phase, 'Running');
 });
+
+for (const exitCode of [42, 1])
+  test(`a container that exits at once with ${exitCode} does not overtake the start of later containers`, async (t) => {
+    const stage = await startLinkStage();
+    const { runtime } = stage.fleet.machines.get('node-a')!;
+    const started: string[] = [];
+    const start = runtime.startContainer.bind(runtime);
+    runtime.startContainer = async (id) => {
+      await start(id);
+      if (started.push((await runtime.container(id))!.name) === 1) runtime.crash(id, exitCode);
+    };
+    const restartPolicyRules = [{ action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [42] } }];
+    const containers = [
+      { name: 'app', image: 'app:1', restartPolicy: 'Always', restartPolicyRules },
+      { name: 'other', image: 'app:1' },
+    ];
+    await stage.createPod('web', 'node-a', { containers });
+    await stage.until(() => stage.pod('web')?.status?.containerStatuses?.every(({ ready }) => ready) === true);
+    t.deepEqual(started, ['app', 'other', 'app', ...(exitCode === 42 ? ['other'] : [])]);
+  });
