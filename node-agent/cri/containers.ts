@@ -165,7 +165,10 @@ export class CriContainers {
     const { memoryBytes } = resources;
     const used = memoryBytes ? ((await usageOf(client, id))?.usage.workingSetBytes ?? 0) : 0;
     if (memoryBytes && used >= memoryBytes)
-      throw new RuntimeError('invalid', `the memory limit (${memoryBytes}) would be below the current usage (${used})`);
+      throw new RuntimeError(
+        'invalid',
+        `attempting to set memory limit (${memoryBytes}) below current usage (${used})`,
+      );
     await client.call(cri.updateResources, { id, linux: resourcesOf(resources, (await setUp.facts()).info) });
   }
 

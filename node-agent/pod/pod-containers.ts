@@ -124,6 +124,9 @@ export class PodContainers {
     };
     this.#pulling.add(name);
     try {
+      // A resize may have caused this restart, and a container cannot have more than its pod.
+      if (known && (order.pod.metadata.generation ?? 1) > 1)
+        await this.services.applyPodCgroups(order.pod.metadata.uid);
       const id = await createContainer(this.services, order);
       if (id === undefined) return;
       if (this.#host.terminating) return this.services.runtime.removeContainer(id);

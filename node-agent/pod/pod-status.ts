@@ -9,6 +9,7 @@ import { conditionsOf } from './pod-conditions.js';
 import { type ContainerKind, restartsAfter, findTerminatedStatus } from './pod-facts.js';
 import type { PodObservation } from './pod-observation.js';
 import { hasStarted, type Phase, phaseOf } from './pod-phase.js';
+import { podResourceStatus } from './pod-resource-status.js';
 import { isRestartingAll, mayRestartAll } from './restart-rounds.js';
 import { resizeInProgress } from './resizing.js';
 
@@ -97,14 +98,8 @@ export function podStatus(
     containerStatuses: main.toSorted(byName),
     ...(ephemeral.length > 0 ? { ephemeralContainerStatuses: ephemeral.toSorted(byName) } : {}),
     qosClass: pod.status?.qosClass ?? qosClassOf(pod),
-    ...podLevelResourcesOf(pod),
+    ...podResourceStatus(pod, transient.PodResizeInProgress && before?.resources),
   };
-}
-
-/** Returns the pod-level resources, if the pod specifies any. */
-function podLevelResourcesOf({ spec: { resources } }: Pod): Pick<PodStatus, 'resources' | 'allocatedResources'> {
-  if (!resources) return {};
-  return { resources, ...(resources.requests && { allocatedResources: resources.requests }) };
 }
 
 /** Init container statuses are in spec order; all others are sorted by name. */

@@ -14,7 +14,7 @@ type Resources = NonNullable<Container['resources']>;
 export interface Resizing {
   /** The resources that the container has until the resize is applied. */
   readonly has: Resources;
-  /** Which of the container's own resources (`cpu`, `memory`) have changed. Its resizePolicy applies to these. */
+  /** Which resources (`cpu`, `memory`) have changed. The container's resizePolicy applies to these. */
   readonly changed: readonly string[];
 }
 
@@ -47,7 +47,9 @@ export function resizingOf(
   const others = namesThatDiffer(effective(pod, container), actual);
   if (others.length === 0 && given !== undefined) return undefined;
   const own = ownOf(actual, container);
-  return { has: own, changed: namesThatDiffer(container.resources ?? {}, own) };
+  const ownChanges = namesThatDiffer(container.resources ?? {}, own);
+  // Older versions did not apply pod-level limits to containers, so a missing one is added without a restart.
+  return { has: own, changed: others.filter((name) => ownChanges.includes(name) || actual.limits?.[name]) };
 }
 
 const namesThatDiffer = ({ limits, requests }: Resources, actual: Resources): readonly string[] =>

@@ -262,7 +262,7 @@ check('a higher memory limit is applied to the running container, and one below 
     () => statusOf(k, 'p'),
     ({ conditions }) => conditions.some(({ reason }: Status) => reason === 'Error'),
   );
-  t.regex(conditions.find(({ type }: Status) => type === 'PodResizeInProgress').message, /below the current usage/);
+  t.regex(conditions.find(({ type }: Status) => type === 'PodResizeInProgress').message, /below current usage/);
   t.like(await firstOf(k, 'p'), { restartCount: 0, resources: { limits: { memory: '96Mi' } } });
 });
 

@@ -135,7 +135,10 @@ export class DockerContainers {
     const { memoryBytes } = resources;
     const used = memoryBytes === undefined ? 0 : await (await import('./held-memory.js')).heldMemoryOf(this.engine, id);
     if (memoryBytes !== undefined && used >= memoryBytes)
-      throw new RuntimeError('invalid', `the memory limit (${memoryBytes}) would be below the current usage (${used})`);
+      throw new RuntimeError(
+        'invalid',
+        `attempting to set memory limit (${memoryBytes}) below current usage (${used})`,
+      );
     await this.engine.call((docker) => docker.getContainer(id).update(resourceOptions(resources)));
   }
 

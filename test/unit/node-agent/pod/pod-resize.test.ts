@@ -203,3 +203,46 @@ test('pod-level resources can be resized, and containers without their own limit
   await stage.controlPlane.clientFor('test').delete('pods', 'default/b', { gracePeriodSeconds: 0 });
   await stage.until(() => stage.pod('a')?.status?.resources?.requests?.['cpu'] === '16');
 });
+
+test('a changed pod-level limit restarts the containers that inherit it, if their resizePolicy says so', async (t) => {
+  const stage = await startLinkStage();
+  const resizePolicy = [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }];
+  const containers = [
+    { name: 'c', image: 'app:1', resizePolicy },
+    { name: 'own', image: 'app:1', resizePolicy, resources: memory('512Mi') },
+  ];
+  await stage.createPod('a', 'node-a', { resources: memory('1Gi'), containers });
+  await stage.until(() => stage.pod('a')?.status?.phase === 'Running');
+  await resizeTo(stage, 'a', { resources: memory('2Gi') });
+  await stage.until(() => first(stage, 'a')!.restartCount === 1 && first(stage, 'a')!.ready);
+  t.is(await memoryInside(stage, 'a'), `${2 * 1024 ** 3}\n`);
+  t.is(stage.pod('a')!.status!.containerStatuses![1]!.restartCount, 0);
+});
+
+test('the status of a pod keeps its actual pod-level resources while a resize fails', async (t) => {
+  const stage = await startLinkStage();
+  await stage.createPod('a', 'node-a', { resources: memory('1Gi'), containers: [{ name: 'c', image: 'app:1' }] });
+  await stage.until(() => stage.pod('a')?.status?.phase === 'Running');
+  const { runtime } = machine(stage);
+  runtime.updateResources = () => Promise.reject(new RuntimeError('invalid', 'below current usage'));
+  await resizeTo(stage, 'a', { resources: memory('1Mi') });
+  await stage.until(() => held(stage, 'a', 'PodResizeInProgress') === 'Error');
+  t.like(stage.pod('a')!.status, { resources: memory('1Gi'), allocatedResources: { memory: '1Mi' } });
+  Reflect.deleteProperty(runtime, 'updateResources');
+  await stage.until(() => held(stage, 'a', 'PodResizeInProgress') === undefined);
+  t.deepEqual(stage.pod('a')!.status!.resources, memory('1Mi'));
+});
+
+test('the status of a pod without pod-level resources has the totals of its containers', async (t) => {
+  const stage = await startLinkStage();
+  const containers = [
+    { name: 'c', image: 'app:1', resources: { limits: { cpu: '1', memory: '1Gi' } } },
+    { name: 'd', image: 'app:1', resources: memory('512Mi') },
+  ];
+  await stage.createPod('a', 'node-a', { containers });
+  await stage.until(() => stage.pod('a')?.status?.phase === 'Running');
+  const { resources, allocatedResources } = stage.pod('a')!.status!;
+  const requests = { cpu: '1', memory: '1536Mi' };
+  t.deepEqual(resources, { limits: { memory: '1536Mi' }, requests });
+  t.deepEqual(allocatedResources, requests);
+});
