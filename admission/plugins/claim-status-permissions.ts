@@ -53,7 +53,8 @@ export const claimStatusPermissions = (authorizer: AdmissionAuthorizer): Admissi
       for (const verb of verbs)
         if ((await authorizer.authorize({ ...question, verb, isQuestion: true })).allowed) return;
       const permission = `resource="${resource}/${asked.subresource}", verb="${verbs.join('" or "')}"`;
-      errors.push(forbidden('status', `changing ${fields} requires ${permission} permission`));
+      const denial = `${resource}.${group} is forbidden to User ${JSON.stringify(username)}`;
+      errors.push(forbidden('status', `changing ${fields} requires ${permission} permission: ${denial}`));
     };
     if (
       !deepEqual(status.allocation, before.allocation) ||

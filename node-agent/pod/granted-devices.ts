@@ -20,12 +20,12 @@ const NONE: GrantedDevices = { env: [], mounts: [], devices: [], cdi: [] };
 type DeviceOrder = Pick<StartRequest, 'pod' | 'container' | 'kind'>;
 
 /** Has the drivers prepare the pod's claims. Idempotent. A failure is recorded as an Event and thrown. */
-export async function prepareClaims({ claims, event }: PodServices, pod: Pod): Promise<void> {
+export async function prepareClaims(services: PodServices, pod: Pod): Promise<void> {
   try {
-    await claims.prepare(pod);
+    await services.claims.prepare(pod);
   } catch (error) {
     const message = `Failed to prepare dynamic resources: ${(error as Error).message}`;
-    event(pod, 'Warning', 'FailedPrepareDynamicResources', message);
+    services.event(pod, 'Warning', 'FailedPrepareDynamicResources', message);
     throw error;
   }
 }

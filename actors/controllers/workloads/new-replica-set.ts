@@ -19,7 +19,7 @@ function withoutHash(template: PodTemplateSpec | undefined): unknown {
 
 /** Returns a ReplicaSet for the current template, with 0 replicas. */
 export function newReplicaSet(deployment: Deployment, hash: string, revision: bigint): ReplicaSet {
-  const { template = {} } = deployment.spec ?? {};
+  const template = deployment.spec?.template ?? {};
   const labels = { ...template.metadata?.labels, [HASH_LABEL]: hash };
   const desired = replicasOf(deployment);
   const annotations = newestAnnotations(deployment, undefined, revision);

@@ -17,7 +17,7 @@ export interface GroupDependencies {
   readonly bound: View<BoundPod>;
   readonly rounds: Rounds;
   /** Marks the extended resources that a DeviceClass provides. */
-  delegate(pod: UnboundPod): UnboundPod;
+  readonly delegate: (pod: UnboundPod) => UnboundPod;
   sendAwards(won: readonly Placement[]): Promise<void>;
   readonly statusWriter: PodStatusWriter;
   decline(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void>;

@@ -85,7 +85,8 @@ class Search {
       for (const alternatives of claim.requests) {
         const results = alternatives.map((request) => this.#optionOf(claim, request));
         const options = results.filter((result) => typeof result !== 'string');
-        if (options.length === 0) return { reason: `${CANNOT_ALLOCATE} (${claim.label}, ${results.join('; ')})` };
+        const causes = results.filter((result) => typeof result === 'string');
+        if (options.length === 0) return { reason: `${CANNOT_ALLOCATE} (${claim.label}, ${causes.join('; ')})` };
         this.#requests.push(options);
       }
     }

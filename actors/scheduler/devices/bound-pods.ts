@@ -20,9 +20,9 @@ interface BoundPodsDependencies {
   readonly state: DeviceState;
   readonly survey: NodeSurvey;
   readonly signal: AbortSignal;
-  isReady(): boolean;
+  readonly isReady: () => boolean;
   /** Allocates on the pod's node. Returns why that is not possible. Never rejects. */
-  allocate(pod: Pod, hasExtendedClaim: boolean): Promise<string | undefined>;
+  readonly allocate: (pod: Pod, hasExtendedClaim: boolean) => Promise<string | undefined>;
 }
 
 export class BoundPods {

@@ -19,7 +19,7 @@ function roundUp(requested: Quantity, { validValues, validRange }: ICapacityRequ
   return max !== undefined && compareQuantities(amount, max) > 0 ? undefined : amount;
 }
 
-function amountOf(requested: Quantity | undefined, capacity: IDeviceCapacity): Quantity | undefined {
+function amountOf(requested: Quantity | undefined, capacity: Partial<IDeviceCapacity>): Quantity | undefined {
   const { value = 0, requestPolicy = {} } = capacity;
   const amount = requested === undefined ? (requestPolicy.default ?? value) : roundUp(requested, requestPolicy);
   if (amount === undefined || compareQuantities(amount, 0) < 0) return undefined;
@@ -47,7 +47,7 @@ export function consumedCapacity(
 
 /** Whether the device has enough of each capacity for all these shares. */
 export const fitsCapacity = ({ spec }: Device, shares: readonly (Capacities | undefined)[]): boolean =>
-  Object.entries(spec.capacity ?? {}).every(([name, { value = 0 }]) => {
+  Object.entries(spec.capacity ?? {}).every(([name, { value }]) => {
     const amounts = shares.map((share) => (share && Object.hasOwn(share, name) ? nanosOfQuantity(share[name]!) : 0n));
-    return amounts.reduce((sum, amount) => sum + amount, 0n) <= nanosOfQuantity(value);
+    return amounts.reduce((sum, amount) => sum + amount, 0n) <= nanosOfQuantity(value ?? 0);
   });

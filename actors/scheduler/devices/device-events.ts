@@ -11,7 +11,7 @@ interface DeviceEventCallbacks {
   /** One of a pending pod's claims has changed. */
   retry(pod: Pod): void;
   /** A class may now provide a resource that nodes lack. */
-  classChanged(): void;
+  readonly classChanged: () => void;
 }
 
 /** Returns a function that unsubscribes. */

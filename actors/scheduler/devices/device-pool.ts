@@ -49,7 +49,7 @@ const reachOf = ({ nodeName, nodeSelector }: Pick<IDevice, 'nodeName' | 'nodeSel
 export const reaches = ({ nodeName, terms }: Reach, node: LabeledNode): boolean =>
   nodeName ? nodeName === node.name : (terms?.some((term) => matchesTerm(term, node)) ?? true);
 
-type CounterValues = Readonly<Record<string, { readonly value: string | number }>>;
+type CounterValues = Readonly<Record<string, { readonly value?: string | number }>>;
 
 const amountsOf = (set: string, counters: CounterValues): [string, bigint][] =>
   Object.entries(counters).map(([name, { value = 0 }]) => [`${set}/${name}`, nanosOfQuantity(value)]);

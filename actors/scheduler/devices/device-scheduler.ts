@@ -95,8 +95,10 @@ export class DeviceScheduler {
     if (!this.isReady()) return DEVICES_LOADING;
     const { request } = scheduled;
     const binding = this.bindingOf(pod, profile);
-    const { checkEligibility } = compiledProfile(profile);
-    const nodes = [...this.deps.nodes.all()].flatMap(([, node]) => (checkEligibility(node, request) ? [] : [node]));
+    const compiled = compiledProfile(profile);
+    const nodes = [...this.deps.nodes.all()].flatMap(([, node]) =>
+      compiled.checkEligibility(node, request) ? [] : [node],
+    );
     const verdicts =
       binding.kind === 'failed' ? binding.reason : this.state.assess(pod, request.delegated ?? [], nodes);
     if (typeof verdicts === 'string') return { rejection: verdicts, check: () => verdicts };

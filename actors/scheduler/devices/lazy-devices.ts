@@ -31,13 +31,13 @@ export interface DeviceDependencies {
   readonly hasOlderHosts: (() => boolean) | undefined;
   readonly signal: AbortSignal;
   /** The next step for placements whose claims are reserved. */
-  award(won: readonly Placement[]): Promise<void>;
+  readonly award: (won: readonly Placement[]) => Promise<void>;
   /** The pod is nominated for its node. No bidder has received an award. */
-  onNominated(won: Placement): void;
+  readonly onNominated: (won: Placement) => void;
   /** Undoes a placement and makes its pod ready. */
-  cancel(won: Placement): void;
+  readonly cancel: (won: Placement) => void;
   /** `causes` is a bit mask of `cause`. */
-  wake(causes: number): void;
+  readonly wake: (causes: number) => void;
 }
 
 const classNamesView: ViewSpec<true> = { type: DEVICE_CLASSES, project: () => true, ofTies: () => true };

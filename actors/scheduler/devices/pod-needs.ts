@@ -30,9 +30,9 @@ export interface PodNeeds {
 interface NeedSources {
   readonly views: Pick<DeviceViews, 'claims' | 'classes'>;
   /** The allocation that another pod's plan has for the claim. */
-  planned(claimUid: string): IAllocationResult | undefined;
+  readonly planned: (claimUid: string) => IAllocationResult | undefined;
   /** The devices that a node has prepared for the claim, if the store does not have them. */
-  prepared(claimUid: string): readonly AllocatedDevice[] | undefined;
+  readonly prepared: (claimUid: string) => readonly AllocatedDevice[] | undefined;
 }
 
 interface FoundClaim {

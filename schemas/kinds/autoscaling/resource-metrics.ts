@@ -51,8 +51,8 @@ const podMetrics = (version: string) =>
     },
   });
 
-/** The two versions have the same fields. */
-export const metricsKinds = ['v1', 'v1beta1'].flatMap((version) => [nodeMetrics(version), podMetrics(version)]);
+/** The two versions have the same fields. Discovery prefers the first, as earlier releases did. */
+export const metricsKinds = ['v1beta1', 'v1'].flatMap((version) => [nodeMetrics(version), podMetrics(version)]);
 
 interface Measured {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** Validates the capacities of devices that several claims can share, and the policies for requesting part of one. */
 import type { ICapacityRequestPolicy, ICapacityRequestPolicyRange, IDeviceCapacity } from '../../api/resource-v1.js';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
-import { addQuantities, compareQuantities, valueOf } from '../../meta/quantity.js';
+import { addQuantities, compareQuantities, nanosOfQuantity } from '../../meta/quantity.js';
 import { checkList } from './device-rules.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
@@ -20,13 +20,13 @@ function checkValues(errors: Errors, path: Path, values: readonly Quantity[], in
   const check = (value: Quantity, at: Path) => {
     if (isAbove(value, all)) errors.push(invalid(at, String(value), `option is larger than capacity value: ${all}`));
   };
-  checkList(errors, path, values, VALUES_MAX, check, (value) => String(valueOf(value)));
+  checkList(errors, path, values, VALUES_MAX, check, (value) => String(Number(nanosOfQuantity(value)) / 1e9));
   if (values.some((value) => compareQuantities(value, initial) === 0)) return;
   errors.push(invalid(path, String(initial), 'default value is not valid according to the requestPolicy'));
 }
 
 function checkStep(errors: Errors, path: Path, value: Quantity, { min, step }: ICapacityRequestPolicyRange): void {
-  if (step === undefined || (valueOf(value) - valueOf(min)) % valueOf(step) === 0) return;
+  if (step === undefined || (nanosOfQuantity(value) - nanosOfQuantity(min)) % nanosOfQuantity(step) === 0n) return;
   errors.push(invalid(path, String(value), `value is not a multiple of a given step (${step}) from (${min})`));
 }
 
@@ -36,13 +36,14 @@ function checkRange(errors: Errors, path: Path, range: ICapacityRequestPolicyRan
   const refuse = (field: string, value: Quantity, reason: string) =>
     errors.push(invalid(path.child(field), String(value), reason));
   if (isAbove(min, all)) refuse('min', min, `min is larger than capacity value: ${all}`);
-  if (isAbove(min, initial)) refuse('min', initial, `default is less than min: ${min}`);
+  if (isAbove(min, initial)) refuse('default', initial, `default is less than min: ${min}`);
   if (max !== undefined) {
     if (isAbove(min, max)) refuse('max', min, `min is larger than max: ${max}`);
     if (isAbove(max, all)) refuse('max', max, `max is larger than capacity value: ${all}`);
-    if (isAbove(initial, max)) refuse('max', initial, `default is more than max: ${max}`);
+    if (isAbove(initial, max)) refuse('default', initial, `default is more than max: ${max}`);
   }
   if (step === undefined) return;
+  if (nanosOfQuantity(step) <= 0n) return void refuse('step', step, 'must be greater than zero');
   const next = addQuantities(min, step);
   if (isAbove(next, all)) refuse('step', step, `one step ${next} is larger than capacity value: ${all}`);
   checkStep(errors, path.child('step'), initial, range);

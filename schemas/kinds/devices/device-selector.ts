@@ -81,7 +81,7 @@ export function deviceVariable(driver: string, device: IDevice): Value {
     driver,
     allowMultipleAllocations: device.allowMultipleAllocations === true,
     attributes: groupByDomain(device.attributes ?? {}, driver, attributeValue),
-    capacity: groupByDomain(device.capacity ?? {}, driver, ({ value = 0 }) => parseQuantity(String(value))),
+    capacity: groupByDomain(device.capacity ?? {}, driver, ({ value }) => parseQuantity(String(value ?? 0))),
   };
   return new DataMap(fields, asValue);
 }

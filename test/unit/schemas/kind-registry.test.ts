@@ -23,7 +23,7 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 const texts = (errors: FieldError[] = []) => errors.map(({ field, message }) => `${field}: ${message}`);
 
 test('every kind is found by its type, its resource and its kind', (t) => {
-  const isSecondVersion = (group: string, version: string) => group === 'metrics.k8s.io' && version === 'v1';
+  const isSecondVersion = (group: string, version: string) => group === 'metrics.k8s.io' && version !== 'v1';
   const served = kinds.filter(({ conversion, group, version }) => !conversion && !isSecondVersion(group, version));
   for (const kind of served) t.is(kindByType(kind.type), kind);
   for (const kind of kinds) {

@@ -7,7 +7,7 @@ import { planPulls, type PullPlan } from './pull-plan.js';
 export function planDeploymentPulls(input: RolloutInput, newSet: ReplicaSet | undefined): PullPlan | undefined {
   const { deployment, replicaSets, podsOf, prePullNodes } = input;
   if (!podsOf || !prePullNodes?.size) return undefined;
-  const { template = {}, paused } = deployment.spec ?? {};
+  const [template, paused] = [deployment.spec?.template ?? {}, deployment.spec?.paused];
   const stopsFirst = !isRollingUpdate(deployment) || maxUnavailableOf(deployment) > 0;
   // Once all new pods are available, no pod takes an old one's place.
   const hasReplacements = availableOf(newSet) >= replicasOf(deployment);

@@ -146,6 +146,11 @@ test('the requestPolicy of a shared capacity is validated', (t) => {
       devices: [{ name: 'a', allowMultipleAllocations, capacity: { memory: { value: '8Gi', requestPolicy } } }],
     }).map((text) => text.slice('spec.devices[0].capacity[memory].requestPolicy'.length));
   t.deepEqual(of({ default: '1Gi', validRange: { min: '1Gi', step: '1Gi', max: '4Gi' } }), []);
+  t.deepEqual(of({ default: '250m', validValues: ['250m', '500m'] }), []);
+  t.is(of({ default: '300m', validRange: { min: '250m', step: '250m' } }).length, 1);
+  t.deepEqual(of({ default: '1', validRange: { min: '1', step: '0' } }), [
+    '.validRange.step: Invalid value: "0": must be greater than zero',
+  ]);
   t.deepEqual(of({}, false), [': Forbidden: allowMultipleAllocations must be true']);
   t.deepEqual(of({ default: '3Gi', validValues: ['2Gi', '1Gi', '16Gi'] }), [
     '.validValues[1]: Invalid value: "1Gi": values must be sorted in ascending order',
