@@ -80,7 +80,7 @@ export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, se
       const flags = [`--kubeconfig=${again.kubeconfig}`, `--hostname-override=${node}`];
       const proxy = spawn(nsenter!, [...args, ...flags], { stdio: 'ignore' });
       context.teardown(() => proxy.kill());
-      await expectAnswers(inClient, { far: 'far', client: 'client' });
+      await expectAnswers(inClient, { far: 'far', 'client.default': 'client' });
       await inClient('nc -w 10 kubernetes 443 < /dev/null');
     });
   await progress.step('troupe down finishes although the plug-in fails', async () => {
