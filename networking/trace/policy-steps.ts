@@ -75,12 +75,13 @@ function findingOf(
   const node = (way === 'in' ? server : client)?.spec?.nodeName ?? '';
   if (policies.ignoredAt.includes(node))
     return { way, endpoint, says: `not allowed by any rule, but node ${node} does not enforce NetworkPolicies`, rules };
-  const doubt = policies.delegatedAt?.includes(node)
-    ? `, but blocked only if the CNI plug-in of node ${node} enforces NetworkPolicies`
-    : '';
+  if (policies.delegatedAt?.includes(node)) {
+    const says = `not allowed by any rule, but blocked only if the CNI plug-in of node ${node} enforces NetworkPolicies`;
+    return { way, endpoint, says, rules, isOpen: true };
+  }
   const peerText = way === 'in' ? `from ${client.metadata.name}` : "to the pods (not to the Service's address)";
   const remedy = `one of these policies, or a new one, needs an ${directionNames[way]} rule ${peerText} for port ${port}`;
-  return { way, endpoint, says: `not allowed by any rule${doubt}`, rules, remedy };
+  return { way, endpoint, says: 'not allowed by any rule', rules, remedy };
 }
 
 /** A dual-stack pod connects from its address in the endpoint's IP family. */

@@ -215,9 +215,8 @@ function tracePolicies(facts: TraceFacts, { ends, protocol }: Target, next: (eva
   const evaluated = policySteps(facts, ends, protocol);
   if (evaluated.open.length === 0) return finish('no answer', ...evaluated.steps);
   const trace = prepend(evaluated.steps, next(evaluated));
-  return evaluated.open.length < ends.length && trace.outcome === 'connects'
-    ? { ...trace, outcome: 'may connect' }
-    : trace;
+  const isUncertain = evaluated.open.length < ends.length || evaluated.steps.some(({ isOpen }) => isOpen);
+  return isUncertain && trace.outcome === 'connects' ? { ...trace, outcome: 'may connect' } : trace;
 }
 
 function traceAnswers(facts: TraceFacts, { protocol }: Frontend, { open, closedToNode }: PolicySteps): Trace {

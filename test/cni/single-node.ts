@@ -67,7 +67,7 @@ export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, se
       (rules) => !/chain inside|-policies/.test(rules),
     );
     const { stdout } = await runTroupe(['network', 'trace', 'client', 'far', '--kubeconfig', started.kubeconfig], as);
-    assert.match(stdout, /leaves Services to another proxy.*only if the CNI plug-in/s);
+    assert.match(stdout, /leaves Services to another proxy.*only if the CNI plug-in.*may succeed/s);
     return started;
   });
   const inClient = (script: string) => again.kubectl.ok(['exec', 'client', '--', 'sh', '-c', script]);

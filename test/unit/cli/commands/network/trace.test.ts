@@ -154,9 +154,14 @@ const cases: readonly Case[] = [
       nodeGap: 'external',
       policies: { ...withPolicies({ closed: ofWeb }).policies, delegatedAt: ['a'] },
     },
-    outcome: 'no answer',
+    outcome: 'may connect',
     says: /not allowed by any rule, but blocked only if the CNI plug-in of node a enforces/,
-    remedy: /needs an ingress rule/,
+  },
+  {
+    title: 'a policy that is left to a CNI plug-in, although the pods respond to the node',
+    changes: { policies: { ...withPolicies({ closed: ofWeb }).policies, delegatedAt: ['a'] } },
+    outcome: 'may connect',
+    says: /every pod responds/,
   },
   {
     title: 'a simulated node',
