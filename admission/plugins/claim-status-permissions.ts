@@ -53,7 +53,8 @@ export const claimStatusPermissions = (authorizer: AdmissionAuthorizer): Admissi
       for (const verb of verbs)
         if ((await authorizer.authorize({ ...question, verb, isQuestion: true })).allowed) return;
       const permission = `resource="${resource}/${asked.subresource}", verb="${verbs.join('" or "')}"`;
-      const denial = `${resource}.${group} is forbidden to User ${JSON.stringify(username)}`;
+      const action = `${verbs.at(-VERBS.length)} resource "${resource}/${asked.subresource}"`;
+      const denial = `${resource}.${group} is forbidden: User ${JSON.stringify(username)} cannot ${action}`;
       errors.push(forbidden('status', `changing ${fields} requires ${permission} permission: ${denial}`));
     };
     if (

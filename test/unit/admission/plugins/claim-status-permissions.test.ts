@@ -25,7 +25,7 @@ async function write(permission: string, node: string, before: object, after: ob
 test('a driver reports only on its own devices on its own node, and cannot allocate', async (t) => {
   const own = 'associated-node:patch driver gpu';
   await write(own, 'a', { allocation }, reported('gpu'));
-  await t.throwsAsync(write(own, 'b', { allocation }, reported('gpu')), { message: /"arbitrary-node:update"/ });
+  await t.throwsAsync(write(own, 'b', { allocation }, reported('gpu')), { message: /cannot arbitrary-node:update/ });
   await t.throwsAsync(write(own, 'a', reported('nic'), reported('gpu')), { message: /status.devices of nic/ });
   await t.throwsAsync(write(own, 'a', {}, { allocation }), { message: /resourceclaims\/binding.* is forbidden/ });
   await write('arbitrary-node:update driver gpu', 'b', { allocation }, reported('gpu'));
