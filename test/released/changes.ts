@@ -87,6 +87,24 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     by: 'a request is deleted an hour after its approval, as in Kubernetes',
     change: /^CertificateSigningRequest troupe-user-\w{5} deleted$/,
   },
+  {
+    by: 'Kubernetes 1.37 adds roles',
+    change:
+      /^ClusterRole(Binding)? system:(cluster-trust-bundle-discovery|controller:(kube-apiserver-serving-clustertrustbundle-publisher|podcertificaterequestcleaner|storage-version-migrator-controller)) created$/,
+  },
+  {
+    by: 'Kubernetes 1.37 adds rules to roles',
+    change:
+      /^ClusterRole system:(controller:device-taint-eviction-controller rules\.[67]|controller:node-controller rules\.5|kube-scheduler rules\.27|node rules\.2[56])$/,
+  },
+  { by: 'a new API group is registered', change: /^APIService v1\.storagemigration\.k8s\.io created$/ },
+  { by: 'the CA is published', change: /^ClusterTrustBundle kubernetes\.io:kube-apiserver-serving:\w+ created$/ },
+  { by: 'a bound claim has the condition Unused', change: /^PersistentVolumeClaim shop\/\S+ status\.conditions$/ },
+  {
+    by: 'a StatefulSet gets a new default when it is written',
+    change: /^StatefulSet shop\/db spec\.updateStrategy\.rollingUpdate\.maxUnavailable$/,
+  },
+  { by: 'a pod reports its total resources', change: /^Pod shop\/\S+ status\.(resources|allocatedResources)$/ },
 ];
 
 /**
