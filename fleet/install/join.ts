@@ -1,5 +1,6 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
 import { availableParallelism, hostname } from 'node:os';
+import path from 'node:path';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
 import { hashCaKey, type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
@@ -9,6 +10,8 @@ import {
   localControlPlaneNode,
   type VirtualIp,
 } from '../../schemas/fleet/machines.js';
+import { isCriRuntime } from '../../server/flags/runtime-name.js';
+import { readPersistedMachine } from '../../server/node/persisted-machine.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
@@ -64,7 +67,11 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   if (isWorkerOf(token, directory)) {
     const change = commandLine('settings', ['set', '--machine', directory.read().machine]);
     if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
-    const { nonVoting } = directory.read();
+    const { nonVoting, data } = directory.read();
+    if (isCriRuntime(options.runtime) && options.runtime !== readPersistedMachine(path.join(data, 'node'))?.runtime)
+      assertNoProblems([
+        `this machine has already joined: change its runtime with \`${commandLine('change-runtime', [options.runtime])}\``,
+      ]);
     if (nonVoting && target.tunnel)
       assertNoProblems(['a control-plane node cannot connect through a public endpoint or a proxy']);
     if (nonVoting && (options.hosts ?? nonVoting.hosts) !== nonVoting.hosts)

@@ -107,12 +107,8 @@ export const DEPENDENCIES: Readonly<Record<DependencyName, Dependency>> = table;
 /** For the Service network and the demo. */
 export const NETWORK_DEPENDENCIES: readonly DependencyName[] = ['iptables', 'busybox', 'ip', 'nft', 'ipvsadm'];
 export const ENGINE_DEPENDENCIES: readonly DependencyName[] = ['docker', ...NETWORK_DEPENDENCIES];
-export const CONTAINERD_DEPENDENCIES: readonly DependencyName[] = [
-  'containerd',
-  'ctr',
-  'runc',
-  ...NETWORK_DEPENDENCIES,
-];
+export const CONTAINERD_PROGRAMS: readonly DependencyName[] = ['containerd', 'ctr', 'runc'];
+export const CONTAINERD_DEPENDENCIES: readonly DependencyName[] = [...CONTAINERD_PROGRAMS, ...NETWORK_DEPENDENCIES];
 
 /** Before version 3.5, etcd exits on arm64 unless this variable is set. */
 export const etcdEnvironment = (cpu: string = process.arch): Record<string, string> =>

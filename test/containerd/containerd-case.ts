@@ -40,6 +40,10 @@ export async function runClusterJobs(context: PlatformContext, machine: BareMach
   await runMainJob({ kubectl: troupe.kubectl }, progress);
   await runEngineJob(troupe.kubectl, TEST_IMAGE, progress);
   await runFeatureJob(troupe, machine, progress);
+  await progress.step('troupe doctor', async () => {
+    const { stdout } = await runTroupe(['doctor', '--data-path', '--data', data], as);
+    assert.match(stdout, /^ok +data path/m);
+  });
   await progress.step('Pods survive a crash of Troupe', async () => {
     const containers = () => troupe.kubectl.ok('get pods -n main-job -o jsonpath={..containerID}');
     const before = await containers();

@@ -16,7 +16,7 @@ import { searchedServers } from '../../../fleet/state/server-programs.js';
 import { joinAddresses } from '../../../fleet/state/join-addresses.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
-import { dependencyFindings } from './dependencies.js';
+import { dependencyFindings, runtimeProgramsOf } from './dependencies.js';
 import { dataPathFindings, localDataPathFindings } from './data-path.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { runsContainers } from '../../../server/flags/runtime-name.js';
@@ -38,7 +38,10 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     ...(problems.length > 0 ? problems : [ok('processes', `all processes of ${fleet.machine} are ready`)]),
     reachability,
     ...fileFindings(directory),
-    ...dependencyFindings(searchedServers(directory.directory, fleet)),
+    ...dependencyFindings([
+      ...searchedServers(directory.directory, fleet),
+      ...runtimeProgramsOf(path.join(fleet.data, 'node')),
+    ]),
     // A failure of the API is reported below.
     ...(await fleetDataPathFindings(directory).catch(() => ownDataPathFindings(fleet))),
   ];

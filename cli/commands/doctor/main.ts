@@ -8,7 +8,7 @@ import { ClusterClient } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
-import { dependencyFindings } from './dependencies.js';
+import { dependencyFindings, runtimeProgramsOf } from './dependencies.js';
 import { dataPathFindings } from './data-path.js';
 import { modeFinding } from './files.js';
 import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
@@ -55,7 +55,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...(run?.flags ? flagFindings(run.flags, start) : []),
       ...certificateFindings(client, anonymous.certificate, `restart the cluster to renew it: ${start()}`),
       ...fileFindings(directory),
-      ...dependencyFindings([]),
+      ...dependencyFindings(runtimeProgramsOf(directory)),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
       ...(await dataPathFindings(client)),
     ];

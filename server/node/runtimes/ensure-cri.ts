@@ -1,6 +1,7 @@
 /** Makes sure that a CRI runtime can be used, and installs what it needs if the user agrees. Starts nothing. */
 import {
   CONTAINERD_DEPENDENCIES,
+  CONTAINERD_PROGRAMS,
   type DependencyName,
   NETWORK_DEPENDENCIES,
 } from '../../dependencies/dependency-table.js';
@@ -19,12 +20,7 @@ const NETWORK_TOOLS = ['ip', 'nft'] as const;
 export async function ensureCri(name: CriRuntimeName, assumeYes: boolean, progress: Progress): Promise<void> {
   if (process.platform !== 'linux' || process.geteuid?.() !== 0) throw new Error(NEEDS_ROOT);
   if (name === 'containerd')
-    return ensurePrograms(
-      ['containerd', 'ctr', 'runc', ...NETWORK_TOOLS],
-      CONTAINERD_DEPENDENCIES,
-      assumeYes,
-      progress,
-    );
+    return ensurePrograms([...CONTAINERD_PROGRAMS, ...NETWORK_TOOLS], CONTAINERD_DEPENDENCIES, assumeYes, progress);
   const problem = await findCriProblem(socketOf(name));
   if (problem) throw new Error(`${problem.reason}. (--runtime containerd starts a containerd for this node.)`);
   return ensurePrograms(NETWORK_TOOLS, NETWORK_DEPENDENCIES, assumeYes, progress);
