@@ -24,6 +24,8 @@ export const LEFTOVER_KINDS = Object.keys(SEARCHES);
 
 const SCRIPT = `
 set +e
+# npm puts an unrelated nft on the PATH.
+PATH=/usr/sbin:/sbin:$PATH
 data=$1
 shift
 each_ctr() {
