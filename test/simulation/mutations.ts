@@ -172,8 +172,8 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a StatefulSet updates a pod before the previous one is available',
     module: 'actors/controllers/workloads/stateful-set/stateful-decision.js',
-    find: 'if (!isServing(pod, seen))\n            return;',
-    replace: '',
+    find: 'wanted.filter(({ pod }) => isDown(pod)).length',
+    replace: '0',
   },
   {
     name: 'pods of a deleted node are not collected',
