@@ -9,8 +9,8 @@ import { referenceConfig, startCniMachine, WRITE_CONFIG } from './cni-machine.js
 import { expectAnswers, onlyFrom, podOn, runTrafficJob, untilCondition } from './traffic-job.js';
 
 const SUBNET = ['172.29.0.0/24'];
-/** It leaves the kernel's settings alone, of which some are not the machine's own. */
-const KUBE_PROXY_FLAGS = ['--proxy-mode=nftables', '--conntrack-max-per-core=0', '--oom-score-adj=0'];
+/** Its nftables mode fails with Debian 12's nft. The size of the conntrack table is shared with the host. */
+const KUBE_PROXY_FLAGS = ['--proxy-mode=iptables', '--conntrack-max-per-core=0', '--oom-score-adj=0'];
 
 /** `setUp` may cover the machine's containerd with another. */
 export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, setUp = ''): Promise<void> {
