@@ -60,7 +60,7 @@ export async function runDriverJob(context: PlatformContext, troupe: TroupeProce
       );
     const claims: ResourceClaim[] = (await k.get('resourceclaims')).items;
     const devices = claims.map(({ status }) => status?.allocation?.devices?.results?.[0]?.device);
-    assert.deepEqual(devices.sort(), ['device-00', 'device-01', undefined]);
+    assert.deepEqual(devices.map(String).sort(), ['device-00', 'device-01', 'undefined']);
     assert.equal((await k.get('pod c')).status.phase, 'Pending');
     const [health] = (await k.get('pod a')).status.containerStatuses[0].allocatedResourcesStatus;
     assert.deepEqual([health.name, health.resources[0].health], ['claim:gpu', 'Unknown']);

@@ -73,7 +73,7 @@ check('two pods get different devices, and a third waits with a reason until one
   for (const name of ['a', 'b', 'c']) await create(name, claiming({ template: 'gpu' }));
   for (const name of ['a', 'b']) t.is((await running(name)).spec.nodeName, nodes[1]);
   const [first, second] = [await claimOf('a'), await claimOf('b')];
-  t.deepEqual([deviceOf(first), deviceOf(second)].sort(), ['x', 'y']);
+  t.deepEqual(new Set([deviceOf(first), deviceOf(second)]), new Set(['x', 'y']));
   t.deepEqual(first!.metadata.finalizers, ['resource.kubernetes.io/delete-protection']);
   await pending('c', /1 cannot allocate all claims .* matching devices are in use/);
   const explained = await runTroupe([

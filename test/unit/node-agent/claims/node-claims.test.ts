@@ -97,7 +97,10 @@ function aMachine(t: ExecutionContext) {
     const registry = new PluginRegistry(sockets, { DRAPlugin: drivers }, clock, logger);
     await drivers.open();
     await registry.start();
-    const stop = () => [registry, drivers].forEach((each) => void each.stop());
+    const stop = () => {
+      registry.stop();
+      drivers.stop();
+    };
     t.teardown(stop);
     const findDriver = (name: string) => drivers.find(name);
     const claimHost = new MachineClaimHost({
@@ -197,7 +200,7 @@ test("a driver's slices are removed once none of its instances has run for 30 s,
   await machine.startAgent();
   const startMs = machine.clock.monotonic();
   await waitFor(() => {
-    machine.clock.advance(5_000);
+    void machine.clock.advance(5_000);
     return machine.removed.length > 0;
   });
   t.true(machine.clock.monotonic() - startMs >= 30_000);
@@ -218,7 +221,8 @@ test('the pod-resources socket lists the devices of claims and of device plugins
     { allocations: [{ ...toys, pod: 'x-1', container: 'picky', isPassing: false, granted }], healthy: [toys] },
   );
   const client = new GrpcClient(socket, machine.clock, { keepsProcessAlive: true });
-  t.teardown(() => [client, server].forEach((each) => void each.close()));
+  t.teardown(() => server.close());
+  t.teardown(() => client.close());
   const [main, picky] = (await client.call(listPodResources, {}, 1_000)).pods![0]!.containers!;
   const devices = [{ cdi: [{ name: 'example.com/gpu=x' }], driver, pool: 'node', device: 'x' }];
   t.deepEqual(main, { name: 'main', claims: [{ name: 'x', namespace: 'default', devices }] });
@@ -249,7 +253,7 @@ test("a pod's status has the health that the driver reports until that expires, 
   const failed = statusOf();
   t.deepEqual(healthOf(failed), expected({ health: 'Unhealthy', message: 'too hot' }));
   await waitFor(() => {
-    machine.clock.advance(5_000);
+    void machine.clock.advance(5_000);
     return machine.changes === 3;
   });
   t.deepEqual(healthOf(), expected({ health: 'Unknown' }));
