@@ -68,7 +68,10 @@ boot() {
   mount -t proc proc /proc
   "$LAB_PROGRAMS" >> "$LAB_FOLDER/log" 2>&1
   echo "on $pid"
-  while read -r _; do :; done
+  # A shell reaps orphans, such as the shims of exited containers, only while it waits.
+  exec 7<&0
+  while read -r _; do :; done <&7 &
+  wait $!
 }
 
 run_control_plane() {

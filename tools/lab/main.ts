@@ -1,6 +1,6 @@
 /**
- * `npm run lab -- 2`: starts a cluster whose machines are Linux namespaces on this host, each with a Docker Engine and
- * a node agent.
+ * `npm run lab -- 2`: starts a cluster whose machines are Linux namespaces on this host, each with a container runtime
+ * and a node agent.
  */
 import path from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
@@ -29,7 +29,7 @@ interface Options {
 
 try {
   await new Command('npm run lab --')
-    .description('Start a cluster whose machines are Linux namespaces on this host, each with a Docker Engine')
+    .description('Start a cluster whose machines are Linux namespaces on this host, each with Docker or containerd')
     .argument('[machines]', 'Number of machines', machineCount, 2)
     .option('--image <name>', 'Copy an image from your Docker Engine to the machines (repeatable)', append, [])
     .option('--runtime <names>', 'docker (the default) or containerd; machines alternate between several', runtimeList)
