@@ -25,7 +25,14 @@ interface Machine {
 /** Removes the machine afterwards. */
 async function measure(runtime: string, machine: Machine, say: Say, env: object = {}): Promise<Measurements> {
   const script = path.join(import.meta.dirname, '..', 'runtimes', 'measure.js');
-  const [program, ...args] = [...machine.entering, process.execPath, ...process.execArgv, script, runtime, newDataDirectory()];
+  const [program, ...args] = [
+    ...machine.entering,
+    process.execPath,
+    ...process.execArgv,
+    script,
+    runtime,
+    newDataDirectory(),
+  ];
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
   createInterface(child.stderr).on('line', (line) => say(`${runtime}: ${line}`));
   const output = await text(child.stdout);

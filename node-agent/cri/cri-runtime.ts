@@ -226,7 +226,10 @@ export class CriRuntime implements ContainerRuntime {
   async readImageDirectory(id: string, directory: string, reader: string, into: Into): Promise<void> {
     const { name } = (await this.#setUp.facts()).info;
     if (name !== 'containerd')
-      throw new RuntimeError('invalid', `cannot read the files of an image in ${name}: use --runtime containerd or docker`);
+      throw new RuntimeError(
+        'invalid',
+        `cannot read the files of an image in ${name}: use --runtime containerd or docker`,
+      );
     const { archiveDirectory } = await import('../containers/image-directory.js');
     const root = join(this.options.directory, 'images', reader);
     await this.#ctr.withImage(id, root, () => archiveDirectory(root, directory, into));

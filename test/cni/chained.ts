@@ -87,7 +87,8 @@ export async function checkChained(context: Omit<PlatformContext, 'note'>): Prom
     const service = serviceOf('server');
     await k.apply({ ...service, spec: { ...service.spec, ipFamilies: ['IPv6'] } });
     const direct = `[${await k.ok('get pod server -o jsonpath={.status.podIPs[1].ip}')}]:8080`;
-    for (const pod of ['client', 'server']) await expectAnswers(inPod(pod), { [direct]: 'server', 'server.default': 'server' });
+    for (const pod of ['client', 'server'])
+      await expectAnswers(inPod(pod), { [direct]: 'server', 'server.default': 'server' });
     await k.apply(onlyFrom('other'));
     await expectAnswers(inPod('client'), { [direct]: 'nobody', server: 'nobody' });
     // Both are isolated, and have never exchanged a packet.
