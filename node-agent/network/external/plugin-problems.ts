@@ -8,8 +8,16 @@ import type { PodRangeItem } from '../../../schemas/messages/pod-ranges-feed.js'
 const FILTERED_PLUGINS = new Set(['bridge', 'ptp', 'calico']);
 /** Later plug-ins of a chain that leave it that way. Cilium, for example, can also be chained, and does not. */
 const FILTERED_CHAINED = new Set([
-  ...['portmap', 'bandwidth', 'tuning', 'firewall', 'sbr', 'loopback'],
-  ...['istio-cni', 'linkerd-cni', 'kuma-cni', 'consul-cni'],
+  'portmap',
+  'bandwidth',
+  'tuning',
+  'firewall',
+  'sbr',
+  'loopback',
+  'istio-cni',
+  'linkerd-cni',
+  'kuma-cni',
+  'consul-cni',
 ]);
 const NAME_CHARS_MAX = 60;
 

@@ -40,7 +40,7 @@ export class DeviceAudit {
     const { world, audit } = this.cluster;
     const { metadata, status } = claim;
     const consumers = status?.reservedFor?.map(({ name }) => name) ?? [];
-    world.trace.add(`    ${metadata.name} has [${devicesKey(devicesOf(claim))}] for [${consumers}]`);
+    world.trace.add(`    ${metadata.name} has [${devicesKey(devicesOf(claim))}] for [${consumers.join(',')}]`);
     if (status?.allocation && !before?.status?.allocation) {
       const isRestored = this.#prepared.some(({ uid }) => uid === metadata.uid);
       audit.count(isRestored ? 'allocation restored' : 'allocation');

@@ -49,7 +49,8 @@ export class SimDriver implements ClaimDriver {
   }
 
   async prepare(claim: AllocatedClaim): Promise<[]> {
-    this.world.trace.add(`${this.machine.name} prepares ${claim.name}: ${claim.devices.map(({ device }) => device)}`);
+    const devices = claim.devices.map(({ device }) => device).join(',');
+    this.world.trace.add(`${this.machine.name} prepares ${claim.name}: ${devices}`);
     this.prepared.set(claim.uid, claim);
     this.onPrepared();
     await this.#work();
