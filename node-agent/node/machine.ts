@@ -1,5 +1,6 @@
 /** Holds what the container runtime reports about the machine, and the node status that was last sent. */
 import type { Clock } from '../../runtime/process/clock.js';
+import { type Amounts, amountsOf } from '../../schemas/kinds/pod/pod-requests.js';
 import type { Node } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, RuntimeInfo, UnenforcedLimit } from '../containers/container-runtime.js';
 import { allocatableOf, nodeObject, type NodeOptions, nodeStatus, sameStatus } from './node-status.js';
@@ -21,6 +22,7 @@ const readiness = (status: NodeStatus | undefined) => status?.conditions?.find((
 
 export class Machine implements MachineFacts {
   #info: RuntimeInfo | undefined;
+  #amounts: Amounts | undefined;
   #connected = false;
   #down: string | undefined = RUNTIME_DOWN;
   #refreshedMs = Number.NEGATIVE_INFINITY;
@@ -112,6 +114,10 @@ export class Machine implements MachineFacts {
     return allocatableOf(this.#info, this.options);
   }
 
+  get allocatableAmounts(): Amounts {
+    return (this.#amounts ??= amountsOf(this.allocatable));
+  }
+
   /** The runtime's containers have been listed, so pods may start. */
   get connected(): boolean {
     return this.#connected;
@@ -120,6 +126,7 @@ export class Machine implements MachineFacts {
   /** Refreshes the runtime info. Throws RuntimeError. */
   async refreshInfo(): Promise<void> {
     this.#info = await this.runtime.info();
+    this.#amounts = undefined;
     this.#refreshedMs = this.clock.monotonic();
   }
 

@@ -5,7 +5,6 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.js';
-import { amountsOf } from '../../schemas/kinds/pod/pod-requests.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -46,7 +45,7 @@ export interface NodePodsDependencies {
 
 export class NodePods {
   readonly #workers = new Map<string, PodWorker>();
-  readonly #ledger = new ResourceLedger({});
+  readonly #ledger = new ResourceLedger(() => this.deps.machine.allocatableAmounts);
   readonly #orphans = new TerminatingOrphans(this.#ledger);
   /** UIDs of pods that are waiting for resources, either to start or to be resized. */
   readonly #waiting = new SparseSet<string>();
@@ -70,11 +69,6 @@ export class NodePods {
   stop(): void {
     this.#stopped = true;
     for (const actor of this.#workers.values()) actor.close();
-  }
-
-  /** Updates the allocatable resources after the container runtime has reported the machine's capacity. */
-  updateAllocatable(): void {
-    this.#ledger.setAllocatable(amountsOf(this.deps.machine.allocatable));
   }
 
   /** Applies new and changed pods, and removes the pods whose UIDs are in `removed`. */

@@ -26,11 +26,8 @@ export class ResourceLedger {
   readonly #used: Record<string, number> = {};
   readonly #ports = new SparseMap<string, number>();
 
-  constructor(private allocatable: Amounts) {}
-
-  setAllocatable(allocatable: Amounts): void {
-    this.allocatable = allocatable;
-  }
+  /** The amounts change while the node runs, for example when huge pages are reserved. */
+  constructor(private readonly allocatable: () => Amounts) {}
 
   /** Returns why the pod does not fit, or undefined if it does. */
   findFitProblem(pod: Pod): PodVerdict | undefined {
@@ -83,7 +80,7 @@ export class ResourceLedger {
       const requested = need[name]!;
       const own = held[name] ?? 0;
       const used = name === 'pods' ? this.#holdings.size : (this.#used[name] ?? 0) - own;
-      const capacity = this.allocatable[name] ?? 0;
+      const capacity = this.allocatable()[name] ?? 0;
       if (requested > own && used + requested > capacity) shortages.push({ name, requested, used, capacity });
     }
     return shortages;
@@ -95,7 +92,7 @@ export class ResourceLedger {
    */
   #counts(name: string): boolean {
     return (
-      this.allocatable[name] !== undefined || !(isExtendedResource(name) || name.startsWith(CLASS_RESOURCE_PREFIX))
+      this.allocatable()[name] !== undefined || !(isExtendedResource(name) || name.startsWith(CLASS_RESOURCE_PREFIX))
     );
   }
 

@@ -42,10 +42,9 @@ export class RuntimeConnection {
 
   /** Makes one attempt and schedules retries until one succeeds. */
   async connect(): Promise<void> {
-    const { adoption, clock, logger, machine, nodeName, pods } = this.deps;
+    const { adoption, clock, logger, machine, nodeName } = this.deps;
     try {
       await machine.refreshInfo();
-      pods.updateAllocatable();
       await adoption.list();
       machine.setConnected();
       this.deps.connected();

@@ -267,6 +267,18 @@ test('admission ignores extended resources that exist only in the Node status, b
   t.is(stage.pod('huge')!.status!.reason, 'OutOfhugepages-2Mi');
 });
 
+test('a pod can use the huge pages that were reserved after the agent started', async (t) => {
+  const stage = await startLinkStage();
+  const { runtime } = stage.fleet.machines.get('node-a')!;
+  const info = await runtime.info();
+  runtime.info = async () => ({ ...info, hugePages: { 'hugepages-2Mi': 2 ** 21 } });
+  await stage.clock.advance(60_000);
+  const amounts = { 'hugepages-2Mi': '2Mi', cpu: '1' };
+  const resources = { requests: amounts, limits: amounts };
+  await stage.createPod('huge', 'node-a', { containers: [container('c', { resources })] });
+  t.is((await running(stage, 'huge')).status!.phase, 'Running');
+});
+
 test('a pod that does not fit is rejected by the node with the kubelet message', async (t) => {
   const stage = await startLinkStage();
   const resources = { requests: { cpu: '40' } };
