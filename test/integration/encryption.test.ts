@@ -47,7 +47,7 @@ const check = kubectl.binary === undefined ? test.skip : test;
 const why = kubectl.binary === undefined ? ` (skipped: ${kubectl.why})` : '';
 
 check(
-  `the store's files hold no plaintext Secret or private key, and a StorageVersionMigration rotates the key${why}`,
+  `the store's files hold no plaintext Secret or private key, and replacing or migrating all Secrets rotates the key${why}`,
   async (t) => {
     const place = new Place(t);
     const first = await place.start('key1');
@@ -58,17 +58,20 @@ check(
     for (const words of [btoa('in-the-open'), 'in-the-label', 'PRIVATE KEY']) t.false(place.holds(words), words);
     t.true(place.holds('in-a-config-map'));
     const second = await place.start('key2', 'key1');
-    await second.kubectl.ok('create -f -', { input: JSON.stringify(MIGRATION) });
-    await second.kubectl.ok('wait storageversionmigration secrets --for condition=Succeeded');
+    await second.kubectl.ok('replace -f -', { input: await second.kubectl.ok('get secrets -A -o json') });
     await second.stop();
-    const third = await place.start('key2');
-    t.is(await third.kubectl.ok('get secret login -o jsonpath={.data.word}'), btoa('in-the-open'));
+    const third = await place.start('key3', 'key2');
+    await third.kubectl.ok('create -f -', { input: JSON.stringify(MIGRATION) });
+    await third.kubectl.ok('wait storageversionmigration secrets --for condition=Succeeded');
     await third.stop();
+    const fourth = await place.start('key3');
+    t.is(await fourth.kubectl.ok('get secret login -o jsonpath={.data.word}'), btoa('in-the-open'));
+    await fourth.stop();
     const refused = await new TroupeProcess({ data: place.data }).ended();
     t.is(refused.code, 1);
     t.regex(
       refused.output,
-      /^troupe: cannot decrypt .*secrets?\/.* without the key "key2" of aesgcm: start with --encryption-config FILE/m,
+      /^troupe: cannot decrypt .*secrets?\/.* without the key "key3" of aesgcm: start with --encryption-config FILE/m,
     );
   },
 );

@@ -27,7 +27,7 @@ import { findDisagreement } from './plugin-problems.js';
 
 /** How long an address, route or table can stay missing. */
 const RESTORE_MS = 30_000;
-/** Their routes lead to pods, and may cover the whole cluster CIDR, which would leave no range for the next node. */
+/** Their routes are for pods, and may cover the whole cluster CIDR, which would leave no range for the next node. */
 const PLUGIN_DEVICE = /^(cni|flannel|cali|cilium|lxc|tunl|vxlan\.calico|wireguard\.cali|kube-|antrea|ovn)/;
 
 export interface ExternalNetworkOptions extends Omit<NodeNetworkOptions, 'pods' | 'driver'> {
