@@ -27,7 +27,8 @@ const BUILD = {
   flags: ['-ldflags', '-s -w'],
   kubernetesLibraries: { except: ['github.com/container-storage-interface/spec'] },
 };
-const TESTS = ['test/csi', 'test/contract/csi-volumes.test.ts'];
+/** Each list is one run. The two clusters cannot share a run, because each needs /var/lib/kubelet for itself. */
+const RUNS = [['test/csi/sidecars.test.ts', 'test/contract/csi-volumes.test.ts'], ['test/csi/snapshots.test.ts']];
 
 const programs = path.join(root, 'build', 'csi-programs');
 
@@ -52,12 +53,10 @@ writeManifest('snapshots', [
   ),
 ]);
 const requested = process.argv.slice(2);
-const line = [
-  path.join(root, 'build', 'tools', 'test-runner', 'run-tests.js'),
-  '--timeout=15m',
-  ...(requested.length > 0 ? requested : TESTS),
-];
-execFileSync(process.execPath, line, { stdio: 'inherit', env: { ...process.env, TROUPE_CSI_PROGRAMS: programs } });
+const runner = path.join(root, 'build', 'tools', 'test-runner', 'run-tests.js');
+const env = { ...process.env, TROUPE_CSI_PROGRAMS: programs };
+for (const tests of requested.length > 0 ? [requested] : RUNS)
+  execFileSync(process.execPath, [runner, '--timeout=15m', ...tests], { stdio: 'inherit', env });
 
 function sourceOf(module: string): string {
   const [, after] = readFileSync(path.join(root, MODULE, 'go.mod'), 'utf8').split(`${VENDOR}/${module} `);
