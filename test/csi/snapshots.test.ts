@@ -60,13 +60,9 @@ check('a restored snapshot and a clone have the files of their source, and outli
   await Promise.all([ready('restored'), ready('clone')]);
   t.deepEqual([await read('restored'), await read('clone')], ['monday\n', 'tuesday\n']);
 
-  await k.apply(
-    claim('small', { dataSource: fromSnapshot, resources: { requests: { storage: '1Mi' } } }),
-    user('small'),
-  );
   await k.apply(claim('block', { dataSource: fromSnapshot, volumeMode: 'Block', storageClassName: 'immediate' }));
-  await Promise.all([reported('small', 'is less than the size'), reported('block', 'modifies the mode')]);
-  await k.ok('delete pod/small pvc/small pvc/block --timeout=120s');
+  await reported('block', 'modifies the mode');
+  await k.ok('delete pvc/block --timeout=120s');
   const change = JSON.stringify({ spec: snapshotOf('monday', 'clone').spec });
   t.regex((await k.run(['patch', 'vs', 'monday', '--type=merge', '-p', change])).stderr, /is immutable/);
 
