@@ -34,7 +34,7 @@ check('explain describes kinds and fields, and --recursive the whole tree', asyn
 });
 
 check('version, cluster-info and the raw health endpoints respond', async (t, { k, troupe }) => {
-  t.regex(await k.ok('version'), /^Server Version: v1\.36\.0\+troupe\./m);
+  t.regex(await k.ok('version'), /^Server Version: v1\.37\.0\+troupe\./m);
   t.true((await k.ok('cluster-info')).includes(troupe.url));
   for (const path of ['/livez', '/readyz', '/healthz']) t.is(await k.ok(`get --raw ${path}`), 'ok');
   t.regex(await k.ok('get --raw /metrics'), /^# HELP /);
