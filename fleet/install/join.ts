@@ -1,5 +1,6 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
 import { availableParallelism, hostname } from 'node:os';
+import path from 'node:path';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
 import { hashCaKey, type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
@@ -9,9 +10,12 @@ import {
   localControlPlaneNode,
   type VirtualIp,
 } from '../../schemas/fleet/machines.js';
+import { isCriRuntime } from '../../server/flags/runtime-name.js';
+import { readPersistedMachine } from '../../server/node/persisted-machine.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
+import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { requestJoin, type JoinTarget, findJoinServer } from '../join/join-client.js';
 import { checkSettings } from '../settings/check-settings.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -19,6 +23,7 @@ import { eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
 import { settingHashes } from '../settings/join-settings.js';
 import { describeRejoin, interfaceOf, ownAddress } from '../state/own-address.js';
 import { ensureProcessKeys } from '../state/own-keys.js';
+import { PLUGIN_FLAG } from '../settings/plugin-change.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
@@ -62,7 +67,11 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   if (isWorkerOf(token, directory)) {
     const change = commandLine('settings', ['set', '--machine', directory.read().machine]);
     if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
-    const { nonVoting } = directory.read();
+    const { nonVoting, data } = directory.read();
+    if (isCriRuntime(options.runtime) && options.runtime !== readPersistedMachine(path.join(data, 'node'))?.runtime)
+      assertNoProblems([
+        `this machine has already joined: change its runtime with \`${commandLine('change-runtime', [options.runtime])}\``,
+      ]);
     if (nonVoting && target.tunnel)
       assertNoProblems(['a control-plane node cannot connect through a public endpoint or a proxy']);
     if (nonVoting && (options.hosts ?? nonVoting.hosts) !== nonVoting.hosts)
@@ -74,6 +83,9 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
       `${directory.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
     );
   }
+  const plugin = target.facts.hasExternalNetwork && { [PLUGIN_FLAG]: ['external'], ...ownSettings.flags };
+  const pluginProblem = plugin && findSettingsPluginProblem(plugin, options.runtime);
+  if (pluginProblem) assertNoProblems([`with the cluster's settings, ${pluginProblem}`]);
   const { ports, cluster, storeAddress } = target.facts.fleet;
   const { isControl, id, secret } = token;
   const own = ownAddress(options.address ?? target.localAddress);

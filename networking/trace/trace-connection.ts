@@ -165,6 +165,8 @@ function traceRule(facts: TraceFacts, service: Service, servicePort: Port): Trac
   const where = `node ${client.spec?.nodeName}`;
   if (nodeGap === 'simulated')
     return traceWithoutNode(facts, servicePort, `${where} is simulated: it has no rules and carries no traffic`);
+  if (nodeGap === 'external')
+    return traceWithoutNode(facts, servicePort, `${where} leaves Services to another proxy, whose rules are unknown`);
   if (nodeGap === 'forbidden')
     return traceWithoutNode(facts, servicePort, `checking the rules of ${where} requires get on nodes/network`);
   if (!node) {
@@ -213,9 +215,8 @@ function tracePolicies(facts: TraceFacts, { ends, protocol }: Target, next: (eva
   const evaluated = policySteps(facts, ends, protocol);
   if (evaluated.open.length === 0) return finish('no answer', ...evaluated.steps);
   const trace = prepend(evaluated.steps, next(evaluated));
-  return evaluated.open.length < ends.length && trace.outcome === 'connects'
-    ? { ...trace, outcome: 'may connect' }
-    : trace;
+  const isUncertain = evaluated.open.length < ends.length || evaluated.steps.some(({ isOpen }) => isOpen);
+  return isUncertain && trace.outcome === 'connects' ? { ...trace, outcome: 'may connect' } : trace;
 }
 
 function traceAnswers(facts: TraceFacts, { protocol }: Frontend, { open, closedToNode }: PolicySteps): Trace {

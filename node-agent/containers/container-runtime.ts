@@ -95,6 +95,8 @@ export interface SandboxSpec {
     readonly options: readonly string[];
   };
   readonly ports: readonly PortMapping[];
+  /** The pod's annotations that the runtime passes on to an installed CNI plug-in. */
+  readonly cniAnnotations?: Readonly<Record<string, string>>;
   readonly sysctls: Readonly<Record<string, string>>;
   /** The runtime picks a level if none is given. */
   readonly seLinux?: SeLinuxOptions | undefined;
@@ -172,7 +174,7 @@ export interface ContainerSpec {
   /** Replaces the image's stop signal. */
   readonly stopSignal?: string | undefined;
   /** The IPv4 DNS server that must also answer at 127.0.0.11 in the sandbox. */
-  readonly dockerDnsServer?: string | undefined;
+  readonly loopbackDnsServer?: string | undefined;
   readonly resources: ContainerResources;
   readonly security: {
     readonly privileged: boolean;

@@ -90,7 +90,7 @@ export class CriRuntime implements ContainerRuntime {
       client,
       clock,
       hasOwnNetwork: network.isOwn,
-      checkExternalPlugin: options.checkExternalPlugin,
+      externalPlugin: options.externalPlugin,
       ensureSandboxImage: async () =>
         void (sandboxImage && (await ensureSandboxImage(sandboxImage, ctr, images, clock))),
     }));
@@ -108,7 +108,7 @@ export class CriRuntime implements ContainerRuntime {
       this.#setUp.findNetworkProblem(),
     ]);
     if (unreadiness !== undefined) throw new RuntimeError('unavailable', unreadiness);
-    return this.options.checkExternalPlugin ? { ...info, callsCniPlugins: true, networkProblem } : info;
+    return this.options.externalPlugin ? { ...info, callsCniPlugins: true, networkProblem } : info;
   }
 
   async list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }> {
@@ -159,9 +159,10 @@ export class CriRuntime implements ContainerRuntime {
   ): Promise<string> {
     const sandbox = await this.#sandboxes.get(sandboxId);
     await this.#network.activate(sandbox); // An adopted sandbox did not wait for its policies in `createSandbox`.
-    if (spec.dockerDnsServer) await this.#network.redirectDns(sandbox, spec.dockerDnsServer);
+    if (spec.loopbackDnsServer) await this.#network.redirectDns(sandbox, spec.loopbackDnsServer);
     const id = await this.#containers.create(sandbox, spec);
-    for (const warning of findIgnoredOptions(spec)) onWarning?.(warning);
+    const hasStopSignal = spec.stopSignal !== undefined && (await this.#containers.hasStopSignal(id, spec.stopSignal));
+    for (const warning of findIgnoredOptions(spec, hasStopSignal)) onWarning?.(warning);
     return id;
   }
 
@@ -225,7 +226,10 @@ export class CriRuntime implements ContainerRuntime {
   async readImageDirectory(id: string, directory: string, reader: string, into: Into): Promise<void> {
     const { name } = (await this.#setUp.facts()).info;
     if (name !== 'containerd')
-      throw new RuntimeError('invalid', `cannot read the files of an image in ${name}: use containerd or Docker`);
+      throw new RuntimeError(
+        'invalid',
+        `cannot read the files of an image in ${name}: use --runtime containerd or docker`,
+      );
     const { archiveDirectory } = await import('../containers/image-directory.js');
     const root = join(this.options.directory, 'images', reader);
     await this.#ctr.withImage(id, root, () => archiveDirectory(root, directory, into));

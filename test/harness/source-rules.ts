@@ -47,7 +47,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
   { name: /^(msgpackr|@nats-io\/.*)$/, where: /^bus\// },
   { name: /^ioredis$/, where: /^(runtime\/(snapshots|shards)|fleet\/failover)\// },
   { name: /^lmdb$/, where: /^runtime\/snapshots\// },
-  { name: /^dockerode$/, where: /^node-agent\/containers\/(docker|local-image)/ },
+  { name: /^dockerode$/, where: /^node-agent\/containers\/docker[/-]/ },
   { name: /^tsyringe$/, where: /^server\// },
   { name: /^commander$/, where: /^(cli|tools|server\/flags|fleet\/settings)\// },
 ];
@@ -126,7 +126,7 @@ export function packageOf(target: string): string {
 }
 
 /** Keeps the comments' line breaks, so that line numbers do not change. */
-function withoutComments(text: string): string {
+export function withoutComments(text: string): string {
   return text
     .replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '))
     .replace(/(^|\s)\/\/.*$/gm, '$1');

@@ -73,7 +73,7 @@ check('two pods get different devices, and a third waits with a reason until one
   for (const name of ['a', 'b', 'c']) await create(name, claiming({ template: 'gpu' }));
   for (const name of ['a', 'b']) t.is((await running(name)).spec.nodeName, nodes[1]);
   const [first, second] = [await claimOf('a'), await claimOf('b')];
-  t.deepEqual([deviceOf(first), deviceOf(second)].sort(), ['x', 'y']);
+  t.deepEqual(new Set([deviceOf(first), deviceOf(second)]), new Set(['x', 'y']));
   t.deepEqual(first!.metadata.finalizers, ['resource.kubernetes.io/delete-protection']);
   await pending('c', /1 cannot allocate all claims .* matching devices are in use/);
   const explained = await runTroupe([
@@ -132,7 +132,11 @@ check('a NoExecute rule evicts the pods of its devices, after a dry run that cou
   const { api, driver, publish, create, running, pending, pod } = await setUp(t, place);
   await publish('fabric', ['x'], { allNodes: true });
   await create('a', claiming({ template: 'gpu' }));
-  await running('a');
+  const { nodeName } = (await running('a')).spec;
+  // Another node's slice cannot taint the device.
+  const pool = { name: `${place.namespace}-fabric`, generation: 2, resourceSliceCount: 1 };
+  const taints = [{ key: 'example.com/forged', effect: 'NoExecute' as const }];
+  await publish('impostor', [{ name: 'x', taints }], { nodeName: `not-${nodeName}`, pool });
   const rule = async (): Promise<{ message: string }> =>
     (await api('GET', `${GROUP}/devicetaintrules/${place.namespace}`)).body.status?.conditions?.[0];
   await place.k.apply(aTaintRule(place.namespace, { driver }, 'None'));

@@ -35,6 +35,7 @@ interface DeviceSchedulerDependencies {
   readonly views: DeviceViews;
   readonly nodes: View<NodeFacts>;
   readonly holdMs: number;
+  readonly hasOlderHosts: (() => boolean) | undefined;
   readonly signal: AbortSignal;
   /** Devices may have become available. */
   wake(): void;
@@ -52,7 +53,7 @@ export class DeviceScheduler {
 
   constructor(private readonly deps: DeviceSchedulerDependencies) {
     const { self, views, signal } = deps;
-    const state = (this.state = new DeviceState(views, (uid) => this.#survey.devicesOf(uid)));
+    const state = (this.state = new DeviceState(views, (uid) => this.#survey.devicesOf(uid), deps.hasOlderHosts));
     const survey = (this.#survey = new NodeSurvey({ ...deps, state, onChange: () => this.wake() }));
     this.#writer = new ClaimWriter(self, views, signal, () => this.isReady() && this.wake());
     const allocate = (pod: Pod, hasExtendedClaim: boolean) => this.#allocateBound(pod, hasExtendedClaim);
@@ -94,8 +95,10 @@ export class DeviceScheduler {
     if (!this.isReady()) return DEVICES_LOADING;
     const { request } = scheduled;
     const binding = this.bindingOf(pod, profile);
-    const { checkEligibility } = compiledProfile(profile);
-    const nodes = [...this.deps.nodes.all()].flatMap(([, node]) => (checkEligibility(node, request) ? [] : [node]));
+    const compiled = compiledProfile(profile);
+    const nodes = [...this.deps.nodes.all()].flatMap(([, node]) =>
+      compiled.checkEligibility(node, request) ? [] : [node],
+    );
     const verdicts =
       binding.kind === 'failed' ? binding.reason : this.state.assess(pod, request.delegated ?? [], nodes);
     if (typeof verdicts === 'string') return { rejection: verdicts, check: () => verdicts };

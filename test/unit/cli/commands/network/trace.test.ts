@@ -148,6 +148,22 @@ const cases: readonly Case[] = [
     remedy: /NetworkUnavailable/,
   },
   {
+    title: 'a node that leaves Services and policies to its CNI plug-in',
+    changes: {
+      node: undefined,
+      nodeGap: 'external',
+      policies: { ...withPolicies({ closed: ofWeb }).policies, delegatedAt: ['a'] },
+    },
+    outcome: 'may connect',
+    says: /not allowed by any rule, but blocked only if the CNI plug-in of node a enforces/,
+  },
+  {
+    title: 'a policy that is left to a CNI plug-in, although the pods respond to the node',
+    changes: { policies: { ...withPolicies({ closed: ofWeb }).policies, delegatedAt: ['a'] } },
+    outcome: 'may connect',
+    says: /every pod responds/,
+  },
+  {
     title: 'a simulated node',
     changes: { node: undefined, nodeGap: 'simulated' },
     outcome: 'may connect',
