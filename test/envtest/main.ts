@@ -3,7 +3,7 @@
  * `troupe test-cluster`, unchanged. `--kubernetes` runs them on envtest itself, which shows whose fault a failure is.
  */
 import { parseArgs } from 'node:util';
-import { onPath } from '../../server/node/docker-engine.js';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import { buildSuite } from './build-suite.js';
 import { RESULTS_DIRECTORY, runSuite, type Spec } from './run-suite.js';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { findExecutable } from '../../server/node/docker-engine.js';
+import { findExecutable } from '../../server/dependencies/inspect-dependency.js';
 import type { Progress } from '../../server/process/progress.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { root } from '../harness/source-rules.js';

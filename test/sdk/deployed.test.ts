@@ -1,7 +1,7 @@
 /** Extensions in real containers, deployed from the packed package. `npm run check:sdk` runs this. */
 import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
-import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
+import { buildBusyboxImage } from '../../node-agent/containers/docker/local-image.js';
 import { until } from '../harness/kubectl-session.js';
 import { scriptOf } from '../harness/manual.js';
 import { removeTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';

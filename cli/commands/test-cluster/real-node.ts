@@ -1,6 +1,6 @@
 /** Prepares the node of a test cluster that runs real containers. */
-import { resolveDockerAddress } from '../../../server/node/docker-address.js';
-import { findEngineProblem } from '../../../server/node/docker-engine.js';
+import { resolveDockerAddress } from '../../../server/node/runtimes/docker-address.js';
+import { findEngineProblem } from '../../../server/node/runtimes/docker-engine.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
 import { persistMachine } from '../../../server/node/persisted-machine.js';
 import { resolveMachineOptions } from '../../../server/node/resolve-machine-options.js';
