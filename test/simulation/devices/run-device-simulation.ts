@@ -70,7 +70,7 @@ class DeviceRun {
     await this.#lateWrite();
     cluster.faults.isStorm = true;
     await this.#during(10_000, () => this.#accidents.any());
-    this.#mend();
+    this.#endFaults();
     await this.#calm();
     await this.#deleteAll();
     await this.#loss();
@@ -156,7 +156,7 @@ class DeviceRun {
     const urgent = this.#pod('rare', claiming({ template: 'rare' }, { priorityClassName: 'system-cluster-critical' }));
     await Promise.all([this.#request('DELETE', first), this.#ensure(PODS, urgent)]);
     await cluster.sleep(15_000);
-    this.#mend();
+    this.#endFaults();
   }
 
   /** The store loses allocations and deallocations while the nodes that have acted on them are slow to say so. */
@@ -187,10 +187,10 @@ class DeviceRun {
     await this.#during(5_000, () => {});
     await this.cluster.sleep(10_000);
     faults.isCleanLoss = false;
-    this.#mend();
+    this.#endFaults();
   }
 
-  #mend(): void {
+  #endFaults(): void {
     const { faults, hosts, machines } = this.cluster;
     faults.end();
     this.#accidents.disarm();
