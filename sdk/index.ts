@@ -1,7 +1,7 @@
 /** `troupe/sdk`. Everything that this file exports is public, and is kept compatible. */
 export { type AdmissionContext, type AdmissionRequest, admission } from './definitions/admission.js';
 export * from './definitions/built-in-kinds.js';
-export type { Context, Duration, Selector } from './definitions/context.js';
+export type { Context, Duration, Reference, Selector } from './definitions/context.js';
 export { type Kind, kind, type Manifest, type ObjectOf } from './definitions/kind.js';
 export { type Client, type OperatorContext, operator, type Result } from './definitions/operator.js';
 export { resource } from './definitions/resource.js';

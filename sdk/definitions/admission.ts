@@ -4,7 +4,7 @@ import type { Awaitable, Context, Definition, Selector } from './context.js';
 import type { AdmissionTest } from './extension-tests.js';
 import type { Kind, ObjectOf } from './kind.js';
 
-/** The first argument of `change` and `check`. */
+/** The first argument of `mutate` and `validate`. */
 export interface AdmissionRequest<K extends Kind> {
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
   /** The object to be written or deleted. A new object may have no name yet. */
@@ -15,7 +15,7 @@ export interface AdmissionRequest<K extends Kind> {
   readonly dryRun: boolean;
 }
 
-/** The second argument of `change` and `check`. */
+/** The second argument of `mutate` and `validate`. */
 export interface AdmissionContext<External = unknown> extends Context<External> {
   /** Sends a warning to the client. kubectl prints it. */
   readonly warn: (message: string) => void;
@@ -32,9 +32,9 @@ export interface AdmissionDefinition<K extends Kind, External, Fake> extends Def
   /** Restricts the rule to objects with these labels. */
   readonly selector?: Selector;
   /** Modifies `request.object` in place. It may run more than once for a write, and must have no side effects. */
-  change?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<void>;
+  mutate?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<void>;
   /** Returns the reason to reject the write, or undefined to admit it. It runs after all changes. */
-  check?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<string | undefined>;
+  validate?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<string | undefined>;
   /** Settings for `troupe extension test`. */
   readonly test?: AdmissionTest<K, Fake>;
 }
@@ -45,7 +45,7 @@ export interface Admission extends AdmissionDefinition<Kind, unknown, unknown> {
   readonly kind: Kind;
 }
 
-/** Defines an admission rule for a kind. It needs `change`, `check` or both. */
+/** Defines an admission rule for a kind. It needs `mutate`, `validate` or both. */
 export function admission<K extends Kind, External = undefined, Fake extends External = External>(
   kind: K,
   definition: AdmissionDefinition<K, External, Fake>,

@@ -19,6 +19,12 @@ export interface Selector {
   }[];
 }
 
+/**
+ * Names an object: `{ namespace, name }`, or only a name. The default namespace is that of the current object, so a name
+ * from a user's spec cannot reach another namespace.
+ */
+export type Reference = string | { readonly name: string; readonly namespace?: string | undefined };
+
 /** A part of a kind. With `namespace`, the extension needs permissions only there. */
 export interface Source {
   readonly kind: Kind;
@@ -40,10 +46,10 @@ export interface Definition<External> {
 /** What every extension's functions receive. */
 export interface Context<External = unknown> {
   /**
-   * Reads an object of a kind in `reads` from the cache, which may be slightly out of date. `key` is `namespace/name`,
-   * or a name in the namespace of the current object. An operator or policy runs again when the result changes.
+   * Reads an object of a kind in `reads` from the cache, which may be slightly out of date. An operator or policy
+   * runs again when the result changes.
    */
-  readonly get: <K extends Kind>(kind: K, key: string) => ObjectOf<K> | undefined;
+  readonly get: <K extends Kind>(kind: K, reference: Reference) => ObjectOf<K> | undefined;
   /** Like `get`, for all matching objects, sorted by namespace and name. Without `namespace`, in all namespaces. */
   readonly list: <K extends Kind>(kind: K, filter?: Selector & { readonly namespace?: string }) => ObjectOf<K>[];
   /** The result of the definition's `external`. */

@@ -1,26 +1,26 @@
 /** Operators: controllers that turn each object of a kind into children and a status. */
 import type { IOwnerReference } from '../../schemas/api/meta-v1.js';
-import type { Awaitable, Context, Definition, Duration, UnknownFields } from './context.js';
+import type { Awaitable, Context, Definition, Duration, Reference, UnknownFields } from './context.js';
 import type { OperatorTest } from './extension-tests.js';
 import type { Kind, Manifest, ObjectOf } from './kind.js';
 import type { Resource } from './resource.js';
 import type { InputOf, Schema } from './schema.js';
 
 /**
- * Direct access to the kinds in `writes`, for what `children` cannot express. Keys and objects without a namespace use
+ * Direct access to the kinds in `writes`, for what `children` cannot express. Objects without a namespace use
  * that of the current object. If the API server rejects a request, the error has its `code` and `reason`.
  */
 export interface Client {
   /** Reads from the API server, not from the cache. */
-  get<K extends Kind>(kind: K, key: string): Promise<ObjectOf<K> | undefined>;
+  get<K extends Kind>(kind: K, reference: Reference): Promise<ObjectOf<K> | undefined>;
   /** Fails with code 409 if the object exists. */
   create(object: Manifest): Promise<ObjectOf<Kind>>;
   /** Creates or updates an object by server-side apply. */
   apply(object: Manifest): Promise<ObjectOf<Kind>>;
   /** Sends a JSON merge patch, in which `null` removes a field. */
-  patch<K extends Kind>(kind: K, key: string, patch: object): Promise<ObjectOf<K>>;
+  patch<K extends Kind>(kind: K, reference: Reference, patch: object): Promise<ObjectOf<K>>;
   /** Succeeds if the object does not exist. */
-  delete(kind: Kind, key: string): Promise<void>;
+  delete(kind: Kind, reference: Reference): Promise<void>;
 }
 
 /** The second argument of `reconcile` and `finalize`. */
@@ -51,7 +51,7 @@ export interface Result<Status = never> {
   /** Deletes the object itself. The definition must set `deletes`. */
   readonly delete?: boolean;
   /** Runs `reconcile` again after this time, for example to poll an external system. */
-  readonly again?: Duration;
+  readonly requeueAfter?: Duration;
 }
 
 type StatusOf<K> = K extends Resource<Schema, infer Status> ? InputOf<Status> & { observedGeneration?: number } : never;
@@ -77,9 +77,9 @@ export interface OperatorDefinition<K extends Kind, External, Fake, R> extends D
   reconcile(object: ObjectOf<K>, context: OperatorContext<External>): R;
   /**
    * Cleans up outside the cluster. A finalizer keeps a deleted object until this has succeeded without returning
-   * `again`. It may run more than once, and even if `reconcile` never ran.
+   * `requeueAfter`. It may run more than once, and even if `reconcile` never ran.
    */
-  finalize?(object: ObjectOf<K>, context: OperatorContext<External>): Awaitable<Pick<Result, 'again'> | void>;
+  finalize?(object: ObjectOf<K>, context: OperatorContext<External>): Awaitable<Pick<Result, 'requeueAfter'> | void>;
   /** Settings for `troupe extension test`. */
   readonly test?: OperatorTest<K, Fake>;
 }

@@ -21,7 +21,7 @@ const VALID_SECONDS_MIN = 15;
 
 const FIELDS = {
   operator: ['kind', 'owns', 'writes', 'deletes', 'namespaces', 'reconcile', 'finalize'],
-  admission: ['kind', 'failurePolicy', 'operations', 'namespaces', 'selector', 'change', 'check'],
+  admission: ['kind', 'failurePolicy', 'operations', 'namespaces', 'selector', 'mutate', 'validate'],
   scoring: ['weight', 'pods', 'validFor', 'score'],
 };
 const RESOURCE_FIELDS = ['spec', 'status', 'description', 'shortNames', 'columns', 'plural', 'namespaced'];
@@ -90,8 +90,8 @@ function validateOperator(operator: Operator): void {
 function validateAdmission(rule: Admission): void {
   const operations = operationsOf(rule);
   ensure(
-    [typeof rule.change, typeof rule.check].includes('function'),
-    'an admission rule needs the function change or check',
+    [typeof rule.mutate, typeof rule.validate].includes('function'),
+    'an admission rule needs the function mutate or validate',
   );
   ensure(['Fail', 'Ignore'].includes(rule.failurePolicy), "failurePolicy must be 'Fail' or 'Ignore'");
   const areKnown = Array.isArray(operations) && operations.every((one) => /^(CREATE|UPDATE|DELETE)$/.test(one));

@@ -56,9 +56,9 @@ export function webhookManifests(rule: Admission, target: WebhookTarget): Extens
     metadata: { name: qualifiedNameOf(rule.name) },
     webhooks: [webhook],
   });
-  const mutating = { ...webhookOf(rule, '/change', target), reinvocationPolicy: 'IfNeeded' };
+  const mutating = { ...webhookOf(rule, '/mutate', target), reinvocationPolicy: 'IfNeeded' };
   return labelled(rule.name, [
-    ...(rule.change ? [configuration('Mutating', mutating)] : []),
-    ...(rule.check ? [configuration('Validating', webhookOf(rule, '/check', target))] : []),
+    ...(rule.mutate ? [configuration('Mutating', mutating)] : []),
+    ...(rule.validate ? [configuration('Validating', webhookOf(rule, '/validate', target))] : []),
   ]);
 }

@@ -13,7 +13,7 @@ import { toError, withDeadline } from './with-deadline.js';
 /** Shorter than the API server's timeout, so that the user learns the cause. */
 const REVIEW_MS_MAX = (WEBHOOK_TIMEOUT_SECONDS - 1) * 1_000;
 
-export type Step = 'change' | 'check';
+export type Step = 'mutate' | 'validate';
 
 interface ReviewRequest {
   readonly uid: string;
@@ -76,7 +76,7 @@ export class AdmissionReviewer {
 
   async #decide(step: Step, review: ReviewRequest, warnings: string[]): Promise<object> {
     const { operation, userInfo, dryRun = false } = review;
-    if (onlyFinalizes(review) || (step === 'change' && operation === 'DELETE')) return { allowed: true };
+    if (onlyFinalizes(review) || (step === 'mutate' && operation === 'DELETE')) return { allowed: true };
     const original = (review.object ?? review.oldObject)!;
     const namespace = this.rule.kind.namespaced ? review.namespace : undefined;
     const object = structuredClone(original);
@@ -84,14 +84,14 @@ export class AdmissionReviewer {
     const request = { operation, object, oldObject: review.oldObject ?? undefined, user, dryRun };
     const warn = (message: string) => void warnings.push(String(message).replaceAll(/\p{Cc}+/gu, ' '));
     const context = { ...this.#reads.context({ key: keyOf(namespace, review.name ?? ''), namespace }), warn };
-    if (step === 'check') {
-      const reason: unknown = await this.rule.check?.(request, context);
+    if (step === 'validate') {
+      const reason: unknown = await this.rule.validate?.(request, context);
       if (reason === undefined) return { allowed: true };
       // `false` could mean either, and guessing wrong would admit what the rule forbids.
-      if (typeof reason !== 'string' || reason === '') throw new Error('check must return a reason or undefined');
+      if (typeof reason !== 'string' || reason === '') throw new Error('validate must return a reason or undefined');
       return denial(403, reason);
     }
-    await this.rule.change?.(request, context);
+    await this.rule.mutate?.(request, context);
     const patch = createJsonPatch(original, JSON.parse(JSON.stringify(request.object)));
     if (patch.length === 0) return { allowed: true };
     return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };

@@ -12,8 +12,8 @@ import { type ObjectApi, preconditionsOf } from './object-api.js';
 import { shareable } from './object-cache.js';
 import { operatorClient } from './operator-client.js';
 
-/** Keeps `again: { seconds: 0 }` from using a whole CPU. */
-const AGAIN_MS_MIN = 100;
+/** Keeps `requeueAfter: { seconds: 0 }` from using a whole CPU. */
+const REQUEUE_MS_MIN = 100;
 
 export interface RunParts {
   readonly operator: Operator;
@@ -35,7 +35,7 @@ function storedTimers({ kind, name }: Operator, object: KubeObject): unknown {
 
 export class ObjectRun {
   readonly #timers: DurableTimers;
-  #againMs = Number.POSITIVE_INFINITY;
+  #requeueMs = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly parts: RunParts,
@@ -46,7 +46,7 @@ export class ObjectRun {
 
   /** When to run again although nothing has changed. It is also set after a failure. */
   get nextMs(): number {
-    return Math.min(this.#againMs, this.#timers.nextMs);
+    return Math.min(this.#requeueMs, this.#timers.nextMs);
   }
 
   async run(): Promise<void> {
@@ -63,12 +63,12 @@ export class ObjectRun {
     const { operator, api, children } = this.parts;
     await this.#setFinalizer(operator.finalize !== undefined);
     const result: Result<object> = (await operator.reconcile(this.object, this.#context())) ?? {};
-    rejectUnknownFields(result, ['children', 'status', 'delete', 'again'], 'the result of reconcile');
+    rejectUnknownFields(result, ['children', 'status', 'delete', 'requeueAfter'], 'the result of reconcile');
     if (result.status && !isResource(operator.kind))
       throw new Error(`cannot write the status of a ${operator.kind.kind}, which is not this operator's resource`);
     if (result.delete && !operator.deletes) throw new Error('cannot delete the object: set deletes in the definition');
     if (result.delete) return api.delete(operator.kind, keyOfObject(this.object), preconditionsOf(this.object));
-    this.#scheduleAgain(result);
+    this.#scheduleRequeue(result);
     if (result.children !== undefined) await children.sync(api, this.object, result.children);
     const status = { ...(result.status ?? this.object['status']), observedGeneration: this.object.metadata.generation };
     await this.#save(this.#timers.afterSuccess(), status);
@@ -79,12 +79,13 @@ export class ObjectRun {
     if (!this.object.metadata.finalizers?.includes(finalizerOf(operator.name))) return;
     const result = (await operator.finalize?.(this.object, this.#context())) ?? {};
     // Other values are ignored, because `finalize: (…) => external.delete(…)` returns whatever that call does.
-    this.#scheduleAgain(result);
-    await (result.again ? this.#save(this.#timers.afterSuccess()) : this.#setFinalizer(false));
+    this.#scheduleRequeue(result);
+    await (result.requeueAfter ? this.#save(this.#timers.afterSuccess()) : this.#setFinalizer(false));
   }
 
-  #scheduleAgain({ again }: Pick<Result, 'again'>): void {
-    if (again !== undefined) this.#againMs = Math.max(AGAIN_MS_MIN, millisecondsOf(again, 'again'));
+  #scheduleRequeue({ requeueAfter }: Pick<Result, 'requeueAfter'>): void {
+    if (requeueAfter !== undefined)
+      this.#requeueMs = Math.max(REQUEUE_MS_MIN, millisecondsOf(requeueAfter, 'requeueAfter'));
   }
 
   #context(): OperatorContext {

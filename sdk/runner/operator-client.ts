@@ -1,5 +1,6 @@
 /** The `client` of an operator's context. */
 import { controllerOf, type KubeObject } from '../../schemas/meta/object.js';
+import type { Reference } from '../definitions/context.js';
 import type { Kind, Manifest } from '../definitions/kind.js';
 import type { Client, Operator } from '../definitions/operator.js';
 import { isSameKind } from '../manifests/names.js';
@@ -14,7 +15,8 @@ export function operatorClient(operator: Operator, api: ObjectApi, { metadata }:
     if (!kind) throw new Error(`the client cannot access ${wanted.kind}: add it to writes`);
     return kind;
   };
-  const located = (kind: Kind, key: string) => [declared(kind), resolveKey(kind, key, metadata.namespace)] as const;
+  const located = (kind: Kind, reference: Reference) =>
+    [declared(kind), resolveKey(kind, reference, metadata.namespace)] as const;
   const completed = (given: Manifest) => {
     const kind = declared(given);
     const manifest = inNamespace(kind, given, metadata.namespace);
@@ -22,10 +24,10 @@ export function operatorClient(operator: Operator, api: ObjectApi, { metadata }:
     return [kind, isChild ? withChildLabel(manifest, operator.name) : manifest] as const;
   };
   return {
-    get: async (kind, key) => api.get(...located(kind, key)),
+    get: async (kind, reference) => api.get(...located(kind, reference)),
     create: async (object) => api.create(...completed(object)),
     apply: async (object) => api.apply(...completed(object)),
-    patch: async (kind, key, patch) => api.patch(...located(kind, key), patch),
-    delete: async (kind, key) => api.delete(...located(kind, key)),
+    patch: async (kind, reference, patch) => api.patch(...located(kind, reference), patch),
+    delete: async (kind, reference) => api.delete(...located(kind, reference)),
   } as Client;
 }

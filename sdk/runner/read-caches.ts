@@ -1,7 +1,7 @@
 /** The caches of an extension's `reads`. They record who read what, so that a change can run those readers again. */
 import { compileSelector } from '../../schemas/meta/label-selector.js';
 import { type KubeObject, keyOf, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
-import type { Context, Selector } from '../definitions/context.js';
+import type { Context, Reference, Selector } from '../definitions/context.js';
 import type { Extension } from '../definitions/extension.js';
 import type { Kind } from '../definitions/kind.js';
 import { rejectUnknownFields } from '../manifests/field-checks.js';
@@ -11,12 +11,15 @@ import type { ExtensionPorts } from './ports.js';
 
 type Predicate = (object: KubeObject) => boolean;
 
-/** Adds the current object's namespace to a key that has none. */
-export function resolveKey(kind: Kind, key: string, namespace: string | undefined): ObjectKey {
-  if (key.includes('/') && !kind.namespaced) throw new Error(`${kind.kind} is cluster-scoped, but ${key} has a slash`);
-  if (key.includes('/') || !kind.namespaced) return key;
-  if (!namespace) throw new Error(`${kind.kind} ${JSON.stringify(key)} needs a namespace`);
-  return keyOf(namespace, key);
+/** Adds the current object's namespace to a reference that has none. */
+export function resolveKey(kind: Kind, reference: Reference, fallback: string | undefined): ObjectKey {
+  const { name, namespace = fallback }: Exclude<Reference, string> =
+    typeof reference === 'string' ? { name: reference } : { ...reference };
+  if (typeof name !== 'string' || `${namespace}${name}`.includes('/'))
+    throw new Error(`${JSON.stringify(reference)} does not name a ${kind.kind}: pass a name, or { namespace, name }`);
+  if (!kind.namespaced) return name;
+  if (!namespace) throw new Error(`${kind.kind} ${JSON.stringify(name)} needs a namespace: pass { namespace, name }`);
+  return keyOf(namespace, name);
 }
 
 /** `key` is an object's, or `namespace/` for a list in a namespace, or `/` for a list in all. */
@@ -39,8 +42,8 @@ export class ReadCaches {
 
   /** Without a `reader`, nothing is recorded. */
   context(subject: { readonly key: string; readonly namespace?: string | undefined }, reader?: string): Context {
-    const get = (kind: Kind, name: string) => {
-      const key = resolveKey(kind, name, subject.namespace);
+    const get = (kind: Kind, reference: Reference) => {
+      const key = resolveKey(kind, reference, subject.namespace);
       const caches = this.#cachesOf(kind, splitKey(key).namespace);
       this.#record(reader, topicOf(kind, key), () => true);
       return caches.map(({ objects }) => objects.get(key)).find(Boolean);

@@ -12,7 +12,7 @@ import { ScoringRunner } from './scoring-runner.js';
 export interface RunningExtension {
   /** An operator or policy is ready once it can read its Lease, even if another process is the leader. */
   readonly isReady: boolean;
-  /** Responds to a webhook call at `/change` or `/check`. Throws StatusError. */
+  /** Responds to a webhook call at `/mutate` or `/validate`. Throws StatusError. */
   review(path: string, body: unknown): Promise<object>;
   stop(): Promise<void>;
 }
@@ -28,8 +28,8 @@ function startAdmission(rule: Admission, ports: ExtensionPorts): RunningExtensio
       return reviewer.isReady;
     },
     review: (path, body) =>
-      path === '/change' || path === '/check'
-        ? reviewer.review(path === '/change' ? 'change' : 'check', body)
+      path === '/mutate' || path === '/validate'
+        ? reviewer.review(path === '/mutate' ? 'mutate' : 'validate', body)
         : notFound(),
     stop: async () => stopping.abort(),
   };

@@ -36,7 +36,7 @@ const cases: Readonly<Record<string, readonly [source: string, type: string, mes
     /Two runs of the same seed differ/,
   ],
   'a rule that admits what it should reject': [
-    aRule(`check() {}, test: { rejects: [ConfigMap.of('bad', {})] }`),
+    aRule(`validate() {}, test: { rejects: [ConfigMap.of('bad', {})] }`),
     'wrong-verdict',
     /admits ConfigMap default\/bad/,
   ],

@@ -78,7 +78,7 @@ check('a rule for pods also sees the containers that kubectl debug adds', async 
     'rule.ts',
     `import { admission, Pod } from 'troupe/sdk';
     export default admission(Pod, { name: 'no-debug', failurePolicy: 'Fail', namespaces: ['${stage.namespace}'],
-      check: ({ object }) => (object.spec?.ephemeralContainers ? 'no debugging' : undefined) });`,
+      validate: ({ object }) => (object.spec?.ephemeralContainers ? 'no debugging' : undefined) });`,
   );
   await until(() => stage.create(Pod, Pod.of('web', { spec: spec.template.spec })).catch(() => undefined), Boolean);
   await project.start('troupe extension run rule.ts').prints(/running no-debug/);
@@ -142,7 +142,7 @@ check("remove leaves no finalizer behind, and one extension cannot take another'
 check('a kind that the cluster lacks, or knows by another plural, is refused', async (t, stage) => {
   const project = new Project(t, stage.kubeconfig);
   const rule = (type: string) => `import { admission, kind } from 'troupe/sdk';
-    export default admission(kind('v1', '${type}'), { name: 'rule', failurePolicy: 'Fail', check() {} });`;
+    export default admission(kind('v1', '${type}'), { name: 'rule', failurePolicy: 'Fail', validate() {} });`;
   project.write('missing.ts', rule('Widget'));
   project.write('plural.ts', rule('Endpoints'));
   t.regex(await project.fails('troupe extension run missing.ts'), /has no Widget in v1/);

@@ -150,7 +150,7 @@ check('a finalizer holds an object until its cleanup succeeds, and goes when fin
     ...plain,
     finalize({ metadata }) {
       if (calls.push(metadata.name) === 1) throw new Error('the provider is down');
-      return calls.length === 2 ? { again: { seconds: 0 } } : undefined;
+      return calls.length === 2 ? { requeueAfter: { seconds: 0 } } : undefined;
     },
   });
   for (const name of ['deleted', 'kept']) {
@@ -197,7 +197,7 @@ check('each mistake in a result is reported, and other objects are still reconci
     child: [{ children: [ConfigMap.of('a', { daat: {} } as never)] }, /daat/],
     status: [{ status: { ntoe: '' } }, /status\.ntoe/],
     delete: [{ delete: true }, /set deletes/],
-    again: [{ again: { minutes: undefined } }, /again must be a duration/],
+    again: [{ requeueAfter: { minutes: undefined } }, /requeueAfter must be a duration/],
   };
   const { problems } = await stage.start({
     ...pagesOperator(stage),

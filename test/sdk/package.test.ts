@@ -15,7 +15,7 @@ const MISTAKES = [
   ['preview', 'ready, url', "ready: 'yes', url"],
   ['preview', 'children: [web', 'childs: [web'],
   ['preview', '{ delete: true }', '{ delete: true, agian: {} }'],
-  ['preview', '{ delete: true }', '{ again: { hours: 1, minuts: 1 } }'],
+  ['preview', '{ delete: true }', '{ requeueAfter: { hours: 1, minuts: 1 } }'],
   ['preview', 'targetPort', 'targetProt'],
   ['preview', 'readyReplicas', 'readyReplica'],
   ['preview', 'owns:', 'own:'],
@@ -42,7 +42,7 @@ operator(Bucket, {
   async reconcile({ metadata, spec, status }, { external, list }) {
     if (spec.size === 's') return;
     if (list(Certificate).map(hostOf).length > 0) return {};
-    if (spec.tags) return { status: { ...status, phase: 'New' }, again: { seconds: 5 } };
+    if (spec.tags) return { status: { ...status, phase: 'New' }, requeueAfter: { seconds: 5 } };
     if (spec.any) return { status: { phase: 'New', parts: JSON.parse('[]') } };
     const at = { id: await external.create(metadata.name) };
     return { children: [Certificate.of('a', { spec: { host: 'a' } })], status: { phase: 'Done', parts: [{ at }] } };

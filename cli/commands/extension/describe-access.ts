@@ -26,7 +26,7 @@ function effectsOf(extension: Extension): string[] {
     return [`It influences the placement of ${pods}, with weight ${extension.weight ?? 1}.`];
   }
   const { kind, namespaces, failurePolicy } = extension;
-  const actions = [...(extension.change ? ['change'] : []), ...(extension.check ? ['reject'] : [])].join(' or ');
+  const actions = [...(extension.mutate ? ['change'] : []), ...(extension.validate ? ['reject'] : [])].join(' or ');
   const where = namespaces ? ` in ${namespaces.join(', ')}` : ` outside ${EXEMPT_NAMESPACES.join(', ')}`;
   return [
     `It sees and can ${actions} each ${operationsOf(extension).join(' and ')} of ${kind.plural}${kind.namespaced ? where : ''}.`,

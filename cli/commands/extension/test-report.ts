@@ -23,7 +23,7 @@ const ADVICE: Readonly<Record<FindingType, string>> = {
   error: 'If the extension needs other objects or valid settings, add test.objects or test.samples.',
   'failed-check': 'test.check still threw after the faults had ended and 15 more minutes had passed.',
   'wrong-verdict': 'The rule sees only the operations, namespaces and labels that its definition selects.',
-  'repeated-change': 'The API server may call change more than once. Skip what is already there.',
+  'repeated-change': 'The API server may call mutate more than once. Skip what is already there.',
   crash: 'Await every promise, catch errors in callbacks, and throw instead of exiting.',
   hang: 'If the code waits for real I/O, move that behind external, and add test.fake.',
   'real-io': 'Move the call behind external, and add test.fake.',

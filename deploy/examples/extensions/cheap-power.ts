@@ -11,7 +11,7 @@ export default scoring({
   validFor: { minutes: 15 },
   score(node, { get }) {
     const zone = node.metadata.labels?.[ZONE] ?? '';
-    const cents = Number(get(ConfigMap, 'default/power-prices')?.data?.[zone]);
+    const cents = Number(get(ConfigMap, { namespace: 'default', name: 'power-prices' })?.data?.[zone]);
     return Number.isFinite(cents) ? Math.min(100, Math.max(0, 100 - cents)) : 0;
   },
   test: {

@@ -9,12 +9,12 @@ const spec = {
 export default admission(Deployment, {
   name: 'require-owner',
   failurePolicy: 'Fail',
-  change({ object }) {
+  mutate({ object }) {
     const owner = object.metadata.labels?.owner;
     const { template } = object.spec;
     if (owner) template.metadata = { ...template.metadata, labels: { ...template.metadata?.labels, owner } };
   },
-  check({ object }) {
+  validate({ object }) {
     return object.metadata.labels?.owner ? undefined : 'name an owner in the label "owner"';
   },
   test: {

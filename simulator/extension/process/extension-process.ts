@@ -11,11 +11,11 @@ import { changedFields, nameOf } from '../findings/story.js';
 import { SkippableClock } from './skippable-clock.js';
 import { inScope, type UserScope } from './user-scope.js';
 
-const FUNCTIONS = ['reconcile', 'finalize', 'change', 'check', 'score'];
+const FUNCTIONS = ['reconcile', 'finalize', 'mutate', 'validate', 'score'];
 /** How the SDK refuses an access that the definition does not declare. */
 const UNDECLARED = /: (add \S+ to (reads|writes|owns)|set deletes)/;
 
-type Change = NonNullable<Admission['change']>;
+type Mutate = NonNullable<Admission['mutate']>;
 
 export class ExtensionProcess {
   readonly life: SimProcess;
@@ -55,8 +55,8 @@ export class ExtensionProcess {
   /** Returns the definition with functions that run in this process's scope. */
   observe(extension: Extension): Extension {
     const observed = { ...extension };
-    if (observed.type === 'admission' && observed.change)
-      observed.change = this.#twice(observed.change.bind(extension));
+    if (observed.type === 'admission' && observed.mutate)
+      observed.mutate = this.#twice(observed.mutate.bind(extension));
     for (const name of FUNCTIONS) {
       const fn: unknown = Reflect.get(observed, name);
       if (typeof fn !== 'function') continue;
@@ -80,15 +80,15 @@ export class ExtensionProcess {
     }
   }
 
-  /** The API server calls `change` again if another webhook modifies the object, which must then have no effect. */
-  #twice(change: Change): Change {
+  /** The API server calls `mutate` again if another webhook modifies the object, which must then have no effect. */
+  #twice(mutate: Mutate): Mutate {
     return async (request, context) => {
-      await change(request, context);
+      await mutate(request, context);
       const again = { ...request, object: structuredClone(request.object) };
-      await change(again, { ...context, warn() {} });
+      await mutate(again, { ...context, warn() {} });
       const fields = changedFields(request.object, again.object);
       if (fields.length === 0) return;
-      const message = `When change runs on its own result for ${nameOf(request.object)}, it modifies ${fields.join(', ')} again.`;
+      const message = `When mutate runs on its own result for ${nameOf(request.object)}, it modifies ${fields.join(', ')} again.`;
       this.scope.report({ type: 'repeated-change', message });
     };
   }

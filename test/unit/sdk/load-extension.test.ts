@@ -62,9 +62,9 @@ test('each mistake in a definition is reported in one line', async (t) => {
     [site('spec: s.string()'), /must be s\.object/],
     [site('spec: s.object({}), status: s.object({ timers: s.string() })'), /manages status\.timers/],
     [site("spec: s.object({}), columns: { A: 'spec.a' }"), /spec\.a, which is not in the schema/],
-    ["admission(Pod, { name: 'a', check() {} })", /failurePolicy must be/],
+    ["admission(Pod, { name: 'a', validate() {} })", /failurePolicy must be/],
     [
-      "admission(Pod, { name: 'a', failurePolicy: 'Fail', namespaces: ['kube-system'], check() {} })",
+      "admission(Pod, { name: 'a', failurePolicy: 'Fail', namespaces: ['kube-system'], validate() {} })",
       /cannot apply in/,
     ],
   ];

@@ -113,21 +113,23 @@ test('a policy publishes only valid points, and renews its table three times in 
 
 test('a rule that throws, hangs or returns no reason follows its failure policy', async (t) => {
   const request = { uid: '1', operation: 'CREATE', object: { metadata: {} } };
-  const checks: Admission['check'][] = [
+  const checks: Admission['validate'][] = [
     () => Promise.reject(new Error('down')),
     () => new Promise(() => {}),
     () => false as never,
   ];
   for (const failurePolicy of ['Fail', 'Ignore'] as const)
-    for (const check of checks) {
+    for (const validate of checks) {
       const cluster = new FakeCluster();
-      const running = cluster.start(admission(ConfigMap, { name: 'a', failurePolicy, check }));
+      const running = cluster.start(admission(ConfigMap, { name: 'a', failurePolicy, validate }));
       await cluster.clock.advance(0);
-      const review = running.review('/check', { request });
+      const review = running.review('/validate', { request });
       await cluster.clock.advance(9_000);
       t.like(await review, { response: { uid: '1', allowed: failurePolicy === 'Ignore' } });
       t.regex(JSON.stringify(await review), /the extension a failed: /);
-      await t.throwsAsync(running.review('/check', { request: { uid: '1' } }), { message: /not an AdmissionReview/ });
+      await t.throwsAsync(running.review('/validate', { request: { uid: '1' } }), {
+        message: /not an AdmissionReview/,
+      });
     }
 });
 
