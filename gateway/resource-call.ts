@@ -78,6 +78,11 @@ export interface GatewayDependencies {
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */
   readonly tokens?: TokenIssuer | undefined;
+  /**
+   * Go's typed clients get the list items of built-in kinds without kind and apiVersion, as from Kubernetes. Only test
+   * clusters set this, because programs that were written against a released version may read those fields.
+   */
+  readonly omitsItemTypeMeta?: boolean | undefined;
 }
 
 export interface SecuritySettings {

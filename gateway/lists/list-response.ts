@@ -69,9 +69,9 @@ function formatOf(call: ResourceCall, metadata: string, { shape, metaVersion }: 
       bytesOf: (entry) => Buffer.from(partialEntry(entry, metaVersion)),
     };
   const head = headOf(definition.listKind, apiVersionOf(definition));
-  // Kubernetes omits kind and apiVersion from the items of built-in kinds, and Go code compares these with objects that
-  // it has read singly. Other clients get both, because Troupe's own released commands read them.
-  if (definition.custom || !prefersProtobuf(call.request)) return { head, bytesOf: (entry) => entry.bytes };
+  // Go tests compare items with objects that they have read singly. Troupe's own commands need an item's kind.
+  const omitsTypeMeta = call.deps.omitsItemTypeMeta && !definition.custom && prefersProtobuf(call.request);
+  if (!omitsTypeMeta) return { head, bytesOf: (entry) => entry.bytes };
   const typeMeta = Buffer.from(`{"kind":"${definition.kind}","apiVersion":"${apiVersionOf(definition)}",`);
   const skippedIn = (bytes: Uint8Array) => (typeMeta.equals(bytes.subarray(0, typeMeta.length)) ? typeMeta : OPEN);
   return { head, itemStart: OPEN, bytesOf: ({ bytes }) => bytes.subarray(skippedIn(bytes).length) };

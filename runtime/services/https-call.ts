@@ -13,7 +13,7 @@ import { parseRequestUrl } from './request-url.js';
 export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized'>;
 
 /** Go trusts every certificate of a CA bundle, also an intermediate or the server's own. OpenSSL trusts only roots. */
-export const trustingAsGo = (tls: TlsIdentity): ConnectionOptions => ({
+export const withPartialTrustChain = (tls: TlsIdentity): ConnectionOptions => ({
   ...tls,
   allowPartialTrustChain: Boolean(tls.ca),
 });
@@ -101,7 +101,7 @@ async function openConnection(to: Destination, { bus, call, timeoutSignal }: Cal
   socket.on('error', () => undefined); // The TLS socket reports the error.
   if (scheme === 'http') return socket;
   // `host` makes Node verify the certificate against the IP address when there is no server name.
-  const secured = tlsConnect({ socket, host: name, servername, ...trustingAsGo(call.tls) });
+  const secured = tlsConnect({ socket, host: name, servername, ...withPartialTrustChain(call.tls) });
   secured.on('error', () => undefined); // An idle pooled connection may have no other error listener.
   try {
     await once(secured, 'secureConnect', { signal: timeoutSignal });

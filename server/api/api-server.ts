@@ -121,6 +121,7 @@ export class ApiServerFactory {
       version: versionInfo(troupeVersion, platform(), process.versions.node),
       podBinder: awards ?? createDirectBinder(client),
       placements: awards,
+      omitsItemTypeMeta: this.ports.omitsItemTypeMeta,
       readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,
       nodeStreams: this.ports.bus,

@@ -17,7 +17,6 @@ import type { Draft } from '../../runtime/writes/resource-client.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { type SnapshotStore, StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
-import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { IngressProxySetting } from '../../networking/proxy/ingress-proxy-setting.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
@@ -93,6 +92,8 @@ export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFl
   readonly isEphemeral?: boolean;
   /** Does only what kube-apiserver does: no scheduler, and only that server's own controllers. Requires zero nodes. */
   readonly isApiOnly?: boolean;
+  /** See `GatewayDependencies`. */
+  readonly omitsItemTypeMeta?: boolean;
 }
 
 export interface EmbeddedCluster {
@@ -153,6 +154,7 @@ async function startComponents(
     store,
     incarnation,
     isApiOnly,
+    omitsItemTypeMeta: options.omitsItemTypeMeta,
     ...writing,
   });
   const controlPlane = container.resolve(ControlPlane);
@@ -281,6 +283,7 @@ async function openStore(
   const { onFatal } = options;
   const encryption = await loadEncryption(options);
   const { limits } = encryption;
+  const { LmdbStore } = await import('../../runtime/snapshots/lmdb-store.js');
   const store = await LmdbStore.open({ directory, generationFile, incarnation, clock, turn, limits, onFatal });
   try {
     const encrypted = await encryption.wrap(store, { clock, random, logger });

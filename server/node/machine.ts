@@ -136,6 +136,7 @@ export async function startMachine(options: MachineOptions, deps: MachineDepende
     return startContainerNode(options.docker, { ...options.container, name }, deps);
   }
   const nodeNames = nodeNamesOf(options, deps.name);
+  if (nodeNames.length === 0) return { nodeNames, registered: Promise.resolve(), stop: async () => {} };
   const { bus, progress } = deps;
   const apiService = apiServiceOf(deps.serviceRange);
   const rejection = Promise.withResolvers<Error>();
@@ -204,6 +205,7 @@ export function machineName(host = hostname()): string {
  */
 export async function loadMachine(options: MachineOptions): Promise<unknown> {
   if (options.runtime === 'docker' && options.container) return undefined;
+  if (options.runtime === 'simulated' && options.nodes === 0) return undefined;
   return options.runtime !== 'simulated'
     ? (await import('./real-machine.js')).loadAgent(options)
     : import('../../node-agent/node/simulated-fleet.js');

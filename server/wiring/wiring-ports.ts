@@ -46,6 +46,8 @@ export interface WiringPorts {
   readonly incarnation: string;
   /** The cluster has no scheduler, so nothing accounts for the nodes' capacity. */
   readonly isApiOnly?: boolean | undefined;
+  /** See `GatewayDependencies`. */
+  readonly omitsItemTypeMeta?: boolean | undefined;
   /** Admission plugins that run after the built-in ones. */
   readonly plugins?: readonly AdmissionPlugin[] | undefined;
   /** The administrator's selection of built-in admission plugins. */

@@ -40,6 +40,7 @@ export async function startTemporaryCluster(
     access: admissionFlagsOf(options),
     isEphemeral: true,
     isApiOnly,
+    omitsItemTypeMeta: true,
     logger,
     progress,
     onFatal({ message }) {

@@ -11,10 +11,10 @@ import {
 import type { Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { connect as tlsConnect } from 'node:tls';
-import { trustingAsGo } from '../../../runtime/services/https-call.js';
 import { createGunzip } from 'node:zlib';
 import type { Bus } from '../../../bus/bus.js';
 import { connectTo } from '../../../runtime/services/destination.js';
+import { withPartialTrustChain } from '../../../runtime/services/https-call.js';
 import { InternalError, StatusError, TooManyRequestsError } from '../../../schemas/errors.js';
 import type { ApiResponse, ResponseSink } from '../../api-request.js';
 import type { ProxyCall, ProxyTarget, RequestProxy } from '../../proxy-port.js';
@@ -88,7 +88,7 @@ export class HttpProxy implements RequestProxy {
       socket.once('close', () => this.#connections--);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
       return target.isTls
-        ? tlsConnect({ socket, ...trustingAsGo(target.tls ?? { rejectUnauthorized: false }) })
+        ? tlsConnect({ socket, ...withPartialTrustChain(target.tls ?? { rejectUnauthorized: false }) })
         : socket;
     } catch (error) {
       this.#connections--;

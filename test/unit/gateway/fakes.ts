@@ -2,7 +2,7 @@
 import { authenticated, type User } from '../../../gateway/access/user.js';
 import type { ApiResponse, RequestHeaders, ResponseSink } from '../../../gateway/api-request.js';
 import { versionInfo } from '../../../gateway/discovery/version.js';
-import { GatewayCore } from '../../../gateway/gateway-server.js';
+import { GatewayCore, type GatewayOptions } from '../../../gateway/gateway-server.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
@@ -195,7 +195,7 @@ export class GatewayStage {
   readonly core: GatewayCore;
   readonly #turns: (() => void)[] = [];
 
-  constructor(client: Partial<ResourceClient> = {}) {
+  constructor(client: Partial<ResourceClient> = {}, options: Partial<GatewayOptions> = {}) {
     const own = {
       as: () => own,
       admit: async ({ object }: { object: unknown }) => object,
@@ -215,6 +215,7 @@ export class GatewayStage {
       random: { next: () => 0.5, uuid: () => 'uuid', bytes: (count) => new Uint8Array(count) },
       turn: { afterThisTurn: (fn) => this.#turns.push(fn) },
       logger: silentLogger,
+      ...options,
     });
   }
 

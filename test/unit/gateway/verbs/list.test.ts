@@ -23,10 +23,17 @@ test('a plain list waits for the newest revision, one at resourceVersion 0 does 
   t.is(stage.cache.waitsForFresh, 1);
 });
 
-test('items have no kind and apiVersion for a client that prefers protobuf, and have them for others', async (t) => {
-  const stage = stageWith('a', 'b');
-  const headers = { accept: 'application/vnd.kubernetes.protobuf,application/json' };
-  const typed = (await stage.json('GET', PATH, undefined, headers)).body;
+const PROTOBUF_FIRST = { accept: 'application/vnd.kubernetes.protobuf,application/json' };
+
+test('items have kind and apiVersion, also for a client that prefers protobuf', async (t) => {
+  const { body } = await stageWith('a').json('GET', PATH, undefined, PROTOBUF_FIRST);
+  t.like(body, { items: [{ kind: 'ConfigMap', apiVersion: 'v1' }] });
+});
+
+test("a test cluster omits the items' kind and apiVersion, but only for a client that prefers protobuf", async (t) => {
+  const stage = new GatewayStage({}, { omitsItemTypeMeta: true });
+  for (const name of ['a', 'b']) stage.cache.put(aConfigMap(name));
+  const typed = (await stage.json('GET', PATH, undefined, PROTOBUF_FIRST)).body;
   const plain = (await stage.json('GET', PATH)).body;
   t.like(typed, { kind: 'ConfigMapList', items: [{ kind: undefined, apiVersion: undefined }] });
   t.deepEqual(
