@@ -6,10 +6,9 @@ import { parseArgs } from 'node:util';
 import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import { buildSuite } from './build-suite.js';
+import { judgeSuite } from './judge-suite.js';
 import { RESULTS_DIRECTORY, runSuite, type Spec } from './run-suite.js';
-import { type Suite, SUITES } from './suites.js';
-
-const MESSAGE_LENGTH_MAX = 600;
+import { SUITES } from './suites.js';
 
 const progress = new Progress();
 
@@ -30,25 +29,12 @@ async function main(): Promise<void> {
   for (const name of positionals.length > 0 ? positionals : Object.keys(SUITES)) {
     const suite = SUITES[name]!;
     const run = { ...(await buildSuite(name, suite.package, progress)), name, test: suite.test, focus, isOnKubernetes };
-    const specs = await progress.step(`Running ${name}`, () => runSuite(run, progress));
-    const { lines, isPassed } = judge(specs, suite.failures);
-    const count = (state: Spec['state']) => `${specs.filter((spec) => spec.state === state).length} ${state}`;
+    const result = await progress.step(`Running ${name}`, () => runSuite(run, progress));
+    const { lines, isPassed } = judgeSuite(result, suite, focus !== undefined);
+    const count = (state: Spec['state']) => `${result.specs.filter((spec) => spec.state === state).length} ${state}`;
     const summary = `${name}: ${count('passed')}, ${count('failed')}, ${count('skipped')}`;
     process.stdout.write(`${[...lines, summary].join('\n')}\n`);
     if (!isPassed) process.exitCode = 1;
   }
   progress.print(`${process.exitCode ? 'Failed' : 'Passed'}. The logs and reports are in ${RESULTS_DIRECTORY}.`);
-}
-
-/** Returns the lines to print about one suite, and whether it passed. */
-function judge(specs: readonly Spec[], expected: Suite['failures']): { lines: readonly string[]; isPassed: boolean } {
-  const failed = specs.filter(({ state }) => state === 'failed');
-  const isExpected = ({ text }: Spec) => Object.hasOwn(expected, text);
-  const indent = (text: string) => text.slice(0, MESSAGE_LENGTH_MAX).replace(/^/gm, '    ');
-  const lines = failed.map((spec) =>
-    isExpected(spec)
-      ? `Failed as expected: ${spec.text}\n${indent(expected[spec.text]!)}`
-      : `FAILED: ${spec.text}\n${indent(spec.message)}`,
-  );
-  return { lines, isPassed: failed.every(isExpected) && specs.some(({ state }) => state !== 'skipped') };
 }

@@ -1,5 +1,6 @@
 /** Runs one Ginkgo suite, and reads its report. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -24,6 +25,12 @@ export interface Spec {
   readonly message: string;
 }
 
+export interface SuiteResult {
+  readonly specs: readonly Spec[];
+  /** Whether the suite, and `troupe test-cluster` around it, exited with 0. */
+  readonly hasSucceeded: boolean;
+}
+
 interface SpecReport {
   readonly ContainerHierarchyTexts: readonly string[] | null;
   readonly LeafNodeType: string;
@@ -43,7 +50,7 @@ const PROGRESS_SPECS = 50;
 export const RESULTS_DIRECTORY = path.join(root, 'build', 'envtest');
 
 /** Throws if the suite wrote no report. */
-export async function runSuite(run: SuiteRun, progress: Progress): Promise<readonly Spec[]> {
+export async function runSuite(run: SuiteRun, progress: Progress): Promise<SuiteResult> {
   const results = path.join(RESULTS_DIRECTORY, run.isOnKubernetes ? `${run.name}-kubernetes` : run.name);
   const [report, log] = [`${results}.json`, `${results}.log`];
   mkdirSync(RESULTS_DIRECTORY, { recursive: true });
@@ -58,15 +65,18 @@ export async function runSuite(run: SuiteRun, progress: Progress): Promise<reado
     env: { ...process.env, ...environmentOf(run) },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
+  const exited = once(child, 'exit');
   let finished = 0;
   for await (const line of createInterface(child.stdout)) {
     writeFileSync(log, `${line}\n`, { flag: 'a' });
     if (line.startsWith('•') && ++finished % PROGRESS_SPECS === 0) progress.print(`  ${finished} specs`);
   }
+  const [code] = await exited;
   if (!existsSync(report)) throw new Error(`${run.name} wrote no report; see ${log}`);
   const [{ SpecReports }] = JSON.parse(readFileSync(report, 'utf8')) as [{ SpecReports: readonly SpecReport[] }];
   // The report also lists the steps before and after the suite.
-  return SpecReports.filter(({ LeafNodeType, State }) => LeafNodeType === 'It' || State !== 'passed').map(toSpec);
+  const specs = SpecReports.filter(({ LeafNodeType, State }) => LeafNodeType === 'It' || State !== 'passed');
+  return { specs: specs.map(toSpec), hasSucceeded: code === 0 };
 }
 
 function environmentOf({ isOnKubernetes }: SuiteRun): NodeJS.ProcessEnv {
