@@ -58,7 +58,9 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
   );
   const line = await readLine(child.stdout as Socket);
   if (line === undefined) throw new Error(`failed to start the test cluster: ${await failure}`);
-  if (output !== '') process.stderr.write(output); // Warnings, such as that Services are not routed.
+  // Prints warnings, and the cause of a crash, which the tests would see only as refused connections.
+  if (output !== '') process.stderr.write(output);
+  child.stderr.on('data', (text: string) => process.stderr.write(text));
   output = '';
   const handles = [child, ...([child.stdin, child.stdout, child.stderr] as Socket[])];
   for (const handle of handles) handle.unref();

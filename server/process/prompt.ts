@@ -1,8 +1,15 @@
 /** Yes/no prompts on the terminal. */
 import { createInterface } from 'node:readline/promises';
 
+let mayPrompt = true;
+
 /** Whether stdin is a terminal, so that the user can be prompted. */
-export const isInteractive = (): boolean => Boolean(process.stdin.isTTY);
+export const isInteractive = (): boolean => mayPrompt && Boolean(process.stdin.isTTY);
+
+/** Makes this process behave as if it had no terminal. */
+export function disablePrompts(): void {
+  mayPrompt = false;
+}
 
 /** An empty answer selects `byDefault`. */
 export async function confirm(question: string, byDefault: boolean): Promise<boolean> {

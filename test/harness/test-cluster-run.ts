@@ -1,6 +1,7 @@
 /** Runs `troupe test-cluster` with its own TMPDIR, so that a test sees what it leaves behind. */
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { waitFor } from './deadlines.js';
 import { newDataDirectory, type ProcessOwner, troupeEntryPoint } from './troupe-process.js';
@@ -27,7 +28,9 @@ export class TestClusterRun {
   }
 
   constructor(t: ExecutionContext, args: readonly string[], { env, entering = [] }: ProcessOwner = {}) {
-    this.temporary = TestClusterRun.newDirectory(t);
+    // Too long for the path of a socket, as under Bazel, and with a space.
+    this.temporary = path.join(TestClusterRun.newDirectory(t), `temporary ${'x'.repeat(100)}`);
+    mkdirSync(this.temporary);
     const [program = '', ...line] = [...entering, process.execPath, troupeEntryPoint, 'test-cluster', ...args];
     // Detached, so that it behaves the same whether or not the tests run in a terminal.
     this.child = spawn(program, line, { env: { ...process.env, ...env, TMPDIR: this.temporary }, detached: true });

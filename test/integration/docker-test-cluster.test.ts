@@ -31,7 +31,9 @@ onIsolatedMachine('two clusters run at once, and nothing remains after an exit o
   });
   const before = await observe();
   const line = ['--runtime', 'docker', 'sh', '-c', 'echo "$KUBECONFIG"; read _'];
-  const [exiting, killed] = [new TestClusterRun(t, line, machine.owner), new TestClusterRun(t, line, machine.owner)];
+  // Like a test runner's loader, this module is found only from the working directory.
+  const owner = { ...machine.owner, env: { ...env, NODE_OPTIONS: '--require ./package.json' } };
+  const [exiting, killed] = [new TestClusterRun(t, line, owner), new TestClusterRun(t, line, owner)];
   await Promise.all([runPod(exiting, machine), runPod(killed, machine)]);
   t.truthy((await observe()).rules);
   killed.child.kill('SIGKILL');
@@ -42,5 +44,6 @@ onIsolatedMachine('two clusters run at once, and nothing remains after an exit o
   t.deepEqual(readdirSync(exiting.temporary), []);
   await waitFor(() => readdirSync(killed.temporary).length === 0);
   t.deepEqual(await observe(), before);
-  for (const { temporary } of [exiting, killed]) t.false(readFileSync('/proc/mounts', 'utf8').includes(temporary));
+  const mounts = readFileSync('/proc/mounts', 'utf8').replaceAll('\\040', ' ');
+  for (const { temporary } of [exiting, killed]) t.false(mounts.includes(temporary));
 });

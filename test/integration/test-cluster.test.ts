@@ -36,13 +36,16 @@ test('signals reach the command once, and a command that dies of one makes test-
   t.deepEqual(readdirSync(run.temporary), []);
 });
 
-test('after SIGKILL the command is killed and the directory is removed', async (t) => {
-  const run = new TestClusterRun(t, [...API_ONLY, 'sh', '-c', 'echo $$; exec sleep 100000']);
-  const pid = Number(await run.line(0));
-  t.is(readdirSync(run.temporary).length, 1);
-  run.child.kill('SIGKILL');
-  await waitFor(() => !isRunning(pid) && readdirSync(run.temporary).length === 0);
-});
+for (const [victim, entering] of Object.entries({ 'test-cluster': [], 'its parent': ['sh', '-c', '"$@"; exit', 'sh'] }))
+  test(`after SIGKILL of ${victim}, the command and its descendants are killed and the directory is removed`, async (t) => {
+    const script = `echo $PPID $$; sh -c 'sleep 100000 & echo $$ $!; wait'; exit`;
+    const run = new TestClusterRun(t, [...API_ONLY, 'sh', '-c', script], { entering });
+    const pids = `${await run.line(0)} ${await run.line(1)}`.split(' ').map(Number);
+    t.deepEqual(pids.map(isRunning), [true, true, true, true]);
+    t.is(readdirSync(run.temporary).length, 1);
+    run.child.kill('SIGKILL');
+    await waitFor(() => !pids.some(isRunning) && readdirSync(run.temporary).length === 0);
+  });
 
 test('a command that does not exist gives 127', async (t) => {
   const run = new TestClusterRun(t, [...API_ONLY, './missing']);
@@ -69,6 +72,9 @@ test('without controllers nothing reacts, but pods can be created and bound, and
   t.deepEqual([spec.nodeName, spec.volumes, status.phase], ['absent', undefined, 'Pending']);
   for (const type of ['nodes', 'serviceaccounts', 'events'])
     t.deepEqual((await api('GET', `/api/v1/${type}`)).body.items, [], type);
+  const headers = { accept: 'application/vnd.kubernetes.protobuf,application/json' };
+  const typed = await api('GET', pods, undefined, { headers });
+  t.like(typed.body, { items: [{ kind: undefined, metadata: { name: 'web' } }] });
 });
 
 test('a CRD that cannot be established is reported with its file, and the command does not run', async (t) => {

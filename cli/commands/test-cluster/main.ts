@@ -1,38 +1,46 @@
 /** `troupe test-cluster`: runs a cluster in this process for as long as a command runs. */
 import { once } from 'node:events';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
-import { type Ending, exitAs, runCommand } from './run-command.js';
+import { commandEnvironment } from './command-environment.js';
+import { exitWithParent } from './exit-with-parent.js';
+import { type ExitStatus, exitAs, runCommand } from './run-command.js';
 import { type TestClusterOptions, validateOptions } from './test-cluster-options.js';
-import { startTemporaryCluster } from './temporary-cluster.js';
 import { Watchdog } from './watchdog.js';
 
 /** Never returns: this process exits as the command did, or with 1 if the cluster could not be started or removed. */
 export async function runTestCluster(command: readonly string[], options: TestClusterOptions): Promise<never> {
   validateOptions(command, options);
+  let isStopping = false;
+  exitWithParent(() => isStopping);
   const definitions = options.crds && (await import('./read-definitions.js')).readDefinitions(options.crds);
   const watchdog = new Watchdog((options.runtime ?? 'simulated') !== 'simulated');
-  let ending: Ending = 1;
+  let status: ExitStatus = 1;
   try {
+    const { startTemporaryCluster } = await import('./temporary-cluster.js');
     const cluster = await startTemporaryCluster(watchdog.directory, options, definitions ?? []);
-    ending = options.untilStdinCloses
+    status = options.untilStdinCloses
       ? await serveUntilStdinCloses(cluster.url, cluster.kubeconfigPath)
-      : await runCommand(command, cluster.kubeconfigPath, (pid) => watchdog.guardCommand(pid));
+      : await runCommand(command, commandEnvironment(process.env, cluster.kubeconfigPath), {
+          onPid: (pid) => watchdog.guardCommand(pid),
+          onStopSignal: () => (isStopping = true),
+        });
     await cluster.stop();
   } catch (error) {
     report(error as Error);
+    status ||= 1;
   }
   await watchdog.cleanUp().catch((error: Error) => {
     report(error);
-    ending ||= 1;
+    status ||= 1;
   });
-  return exitAs(ending);
+  return exitAs(status);
 }
 
 const report = ({ message, stack }: Error): boolean =>
   process.stderr.write(`troupe: ${process.env['TROUPE_DEBUG'] ? stack : message}\n`);
 
 /** The kernel closes the pipe when the parent exits, for whatever reason. sdk/start-cluster.ts reads the line. */
-function serveUntilStdinCloses(url: string, kubeconfig: string): Promise<Ending> {
+function serveUntilStdinCloses(url: string, kubeconfig: string): Promise<ExitStatus> {
   process.stdout.write(`${JSON.stringify({ url, kubeconfig })}\n`);
   return new Promise((resolve) => {
     const stop = () => resolve(0);

@@ -4,29 +4,29 @@ import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 
 /** An exit code, or the signal that killed a process. */
-export type Ending = number | NodeJS.Signals;
+export type ExitStatus = number | NodeJS.Signals;
 
 const FORWARDED: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'];
 /** Other signals could make this process dump core, or are handled by Node.js. */
 const RAISED: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'];
+const STOPPING: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];
+
+export interface CommandObserver {
+  /** Receives the process ID, and undefined after the exit. */
+  onPid(pid: number | undefined): void;
+  onStopSignal(): void;
+}
 
 /**
- * In a pod, as in many CI systems, the first three would take some clients to the surrounding cluster. cli/troupe.sh
- * sets the others for this process only.
- */
-const WITHHELD = /^(KUBERNETES_(SERVICE_HOST|SERVICE_PORT|MASTER)|MALLOC_(TRIM_THRESHOLD_|MMAP_THRESHOLD_|ARENA_MAX))$/;
-
-/**
- * Resolves with 127 or 126 if the command cannot be found or run, as a shell does. `onPid` receives the process ID, and
- * undefined after the exit. Signals stay caught afterwards, so that they do not interrupt the cleanup.
+ * Resolves with 127 or 126 if the command cannot be found or run, as a shell does. Signals stay caught afterwards, so
+ * that they do not interrupt the cleanup.
  */
 export function runCommand(
   [program = '', ...args]: readonly string[],
-  kubeconfig: string,
-  onPid: (pid: number | undefined) => void,
-): Promise<Ending> {
-  const inherited = Object.entries(process.env).filter(([name]) => !WITHHELD.test(name));
-  const env = { ...Object.fromEntries(inherited), KUBECONFIG: kubeconfig, USE_EXISTING_CLUSTER: 'true' };
+  env: NodeJS.ProcessEnv,
+  { onPid, onStopSignal }: CommandObserver,
+): Promise<ExitStatus> {
+  for (const signal of STOPPING) process.on(signal, onStopSignal);
   // The terminal sends Ctrl-C to the command too, and a second one makes test runners skip their cleanup.
   const forward = (signal: NodeJS.Signals) => (signal === 'SIGINT' && isInForeground()) || child.kill(signal);
   for (const signal of FORWARDED) process.on(signal, () => forward(signal));
@@ -57,9 +57,9 @@ function isInForeground(): boolean {
   return stdout?.includes('+') ?? false;
 }
 
-export function exitAs(ending: Ending): never {
-  if (typeof ending === 'number') process.exit(ending);
-  if (RAISED.includes(ending)) process.removeAllListeners(ending).kill(process.pid, ending);
+export function exitAs(status: ExitStatus): never {
+  if (typeof status === 'number') process.exit(status);
+  if (RAISED.includes(status)) process.removeAllListeners(status).kill(process.pid, status);
   // The first process of a container survives its own signal.
-  process.exit(128 + constants.signals[ending]);
+  process.exit(128 + constants.signals[status]);
 }

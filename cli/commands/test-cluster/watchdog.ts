@@ -10,13 +10,19 @@ import type { Readable, Writable } from 'node:stream';
 
 /**
  * The arguments are the directory and, with real containers, a command that removes them. The last line of the input is
- * the process to kill, if any. A directory whose containers remain is kept: it may have mounts, and its ID finds them.
+ * the process to kill, if any, with its descendants: it shares the caller's process group, to keep the terminal. A
+ * directory whose containers remain is kept: it may have mounts, and its ID finds them.
  */
 const SCRIPT = `trap '' HUP INT TERM PIPE
 directory=$1 command=
 shift
+kill_tree() {
+  kill -STOP "$1" || return
+  for child in $(cat /proc/"$1"/task/*/children || pgrep -P "$1"); do kill_tree "$child"; done
+  kill -KILL "$1"
+}
 while read -r line; do command=$line; done
-[ -z "$command" ] || kill -KILL "$command"
+[ -z "$command" ] || kill_tree "$command" 2> /dev/null
 if [ $# -gt 0 ] && [ -e "$directory/cluster-id" ]; then "$@" || exit; fi
 rm -rf "$directory" || rm -rf "$directory"`;
 
@@ -31,8 +37,8 @@ export class Watchdog {
     const down = hasContainers ? [...troupe, 'down', '--purge', '--data', this.directory] : [];
     this.#shell = spawn('/bin/sh', ['-c', SCRIPT, 'troupe-test-cluster', this.directory, ...down], {
       cwd: '/',
-      // A test may set any PATH for its command.
-      env: { ...process.env, PATH: `${process.env['PATH'] ?? '/bin'}:/usr/bin:/bin` },
+      // PATH and NODE_OPTIONS are meant for the command, and a loader would not be found from this directory.
+      env: { ...process.env, NODE_OPTIONS: '', PATH: `${process.env['PATH'] ?? '/bin'}:/usr/bin:/bin` },
       detached: true,
       stdio: ['pipe', 'ignore', 'pipe'],
     });
