@@ -121,6 +121,16 @@ await build({
   outfile: path.join(compiled, 'sdk-package/sdk.js'),
   target: 'node18',
 });
+// Jest, and Node.js before 20.19, cannot require an ES module.
+await build({
+  ...sdkOptions,
+  entryPoints: [path.join(compiled, 'sdk/index.js')],
+  outfile: path.join(compiled, 'sdk-package/sdk.cjs'),
+  target: 'node18',
+  format: 'cjs',
+  define: { 'import.meta.url': 'moduleUrl' },
+  banner: { js: `'use strict';\nconst moduleUrl = require('node:url').pathToFileURL(__filename).href;` },
+});
 await build({
   ...sdkOptions,
   entryPoints: [path.join(compiled, 'sdk/process/pod-main.js')],

@@ -8,9 +8,8 @@ import { type ClusterOptions, startCluster } from '../../sdk/start-cluster.js';
 import { aPod } from '../harness/a-workload.js';
 import { waitFor } from '../harness/deadlines.js';
 import { rawApi } from '../harness/raw-api.js';
+import { root } from '../harness/source-rules.js';
 import { aDefinition, TestClusterRun } from '../harness/test-cluster-run.js';
-
-const sdk = new URL('../../sdk/start-cluster.js', import.meta.url).href;
 
 test('a cluster is usable at once, cleans up a deleted namespace, and stops while a watch is open', async (t) => {
   const crds = TestClusterRun.newDirectory(t);
@@ -36,12 +35,17 @@ test('a cluster is usable at once, cleans up a deleted namespace, and stops whil
   await t.throwsAsync(api('GET', '/version'), { code: 'ECONNREFUSED' });
 });
 
-for (const isKilled of [false, true])
-  test(`a cluster is removed when its parent ${isKilled ? 'is killed' : 'ends without stopping it'}`, async (t) => {
+for (const [format, load, isKilled] of [
+  ['ESM', "import('troupe/sdk')", false],
+  ['CommonJS', "Promise.resolve(require('troupe/sdk'))", true],
+] as const)
+  test(`a cluster is removed when its ${format} parent ${isKilled ? 'is killed' : 'ends without stopping it'}`, async (t) => {
     const TMPDIR = TestClusterRun.newDirectory(t);
-    const script = `const { startCluster } = await import(${JSON.stringify(sdk)});
-      console.log((await startCluster({ controllers: 'none' })).kubeconfig); process.stdin.resume();`;
-    const parent = spawn(process.execPath, ['--input-type=module', '-e', script], {
+    const script = `${load}.then((sdk) => sdk.startCluster({ controllers: 'none' }))
+      .then(({ kubeconfig }) => { console.log(kubeconfig); process.stdin.resume(); });`;
+    // Like Jest, it cannot require an ES module.
+    const parent = spawn(process.execPath, ['--no-experimental-require-module', '-e', script], {
+      cwd: root,
       env: { ...process.env, TMPDIR },
       stdio: ['pipe', 'pipe', 'inherit'],
     });

@@ -47,11 +47,15 @@ for (const [victim, entering] of Object.entries({ 'test-cluster': [], 'its paren
     await waitFor(() => !pids.some(isRunning) && readdirSync(run.temporary).length === 0);
   });
 
-test('a command that does not exist gives 127', async (t) => {
-  const run = new TestClusterRun(t, [...API_ONLY, './missing']);
-  t.like(await run.ended, { ending: 127, stderr: 'troupe: failed to run "./missing": command not found\n' });
-  t.deepEqual(readdirSync(run.temporary), []);
-});
+for (const [program, ending, cause] of [
+  ['./missing', 127, 'command not found'],
+  ['/dev/null/tests', 126, 'not a directory'],
+] as const)
+  test(`a command that cannot be run gives ${ending}: ${cause}`, async (t) => {
+    const run = new TestClusterRun(t, [...API_ONLY, program]);
+    t.like(await run.ended, { ending, stderr: `troupe: failed to run "${program}": ${cause}\n` });
+    t.deepEqual(readdirSync(run.temporary), []);
+  });
 
 test('without controllers nothing reacts, but pods can be created and bound, and CRDs come and go', async (t) => {
   const run = new TestClusterRun(t, [...API_ONLY, ...WAITING]);

@@ -1,5 +1,6 @@
 /** Runs the user's command as if nothing stood between it and the caller: same streams, signals and exit status. */
-import { spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 
@@ -10,40 +11,47 @@ const FORWARDED: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SI
 /** Other signals could make this process dump core, or are handled by Node.js. */
 const RAISED: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGKILL'];
 const STOPPING: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'];
+const CAUSES: Readonly<Record<string, string>> = {
+  ENOENT: 'command not found',
+  EACCES: 'permission denied',
+  ENOTDIR: 'not a directory',
+};
 
 export interface CommandObserver {
   /** Receives the process ID, and undefined after the exit. */
-  onPid(pid: number | undefined): void;
-  onStopSignal(): void;
+  readonly onPid: (pid: number | undefined) => void;
+  readonly onStopSignal: () => void;
 }
 
 /**
  * Resolves with 127 or 126 if the command cannot be found or run, as a shell does. Signals stay caught afterwards, so
  * that they do not interrupt the cleanup.
  */
-export function runCommand(
+export async function runCommand(
   [program = '', ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
   { onPid, onStopSignal }: CommandObserver,
 ): Promise<ExitStatus> {
-  for (const signal of STOPPING) process.on(signal, onStopSignal);
+  let child: ChildProcess | undefined;
   // The terminal sends Ctrl-C to the command too, and a second one makes test runners skip their cleanup.
-  const forward = (signal: NodeJS.Signals) => (signal === 'SIGINT' && isInForeground()) || child.kill(signal);
+  const forward = (signal: NodeJS.Signals) => (signal === 'SIGINT' && isInForeground()) || child?.kill(signal);
   for (const signal of FORWARDED) process.on(signal, () => forward(signal));
-  const child = spawn(program, args, { env, stdio: 'inherit' });
-  onPid(child.pid);
-  return new Promise((resolve) => {
-    child.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-      if (child.pid !== undefined) return; // A signal could not be sent.
-      const cause = code === 'ENOENT' ? 'command not found' : code === 'EACCES' ? 'permission denied' : message;
-      process.stderr.write(`troupe: failed to run ${JSON.stringify(program)}: ${cause}\n`);
-      resolve(code === 'ENOENT' ? 127 : 126);
-    });
-    child.once('exit', (code, signal) => {
-      onPid(undefined);
-      resolve(signal ?? code ?? 1);
-    });
-  });
+  for (const signal of STOPPING) process.on(signal, onStopSignal);
+  try {
+    child = spawn(program, args, { env, stdio: 'inherit' });
+    onPid(child.pid);
+    await once(child, 'spawn');
+  } catch (error) {
+    const { code = '', message } = error as NodeJS.ErrnoException;
+    process.stderr.write(`troupe: failed to run ${JSON.stringify(program)}: ${CAUSES[code] ?? message}\n`);
+    return code === 'ENOENT' ? 127 : 126;
+  }
+  child.on('error', () => {}); // A signal could not be sent.
+  const status = await new Promise<ExitStatus>((resolve) =>
+    child.once('exit', (code, signal) => resolve(signal ?? code ?? 1)),
+  );
+  onPid(undefined);
+  return status;
 }
 
 /** Whether this process's group is the one that receives the signals of its terminal. */
