@@ -23,6 +23,7 @@ export interface ExtensionTest<Fake, Cluster = SettledCluster<Fake>> {
     | 'duplicate'
     | 'orphan'
     | 'stuck-finalizer'
+    | 'stale-delete'
     | 'missed-change'
     | 'error'
     | 'nondeterminism'

@@ -49,7 +49,8 @@ export function runPlan(
 class PlanRun {
   readonly #story: Story;
   /** Real I/O, during which the world stands still. */
-  readonly #loads: (() => Promise<void>)[] = [];
+  readonly #realWork: (() => Promise<void>)[] = [];
+  #isStepping = false;
 
   constructor(
     private readonly world: World,
@@ -90,28 +91,35 @@ class PlanRun {
       if (!extension || !isAllowed(extension, finding.type)) world.fail(new FindingError(finding));
     };
     const log = (text: string) => story.add('test', `logs: ${text}`, true);
+    const pauseFor = <T>(work: Promise<T>) => {
+      work.catch(() => {}); // It is awaited only after the current step.
+      return this.#isStepping ? this.#pauseFor(() => work) : work;
+    };
     const testScope = {
       clock: new SkippableClock(world.life('test').clock),
       random: world.random('test'),
       log,
       report,
+      pauseFor,
     };
     ports.onActivity("the file's top level");
     extension = await loadInScope(testScope, ports.load);
     const cluster: SimulatedCluster = new SimulatedCluster(world, (to, review) => processes.review(to, review));
-    const run = { extension, world, cluster, story, report, testScope, onActivity: ports.onActivity };
+    const run = { extension, world, cluster, story, report, pauseFor, testScope, onActivity: ports.onActivity };
     const fake = await createFake(extension, testScope);
-    const processes: ExtensionProcesses = new ExtensionProcesses({ ...run, fake, load: (scope) => this.#load(scope) });
+    const load = (scope: UserScope) => this.#pauseFor(() => loadInScope(scope, ports.load));
+    const processes: ExtensionProcesses = new ExtensionProcesses({ ...run, fake, load });
     const client = new AdminClient(run);
     return { ...run, fake, processes, client, workload: new Workload(run, client, processes.writes) };
   }
 
-  #load(scope: UserScope): Promise<Extension> {
+  /** Calls `start` between two steps, and delivers its outcome in a step of its own. */
+  #pauseFor<T>(start: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      this.#loads.push(async () => {
-        const extension = loadInScope(scope, this.ports.load);
-        await extension.catch(() => {});
-        this.world.nature.clock.after(0, () => void extension.then(resolve, reject));
+      this.#realWork.push(async () => {
+        const work = start();
+        await work.catch(() => {});
+        this.world.nature.clock.after(0, () => void work.then(resolve, reject));
       });
     });
   }
@@ -132,9 +140,12 @@ class PlanRun {
         );
       });
       while (!isOver && !world.failure) {
-        await world.run(() => isOver || this.#loads.length > 0);
-        if (!isOver && this.#loads.length === 0) world.broken('the simulation makes progress', 'nothing is left to do');
-        for (const load of this.#loads.splice(0)) await load();
+        this.#isStepping = true;
+        await world.run(() => isOver || this.#realWork.length > 0);
+        this.#isStepping = false;
+        const waiting = this.#realWork.splice(0);
+        if (!isOver && waiting.length === 0) world.broken('the simulation makes progress', 'nothing is left to do');
+        for (const finish of waiting) await finish();
       }
     } finally {
       process.off('unhandledRejection', crash);

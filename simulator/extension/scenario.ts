@@ -1,14 +1,14 @@
 /** Performs the steps of a plan against a running extension. */
 import { groupSiblings, type Siblings } from './findings/settled-checks.js';
 import type { Change } from './findings/write-log.js';
-import { type Action, DAY_MS, HOUR_MS, MINUTE_MS, type Plan } from './plan/plan.js';
+import { type Action, describeDuration, type Plan } from './plan/plan.js';
 import { Settler, type SettlerParts } from './settler.js';
 import { submitObject } from './workload/submit-object.js';
 
 /** A timer that starts when another one fires must also get its turn. */
 const SKIP_PARTS = 2;
-/** What a control run allows for retries and polls, in place of a restart. */
-const IDLE = { waitMs: 20_000, skipMs: HOUR_MS };
+/** Shorter timers cannot be skipped. */
+const IDLE_WAIT_MS = 20_000;
 
 /** What a run saw that only a comparison with a control run can judge. Both maps are by the index of the step. */
 export interface Observations {
@@ -17,9 +17,9 @@ export interface Observations {
   readonly changes: ReadonlyMap<number, readonly Change[]>;
 }
 
-/** Returns a change that the control run did not make. */
+/** Returns a change to a type that the control run did not change. Names may contain the time, so they are ignored. */
 export const findExtraChange = (changes: readonly Change[], control: readonly Change[] | undefined) =>
-  control && changes.find(({ id }) => !control.some((other) => other.id === id));
+  control && changes.find(({ type }) => !control.some((other) => other.type === type));
 
 export class Scenario implements Observations {
   readonly siblings = new Map<number, ReadonlyMap<string, Siblings>>();
@@ -92,28 +92,26 @@ export class Scenario implements Observations {
         return this.#skipTime(action.ms);
       case 'restart':
       case 'idle':
-        return this.#observeChanges(action.type, index);
+        return this.#observeChanges(action, index);
     }
   }
 
   async #skipTime(ms: number): Promise<void> {
-    const units = [[DAY_MS, 'day'] as const, [HOUR_MS, 'hour'] as const, [MINUTE_MS, 'minute'] as const];
-    const [unitMs, unit] = units.find(([length]) => ms >= length)!;
-    this.parts.story.add('clock', ms === unitMs ? `1 ${unit} passes` : `${ms / unitMs} ${unit}s pass`);
+    this.parts.story.add('clock', `advances by ${describeDuration(ms)}`);
     this.parts.processes.writes.reset();
     for (let part = 0; part < SKIP_PARTS; part++) await this.#settler.skipTime(ms / SKIP_PARTS);
   }
 
-  async #observeChanges(type: 'restart' | 'idle', index: number): Promise<void> {
+  async #observeChanges(action: Extract<Action, { type: 'restart' | 'idle' }>, index: number): Promise<void> {
     const { processes, client, story, report } = this.parts;
     processes.writes.reset();
-    if (type === 'restart') {
+    if (action.type === 'restart') {
       story.add('user', 'restarts the extension, which had nothing left to do');
       await processes.restart();
       await this.#settler.waitUntilQuiet();
     } else {
-      await client.sleep(IDLE.waitMs);
-      await this.#settler.skipTime(IDLE.skipMs);
+      await client.sleep(IDLE_WAIT_MS);
+      await this.#settler.skipTime(action.ms);
     }
     const changes = [...processes.writes.changes];
     this.changes.set(index, changes);

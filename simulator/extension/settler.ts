@@ -3,11 +3,12 @@ import type { SettledCluster } from '../../sdk/definitions/extension-tests.js';
 import type { Kind } from '../../sdk/definitions/kind.js';
 import { ScoringPolicy } from '../../sdk/manifests/names.js';
 import { withDeadline } from '../../sdk/runner/with-deadline.js';
+import { keyOfObject } from '../../schemas/meta/object.js';
 import type { ScoringPolicyStatus } from '../../schemas/scheduling/scoring-policy.js';
 import { describeError, type Finding } from './findings/finding.js';
 import { isAllowed, type RunContext, typeOf } from './findings/run-context.js';
-import { findDuplicate, findOrphan, findStuckObject, groupSiblings, type Siblings } from './findings/settled-checks.js';
-import { MINUTE_MS } from './plan/plan.js';
+import { findDuplicate, findOrphan, findStuckObject, groupSiblings, isNameConflictInSpec, type Siblings } from './findings/settled-checks.js';
+import { DAY_MS, describeDuration, MINUTE_MS } from './plan/plan.js';
 import type { ExtensionProcesses } from './process/extension-processes.js';
 import { inScope, type UserScope } from './process/user-scope.js';
 import type { AdminClient } from './workload/admin-client.js';
@@ -18,8 +19,13 @@ const QUIET_MS = 2_000;
 const QUIET_MS_MAX = 20_000;
 /** How long the extension may take to start, and one of its functions to finish. */
 const WORK_MS_MAX = 2 * MINUTE_MS;
-/** A check fails only if it still does so after this much more time, in which retries and polls can repair things. */
-const GRACE = { rounds: 3, waitMs: 7_000, skipMs: 5 * MINUTE_MS };
+/**
+ * A failed check is repeated in rounds, in which retries and polls can repair things. They continue while the extension
+ * makes calls without an error, as it does while it polls a slow system.
+ */
+const GRACE = { roundsMin: 3, roundsMax: 20, waitMs: 7_000, skipMs: 5 * MINUTE_MS };
+/** A finalizer that has no error may be waiting for a retention period. */
+const RETENTION_SKIP_MS = 31 * DAY_MS;
 
 export interface SettlerParts extends RunContext {
   readonly processes: ExtensionProcesses;
@@ -35,18 +41,31 @@ export class Settler {
 
   /** Ends the faults. `withoutFaults` is what a run without faults had created at this step, if that is known. */
   async settle(withoutFaults?: ReadonlyMap<string, Siblings>): Promise<void> {
-    const { processes, client, report } = this.parts;
+    const { world, processes, report } = this.parts;
     await this.waitUntilQuiet();
     processes.faults.disarm();
     if (processes.resume()) await this.waitUntilQuiet();
     let finding = await this.#check(withoutFaults);
-    for (let round = 0; finding && round < GRACE.rounds; round++) {
-      await client.sleep(GRACE.waitMs);
-      await this.waitUntilQuiet(0);
-      if (await this.#check(withoutFaults)) await this.skipTime(GRACE.skipMs);
-      finding = await this.#check(withoutFaults);
+    for (let [round, idleRounds] = [0, 0]; finding && round < GRACE.roundsMax && idleRounds < GRACE.roundsMin; round++) {
+      const startMs = world.elapsedMs;
+      finding = await this.#checkLater(withoutFaults);
+      const isWorking = processes.faults.lastCallMs > startMs && !this.#findLastingFailure();
+      idleRounds = isWorking ? 0 : idleRounds + 1;
     }
     if (finding) report(finding);
+  }
+
+  async #checkLater(withoutFaults: ReadonlyMap<string, Siblings> | undefined): Promise<Finding | undefined> {
+    const { client, story } = this.parts;
+    await client.sleep(GRACE.waitMs);
+    await this.waitUntilQuiet(0);
+    const finding = await this.#check(withoutFaults);
+    if (!finding) return undefined;
+    const isRetained = finding.type === 'stuck-finalizer' && !this.#findLastingFailure();
+    const ms = isRetained ? RETENTION_SKIP_MS : GRACE.skipMs;
+    story.add('test', `waits ${describeDuration(ms)} for a failed check to pass`, true);
+    await this.skipTime(ms);
+    return this.#check(withoutFaults);
   }
 
   async skipTime(ms: number): Promise<void> {
@@ -87,7 +106,7 @@ export class Settler {
     const [created, { objects }] = [processes.writes.created(), workload];
     const failures = processes.leader?.failures;
     const findings = [
-      findStuckObject([...objects, ...created.map(({ object }) => object)], (key) => failures?.get(key)),
+      findStuckObject(objects, created, (key) => failures?.get(key)),
       this.#findLastingFailure(),
       findDuplicate(groupSiblings(this.parts, created), withoutFaults),
       objects.length === 0 ? findOrphan(this.parts, created) : undefined,
@@ -100,15 +119,31 @@ export class Settler {
     if (extension.type === 'admission') return undefined;
     const [type, kind] =
       extension.type === 'operator' ? [typeOf(extension.kind), extension.kind.kind] : ['nodes', 'Node'];
-    const [key, failure] = [...(processes.leader?.failures ?? [])].find(([key]) => cluster.get(type, key)) ?? [];
-    return key ? { type: 'error', message: `Every attempt for ${kind} ${key} fails: ${failure}` } : undefined;
+    for (const [key, failure] of processes.leader?.failures ?? []) {
+      const object = cluster.get(type, key);
+      if (object && !isNameConflictInSpec(object, failure))
+        return { type: 'error', message: `Every attempt for ${kind} ${key} fails: ${failure}` };
+    }
+    return undefined;
+  }
+
+  /** Returns the UIDs of what a former leader's last request created for an object that was already gone. */
+  #unavoidableLeftovers(): Set<string> {
+    const { extension, cluster, processes } = this.parts;
+    if (extension.type !== 'operator') return new Set();
+    const leftovers = processes.writes
+      .created()
+      .filter(({ isLate, subject }) => isLate && subject && !cluster.get(typeOf(extension.kind), keyOfObject(subject)));
+    return new Set(leftovers.map(({ object }) => object.metadata.uid));
   }
 
   async #runUserCheck(): Promise<Finding | undefined> {
     const { extension, cluster, world, fake, testScope, onActivity } = this.parts;
     const { test } = extension;
     if (!test?.check) return undefined;
-    const list = (kind: Kind) => structuredClone(cluster.list(typeOf(kind)));
+    const hidden = this.#unavoidableLeftovers();
+    const list = (kind: Kind) =>
+      structuredClone(cluster.list(typeOf(kind)).filter(({ metadata }) => !hidden.has(metadata.uid)));
     const status = cluster.get(typeOf(ScoringPolicy), extension.name)?.['status'] as ScoringPolicyStatus | undefined;
     const nodes = extension.type === 'scoring' ? cluster.list('nodes').map(({ metadata }) => metadata.name) : [];
     const scores = Object.fromEntries(nodes.map((name) => [name, status?.nodes?.[name] ?? 0]));

@@ -5,25 +5,24 @@
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { setGeneratedDirectory } from '../../schemas/openapi/load.js';
+import type { Extension } from '../../sdk/definitions/extension.js';
 import { loadExtension } from '../../sdk/process/load-extension.js';
 import { World } from '../world/world.js';
 import { SetupError } from './findings/finding.js';
 import { validateTest } from './findings/validate-test.js';
 import { shareErrorClasses } from './process/connect-fake.js';
 import { SkippableClock } from './process/skippable-clock.js';
-import { loadInScope } from './process/user-scope.js';
+import { loadInScope, type UserScope } from './process/user-scope.js';
 import { installVirtualGlobals } from './process/virtual-globals.js';
 import type { RunPorts } from './run-plan.js';
 import { type SeedResult, testSeed } from './test-seed.js';
-import type { WorkerMessage, WorkerOrder } from './worker-messages.js';
+import type { SeedRequest, WorkerData, WorkerMessage } from './worker-messages.js';
 
-/** Repeating every seed would double the time. A failing seed is always repeated. */
-const REPEAT_EVERY = 25;
-
-const { file, first, count, shrinkRunsMax, heartbeat } = workerData as WorkerOrder;
+const { heartbeat } = workerData as WorkerData;
 const post = (message: WorkerMessage) => parentPort!.postMessage(message);
+let loaded: { readonly file: string; readonly extension: Extension } | undefined;
 
-const ports: RunPorts = {
+const portsFor = (file: string): RunPorts => ({
   load: () =>
     loadExtension(file).then(
       ({ extension }) => extension,
@@ -32,28 +31,40 @@ const ports: RunPorts = {
   onStep: () => void heartbeat[0]!++,
   onActivity: (text) => post({ type: 'activity', text }),
   onLine: (line) => post({ type: 'line', line }),
-};
+});
 
-async function testSeeds(): Promise<void> {
+/** Evaluates the file for its test settings, from which plans are generated. */
+async function loadSettings(ports: RunPorts): Promise<Extension> {
   const world = new World(0);
-  const scope = { clock: new SkippableClock(world.nature.clock), random: world.random('test'), log() {}, report() {} };
+  const [clock, random] = [new SkippableClock(world.nature.clock), world.random('test')];
+  const scope: UserScope = { clock, random, log() {}, report() {}, pauseFor: (work) => work };
   ports.onActivity("the file's top level");
   const extension = await loadInScope(scope, ports.load);
   validateTest(extension);
-  for (let seed = first; seed < first + count; seed++) {
+  return extension;
+}
+
+async function answer({ file, seed, ...options }: SeedRequest): Promise<WorkerMessage> {
+  const ports = portsFor(file);
+  try {
+    if (loaded?.file !== file) loaded = { file, extension: await loadSettings(ports) };
     const onShrink = (best: SeedResult) => post({ type: 'shrinking', best });
-    const options = { repeats: (seed - first) % REPEAT_EVERY === 0, shrinkRunsMax, onShrink };
-    const result = await testSeed(extension, seed, ports, { ...options, onRun: () => post({ type: 'run', seed }) });
-    post({ type: 'result', result });
-    if (result.finding) return;
+    const onRun = () => post({ type: 'run' });
+    const result = await testSeed(loaded.extension, seed, ports, { ...options, onShrink, onRun });
+    const { heapUsed, external } = process.memoryUsage();
+    return { type: 'result', result, usedMb: (heapUsed + external) / 2 ** 20 };
+  } catch (error) {
+    const { message, stack } = error as Error;
+    return { type: 'failed', isSetup: error instanceof SetupError, message, stack };
   }
+}
+
+/** Nothing listens during a seed, so the thread exits if the user's code awaits something that never happens. */
+function serve(): void {
+  parentPort!.once('message', (request: SeedRequest) => void answer(request).then(post).then(serve));
 }
 
 setGeneratedDirectory(fileURLToPath(new URL('../schemas/openapi/generated', import.meta.url)));
 installVirtualGlobals();
 shareErrorClasses();
-testSeeds().then(
-  () => post({ type: 'done' }),
-  (error: Error) =>
-    post({ type: 'failed', isSetup: error instanceof SetupError, message: error.message, stack: error.stack }),
-);
+serve();

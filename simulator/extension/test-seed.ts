@@ -1,14 +1,14 @@
 /** Tests one seed: runs its plan, confirms suspicions with control runs, and shrinks a plan that fails. */
 import type { Extension } from '../../sdk/definitions/extension.js';
+import { confirmSuspicions, type Run } from './confirm-suspicions.js';
 import type { Finding } from './findings/finding.js';
 import { isAllowed } from './findings/run-context.js';
-import { findDuplicate } from './findings/settled-checks.js';
 import type { StoryLine } from './findings/story.js';
 import { generatePlan } from './plan/generate-plan.js';
 import type { Plan } from './plan/plan.js';
 import { shrinkPlan } from './plan/shrink-plan.js';
 import { type RunPorts, type RunResult, runPlan } from './run-plan.js';
-import { findExtraChange } from './scenario.js';
+import type { SeedRequest } from './worker-messages.js';
 
 export interface SeedResult extends Pick<RunResult, 'finding' | 'story' | 'digest' | 'faults' | 'rejection'> {
   readonly seed: number;
@@ -16,10 +16,7 @@ export interface SeedResult extends Pick<RunResult, 'finding' | 'story' | 'diges
   readonly steps: number;
 }
 
-export interface SeedOptions {
-  /** Whether to run the seed twice even if it passes. */
-  readonly repeats: boolean;
-  readonly shrinkRunsMax: number;
+export interface SeedOptions extends Pick<SeedRequest, 'repeats' | 'shrinkRunsMax'> {
   /** Called with the best result so far, before each attempt to shrink it. */
   readonly onShrink: (result: SeedResult) => void;
   /** Called before each run. */
@@ -41,7 +38,7 @@ export async function testSeed(
   };
   const plan = generatePlan(extension, seed);
   const first = await run(plan);
-  let best = await confirm(extension, plan, first, run);
+  let best = await confirmSuspicions(extension, plan, first, run);
   if ((repeats || best.finding) && !isAllowed(extension, 'nondeterminism')) {
     const second = await run(plan);
     if (second.digest !== first.digest) return { ...resultOf(first), ...describeDivergence(first, second) };
@@ -49,37 +46,12 @@ export async function testSeed(
   const type = best.finding?.type;
   const stillFails = async (candidate: Plan) => {
     onShrink(resultOf(best));
-    const result = await confirm(extension, candidate, await run(candidate), run);
+    const result = await confirmSuspicions(extension, candidate, await run(candidate), run);
     if (result.finding?.type === type) best = result;
     return best === result;
   };
   if (type) await shrinkPlan(plan.slice(0, best.steps), stillFails, shrinkRunsMax);
   return resultOf(best);
-}
-
-type Run = (plan: Plan, control?: Parameters<typeof runPlan>[3]) => Promise<RunResult>;
-
-/**
- * Identical objects and changes after a restart can be intended, so they are compared with a control run. If they are
- * not explained by it, the plan runs again with that knowledge, and ends at the finding.
- */
-async function confirm(extension: Extension, plan: Plan, result: RunResult, run: Run): Promise<RunResult> {
-  const [siblings, changes] = [[...result.observed.siblings], [...result.observed.changes]];
-  const hasTwins = siblings.some(([, groups]) => [...groups.values()].some(({ twins }) => twins.length > 0));
-  if (hasTwins && !isAllowed(extension, 'duplicate')) {
-    const control = (await run(plan.map(({ action }) => ({ action })))).observed.siblings;
-    if (siblings.some(([step, groups]) => findDuplicate(groups, control.get(step)))) {
-      const confirmed = await run(plan, { siblings: control });
-      if (confirmed.finding) return confirmed;
-    }
-  }
-  if (changes.some(([, made]) => made.length > 0) && !isAllowed(extension, 'missed-change')) {
-    const idle = plan.map((step) => (step.action.type === 'restart' ? { action: { type: 'idle' as const } } : step));
-    const control = (await run(idle)).observed.changes;
-    if (changes.some(([step, made]) => findExtraChange(made, control.get(step))))
-      return run(plan, { changes: control });
-  }
-  return result;
 }
 
 function describeDivergence(first: RunResult, second: RunResult): { finding: Finding; story: readonly StoryLine[] } {

@@ -9,7 +9,7 @@ import { TimerHeap } from './timer-heap.js';
 import { Trace } from './trace.js';
 
 /** An invariant was violated. */
-export class BrokenInvariantError extends Error {
+class BrokenInvariantError extends Error {
   override readonly name = 'BrokenInvariantError';
 
   constructor(

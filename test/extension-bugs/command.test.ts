@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { root } from '../harness/source-rules.js';
+import { createThread, testSource } from './planted-bugs.js';
 
 const page = readFileSync(path.join(root, 'docs/guides/testing-extensions.md'), 'utf8');
 const [backup, buckets] = [...page.matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code]) => code!);
@@ -30,12 +31,12 @@ test.serial("the manual's faulty operator fails with one action, one fault and t
   t.regex(stdout, /^To repeat it: .*extension test backup\.ts --seed \d+$/m);
 });
 
-test.serial("the manual's operator with a fake passes, and a seed prints the same in another process", async (t) => {
-  const [first, second] = [
-    await extensionTest('buckets.ts', '--seed', '3'),
-    await extensionTest('buckets.ts', '--seed', '3'),
-  ];
-  t.is(first.code, 0, first.stdout + first.stderr);
-  t.regex(first.stdout, /calls external\.put[^]*^Digest: \w{16}$/m);
-  t.is(second.stdout.replace(/in [\d.]+ s\n$/, ''), first.stdout.replace(/in [\d.]+ s\n$/, ''));
+test.serial("the manual's operator with a fake passes, and a seed runs the same alone and after another", async (t) => {
+  const { code, stdout, stderr } = await extensionTest('buckets.ts', '--seed', '3');
+  t.is(code, 0, stdout + stderr);
+  const [thread, digests]: [ReturnType<typeof createThread>, string[]] = [createThread(), []];
+  t.teardown(() => thread.close());
+  await testSource(thread, buckets!, { first: 2, count: 2, onPass: ({ digest }) => digests.push(digest.slice(0, 16)) });
+  t.regex(stdout, new RegExp(`calls external\\.put[^]*^Digest: ${digests[1]}$`, 'm'));
+  t.not(digests[0], digests[1]);
 });

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type SourceOptions, testSource } from './planted-bugs.js';
+import { createThread, type SourceOptions, testSource } from './planted-bugs.js';
 
 const oneSeed: SourceOptions = { first: 1, count: 1, shrinkRunsMax: 0 };
 
@@ -15,7 +15,6 @@ export default admission(ConfigMap, { name: 'rule', failurePolicy: 'Fail', ${mem
 const grant = `Role.of('r', { rules: [{ apiGroups: [''], resources: ['secrets'], verbs: ['get'] }] })`;
 
 const cases: Readonly<Record<string, readonly [source: string, type: string, message: RegExp]>> = {
-  'an endless loop': [anOperator('reconcile() { for (;;); }'), 'hang', /endless loop in or after reconcile for Thing /],
   'a promise that never settles': [anOperator('reconcile: () => new Promise(() => {})'), 'hang', /did not finish/],
   'a request that RBAC refuses': [
     anOperator(`owns: [Role], reconcile: () => ({ children: [${grant}] })`),
@@ -48,17 +47,38 @@ const cases: Readonly<Record<string, readonly [source: string, type: string, mes
   ],
 };
 
-// Serial, because an endless loop is recognized by the CPU time of the whole process.
+// The tests are serial, because the limits apply to the CPU time and memory of the whole process.
+const thread = createThread();
+test.after.always(() => thread.close());
+
 for (const [title, [source, type, message]] of Object.entries(cases))
   test.serial(`${title} is reported as ${type}`, async (t) => {
-    const stepCpuMsMax = title === 'an endless loop' ? 2_000 : undefined;
-    const finding = (await testSource(source, { ...oneSeed, stepCpuMsMax }))?.finding;
+    const finding = (await testSource(thread, source, oneSeed))?.finding;
     t.is<unknown, string>(finding?.type, type, finding?.message);
     t.regex(finding!.message, message);
   });
 
 test.serial('a misspelt setting is refused with the valid ones', async (t) => {
-  await t.throwsAsync(testSource(anOperator('reconcile() {}, test: { sample: [] }'), oneSeed), {
+  await t.throwsAsync(testSource(thread, anOperator('reconcile() {}, test: { sample: [] }'), oneSeed), {
     message: 'test has the unknown field sample: use samples, objects, fake, check, allow',
   });
+});
+
+// These are at the file's top level, so that no cluster has to start.
+test.serial('an endless loop is reported as hang', async (t) => {
+  const failure = await testSource(createThread({ stepCpuMsMax: 300 }), 'for (;;);', oneSeed);
+  t.like(failure?.finding, { type: 'hang' });
+  t.regex(failure!.finding!.message, /^An endless loop in or after the file's top level/);
+});
+
+test.serial('a leak outside the heap is reported as crash', async (t) => {
+  const source = `const all = [];
+    while (all.length < 100) {
+      all.push(Buffer.alloc(10e6, 1));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+    }
+    for (;;);`;
+  const failure = await testSource(createThread({ growthMbMax: 50 }), source, oneSeed);
+  t.like(failure?.finding, { type: 'crash' });
+  t.regex(failure!.finding!.message, /^Memory grew by more than 50 MiB/);
 });

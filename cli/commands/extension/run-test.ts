@@ -1,5 +1,6 @@
 /** Runs `troupe extension test`, and prints its progress and result. */
 import { commandLine, displayPath } from '../../../server/process/command-line.js';
+import { SimulatorThread } from '../../../simulator/extension/simulator-thread.js';
 import { testExtension } from '../../../simulator/extension/test-extension.js';
 import type { SeedResult } from '../../../simulator/extension/test-seed.js';
 import { printable } from '../../output/printable.js';
@@ -12,6 +13,8 @@ export interface TestFlags {
 
 /** Without a terminal, progress is a new line this often. */
 const PROGRESS_MS = 10_000;
+/** The test gives up if the API server has rejected all objects of this many seeds. */
+const REJECTED_SEEDS_MAX = 5;
 const ADD_EXAMPLES = 'add test.samples, or test.accepts for an admission rule';
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -27,22 +30,24 @@ export async function runTest(file: string, { seeds, seed }: TestFlags): Promise
     total.steps += result.steps;
     total.faults += result.faults;
     if (result.rejection !== undefined) total.rejected++;
+    if (total.rejected === total.seeds && total.seeds === Math.min(count, REJECTED_SEEDS_MAX))
+      throw new Error(`the API server rejects all generated objects: ${ADD_EXAMPLES}. ${printable(result.rejection!)}`);
     progress.show(`${total.seeds} of ${count} seeds passed, with ${counted(total.faults, 'fault')}`);
   };
   const onShrink = (best: SeedResult) =>
     progress.show(`Seed ${best.seed} fails. Looking for fewer steps than ${best.steps}`);
 
   print(`Testing ${printable(displayPath(file))} with ${seed === undefined ? counted(seeds, 'seed') : `seed ${seed}`}`);
-  const worker = new URL('./simulator-worker.js', import.meta.url);
-  const options = { file, first: seed ?? 1, count, worker, onPass, onShrink };
-  const failure = await testExtension(options).finally(() => progress.clear());
+  const thread = new SimulatorThread(new URL('./simulator-worker.js', import.meta.url));
+  const failure = await testExtension(thread, { file, first: seed ?? 1, count, onPass, onShrink }).finally(() => {
+    progress.clear();
+    return thread.close();
+  });
   if (failure) {
     const repeat = commandLine('extension', ['test', displayPath(file), '--seed', String(failure.seed)]);
     print(`\n${formatFailure(failure, seed !== undefined)}\n\nTo repeat it: ${repeat}`);
     return 1;
   }
-  if (total.rejected === total.seeds)
-    throw new Error(`the API server rejects all generated objects: ${ADD_EXAMPLES}. ${printable(last!.rejection!)}`);
   if (seed !== undefined) print(`\n${formatStory(last!.story, true)}\n\nDigest: ${last!.digest.slice(0, 16)}`);
   const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
   print(

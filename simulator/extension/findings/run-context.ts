@@ -15,6 +15,8 @@ export interface RunContext {
   readonly story: Story;
   /** Ends the run, unless `test.allow` lists the finding's type. */
   readonly report: (finding: Finding) => void;
+  /** Stops simulated time until real work has finished. */
+  readonly pauseFor: <T>(work: Promise<T>) => Promise<T>;
 }
 
 export const isAllowed = ({ test }: Extension, type: Finding['type']): boolean =>

@@ -6,11 +6,21 @@ import { type RunContext, typeOf } from './run-context.js';
 import { nameOf } from './story.js';
 import type { Creation } from './write-log.js';
 
+/** Such as pvc-protection, which rightly keeps a claim for as long as a pod uses it. */
+const BUILT_IN_FINALIZER = /^(foregroundDeletion|orphan)$|\bkubernetes\.io\//;
+
+/** `objects` are the user's, and `created` the extension's. */
 export function findStuckObject(
   objects: readonly KubeObject[],
+  created: readonly Creation[],
   failureOf: (key: string) => string | undefined,
 ): Finding | undefined {
-  const stuck = objects.find(({ metadata }) => metadata.deletionTimestamp && metadata.finalizers?.length);
+  const withOwnFinalizer = created
+    .map(({ object }) => object)
+    .filter(({ metadata }) => metadata.finalizers?.some((name) => !BUILT_IN_FINALIZER.test(name)));
+  const stuck = [...objects, ...withOwnFinalizer].find(
+    ({ metadata }) => metadata.deletionTimestamp && metadata.finalizers?.length,
+  );
   if (!stuck) return undefined;
   const failure = failureOf(keyOfObject(stuck));
   const cause = failure === undefined ? '' : `\nEach attempt fails: ${failure}`;
@@ -19,17 +29,30 @@ export function findStuckObject(
 }
 
 /** Call it only when all of the workload's objects are gone, because an object without an owner may be shared. */
-export function findOrphan({ cluster }: RunContext, created: readonly Creation[]): Finding | undefined {
+export function findOrphan({ cluster, extension }: RunContext, created: readonly Creation[]): Finding | undefined {
   if (created.length === 0) return undefined;
   const types = [...cluster.history.types].filter((type) => !ROUTINE_TYPES.has(type));
   const uids = new Set(types.flatMap((type) => cluster.list(type).map(({ metadata }) => metadata.uid)));
   const isKept = ({ object, subject }: Creation) =>
     [...(object.metadata.ownerReferences ?? []), subject?.metadata].some((owner) => owner && uids.has(owner.uid));
+  // The extension may have restored one of `test.objects` while the user had deleted it.
+  const isInput = ({ object: { kind, metadata } }: Creation) =>
+    extension.test?.objects?.some((input) => input.kind === kind && input.metadata.name === metadata.name);
   // No operator can prevent a former leader's last request from arriving after the cleanup.
-  const orphan = created.find((creation) => !creation.isLate && !isKept(creation));
+  const orphan = created.find((creation) => !creation.isLate && !isKept(creation) && !isInput(creation));
   if (!orphan) return undefined;
   const owner = orphan.subject ? nameOf(orphan.subject) : 'its owner';
   return { type: 'orphan', message: `${nameOf(orphan.object)} still exists, although ${owner} is gone.` };
+}
+
+/**
+ * Whether two objects specify the same name for a child, as in `spec.secretName`. The test's objects often do, and the
+ * operator is right to refuse the second.
+ */
+export function isNameConflictInSpec(object: KubeObject, failure: string): boolean {
+  const name = /([^\s/]+) exists and does not belong to /.exec(failure)?.[1];
+  const texts = JSON.stringify(object['spec'] ?? {}).match(/(?<=[:,[]")[^"]{3,}(?="[,}\]])/g) ?? [];
+  return texts.some((text) => name?.includes(text));
 }
 
 /** The objects of one type that the extension has created for one object. */

@@ -12,8 +12,8 @@ export interface StoryLine {
   readonly isDetail: boolean;
 }
 
-/** Bound the memory of an extension that logs in a loop. */
-const LINES_MAX = 5_000;
+/** These bound the memory of an extension that loops. Logs stop earlier, so that they leave room for the steps. */
+const LINES_MAX = { all: 10_000, withDetails: 5_000 };
 const CHARACTERS_MAX = 300;
 
 export class Story {
@@ -30,7 +30,7 @@ export class Story {
   }
 
   add(actor: string, text: string, isDetail = false): void {
-    if (this.lines.length >= LINES_MAX) return;
+    if (this.lines.length >= (isDetail ? LINES_MAX.withDetails : LINES_MAX.all)) return;
     const atMs = this.world.elapsedMs - (this.#beganMs ?? this.world.elapsedMs);
     const line = { atMs, actor, text: abbreviate(text, CHARACTERS_MAX), isDetail };
     this.lines.push(line);

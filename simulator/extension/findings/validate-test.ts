@@ -7,6 +7,7 @@ const ALLOWABLE: NonNullable<ExtensionTest<unknown>['allow']> = [
   'duplicate',
   'orphan',
   'stuck-finalizer',
+  'stale-delete',
   'missed-change',
   'error',
   'nondeterminism',

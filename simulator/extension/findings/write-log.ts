@@ -7,6 +7,8 @@ import { changedFields, nameOf } from './story.js';
 const LOOP = { changes: 50, withinMs: 25_000 };
 /** The same for creations and deletions of any objects. */
 const CHURN_MAX = 500;
+/** Deleting these loses data. An operator can restore other objects, and `missed-change` reports it if it does not. */
+const TYPES_WITH_DATA = new Set(['persistentvolumeclaims', 'persistentvolumes', 'namespaces']);
 
 export interface Write {
   readonly type: string;
@@ -31,8 +33,8 @@ export interface Creation extends Pick<Write, 'type' | 'subject' | 'isLate'> {
 }
 
 export interface Change {
-  /** Equal for the same change in another run. */
-  readonly id: string;
+  readonly type: string;
+  readonly isCreation: boolean;
   readonly text: string;
 }
 
@@ -72,7 +74,7 @@ export class WriteLog {
     // A scoring policy's table is its only result.
     const isResult = (field: string) =>
       this.run.extension.type === 'scoring' ? field.startsWith('status.nodes') : !/^(status|metadata)\./.test(field);
-    if (fields.some(isResult)) this.#addChange(write.type, response, text);
+    if (fields.some(isResult)) this.changes.push({ type: write.type, isCreation: false, text });
     this.#countChange(response, fields);
   }
 
@@ -82,27 +84,24 @@ export class WriteLog {
     this.#created.set(object.metadata.uid, { type, object, content, subject, isLate });
     const text = `creates ${nameOf(object)}`;
     this.run.story.add(actor, object.metadata.ownerReferences ? text : `${text}, without an owner`);
-    this.#addChange(type, object, text);
+    this.changes.push({ type, isCreation: true, text });
     this.#countChurn(object);
   }
 
   #recordDeletion(actor: string, { type, intended, subject, isLate }: Write, deleted: KubeObject): void {
     const text = `deletes ${nameOf(deleted)}`;
     this.run.story.add(actor, text);
-    this.#addChange(type, deleted, text);
+    this.changes.push({ type, isCreation: false, text });
     this.#countChurn(deleted);
+    if (!TYPES_WITH_DATA.has(type)) return;
     if (intended ? intended.metadata.uid === deleted.metadata.uid : !isLate) return;
     const ownerOf = (object: KubeObject) =>
       controllerOf(object)?.uid ?? this.#created.get(object.metadata.uid)?.subject?.metadata.uid;
-    // An operator can create its own child again, but what a successor kept in the object is lost.
+    // The same owner wanted an earlier object of this name deleted, so no other owner's data is lost.
     const owner = ownerOf(deleted);
     if (owner !== undefined && owner === (intended ? ownerOf(intended) : subject?.metadata.uid)) return;
     const message = `A request to delete ${nameOf(deleted)} arrived late, and deleted a newer object with the same name.`;
     this.run.report({ type: 'stale-delete', message });
-  }
-
-  #addChange(type: string, { metadata }: KubeObject, text: string): void {
-    this.changes.push({ id: `${type} ${metadata.namespace} ${metadata.generateName ?? metadata.name}`, text });
   }
 
   #countChange(object: KubeObject, fields: readonly string[]): void {

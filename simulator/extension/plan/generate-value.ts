@@ -1,5 +1,6 @@
 /** Generates small, plausible values for an OpenAPI schema. The API server decides whether they are valid. */
 import type { SeededRandom } from '../../world/seeded-random.js';
+import { generateMatch } from './generate-match.js';
 
 export interface ValueSchema {
   readonly type?: string;
@@ -39,8 +40,17 @@ const TEXTS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/cpu$/, ['10m', '20m']],
   [/(schedule|cron)$/, ['0 * * * *', '30 2 * * *']],
   [/(duration|timeout|interval|ttl)$/, ['30m', '2h']],
+  [/namespace$/, ['default']],
   [/path$/, ['/red', '/blue']],
 ];
+
+/** The same for numbers. With a period of one second, a correct operator would seem to write endlessly. */
+const NUMBERS: readonly (readonly [RegExp, number])[] = [
+  [/(^p|P)ort$/, 8080],
+  [/(^ms|Ms|[mM]illis(econds)?)$/, 60_000],
+  [/(seconds|interval|period|timeout|ttl)$/i, 60],
+];
+const MATCH_ATTEMPTS = 10;
 
 export function generateValue(schema: ValueSchema, random: SeededRandom, name = ''): unknown {
   if (schema.enum) return random.pick(schema.enum);
@@ -80,9 +90,14 @@ function generateArray(
   return distinct.length >= minItems ? distinct : values;
 }
 
-function generateNumber({ minimum, maximum = Infinity }: ValueSchema, random: SeededRandom, name: string): number {
-  const lowest = /(^p|P)ort$/.test(name) ? Math.max(8080, minimum ?? 0) : (minimum ?? 1);
-  return Math.min(Math.floor(maximum), Math.ceil(lowest) + random.between(0, 2));
+function generateNumber(schema: ValueSchema, random: SeededRandom, name: string): number {
+  const { type, minimum = -Infinity, maximum = Infinity } = schema;
+  const usual = NUMBERS.find(([hint]) => hint.test(name))?.[1];
+  const preferred = usual !== undefined && typeof schema.default === 'number' ? schema.default : usual;
+  // A count starts at its minimum, because zero is often mishandled.
+  const lowest = preferred ?? (minimum === -Infinity ? 1 : minimum);
+  const [min, max] = type === 'integer' ? [Math.ceil(minimum), Math.floor(maximum)] : [minimum, maximum];
+  return Math.min(max, Math.max(min, Math.ceil(lowest)) + random.between(0, 2));
 }
 
 function generateString(schema: ValueSchema, random: SeededRandom, name: string): string {
@@ -93,8 +108,16 @@ function generateString(schema: ValueSchema, random: SeededRandom, name: string)
     texts.map((text) => text.padEnd(minLength, 'x').slice(0, maxLength)).filter((text) => matches(text, pattern));
   const fallbacks = [...TEXTS.flatMap(([, texts]) => texts), '1', '2', 'RED', 'Red'];
   const defaults = typeof schema.default === 'string' ? [schema.default] : [];
-  const choices = [fit(preferred ?? []), defaults, fit(WORDS), fit(fallbacks), WORDS];
-  return random.pick(choices.find((texts) => texts.length > 0)!);
+  const choices = [fit(preferred ?? []), defaults, fit(WORDS), fit(fallbacks)].find(({ length }) => length > 0);
+  return choices ? random.pick(choices) : (fit(generateMatches(pattern, random))[0] ?? random.pick(WORDS));
+}
+
+function generateMatches(pattern: string | undefined, random: SeededRandom): string[] {
+  try {
+    return Array.from({ length: MATCH_ATTEMPTS }, () => generateMatch(pattern ?? '', random));
+  } catch {
+    return [];
+  }
 }
 
 function matches(text: string, pattern = ''): boolean {

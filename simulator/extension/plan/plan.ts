@@ -12,8 +12,8 @@ export type Action =
   | { readonly type: 'skip-time'; readonly ms: number }
   /** Restarts the extension in a settled cluster, which should change nothing. */
   | { readonly type: 'restart' }
-  /** Takes the place of `restart` in a control run. */
-  | { readonly type: 'idle' };
+  /** Lets time pass in a control run, to observe what the extension changes by itself. */
+  | { readonly type: 'idle'; readonly ms: number };
 
 /** A fault that hits the extension's `at`-th call from now, to the API or to the fake. */
 export interface CallFault {
@@ -41,3 +41,9 @@ export type Plan = readonly Step[];
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
+
+/** Returns `1 day` or `10 minutes`, for at least a minute. */
+export function describeDuration(ms: number): string {
+  const [unitMs, unit] = ms >= DAY_MS ? [DAY_MS, 'day'] : ms >= HOUR_MS ? [HOUR_MS, 'hour'] : [MINUTE_MS, 'minute'];
+  return `${ms / unitMs} ${unit}${ms === unitMs ? '' : 's'}`;
+}

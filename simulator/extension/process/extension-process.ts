@@ -42,6 +42,7 @@ export class ExtensionProcess {
       random: run.world.random(name),
       log: (text) => this.life.isAlive && run.story.add(name, `logs: ${text}`, true),
       report: (finding) => this.life.isAlive && run.report(finding),
+      pauseFor: run.pauseFor,
     };
     const log = (isRoutine: boolean) => (fields: Record<string, unknown>, message: string) =>
       this.#log(fields, message, isRoutine);

@@ -10,6 +10,8 @@ export interface UserScope {
   readonly random: SeededRandom;
   readonly log: (text: string) => void;
   readonly report: (finding: Finding) => void;
+  /** Stops simulated time until real work has finished. */
+  readonly pauseFor: <T>(work: Promise<T>) => Promise<T>;
   /** The object that is being reconciled. */
   readonly subject?: KubeObject | undefined;
 }

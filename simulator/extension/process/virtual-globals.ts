@@ -1,14 +1,9 @@
-/**
- * Lets ordinary code run in the simulation: time and randomness come from the seed, and the console goes to the story.
- * The usual ways to reach other systems are blocked to prevent accidents. This is not a sandbox.
- */
-import childProcess from 'node:child_process';
+/** Lets ordinary code run in the simulation: time and randomness come from the seed, and the console goes to the story. */
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
-import { Socket } from 'node:net';
 import { format } from 'node:util';
 import { describeError } from '../findings/finding.js';
-import { currentScope } from './user-scope.js';
+import { interceptRealIo } from './real-io.js';
 import { installVirtualTimers, replaceInScope } from './virtual-timers.js';
 
 /** Call it once, in a thread that runs only simulations. */
@@ -22,10 +17,8 @@ export function installVirtualGlobals(): void {
     report({ type: 'crash', message: `${describeError(error)}.` });
     throw error;
   });
-  block(globalThis, 'fetch', 'called fetch');
-  block(Socket.prototype, 'connect', 'opened a network connection');
-  for (const name of ['spawnSync', 'execSync', 'execFileSync']) block(childProcess, name, 'started a program');
-  block(childProcess.ChildProcess.prototype, 'spawn', 'started a program');
+  process.setMaxListeners(0); // Each evaluation of the user's file may add a signal handler.
+  interceptRealIo();
   syncBuiltinESMExports();
 }
 
@@ -50,12 +43,4 @@ function deliver<T>(value: T, callback: unknown): T | undefined {
   if (typeof callback !== 'function') return value;
   queueMicrotask(() => void Reflect.apply(callback, undefined, [null, value]));
   return undefined;
-}
-
-function block(owner: object, name: string, action: string): void {
-  Reflect.set(owner, name, () => {
-    const error = new Error(`The extension ${action}, which a simulation does not allow`);
-    currentScope()?.report({ type: 'real-io', message: `${describeError(error)}.` });
-    throw error;
-  });
 }

@@ -70,7 +70,10 @@ export function installVirtualTimers(): void {
       replaceInScope(owner, name, (scope, fn: Callback, ms?: number, ...args: unknown[]) => {
         return new VirtualTimeout(scope, () => fn(...args), ms, name === 'setInterval');
       });
-    for (const name of ['clearTimeout', 'clearInterval'])
+    replaceInScope(owner, 'setImmediate', (scope, fn: Callback, ...args: unknown[]) => {
+      return new VirtualTimeout(scope, () => fn(...args), 0, false);
+    });
+    for (const name of ['clearTimeout', 'clearInterval', 'clearImmediate'])
       replaceInScope(owner, name, (_, timeout?: Partial<VirtualTimeout> | null) => timeout?.close?.());
   }
   replaceInScope(
@@ -79,6 +82,7 @@ export function installVirtualTimers(): void {
     ({ clock }, ms?: number, value?: unknown, to?: { signal?: AbortSignal }) =>
       sleep(clock, delayOf(ms), to?.signal).then(() => value),
   );
+  replaceInScope(timerPromises, 'setImmediate', ({ clock }, value?: unknown) => sleep(clock, 1).then(() => value));
   replaceInScope(AbortSignal, 'timeout', ({ clock }, ms: number) => {
     const controller = new AbortController();
     clock.after(ms, () =>

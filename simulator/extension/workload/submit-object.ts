@@ -38,13 +38,13 @@ export async function submitObject(
   const requests = requestsFor(object, parts);
   if (requests['creates'] && client.get(object)) return undefined;
   const disruptions = () => processes.faults.count + processes.unanswered;
-  const before = disruptions();
+  const [before, isStale] = [disruptions(), processes.watches.isStale];
   for (const [verb, send] of Object.entries(requests)) {
     processes.leader?.failures.clear();
     const { failure } = await send();
     story.add('user', `${verb} ${nameOf(object)}${failure ? `, which fails: ${failure.replace(DENIED, '')}` : ''}`);
-    // The failure policy decides while the rule is unavailable.
-    if (disruptions() !== before) {
+    // The failure policy decides while the rule is unavailable, and a stale cache may show what is gone.
+    if (isStale || disruptions() !== before) {
       if (requests['creates'] && client.get(object)) await removeWhenPossible(object, parts);
       return undefined;
     }

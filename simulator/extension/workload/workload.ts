@@ -51,7 +51,7 @@ export class Workload {
       throw new SetupError(`the API server rejects one of test.samples: ${failure}`);
     if (failure) return void (this.rejection = failure);
     this.#created.set(nameOf(object), object);
-    this.#tell(`creates ${nameOf(object)}: ${show(object)}`);
+    this.#record(`creates ${nameOf(object)}: ${show(object)}`);
   }
 
   async edit(object: Manifest): Promise<void> {
@@ -67,19 +67,20 @@ export class Workload {
     if (patch.length > 0 && (await this.client.patch(object, patch)).failure) return;
     if (labels ?? annotations) await this.client.patch(object, { metadata: { labels, annotations } });
     if (changedFields(before, this.client.get(object)).length > 0)
-      this.#tell(`edits ${nameOf(object)}: ${show(object)}`);
+      this.#record(`edits ${nameOf(object)}: ${show(object)}`);
   }
 
   async delete(object: Manifest, isForeground = false): Promise<void> {
     const stored = this.client.get(object);
     if (!stored || stored.metadata.deletionTimestamp) return;
     await this.client.delete(object, isForeground ? { propagationPolicy: 'Foreground' } : {});
-    this.#tell(`deletes ${nameOf(object)}${isForeground ? ' with --cascade=foreground' : ''}`);
+    this.#record(`deletes ${nameOf(object)}${isForeground ? ' with --cascade=foreground' : ''}`);
   }
 
   async deleteChild(pick: number): Promise<void> {
     const child = this.#pickChild(pick);
-    if (child) await this.delete(child);
+    // Pods cannot start with a claim that is being deleted, and no operator can undo that.
+    if (child && !child.kind.startsWith('PersistentVolume')) await this.delete(child);
   }
 
   async editChild(pick: number): Promise<void> {
@@ -91,7 +92,7 @@ export class Workload {
     const other = key ? { data: { [key]: 'edit' } } : { metadata: { annotations: { 'example.test/note': 'edit' } } };
     const patch = typeof replicas === 'number' ? { spec: { replicas: replicas + 1 } } : other;
     if (!(await this.client.patch(child, patch)).failure)
-      this.#tell(`edits ${nameOf(child)}: ${JSON.stringify(patch)}`);
+      this.#record(`edits ${nameOf(child)}: ${JSON.stringify(patch)}`);
   }
 
   /** Deletes one of `test.objects`, and creates it again a little later. */
@@ -106,7 +107,7 @@ export class Workload {
     await this.delete(input);
     await client.sleep(ABSENT_MS);
     await client.waitFor(() => !client.get(input), GONE_MS);
-    if (!(await client.create(input)).failure) this.#tell(`creates ${nameOf(input)} again`);
+    if (!(await client.create(input)).failure) this.#record(`creates ${nameOf(input)} again`);
   }
 
   /** Removes a node's labels, and restores them a little later. */
@@ -116,10 +117,10 @@ export class Workload {
     const names = Object.keys(labels);
     if (names.length === 0) return;
     await this.client.patch(node, { metadata: { labels: Object.fromEntries(names.map((name) => [name, null])) } });
-    this.#tell(`removes the labels of ${nameOf(node)}`);
+    this.#record(`removes the labels of ${nameOf(node)}`);
     await this.client.sleep(ABSENT_MS);
     await this.client.patch(node, { metadata: { labels } });
-    this.#tell(`restores the labels of ${nameOf(node)}`);
+    this.#record(`restores the labels of ${nameOf(node)}`);
   }
 
   /** Only the kinds in `owns` are watched, so an operator cannot be expected to repair others. */
@@ -134,7 +135,7 @@ export class Workload {
     return children[pick % children.length];
   }
 
-  #tell(text: string): void {
+  #record(text: string): void {
     this.run.story.add('user', text);
     this.writes.reset();
   }
