@@ -7,7 +7,14 @@ import { keyOfObject } from '../../schemas/meta/object.js';
 import type { ScoringPolicyStatus } from '../../schemas/scheduling/scoring-policy.js';
 import { describeError, type Finding } from './findings/finding.js';
 import { isAllowed, type RunContext, typeOf } from './findings/run-context.js';
-import { findDuplicate, findOrphan, findStuckObject, groupSiblings, isNameConflictInSpec, type Siblings } from './findings/settled-checks.js';
+import {
+  findDuplicate,
+  findOrphan,
+  findStuckObject,
+  groupSiblings,
+  isNameConflictInSpec,
+  type Siblings,
+} from './findings/settled-checks.js';
 import { DAY_MS, describeDuration, MINUTE_MS } from './plan/plan.js';
 import type { ExtensionProcesses } from './process/extension-processes.js';
 import { inScope, type UserScope } from './process/user-scope.js';
@@ -46,7 +53,11 @@ export class Settler {
     processes.faults.disarm();
     if (processes.resume()) await this.waitUntilQuiet();
     let finding = await this.#check(withoutFaults);
-    for (let [round, idleRounds] = [0, 0]; finding && round < GRACE.roundsMax && idleRounds < GRACE.roundsMin; round++) {
+    for (
+      let [round, idleRounds] = [0, 0];
+      finding && round < GRACE.roundsMax && idleRounds < GRACE.roundsMin;
+      round++
+    ) {
       const startMs = world.elapsedMs;
       finding = await this.#checkLater(withoutFaults);
       const isWorking = processes.faults.lastCallMs > startMs && !this.#findLastingFailure();

@@ -1,5 +1,12 @@
 import test from 'ava';
-import { correctOperators, createThread, plantedBugs, readCorrectOperator, sourceOf, testSource } from './planted-bugs.js';
+import {
+  correctOperators,
+  createThread,
+  plantedBugs,
+  readCorrectOperator,
+  sourceOf,
+  testSource,
+} from './planted-bugs.js';
 
 const thread = createThread();
 test.after.always(() => thread.close());

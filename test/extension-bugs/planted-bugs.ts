@@ -40,7 +40,11 @@ export const createThread = (limits?: Partial<ThreadLimits>): SimulatorThread =>
   new SimulatorThread(new URL('../../bundle/simulator-worker.js', import.meta.url), limits);
 
 /** Tests an extension whose file has this text. It can import the files of `operators/`. */
-export async function testSource(thread: SimulatorThread, source: string, options: SourceOptions): Promise<SeedResult | undefined> {
+export async function testSource(
+  thread: SimulatorThread,
+  source: string,
+  options: SourceOptions,
+): Promise<SeedResult | undefined> {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-extension-'));
   try {
     cpSync(path.join(root, 'test/extension-bugs/operators'), directory, { recursive: true });
@@ -68,11 +72,14 @@ export async function sweepPlantedBugs(log: (line: string) => void): Promise<voi
     for (const bug of plantedBugs) {
       const found = await testSource(thread, sourceOf(bug, true), { first: 1, count: SEEDS });
       if (found?.finding?.type !== bug.finding)
-        throw new Error(`${bug.name}: expected ${bug.finding}, but found ${JSON.stringify(found?.finding) ?? 'nothing'}`);
+        throw new Error(
+          `${bug.name}: expected ${bug.finding}, but found ${JSON.stringify(found?.finding) ?? 'nothing'}`,
+        );
       log(`${bug.name}: ${bug.finding} at seed ${found.seed}, steps after shrinking: ${found.steps}`);
       log(await sweepCorrect(thread, `${bug.name} without the bug`, sourceOf(bug, false), SEEDS));
     }
-    for (const name of correctOperators) log(await sweepCorrect(thread, name, readCorrectOperator(name), REALISTIC_SEEDS));
+    for (const name of correctOperators)
+      log(await sweepCorrect(thread, name, readCorrectOperator(name), REALISTIC_SEEDS));
   } finally {
     await thread.close();
   }

@@ -20,14 +20,16 @@ const ADVICE: Readonly<Record<FindingType, string>> = {
   'stale-delete':
     "Put the owner's UID into the name, or make the object a child and leave its deletion to the cluster.",
   'missed-change': 'Keep no state in variables, and list what the result depends on in owns or reads.',
-  error: 'If the extension needs other objects or valid settings, add test.objects or test.samples.\nIf the object itself is invalid, reject it in the schema, with bounds, a pattern or rules such as self == oldSelf.',
+  error:
+    'If the extension needs other objects or valid settings, add test.objects or test.samples.\nIf the object itself is invalid, reject it in the schema, with bounds, a pattern or rules such as self == oldSelf.',
   'failed-check': 'test.check still threw after the faults had ended and at least 15 more minutes had passed.',
   'wrong-verdict': 'The rule sees only the operations, namespaces and labels that its definition selects.',
   'repeated-change': 'The API server may call mutate more than once. Skip what is already there.',
   crash: 'Await every promise, catch errors in callbacks, throw instead of exiting, and bound what you keep in memory.',
   hang: 'To wait for something, return requeueAfter. Move real I/O behind external, and add test.fake.',
   'real-io': 'Move the call behind external, and add test.fake.',
-  nondeterminism: "Look for process.hrtime, and state in files, globalThis or a package. If the extension generates keys, add 'nondeterminism' to test.allow.",
+  nondeterminism:
+    "Look for process.hrtime, and state in files, globalThis or a package. If the extension generates keys, add 'nondeterminism' to test.allow.",
 };
 
 export function formatFailure({ seed, finding, story }: SeedResult, isComplete: boolean): string {

@@ -35,6 +35,6 @@ function repeat(text: string, quantifier: string, random: SeededRandom): string 
 function generateCharacter(token: string, random: SeededRandom): string {
   if (token.length === 1 && token !== '.') return token;
   const atom = new RegExp(token, /\\[pP]/.test(token) ? 'u' : '');
-  const allowed = CHARACTERS.map((group) => group.split('').filter((character) => atom.test(character)));
-  return random.pick(allowed.find(({ length }) => length > 0) ?? ['']);
+  const group = CHARACTERS.find((characters) => atom.test(characters)) ?? '';
+  return random.pick(group.split('').filter((character) => atom.test(character))) ?? '';
 }

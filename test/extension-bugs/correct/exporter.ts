@@ -17,7 +17,8 @@ export default operator(Export, {
     if (get(ConfigMap, inPublic(`${namespace}.${name}`))?.data?.['text'] !== text)
       await client.apply(ConfigMap.of(`${namespace}.${name}`, { metadata, data: { text } }));
   },
-  finalize: ({ metadata: { name, namespace } }, { client }) => client.delete(ConfigMap, inPublic(`${namespace}.${name}`)),
+  finalize: ({ metadata: { name, namespace } }, { client }) =>
+    client.delete(ConfigMap, inPublic(`${namespace}.${name}`)),
   test: {
     objects: [Namespace.of('public', {}), index],
     check({ list }) {

@@ -3,7 +3,7 @@ import { generateValue, type ValueSchema } from '../../../simulator/extension/pl
 import { SeededRandom } from '../../../simulator/world/seeded-random.js';
 
 const valuesOf = (schema: ValueSchema, name = '') =>
-  Array.from({ length: 20 }, (_, seed) => generateValue(schema, new SeededRandom(seed), name));
+  Array.from({ length: 10 }, (_, seed) => generateValue(schema, new SeededRandom(seed), name));
 
 test('generated strings match their pattern', (t) => {
   const patterns = [

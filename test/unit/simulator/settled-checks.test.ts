@@ -10,7 +10,8 @@ const deleted = (finalizer: string) =>
   }) as KubeObject;
 
 test("a child is not stuck if only Kubernetes' own finalizer keeps it", (t) => {
-  const find = (finalizer: string) => findStuckObject([], [{ object: deleted(finalizer) } as Creation], () => undefined);
+  const find = (finalizer: string) =>
+    findStuckObject([], [{ object: deleted(finalizer) } as Creation], () => undefined);
   t.is(find('kubernetes.io/pvc-protection'), undefined);
   t.is(find('example.test/cleanup')?.type, 'stuck-finalizer');
 });
