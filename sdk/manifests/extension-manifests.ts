@@ -54,18 +54,19 @@ function roleManifests(name: string, namespace: string | undefined, permissions:
   ];
 }
 
+function metadataOf(extension: Extension): ExtensionObject['metadata'] {
+  const metadata = { name: extension.name, namespace: EXTENSION_NAMESPACE };
+  if (extension.type !== 'operator') return metadata;
+  const kind = JSON.stringify(extension.kind, ['apiVersion', 'kind', 'plural', 'namespaced']);
+  return { ...metadata, annotations: { [KIND_ANNOTATION]: kind } };
+}
+
 function ownObjects(extension: Extension): ExtensionObject[] {
   if (extension.type === 'admission') return [];
   const { name } = extension;
-  const lease = { apiVersion: Lease.apiVersion, kind: Lease.kind, metadata: { name, namespace: EXTENSION_NAMESPACE } };
-  if (extension.type === 'operator') {
-    const { kind } = extension;
-    const annotations = { [KIND_ANNOTATION]: JSON.stringify(kind, ['apiVersion', 'kind', 'plural', 'namespaced']) };
-    return [
-      ...(isResource(kind) ? [crdManifest(kind)] : []),
-      { ...lease, metadata: { ...lease.metadata, annotations } },
-    ];
-  }
+  const lease = { apiVersion: Lease.apiVersion, kind: Lease.kind, metadata: metadataOf(extension) };
+  if (extension.type === 'operator')
+    return [...(isResource(extension.kind) ? [crdManifest(extension.kind)] : []), lease];
   const spec = {
     weight: extension.weight ?? 1,
     podSelector: extension.pods ?? {},
@@ -87,7 +88,7 @@ export function accessManifests(extension: Extension): ExtensionObject[] {
   return [
     ...definitionManifests(extension),
     ...labelled(name, [
-      { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace: EXTENSION_NAMESPACE } },
+      { apiVersion: 'v1', kind: 'ServiceAccount', metadata: metadataOf(extension) },
       ...[...byNamespace].flatMap(([namespace, permissions]) => roleManifests(name, namespace, permissions)),
     ]),
   ];

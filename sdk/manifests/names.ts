@@ -11,8 +11,10 @@ export const EXTENSION_LABEL = 'troupe.dev/extension';
 /** On an operator's children. The value is its name. */
 export const CHILD_LABEL = 'troupe.dev/managed-by';
 
-/** On an operator's Lease: its kind as JSON, by which `remove` finds its finalizers. */
+/** On an operator's Lease and service account: its kind as JSON, by which `remove` finds its finalizers. */
 export const KIND_ANNOTATION = 'troupe.dev/operator-kind';
+/** On an extension's Deployment: the flags that it was deployed with, as JSON. */
+export const SETTINGS_ANNOTATION = 'troupe.dev/deploy-settings';
 
 export const finalizerOf = (name: string): string => `extensions.troupe.dev/${name}`;
 /** Holds the timers of an object whose status belongs to another controller. */

@@ -40,8 +40,9 @@ function operatorPermissions(operator: Operator): Permission[] {
   return [
     // `patch` also removes the finalizer of an earlier version that had `finalize`.
     ...on(kind, [...WATCH, 'patch', ...(operator.deletes ? ['delete'] : [])]),
-    // Deleting a namespace deletes its Roles, and the finalizers in it must still be removed.
-    ...(operator.finalize && operator.namespaces ? [permit({ kind }, [...WATCH, 'patch'])] : []),
+    // Deleting a namespace deletes its Roles, and the finalizers in it must still be removed. For a kind such as Secret,
+    // that would be too much to grant.
+    ...(operator.finalize && operator.namespaces && isResource(kind) ? [permit({ kind }, [...WATCH, 'patch'])] : []),
     ...(isResource(kind) ? on(kind, ['update'], '/status') : []),
     // Some clusters require this for owner references that block deletion.
     ...(owns.length + writes.length > 0 ? on(kind, ['update'], '/finalizers') : []),

@@ -3,6 +3,7 @@ import { validateLabelSelector } from '../../schemas/meta/label-selector.js';
 import { dns1035Label, dns1123Label } from '../../schemas/meta/names.js';
 import { scoringLimits } from '../../schemas/scheduling/scoring-policy.js';
 import type { Admission } from '../definitions/admission.js';
+import { Node } from '../definitions/built-in-kinds.js';
 import type { Selector, Source } from '../definitions/context.js';
 import type { Extension } from '../definitions/extension.js';
 import type { Kind } from '../definitions/kind.js';
@@ -11,7 +12,7 @@ import type { Resource } from '../definitions/resource.js';
 import type { Scoring } from '../definitions/scoring.js';
 import { ADDED_STATUS_FIELDS, crdManifest, propertiesOf } from './crd-manifest.js';
 import { rejectUnknownFields, validSecondsOf } from './field-checks.js';
-import { isResource } from './names.js';
+import { groupOf, isResource, isSameKind } from './names.js';
 import { EXEMPT_NAMESPACES, operationsOf } from './webhook-manifests.js';
 
 /** Leaves room for the prefixes and suffixes of the names and labels that are derived from it. */
@@ -33,7 +34,11 @@ function ensure(condition: unknown, message: string): asserts condition {
 export function validateName(name: unknown): void {
   ensure(
     typeof name === 'string' && name.length <= NAME_LENGTH_MAX && dns1035Label(name).length === 0,
-    `the name ${JSON.stringify(name)} is invalid: use at most ${NAME_LENGTH_MAX} lower-case letters, digits and hyphens, starting with a letter`,
+    `the name ${JSON.stringify(name)} is invalid: use at most ${NAME_LENGTH_MAX} lower-case letters, digits and hyphens, starting with a letter and not ending with a hyphen`,
+  );
+  ensure(
+    name !== 'default',
+    'the name "default" is reserved, because every namespace has a service account of that name',
   );
 }
 
@@ -99,6 +104,15 @@ function validateAdmission(rule: Admission): void {
   const exempt = rule.namespaces?.find((name) => EXEMPT_NAMESPACES.includes(name));
   ensure(!exempt, `an admission rule cannot apply in the namespace ${exempt}`);
   validateSelector(rule.selector, 'selector');
+  ensure(
+    groupOf(rule.kind) !== 'admissionregistration.k8s.io',
+    `the API server calls no webhook for a ${rule.kind.kind}`,
+  );
+  const blocksNodes = isSameKind(rule.kind, Node) && rule.failurePolicy === 'Fail' && !rule.selector;
+  ensure(
+    !blocksNodes || operations.every((one) => one === 'DELETE'),
+    "while this rule is down, no node could join or become ready to run it: use failurePolicy 'Ignore', or a selector",
+  );
 }
 
 function validateScoring(policy: Scoring): void {

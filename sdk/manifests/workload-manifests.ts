@@ -3,11 +3,22 @@ import { hash } from 'node:crypto';
 import type { IContainer, IPodSpec } from '../../schemas/api/core-v1.js';
 import type { Extension } from '../definitions/extension.js';
 import { type ExtensionObject, labelled } from './extension-manifests.js';
-import { EXTENSION_LABEL, EXTENSION_NAMESPACE } from './names.js';
+import { EXTENSION_LABEL, EXTENSION_NAMESPACE, SETTINGS_ANNOTATION } from './names.js';
 
 export const podLayout = { code: '/extension', tls: '/tls', healthPort: 8080, webhookPort: 8443 } as const;
 /** The user `nonroot` of distroless images. */
 const USER = 65_532;
+
+/** What each pod requests, and so the least that its limits can be. */
+export const REQUESTS = { cpu: '10m', memory: '64Mi' } as const;
+
+/** What the user has chosen. The rest has defaults. */
+export interface PodSettings {
+  readonly image?: string | undefined;
+  readonly replicas?: number | undefined;
+  readonly memory?: string | undefined;
+  readonly cpu?: string | undefined;
+}
 
 export interface Workload {
   /** The text of each file, by its path in the pod's volume. */
@@ -17,9 +28,7 @@ export interface Workload {
   readonly image: string;
   /** The host name of the only node that has the image. */
   readonly onlyOn?: string | undefined;
-  readonly replicas?: number | undefined;
-  readonly memory: string;
-  readonly cpu: string;
+  readonly settings: PodSettings;
   /** The data of an admission rule's TLS Secret. */
   readonly tls?: Readonly<Record<string, string>> | undefined;
 }
@@ -29,7 +38,8 @@ export const tlsSecretNameOf = (name: string): string => `${name}.tls`;
 
 const digestOf = (value: unknown): string => hash('sha256', JSON.stringify(value)).slice(0, 10);
 
-function containerOf(name: string, { command, image, onlyOn, memory, cpu, tls }: Workload): IContainer {
+function containerOf(name: string, { command, image, onlyOn, settings, tls }: Workload): IContainer {
+  const { cpu = '500m', memory = '256Mi' } = settings;
   const probe = (path: string, periodSeconds: number, failureThreshold: number) => ({
     httpGet: { path, port: podLayout.healthPort },
     periodSeconds,
@@ -42,8 +52,9 @@ function containerOf(name: string, { command, image, onlyOn, memory, cpu, tls }:
     ...(onlyOn && { imagePullPolicy: 'Never' }),
     command: ['node', ...command.map((file) => `${podLayout.code}/${file}`)],
     envFrom: [{ secretRef: { name, optional: true } }],
-    resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { cpu, memory } },
-    startupProbe: probe('/livez', 1, 120),
+    resources: { requests: REQUESTS, limits: { cpu, memory } },
+    // Each failure takes the timeout, so a longer one would let code that loops from its start run for many minutes.
+    startupProbe: { ...probe('/livez', 1, 120), timeoutSeconds: 1 },
     livenessProbe: probe('/livez', 5, 4),
     readinessProbe: probe('/readyz', 2, 3),
     terminationMessagePolicy: 'FallbackToLogsOnError',
@@ -86,9 +97,10 @@ function podSpecOf(name: string, workload: Workload, codeName: string): IPodSpec
 
 /** The ConfigMap is named after its content, so a pod of the previous version keeps its own code during a rollout. */
 export function workloadManifests({ name, type }: Extension, workload: Workload): ExtensionObject[] {
-  const { files, tls, replicas = type === 'admission' ? 2 : 1 } = workload;
-  const head = (kind: string, objectName = name, apiVersion = 'v1') => ({
-    apiVersion,
+  const { files, tls, settings } = workload;
+  const { replicas = type === 'admission' ? 2 : 1 } = settings;
+  const head = (kind: string, objectName = name) => ({
+    apiVersion: 'v1',
     kind,
     metadata: { name: objectName, namespace: EXTENSION_NAMESPACE },
   });
@@ -108,7 +120,13 @@ export function workloadManifests({ name, type }: Extension, workload: Workload)
     { ...head('ConfigMap', codeName), immutable: true, data },
     ...(tls ? webhookParts : []),
     {
-      ...head('Deployment', name, 'apps/v1'),
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: {
+        name,
+        namespace: EXTENSION_NAMESPACE,
+        annotations: { [SETTINGS_ANNOTATION]: JSON.stringify(settings) },
+      },
       // Earlier revisions could not start, because their ConfigMaps are deleted.
       spec: { replicas, revisionHistoryLimit: 0, strategy, selector: { matchLabels: labels }, template },
     },

@@ -122,7 +122,7 @@ check('printed manifests can be applied, and deploy refuses a cluster without re
   t.regex(await project.fails('troupe extension deploy preview.ts --yes'), /no node that runs real containers/);
 });
 
-check("remove leaves no finalizer behind, and one extension cannot take another's CRD", async (t, stage) => {
+check('remove leaves no finalizer behind', async (t, stage) => {
   const project = new Project(t, stage.kubeconfig);
   project.write('preview.ts', exampleText('preview').replace('deletes: true,', 'deletes: true, finalize() {},'));
   const running = project.start('troupe extension run preview.ts');
@@ -130,10 +130,7 @@ check("remove leaves no finalizer behind, and one extension cannot take another'
   await stage.create(Preview, Preview.of('shop', { spec: { image: 'nginx:1.29' } }));
   await stage.until(Preview, 'shop', ({ metadata }) => metadata.finalizers);
   await running.stop();
-  t.regex(
-    await project.fails('troupe extension new other; troupe extension run other.ts'),
-    /belongs to the extension preview/,
-  );
+  t.regex(await project.fails('troupe extension remove preview.ts'), /is a file/);
   t.regex(await project.fails('troupe extension remove preview'), /could never be deleted without preview/);
   await project.ok('troupe extension remove preview --force');
   t.falsy((await stage.get(Preview, 'shop'))!.metadata.finalizers?.length);

@@ -10,6 +10,7 @@ import { exampleText, installedProject, Project, TUTORIAL } from './project.js';
 /** Stands in for the tutorial's image, because no registry is reachable. */
 const IMAGE = 'nginx:1.29';
 const OWN = '-n troupe-extensions';
+const NEEDS_TOKEN = "if (process.env.KUBERNETES_SERVICE_HOST && !process.env.TOKEN) throw new Error('no TOKEN');";
 let troupe: TroupeProcess;
 
 function check(title: string, body: (t: ExecutionContext, project: Project) => Promise<void>): void {
@@ -31,7 +32,7 @@ const untilPrinted = (line: string, pattern: RegExp) =>
   until(
     () => troupe.kubectl.run(line),
     ({ stdout, stderr }) => pattern.test(stdout + stderr),
-    60_000,
+    150_000, // The startup probe allows two minutes.
   );
 const createUnowned = `create deployment unowned --image=${IMAGE} --dry-run=server`;
 
@@ -52,35 +53,49 @@ check(
   },
 );
 
-check(
-  'an update with several files replaces the code, and a broken update leaves the old pod running',
-  async (t, project) => {
-    project.write('lib/scheme.ts', "export enum Scheme { Secure = 'https' }");
-    const text = `import { Scheme } from './lib/scheme.js';\n${exampleText('preview').replace('`http:', '`${Scheme.Secure}:')}`;
-    await deploy(project, 'preview', text);
-    await untilPrinted('get preview shop', /https:\/\/shop/);
-    t.is((await troupe.kubectl.get(`configmaps ${OWN} -l troupe.dev/extension=preview`)).items.length, 1);
-    const broken = `${text}\nif (process.env.KUBERNETES_SERVICE_HOST) throw new Error('no TOKEN');`;
-    await t.throwsAsync(deploy(project, 'preview', broken), { message: /does not start: .*no TOKEN/ });
-    t.is((await troupe.kubectl.get(`deployment preview ${OWN}`)).status.availableReplicas, 1);
-    await deploy(project, 'preview');
-  },
-);
+check('an update with several files replaces the code, and a broken update is undone', async (t, project) => {
+  project.write('lib/scheme.ts', "export enum Scheme { Secure = 'https' }");
+  const text = `import { Scheme } from './lib/scheme.js';\n${exampleText('preview').replace('`http:', '`${Scheme.Secure}:')}`;
+  await deploy(project, 'preview', text, '--memory 300Mi');
+  await untilPrinted('get preview shop', /https:\/\/shop/);
+  const state = async () => ({
+    parts: await troupe.kubectl.ok(`get configmaps ${OWN} -l troupe.dev/extension=preview -o name`),
+    rules: await troupe.kubectl.ok('get clusterrole troupe-extension-preview -o jsonpath={.rules}'),
+    template: (await troupe.kubectl.get(`deployment preview ${OWN}`)).spec.template,
+  });
+  const before = await state();
+  t.regex(before.parts, /^\S+\n$/);
+  const broken = `${text.replace('deletes: true,', '')}\n${NEEDS_TOKEN}`;
+  await t.throwsAsync(deploy(project, 'preview', broken), { message: /does not start: .*no TOKEN/ });
+  t.deepEqual(await state(), before);
+  await untilPrinted(`get pods ${OWN} --no-headers`, /^preview-\S+ +1\/1 +Running +0 .*\n$/);
+  const lossy = exampleText('preview').replace(/^ +port: s\..*\n/m, '');
+  await t.throwsAsync(deploy(project, 'preview', lossy), { message: /would lose the field spec\.port: .*--force/ });
+  await deploy(project, 'preview');
+  t.is((await state()).template.spec.containers[0].resources.limits.memory, '300Mi');
+});
 
-check('the scoring example publishes points from its pod', async (t, project) => {
+check('the scoring example starts once it has its Secret, and the scheduler counts its points', async (t, project) => {
   await troupe.kubectl.ok('label nodes --all topology.kubernetes.io/zone=north');
   await troupe.kubectl.ok('create configmap power-prices --from-literal=north=10');
-  await deploy(project, 'cheap-power');
+  const text = `${exampleText('cheap-power')}\n${NEEDS_TOKEN}`;
+  await t.throwsAsync(deploy(project, 'cheap-power', text), { message: /no TOKEN/ });
+  await troupe.kubectl.ok(`create secret generic cheap-power ${OWN} --from-literal=TOKEN=a`);
+  await deploy(project, 'cheap-power', text);
   await untilPrinted('get scoringpolicy cheap-power -o jsonpath={.status.nodes}', /:90}/);
+  await troupe.kubectl.ok(`run batch --image=${IMAGE} --labels=class=batch`);
+  await project.until('troupe explain-placement batch', /ScoringPolicy\/cheap-power×2/);
   const raise = `patch scoringpolicy cheap-power --type=merge -p {"spec":{"weight":10}}`;
   t.regex(await troupe.kubectl.fails(`${raise} --as system:serviceaccount:troupe-extensions:cheap-power`), /Forbidden/);
 });
 
 check('extensions that loop, crash or publish nonsense harm neither scheduling nor the others', async (t, project) => {
   const policy = (name: string, score: string) =>
-    `import { scoring } from 'troupe/sdk'; export default scoring({ name: '${name}', weight: 10, score() { ${score} } });`;
+    `import { Namespace, scoring } from 'troupe/sdk';
+    export default scoring({ name: '${name}', weight: 10, validFor: { seconds: 15 }, reads: [Namespace],
+      score(node, { get }) { ${score} } });`;
   const bad = {
-    loops: policy('loops', 'for (;;);'),
+    loops: policy('loops', "while (get(Namespace, 'loop-now')); return 100;"),
     crashes: policy('crashes', 'for (const kept = []; ; ) kept.push(Buffer.alloc(1e7, 1));'),
     nonsense: policy('nonsense', 'return -1e99;'),
     writes: `import { Namespace, operator } from 'troupe/sdk';
@@ -91,15 +106,23 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
   };
   // `deploy` itself would wait for pods that never become ready.
   const [{ image }] = (await troupe.kubectl.get(`deployment preview ${OWN}`)).spec.template.spec.containers;
+  t.teardown(async () => {
+    for (const name of [...Object.keys(bad), 'cheap-power']) await project.ok(`troupe extension remove ${name}`);
+  });
   for (const [name, text] of Object.entries(bad))
     await project.ok(
       `troupe extension deploy '${project.write(`${name}.ts`, text)}' --print --image ${image} > all.yaml; troupe k apply -f all.yaml`,
     );
+  await untilPrinted('get scoringpolicy loops -o jsonpath={.status.nodes}', /:100}/);
+  await troupe.kubectl.ok('create namespace loop-now');
   const lastStop = (name: string) => `get pods ${OWN} -l troupe.dev/extension=${name} -o jsonpath={..lastState}`;
   await untilPrinted(lastStop('crashes'), /OOMKilled/);
   await untilPrinted(`get events ${OWN}`, /pod\/loops-.*failed (liveness|startup) probe/);
   await untilPrinted(`logs ${OWN} deployment/nonsense`, /not a number from 0 to 100/);
   await untilPrinted('get namespace default -o jsonpath={.metadata.annotations}', /"at"/);
+  const explained = await project.until('troupe explain-placement batch', /loops \(expired, counts as 0\)/);
+  t.regex(explained, /ScoringPolicy\/cheap-power×2/);
+  t.notRegex(explained, /ScoringPolicy\/loops/);
   t.deepEqual((await troupe.kubectl.get('scoringpolicy nonsense')).status?.nodes ?? {}, {});
 
   await troupe.kubectl.apply({
@@ -111,7 +134,6 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
   await untilPrinted('get preview later', /^later +true/m);
   await troupe.kubectl.ok('patch configmap power-prices -p {"data":{"north":"30"}}');
   await untilPrinted('get scoringpolicy cheap-power -o jsonpath={.status.nodes}', /:70}/);
-  for (const name of [...Object.keys(bad), 'cheap-power']) await project.ok(`troupe extension remove ${name}`);
 });
 
 check("removing the operator with --purge deletes its objects' children", async (t, project) => {
@@ -137,3 +159,23 @@ check(
     await untilPrinted(createUnowned, /created/);
   },
 );
+
+check('a rule that the API server cannot reach is not registered', async (t, project) => {
+  const rule = exampleText('require-owner');
+  const listensElsewhere = `import { Server } from 'node:https';
+    if (process.env.KUBERNETES_SERVICE_HOST) {
+      const { listen } = Server.prototype;
+      Server.prototype.listen = function () { return listen.call(this, 0); };
+    }`;
+  await t.throwsAsync(deploy(project, 'require-owner', `${rule}\n${listensElsewhere}`, '--replicas 1'), {
+    message: /cannot reach port 8443/,
+  });
+  await troupe.kubectl.ok(createUnowned);
+});
+
+check("deleting the extensions' namespace also deletes a rule's webhooks", async (t, project) => {
+  await deploy(project, 'require-owner');
+  await untilPrinted(createUnowned, /name an owner/);
+  await troupe.kubectl.ok('delete namespace troupe-extensions --wait=false');
+  t.regex((await untilPrinted(createUnowned, /created/)).stdout, /created/);
+});

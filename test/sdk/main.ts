@@ -10,7 +10,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { Progress } from '../../server/process/progress.js';
 import { sweepPlantedBugs } from '../extension-bugs/planted-bugs.js';
-import { findKubernetes } from '../federation-lab/kubernetes/programs.js';
+import { findApiServer } from '../federation-lab/kubernetes/programs.js';
 import { root } from '../harness/source-rules.js';
 
 const PARTS = ['bugs', 'troupe', 'kubernetes'];
@@ -42,12 +42,10 @@ async function check(parts: readonly string[]): Promise<void> {
   if (parts.includes('troupe')) runTests(['test/sdk/package.test.ts', 'test/sdk/deployed.test.ts'], env);
   if (!parts.includes('kubernetes')) return;
   // KUBEBUILDER_ASSETS is envtest's directory with etcd and kube-apiserver.
-  const hasGo = spawnSync('go', ['version']).status === 0;
-  const programs =
-    process.env['KUBEBUILDER_ASSETS'] ?? (hasGo ? (await findKubernetes('go', progress))?.path : undefined);
-  if (programs)
-    runTests(['test/sdk/operator.test.ts', 'test/sdk/commands.test.ts'], { ...env, TROUPE_TEST_KUBERNETES: programs });
-  else progress.print('Skipping kube-apiserver, because it cannot be built here and KUBEBUILDER_ASSETS is not set.');
+  const programs = process.env['KUBEBUILDER_ASSETS'] ?? (await findApiServer(progress));
+  const files = ['operator', 'commands', 'updates'].map((name) => `test/sdk/${name}.test.ts`);
+  if (programs) runTests(files, { ...env, TROUPE_TEST_KUBERNETES: programs });
+  else progress.print('Skipping kube-apiserver. It needs KUBEBUILDER_ASSETS, or Debian with micromamba or Go.');
 }
 
 await check(process.argv.length > 2 ? process.argv.slice(2) : PARTS).catch((error: Error) => {

@@ -115,7 +115,6 @@ if (installedProject) {
     test.serial(`${name} passes troupe extension test`, async (t) => {
       const project = new Project(t);
       project.write(`${name}.ts`, exampleText(name));
-      t.log(await project.ok(`troupe extension test ${name}.ts`));
-      t.pass();
+      t.regex(await project.ok(`troupe extension test ${name}.ts`), /^Passed: 100 seeds/m);
     });
 }

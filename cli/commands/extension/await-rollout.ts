@@ -1,44 +1,108 @@
 /** Waits for an extension's pods, and explains why they do not start. */
+import { text as readText } from 'node:stream/consumers';
+import { StatusError } from '../../../schemas/errors.js';
 import { type Deployment as DeploymentObject, keyOf, type Pod as PodObject } from '../../../schemas/meta/object.js';
-import { Deployment, Pod } from '../../../sdk/definitions/built-in-kinds.js';
+import { Deployment, Pod, Service } from '../../../sdk/definitions/built-in-kinds.js';
 import { EXTENSION_LABEL, EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';
+import { podLayout } from '../../../sdk/manifests/workload-manifests.js';
+import { collectionPath } from '../../../sdk/runner/object-api.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { printable } from '../../output/printable.js';
 import { type ExtensionCluster, waitUntil } from './extension-cluster.js';
 
-const HOPELESS = /^(CrashLoopBackOff|ImagePullBackOff|ErrImageNeverPull|InvalidImageName|CreateContainerConfigError)$/;
+const BAD_IMAGE = /^(ImagePullBackOff|ErrImageNeverPull|InvalidImageName)$/;
+const BAD_CONTAINER = /^(CrashLoopBackOff|CreateContainerConfigError)$/;
+/** How often the log of a pod that runs but is not ready is shown. */
+const LOG_EVERY_MS = 15_000;
+const REACH_MS = 30_000;
+const PROBE_MS = 10_000;
+
+interface Problem {
+  readonly text: string;
+  /** Whether waiting will not help. */
+  readonly isFinal: boolean;
+}
 
 const templateOf = ({ spec }: { readonly spec?: Pick<PodObject['spec'], 'volumes' | 'containers'> }) => {
   const { image, resources } = spec?.containers[0] ?? {};
   return JSON.stringify([spec?.volumes?.[0]?.configMap?.name, image, resources?.limits]);
 };
 
-function problemOf({ status }: PodObject): { readonly reason: string; readonly text: string } | undefined {
+function hintFor(reason: string, detail: string): string {
+  if (BAD_IMAGE.test(reason)) return '. Pass --image with an image of Node.js 24 that the nodes have or can pull';
+  return detail === 'OOMKilled' ? '. Raise --memory' : '';
+}
+
+function problemOf({ status }: PodObject): Problem | undefined {
   const { state, lastState } = status?.containerStatuses?.[0] ?? {};
   const unscheduled = status?.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');
-  const { reason = '', message } = state?.waiting ?? unscheduled ?? {};
-  const detail = lastState?.terminated?.message?.trim().split('\n').at(-1) ?? lastState?.terminated?.reason ?? message;
-  return detail ? { reason, text: printable(`${reason}: ${detail}`) } : undefined;
+  const { reason, message } = state?.waiting ?? unscheduled ?? {};
+  const { reason: cause, message: log } = lastState?.terminated ?? {};
+  const detail = cause === 'OOMKilled' ? cause : log?.trim().split('\n').at(-1) || cause || message;
+  if (!reason || !detail) return undefined;
+  const isFinal = BAD_IMAGE.test(reason) || BAD_CONTAINER.test(reason);
+  return { isFinal, text: printable(`${reason}: ${detail}${hintFor(reason, detail)}`) };
+}
+
+async function lastLogLine({ requests }: ExtensionCluster, { metadata }: PodObject): Promise<string | undefined> {
+  const path = `${collectionPath(Pod, EXTENSION_NAMESPACE)}/${metadata.name}/log?tailLines=1&limitBytes=1000`;
+  const line = await requests.open('GET', path, { silenceMs: PROBE_MS }).then(readText, () => '');
+  return printable(line.trim().replace(/^time=\S+ /, '')) || undefined;
+}
+
+/** Only the pods of the current version: the previous one may be crashing, and this one be the fix. */
+async function readRollout(cluster: ExtensionCluster, name: string) {
+  const deployment = await cluster.objects.get(Deployment, keyOf(EXTENSION_NAMESPACE, name));
+  if (!deployment) throw new Error(`the Deployment ${name} was deleted`);
+  const { metadata, spec, status = {} } = deployment as DeploymentObject;
+  const counts = [status.replicas, status.updatedReplicas, status.availableReplicas];
+  const pods = await cluster.list(Pod, { namespace: EXTENSION_NAMESPACE, labels: `${EXTENSION_LABEL}=${name}` });
+  return {
+    isDone: status.observedGeneration === metadata.generation && counts.every((count) => count === spec.replicas),
+    failure: status.conditions?.find(({ type }) => type === 'ReplicaFailure')?.message,
+    pods: (pods as PodObject[]).filter(
+      (pod) => !pod.metadata.deletionTimestamp && templateOf(pod) === templateOf(spec.template),
+    ),
+  };
 }
 
 export async function awaitRollout(cluster: ExtensionCluster, name: string, timeoutMs: number, progress: Progress) {
-  let reported = '';
+  // An earlier deploy's pod is backing off, although the cause, such as a missing Secret, may be fixed by now.
+  for (const pod of (await readRollout(cluster, name)).pods)
+    if (problemOf(pod)?.isFinal) await cluster.objects.delete(Pod, keyOf(EXTENSION_NAMESPACE, pod.metadata.name));
+  let [reported, logAtMs] = ['', performance.now() + LOG_EVERY_MS];
   await waitUntil(`the pods of ${name}`, timeoutMs, async () => {
-    const deployment = (await cluster.objects.get(Deployment, keyOf(EXTENSION_NAMESPACE, name))) as
-      | DeploymentObject
-      | undefined;
-    if (!deployment) throw new Error(`the Deployment ${name} was deleted`);
-    const { metadata, spec, status = {} } = deployment;
-    const counts = [status.replicas, status.updatedReplicas, status.availableReplicas];
-    if (status.observedGeneration === metadata.generation && counts.every((count) => count === spec.replicas))
-      return true;
-    const pods = await cluster.list(Pod, { namespace: EXTENSION_NAMESPACE, labels: `${EXTENSION_LABEL}=${name}` });
-    // The previous version may be crashing, and this one be the fix.
-    const current = (pods as PodObject[]).filter((pod) => templateOf(pod) === templateOf(spec.template));
-    const problem = current.map(problemOf).find(Boolean);
-    if (problem && HOPELESS.test(problem.reason)) throw new Error(`the pod of ${name} does not start: ${problem.text}`);
-    const text = problem?.text ?? status.conditions?.find(({ type }) => type === 'ReplicaFailure')?.message;
+    const { isDone, failure, pods } = await readRollout(cluster, name);
+    if (isDone) return true;
+    const problem = pods.map(problemOf).find(Boolean);
+    if (problem?.isFinal) throw new Error(`the pod of ${name} does not start: ${problem.text}`);
+    let text = problem?.text ?? failure;
+    const unready = pods.find(({ status }) => status?.containerStatuses?.[0]?.ready === false);
+    if (!text && unready && performance.now() > logAtMs) {
+      logAtMs = performance.now() + LOG_EVERY_MS;
+      text = await lastLogLine(cluster, unready);
+    }
     if (text && text !== reported) progress.print(`  ${(reported = text)}`);
     return false;
+  });
+}
+
+/** A firewall often lets the API server reach only a few ports. The webhook would then fail every write that it matches. */
+export async function awaitReachable({ requests }: ExtensionCluster, name: string): Promise<void> {
+  const path = `${collectionPath(Service, EXTENSION_NAMESPACE)}/https:${name}:443/proxy/`;
+  let cause = '';
+  const isReached = () =>
+    requests.json('GET', path, { silenceMs: PROBE_MS }).then(
+      () => true,
+      (error: Error) => {
+        cause = error.message;
+        // The pod answers 400. With 403, this user may not use the proxy, so nothing can be checked.
+        return error instanceof StatusError && error.code < 500;
+      },
+    );
+  await waitUntil(name, REACH_MS, isReached).catch(() => {
+    throw new Error(
+      `the API server cannot reach port ${podLayout.webhookPort} of the pods of ${name} (${printable(cause)}): check firewalls and NetworkPolicies`,
+    );
   });
 }

@@ -1,32 +1,44 @@
 /** `troupe extension deploy`. */
+import { Console } from 'node:console';
 import { stringify } from 'yaml';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { keyOf, type Node as NodeObject } from '../../../schemas/meta/object.js';
-import { isQuantity } from '../../../schemas/meta/quantity.js';
-import { Node, Secret } from '../../../sdk/definitions/built-in-kinds.js';
+import { Deployment, Namespace, Node, Secret } from '../../../sdk/definitions/built-in-kinds.js';
 import type { Extension } from '../../../sdk/definitions/extension.js';
-import { accessManifests } from '../../../sdk/manifests/extension-manifests.js';
+import { accessManifests, type ExtensionObject } from '../../../sdk/manifests/extension-manifests.js';
 import { EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';
 import { webhookManifests } from '../../../sdk/manifests/webhook-manifests.js';
-import { tlsSecretNameOf, type Workload, workloadManifests } from '../../../sdk/manifests/workload-manifests.js';
+import {
+  type PodSettings,
+  tlsSecretNameOf,
+  type Workload,
+  workloadManifests,
+} from '../../../sdk/manifests/workload-manifests.js';
 import { loadExtension } from '../../../sdk/process/load-extension.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { confirm, isInteractive } from '../../../server/process/prompt.js';
-import { awaitRollout } from './await-rollout.js';
+import { awaitReachable, awaitRollout } from './await-rollout.js';
 import { checkKinds } from './check-kinds.js';
+import { checkUpdate } from './check-update.js';
 import { describeAccess } from './describe-access.js';
 import { ExtensionCluster } from './extension-cluster.js';
-import { chooseImage, publicImage } from './node-image.js';
-import { collectPodFiles } from './pod-files.js';
+import { chooseImage, PUBLIC_IMAGE } from './node-image.js';
+import { collectPodFiles, type PodFiles } from './pod-files.js';
+import { resolveSettings } from './pod-settings.js';
+import { requireConfirmation } from './require-confirmation.js';
 import { isReusable, issueWebhookCertificate, type TlsData } from './webhook-certificate.js';
 
-interface DeployOptions extends ConnectOptions, Pick<Workload, 'replicas' | 'memory' | 'cpu'> {
+/** Client-side apply copies an object into an annotation, and annotations are limited to this. */
+const CLIENT_APPLY_BYTES_MAX = 256 * 1_024;
+
+interface DeployOptions extends ConnectOptions, PodSettings {
   readonly yes?: boolean;
+  readonly force?: boolean;
   readonly print?: boolean;
-  readonly image?: string;
   readonly timeout: number;
 }
+
+const progress = new Progress();
 
 function manifestsOf(extension: Extension, workload: Workload, existing?: Partial<TlsData>) {
   const access = accessManifests(extension);
@@ -38,43 +50,65 @@ function manifestsOf(extension: Extension, workload: Workload, existing?: Partia
   return { first: [...access, ...workloadManifests(extension, { ...workload, tls })], webhooks };
 }
 
-/** Fails closed: without a terminal, only --yes confirms. */
-export async function requireConfirmation(question: string, { yes }: { readonly yes?: boolean }): Promise<void> {
-  if (yes) return;
-  if (!isInteractive()) throw new Error('nothing was changed, because there is no terminal to confirm on: pass --yes');
-  if (!(await confirm(question, false))) throw new Error('nothing was changed');
+/** Deleting the namespace deletes a rule's pods. A webhook that remained would reject the writes that it matches. */
+async function ownedByNamespace(cluster: ExtensionCluster, webhooks: readonly ExtensionObject[]) {
+  const { apiVersion, kind, metadata } = (await cluster.objects.get(Namespace, EXTENSION_NAMESPACE))!;
+  const ownerReferences = [{ apiVersion, kind, name: metadata.name, uid: metadata.uid }];
+  return webhooks.map((webhook) => ({ ...webhook, metadata: { ...webhook.metadata, ownerReferences } }));
 }
 
-async function install(extension: Extension, workload: Workload, options: DeployOptions, progress: Progress) {
+async function install(extension: Extension, code: PodFiles, options: DeployOptions): Promise<void> {
   const [{ name }, cluster] = [extension, await ExtensionCluster.open(options)];
-  const { provide, ...image } = chooseImage((await cluster.list(Node)) as NodeObject[], options);
+  const deployed = await cluster.objects.get(Deployment, keyOf(EXTENSION_NAMESPACE, name));
+  const settings = resolveSettings(options, deployed);
+  const { provide, ...image } = chooseImage((await cluster.list(Node)) as NodeObject[], settings.image, options);
   await checkKinds(cluster, extension);
   const secret = await cluster.objects.get(Secret, keyOf(EXTENSION_NAMESPACE, tlsSecretNameOf(name)));
-  const { first, webhooks } = manifestsOf(extension, { ...workload, ...image }, secret?.['data']);
-  await cluster.check(name, [...first, ...webhooks]);
+  const { first, webhooks } = manifestsOf(extension, { ...code, ...image, settings }, secret?.['data']);
+  const existing = await cluster.claim(name, [...first, ...webhooks]);
+  const harm = await checkUpdate(cluster, extension);
+  if (harm && !options.force) throw new Error(`${harm}: change the schema or the objects, or pass --force`);
+  if (harm) progress.print(`Warning: ${harm}.`);
+  await cluster.dryRun([...first, ...webhooks]);
   await requireConfirmation(`Deploy it to ${(await cluster.endpoint()).url}?`, options);
   await provide?.(progress);
-  await cluster.apply(first);
-  await progress.step(`Waiting for the pods of ${name}`, () => awaitRollout(cluster, name, options.timeout, progress));
+  try {
+    await cluster.apply(first);
+    await progress.step(`Waiting for the pods of ${name}`, async () => {
+      await awaitRollout(cluster, name, options.timeout, progress);
+      if (webhooks.length > 0) await awaitReachable(cluster, name);
+    });
+  } catch (error) {
+    if (deployed?.['status']?.availableReplicas > 0)
+      await progress
+        .step('Restoring the previous version', () => cluster.restore(first, existing))
+        .catch((failure: Error) => progress.print(`The previous version was not restored: ${failure.message}`));
+    else progress.print(`Deploy it again once it is fixed, or run \`${commandLine('extension remove', [name])}\`.`);
+    throw error;
+  }
   // Last, because a webhook without pods would reject the writes that it matches.
-  await cluster.apply(webhooks);
+  await cluster.apply(await ownedByNamespace(cluster, webhooks));
   await cluster.prune(name, [...first, ...webhooks]);
   const logs = commandLine('k', ['logs', '-n', EXTENSION_NAMESPACE, `deployment/${name}`]);
   process.stdout.write(`Deployed ${name}. Its log: ${logs}\n`);
 }
 
-export async function deployExtension(file: string, options: DeployOptions): Promise<void> {
-  const { memory, cpu, replicas, image = publicImage.image } = options;
-  for (const [flag, text] of Object.entries({ memory, cpu }))
-    if (!isQuantity(text)) throw new Error(`--${flag} must be a quantity such as 512Mi or 500m, not ${text}`);
-  if (!/^\S+$/.test(image)) throw new Error('--image must name an image');
-  console.log = console.info = console.error; // What the extension prints while it loads must not get into the manifests.
-  const loaded = await loadExtension(file);
-  const [{ extension }, progress] = [loaded, new Progress()];
-  const workload = { ...(await collectPodFiles(loaded)), image, memory, cpu, replicas };
-  for (const line of describeAccess(extension)) progress.print(line);
-  if (!options.print) return install(extension, workload, options, progress);
+function print(extension: Extension, workload: Workload): void {
   const { first, webhooks } = manifestsOf(extension, workload);
+  if (first.some((object) => Buffer.byteLength(JSON.stringify(object)) > CLIENT_APPLY_BYTES_MAX - 1_024))
+    progress.print('These manifests are too large for client-side apply: use `kubectl apply --server-side`.');
+  if (webhooks.length > 0) progress.print("These manifests contain the webhook's private key.");
   const format = { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 } as const;
   process.stdout.write([...first, ...webhooks].map((object) => `---\n${stringify(object, format)}`).join(''));
+}
+
+export async function deployExtension(file: string, options: DeployOptions): Promise<void> {
+  const settings = resolveSettings(options);
+  // What the extension prints while it loads must not get into the manifests.
+  globalThis.console = new Console(process.stderr);
+  const loaded = await loadExtension(file);
+  const code = await collectPodFiles(loaded);
+  for (const line of describeAccess(loaded.extension)) progress.print(line);
+  if (options.print) print(loaded.extension, { ...code, image: settings.image ?? PUBLIC_IMAGE, settings });
+  else await install(loaded.extension, code, options);
 }

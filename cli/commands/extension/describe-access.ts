@@ -8,14 +8,14 @@ import { columnsOf } from '../../output/table.js';
 const RUNS_PODS = /^(pods|deployments|replicasets|statefulsets|daemonsets|jobs|cronjobs)$/;
 
 function notesOn(permissions: readonly Permission[]): string[] {
-  const has = (resources: RegExp, verb: string) =>
-    permissions.some(({ resource, verbs }) => resources.test(resource) && verbs.includes(verb));
+  const has = (resources: RegExp, ...wanted: readonly string[]) =>
+    permissions.some(({ resource, verbs }) => resources.test(resource) && wanted.some((verb) => verbs.includes(verb)));
   return [
-    ...(has(/^secrets$/, 'list') || has(/^secrets$/, 'get') ? ['It can read Secrets.'] : []),
-    ...(has(RUNS_PODS, 'create')
-      ? ['It can run pods, and so use any Secret or service account in their namespaces.']
+    ...(has(/^secrets$/, 'get', 'list') ? ['It can read Secrets.'] : []),
+    ...(has(RUNS_PODS, 'create', 'patch')
+      ? ['It can create or change pods, and so use any Secret or service account in their namespaces.']
       : []),
-    ...(has(/^(cluster)?role(binding)?s$/, 'create') ? ['It can grant its own permissions to others.'] : []),
+    ...(has(/^(cluster)?role(binding)?s$/, 'create', 'patch') ? ['It can grant its own permissions to others.'] : []),
   ];
 }
 
@@ -25,11 +25,12 @@ function effectsOf(extension: Extension): string[] {
     const pods = extension.pods ? `pods with ${formatLabelSelector(extension.pods)}` : 'all pods';
     return [`It influences the placement of ${pods}, with weight ${extension.weight ?? 1}.`];
   }
-  const { kind, namespaces, failurePolicy } = extension;
+  const { kind, namespaces, selector, failurePolicy } = extension;
+  const which = selector ? ` with ${formatLabelSelector(selector)}` : '';
   const actions = [...(extension.mutate ? ['change'] : []), ...(extension.validate ? ['reject'] : [])].join(' or ');
   const where = namespaces ? ` in ${namespaces.join(', ')}` : ` outside ${EXEMPT_NAMESPACES.join(', ')}`;
   return [
-    `It sees and can ${actions} each ${operationsOf(extension).join(' and ')} of ${kind.plural}${kind.namespaced ? where : ''}.`,
+    `It sees and can ${actions} each ${operationsOf(extension).join(' and ')} of ${kind.plural}${which}${kind.namespaced ? where : ''}.`,
     `While it is down, those writes are ${failurePolicy === 'Fail' ? 'rejected' : 'admitted unchecked'}.`,
   ];
 }

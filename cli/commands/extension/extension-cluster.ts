@@ -16,6 +16,7 @@ import {
   ScoringPolicy,
 } from '../../../sdk/manifests/names.js';
 import { collectionPath, hasCode, ObjectApi } from '../../../sdk/runner/object-api.js';
+import { commandLine } from '../../../server/process/command-line.js';
 import { endpointOf } from '../federation/open-cluster.js';
 
 const MANAGER = 'troupe-extension';
@@ -23,7 +24,7 @@ const POLL_MS = 250;
 
 const clusterKind = (apiVersion: string, name: string) => kind(apiVersion, name, { namespaced: false });
 export const Crd = clusterKind('apiextensions.k8s.io/v1', 'CustomResourceDefinition');
-const webhookKinds = ['Mutating', 'Validating'].map((type) =>
+export const webhookKinds = ['Mutating', 'Validating'].map((type) =>
   clusterKind('admissionregistration.k8s.io/v1', `${type}WebhookConfiguration`),
 );
 const { Deployment, Service, Secret, ConfigMap, ServiceAccount, Namespace } = kinds;
@@ -43,6 +44,16 @@ const partKinds = [
 
 const kindOf = (object: Manifest): Kind => [...partKinds, Crd, Namespace].find((one) => isSameKind(one, object))!;
 const describe = (object: ExtensionObject) => `${object.kind} ${keyOfObject(object)}`;
+
+/** An update does not change objects of these kinds. */
+const UNCHANGING = new Set<Kind>([Namespace, Service, ConfigMap]);
+
+/** The part of a stored object that `deploy` manages: the fields that `model` has, and Troupe's annotations. */
+function asApplied(stored: KubeObject, model: ExtensionObject): ExtensionObject {
+  const own = Object.entries(stored.metadata.annotations ?? {}).filter(([key]) => key.startsWith('troupe.dev/'));
+  const fields = Object.fromEntries(Object.keys(model).map((field) => [field, stored[field]]));
+  return { ...model, ...fields, metadata: { ...model.metadata, annotations: Object.fromEntries(own) } };
+}
 
 export class ExtensionCluster {
   readonly requests: ApiRequests;
@@ -81,23 +92,32 @@ export class ExtensionCluster {
     return (await Promise.all(lists)).flat();
   }
 
-  /** Changes nothing. Throws if one of the objects would be rejected, or exists and is not this extension's. */
-  async check(name: string, objects: readonly ExtensionObject[]): Promise<void> {
-    const hasNamespace = await this.objects.get(Namespace, EXTENSION_NAMESPACE);
-    for (const object of objects) {
-      const existing = await this.objects.get(kindOf(object), keyOfObject(object));
-      const owner = existing?.metadata.labels?.[EXTENSION_LABEL];
-      if (existing && object.kind !== Namespace.kind && owner !== name) {
-        const [reason, label] = [
-          owner ? `belongs to the extension ${owner}` : 'is not part of an extension',
-          `${EXTENSION_LABEL}=${name}`,
-        ];
+  /** Returns those of the objects that exist. Throws if one is not this extension's to change. */
+  async claim(name: string, objects: readonly ExtensionObject[]): Promise<KubeObject[]> {
+    const found = await Promise.all(objects.map((object) => this.objects.get(kindOf(object), keyOfObject(object))));
+    const existing = found.filter((object) => object !== undefined);
+    for (const object of existing) {
+      const owner = object.metadata.labels?.[EXTENSION_LABEL];
+      // A running extension creates its Lease again, without the label, if someone deletes it.
+      if (owner === name || object.kind === Namespace.kind || (object.kind === Lease.kind && !owner)) continue;
+      if (!owner)
         throw new Error(
-          `${describe(object)} exists and ${reason}: choose another name, or label it ${label} to take it over`,
+          `${describe(object)} exists and is not part of an extension: choose another name, or label it ${EXTENSION_LABEL}=${name} to take it over`,
         );
-      }
-      if (hasNamespace || object.metadata.namespace !== EXTENSION_NAMESPACE) await this.#apply(object, true);
+      // The CRD that a removed extension has left is free, which allows renaming an extension.
+      if (object.kind !== Crd.kind || (await this.findParts(owner)).length > 0)
+        throw new Error(
+          `${describe(object)} belongs to the extension ${owner}: give it another name, or first run \`${commandLine('extension remove', [owner])}\``,
+        );
     }
+    return existing;
+  }
+
+  /** Throws if one of the objects would be rejected. Those in a namespace that does not exist yet cannot be checked. */
+  async dryRun(objects: readonly ExtensionObject[]): Promise<void> {
+    const hasNamespace = await this.objects.get(Namespace, EXTENSION_NAMESPACE);
+    for (const object of objects)
+      if (hasNamespace || object.metadata.namespace !== EXTENSION_NAMESPACE) await this.#apply(object, true);
   }
 
   /** Returns once each CRD is served. */
@@ -123,6 +143,19 @@ export class ExtensionCluster {
   async prune(name: string, kept: readonly ExtensionObject[]): Promise<void> {
     const names = new Set(kept.map(describe));
     await this.delete((await this.findParts(name)).filter((object) => !names.has(describe(object))));
+  }
+
+  /** Undoes `apply`. `before` is what `claim` returned. A new CRD stays, because it may have objects by now. */
+  async restore(applied: readonly ExtensionObject[], before: readonly KubeObject[]): Promise<void> {
+    const previous = new Map(before.map((object) => [describe(object), object]));
+    const [kept, added] = [[] as ExtensionObject[], [] as ExtensionObject[]];
+    for (const object of applied) {
+      const old = previous.get(describe(object));
+      if (old && !UNCHANGING.has(kindOf(object))) kept.push(asApplied(old, object));
+      if (!old && object.kind !== Crd.kind) added.push(object);
+    }
+    await this.apply(kept);
+    await this.delete(added);
   }
 
   async #apply(object: ExtensionObject, dryRun: boolean): Promise<void> {

@@ -55,21 +55,25 @@ export function addExtension(program: Command): void {
       (await import('./run-extension.js')).runExtension(await userPath(file), options).finally(exitSoon),
     );
   withContext(extension.command('deploy'))
-    .description('Show the permissions that an extension needs, and install or update it in a cluster')
+    .description(
+      'Show the permissions that an extension needs, and install or update it. Pod settings that you omit are kept',
+    )
     .argument('<file>', "The extension's file")
     .option('--yes', 'Do not ask for confirmation')
+    .option('--force', 'Update the CRD even if existing objects would lose fields or be invalid')
     .addOption(
       new Option('--print', 'Write the manifests to stdout instead, for any Kubernetes cluster').conflicts([
         'kubeconfig',
         'context',
         'data',
         'timeout',
+        'force',
       ]),
     )
     .option('--image <name>', 'An image with Node.js 24 (default: built on a single node, otherwise from Docker Hub)')
     .option('--replicas <count>', 'Number of pods (default: 2 for an admission rule, otherwise 1)', parseReplicas)
-    .option('--memory <quantity>', 'Memory limit of each pod', '256Mi')
-    .option('--cpu <quantity>', 'CPU limit of each pod', '500m')
+    .option('--memory <quantity>', 'Memory limit of each pod (default: 256Mi)')
+    .option('--cpu <quantity>', 'CPU limit of each pod (default: 500m)')
     .addOption(timeoutOption())
     .addHelpText('after', examples('extension deploy', ['preview.ts', 'preview.ts --print > preview.yaml']))
     .action(async (file, options) =>

@@ -1,6 +1,8 @@
 /** `troupe extension new`: starts an extension from one of the examples. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import path from 'node:path';
+import * as kinds from '../../../sdk/definitions/built-in-kinds.js';
 import type { Extension } from '../../../sdk/definitions/extension.js';
 import { validateName } from '../../../sdk/manifests/validate-extension.js';
 import { commandLine } from '../../../server/process/command-line.js';
@@ -11,7 +13,8 @@ const EXAMPLES = { operator: 'preview', admission: 'require-owner', scoring: 'ch
 /** The types come from the project's own Troupe if it has one, and otherwise from this installation. */
 function compilerSettings(): object {
   const types = path.join(rootDirectory, 'build', 'sdk-package', 'types', 'sdk', 'index.d.ts');
-  const isInProject = existsSync(path.join('node_modules', 'troupe', 'build', 'sdk-package'));
+  const searched = createRequire(path.resolve('tsconfig.json')).resolve.paths('troupe') ?? [];
+  const isInProject = searched.some((modules) => existsSync(path.join(modules, 'troupe', 'build', 'sdk-package')));
   const compilerOptions = {
     strict: true,
     target: 'es2022',
@@ -25,6 +28,16 @@ function compilerSettings(): object {
   return { compilerOptions };
 }
 
+/** An operator gets its own kind, because two extensions cannot share a CRD. */
+function rename(example: string, type: Extension['type'], name: string): string {
+  if (type !== 'operator') return example.replace(`  name: '${EXAMPLES[type]}',`, `  name: '${name}',`);
+  const kind = name.replaceAll(/(?:^|-+)(.)/g, (_, letter: string) => letter.toUpperCase());
+  // It must not collide with what the file imports, or hide a built-in kind from kubectl's users.
+  return example.replaceAll(/[Pp]review/g, (word) =>
+    word === 'preview' ? name : kind in kinds ? `Custom${kind}` : kind,
+  );
+}
+
 export function createExtension(
   given: string,
   { type }: { readonly type: Extension['type'] },
@@ -36,7 +49,7 @@ export function createExtension(
   const file = `${name}.ts`;
   if (existsSync(file)) throw new Error(`${file} already exists: choose another name`);
   const example = readFileSync(exampleFile(path.join('extensions', `${EXAMPLES[type]}.ts`)), 'utf8');
-  writeFileSync(file, example.replace(`  name: '${EXAMPLES[type]}',`, `  name: '${name}',`), { flag: 'wx' });
+  writeFileSync(file, rename(example, type, name), { flag: 'wx' });
   const hasSettings = existsSync('tsconfig.json');
   if (!hasSettings) writeFileSync('tsconfig.json', `${JSON.stringify(compilerSettings(), undefined, 2)}\n`);
   const next = ['test', 'run', 'deploy'].map((command) => `  ${commandLine('extension', [command, file])}\n`);

@@ -18,14 +18,14 @@ import { findNodeDirectory } from '../image/import.js';
 /** No registry has this domain, so nothing else can be pulled under this name. */
 const LOCAL_IMAGE = `troupe.invalid/extension-node:${process.versions.node}`;
 
-export interface ImageChoice {
+interface ImageChoice {
   readonly image: string;
   readonly onlyOn?: string | undefined;
   /** Puts the image on the node. */
   readonly provide?: (progress: Progress) => Promise<void>;
 }
 
-export const publicImage: ImageChoice = { image: `docker.io/library/${BASE_IMAGE}` };
+export const PUBLIC_IMAGE = `docker.io/library/${BASE_IMAGE}`;
 
 /** Node.js has its own CA certificates, so it needs only its shared libraries. */
 function buildImage(): Buffer {
@@ -58,9 +58,10 @@ function buildImage(): Buffer {
 
 /** The data directory of `node`, if it runs on this machine. */
 function localDirectoryOf(node: Node, options: ConnectOptions): string | undefined {
-  if (process.platform !== 'linux') return undefined;
-  if (node.status?.nodeInfo?.bootID !== readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim())
-    return undefined;
+  const { bootID, kubeletVersion } = node.status?.nodeInfo ?? {};
+  // The node of kind or k3s shares this machine's kernel too, but has another runtime.
+  if (process.platform !== 'linux' || !kubeletVersion?.includes('+troupe')) return undefined;
+  if (bootID !== readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()) return undefined;
   for (const candidate of [...requireKubeconfigFiles(options).map((file) => path.dirname(file)), options.data]) {
     try {
       const directory = findNodeDirectory(candidate);
@@ -72,17 +73,15 @@ function localDirectoryOf(node: Node, options: ConnectOptions): string | undefin
   return undefined;
 }
 
-export function chooseImage(
-  nodes: readonly Node[],
-  options: ConnectOptions & { readonly image?: string },
-): ImageChoice {
-  if (nodes.every(({ status }) => status?.nodeInfo?.containerRuntimeVersion.startsWith('simulated')))
+export function chooseImage(all: readonly Node[], given: string | undefined, options: ConnectOptions): ImageChoice {
+  const nodes = all.filter(({ status }) => !status?.nodeInfo?.containerRuntimeVersion?.startsWith('simulated'));
+  if (nodes.length === 0)
     throw new Error(
       `this cluster has no node that runs real containers: use \`${commandLine('extension run', ['FILE'])}\` instead`,
     );
-  if (options.image !== undefined) return { image: options.image };
+  if (given !== undefined) return { image: given };
   const directory = nodes.length === 1 ? localDirectoryOf(nodes[0]!, options) : undefined;
-  if (directory === undefined) return publicImage;
+  if (directory === undefined) return { image: PUBLIC_IMAGE };
   const { metadata, status } = nodes[0]!;
   const provide = async (progress: Progress) => {
     if (status?.images?.some(({ names }) => names?.includes(LOCAL_IMAGE))) return;

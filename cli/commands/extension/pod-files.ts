@@ -50,7 +50,9 @@ function relativeToCommonDirectory(modules: ReadonlyMap<string, string>): Map<st
   return new Map([...modules].map(([file, text]) => [path.relative(directory, file), text]));
 }
 
-export async function collectPodFiles(loaded: LoadedExtension): Promise<Pick<Workload, 'files' | 'command'>> {
+export type PodFiles = Pick<Workload, 'files' | 'command'>;
+
+export async function collectPodFiles(loaded: LoadedExtension): Promise<PodFiles> {
   const { modules, dependencies } = loaded;
   const [entry] = modules.keys();
   const own = dependencies.size > 0 ? await bundle(entry!, dependencies) : relativeToCommonDirectory(modules);

@@ -19,6 +19,9 @@ const COMMANDS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler',
 
 const runs = (program: string, word: string): boolean => spawnSync(program, [word]).status === 0;
 
+const quickestSource = (): Source =>
+  runs('micromamba', '--version') ? 'conda-forge' : runs('go', 'version') ? 'go' : 'none';
+
 /** Parses the value of `--kubernetes`. */
 export function parseSource(text: string | undefined): Source | undefined {
   const source = SOURCES.find((one) => one === text);
@@ -37,7 +40,7 @@ async function installFromConda(progress: Progress): Promise<string> {
   return path.join(directory, 'env', 'bin');
 }
 
-async function buildWithGo(progress: Progress): Promise<string> {
+async function buildWithGo(progress: Progress, commands: readonly string[] = COMMANDS): Promise<string> {
   const [, version, minor] = /kubernetes (v1\.(\d+)\.\d+)/.exec(
     readFileSync(path.join(root, MODULE, 'go.mod'), 'utf8'),
   )!;
@@ -45,8 +48,8 @@ async function buildWithGo(progress: Progress): Promise<string> {
     ([name, value]) => `-X k8s.io/component-base/version.${name}=${value}`,
   );
   const flags = ['-buildvcs=false', `-ldflags=-s -w ${stamps.join(' ')}`];
-  progress.print(`Building Kubernetes ${version} with Go. The first time takes about half an hour on two cores.`);
-  for (const name of COMMANDS)
+  progress.print(`Building Kubernetes ${version} with Go. The first time takes up to half an hour on two cores.`);
+  for (const name of commands)
     await progress.step(`Building ${name}`, async () => {
       if (!goProgram(`kubernetes/${name}`, MODULE, `k8s.io/kubernetes/cmd/${name}`, { flags }))
         throw new Error('go is not on the PATH');
@@ -61,13 +64,25 @@ const unpack = (name: string, suite: string, progress: Progress): Promise<string
     ),
   );
 
+/** Older versions of etcd, such as conda-forge's, cannot keep kube-apiserver's watch cache current. */
+const withEtcd = async (programs: string, progress: Progress): Promise<string> =>
+  `${await unpack('etcd-server', 'trixie', progress)}/usr/bin:${programs}`;
+
+/** Returns a PATH with kube-apiserver and etcd, or undefined if they cannot be had. */
+export async function findApiServer(progress: Progress): Promise<string | undefined> {
+  const source = quickestSource();
+  if (source === 'none' || machineSuite() === undefined) return undefined;
+  const programs = await (source === 'go' ? buildWithGo(progress, ['kube-apiserver']) : installFromConda(progress));
+  return withEtcd(programs, progress);
+}
+
 /** Returns undefined, and prints why, if the programs cannot be had. Without `wanted`, it takes the quickest source. */
 export async function findKubernetes(
   wanted: Source | undefined,
   progress: Progress,
 ): Promise<KubernetesParts | undefined> {
   const suite = machineSuite();
-  const source = wanted ?? (runs('micromamba', '--version') ? 'conda-forge' : runs('go', 'version') ? 'go' : 'none');
+  const source = wanted ?? quickestSource();
   if (source === 'none' || suite === undefined) {
     const noSource = wanted ? '--kubernetes is none' : 'neither micromamba nor Go is installed';
     const reason = source === 'none' ? noSource : "its etcd, its CNI plugins and Troupe's image need Debian's packages";
@@ -76,7 +91,5 @@ export async function findKubernetes(
   }
   const programs = await (source === 'go' ? buildWithGo : installFromConda)(progress);
   const plugins = await unpack('containernetworking-plugins', suite, progress);
-  // Older versions, such as conda-forge's, cannot keep kube-apiserver's watch cache current.
-  const etcd = await unpack('etcd-server', 'trixie', progress);
-  return { path: `${etcd}/usr/bin:${programs}`, cniPlugins: `${plugins}/usr/lib/cni`, progress };
+  return { path: await withEtcd(programs, progress), cniPlugins: `${plugins}/usr/lib/cni`, progress };
 }
