@@ -1,7 +1,7 @@
 /** Lists and watches one collection, as an informer does. */
 import { type Clock, sleep } from '../process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
-import { GoneError } from '../../schemas/errors.js';
+import { type Status, StatusError } from '../../schemas/errors.js';
 import { keyOfObject, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';
 import type { ApiTransport, WatchEvent } from './api-transport.js';
 
@@ -25,6 +25,8 @@ export interface Follower {
   /** Called for each failure after the first list. The collection is then listed again. */
   readonly onError?: (error: Error) => void;
   readonly watchSeconds?: number;
+  /** The keys that an earlier follower has reported. Those that the first list lacks are reported as deleted. */
+  readonly known?: Iterable<ObjectKey>;
 }
 
 interface List {
@@ -57,10 +59,10 @@ export async function followCollection(
   requests: ApiTransport,
   clock: Clock,
   collection: Collection,
-  { listener, onVersion, onError, watchSeconds = WATCH_SECONDS }: Follower,
+  { listener, onVersion, onError, watchSeconds = WATCH_SECONDS, known }: Follower,
   signal: AbortSignal,
 ): Promise<void> {
-  let keys = new Set<ObjectKey>();
+  let keys = new Set(known);
   let version: string | undefined;
   const list = async () => {
     const { items, resourceVersion } = await listCollection(requests, collection, signal);
@@ -73,7 +75,7 @@ export async function followCollection(
   };
   const retries = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
   const handleEvent = ({ type, object }: WatchEvent) => {
-    if (type === 'ERROR') throw new GoneError('the watch has expired');
+    if (type === 'ERROR') throw StatusError.fromStatus(object as unknown as Status);
     retries.reset();
     version = object.metadata.resourceVersion;
     if (type !== 'BOOKMARK') {

@@ -6,12 +6,15 @@ import type { Kind, ObjectOf } from './kind.js';
 
 /** The first argument of `mutate` and `validate`. */
 export interface AdmissionRequest<K extends Kind> {
+  /** A patch and an apply count as UPDATE, or as CREATE if they create the object. */
   readonly operation: 'CREATE' | 'UPDATE' | 'DELETE';
-  /** The object to be written or deleted. A new object may have no name yet. */
+  /** The object to be written or deleted. A new object may have no name yet. It is frozen in `validate`. */
   readonly object: K['body'] & { apiVersion: string; kind: string; metadata: IObjectMeta };
   /** The stored object, unless the operation is CREATE. */
   readonly oldObject: ObjectOf<K> | undefined;
+  /** Who sent the request. */
   readonly user: { readonly name: string; readonly groups: readonly string[] };
+  /** Whether the write will be discarded, as with `kubectl --dry-run=server`. */
   readonly dryRun: boolean;
 }
 
@@ -31,17 +34,19 @@ export interface AdmissionDefinition<K extends Kind, External, Fake> extends Def
   readonly namespaces?: readonly string[];
   /** Restricts the rule to objects with these labels. */
   readonly selector?: Selector;
-  /** Modifies `request.object` in place. It may run more than once for a write, and must have no side effects. */
+  /** Modifies `request.object` in place, and returns nothing. It may run more than once for a write, and must have no side effects. */
   mutate?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<void>;
-  /** Returns the reason to reject the write, or undefined to admit it. It runs after all changes. */
+  /** Returns the reason to reject the write, or undefined to admit it. It runs after all mutations, and must have no side effects. */
   validate?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<string | undefined>;
   /** Settings for `troupe extension test`. */
   readonly test?: AdmissionTest<K, Fake>;
 }
 
-/** @internal */
+/** What `admission` returns, which must be the file's default export. */
 export interface Admission extends AdmissionDefinition<Kind, unknown, unknown> {
+  /** @internal */
   readonly type: 'admission';
+  /** @internal */
   readonly kind: Kind;
 }
 

@@ -31,6 +31,7 @@ export interface Kind<Body = unknown, Input = never> {
 /** An object that was read from the cluster: `ObjectOf<typeof Deployment>`. It is frozen, because it is shared. */
 export type ObjectOf<K extends Kind> = K['body'] & { apiVersion: string; kind: string; metadata: Metadata };
 
+/** The third argument of `kind`. */
 export interface KindOptions {
   /** The resource's name in API paths. The default is the English plural of the kind, in lower case. */
   readonly plural?: string;
@@ -38,8 +39,7 @@ export interface KindOptions {
   readonly namespaced?: boolean;
 }
 
-/** @internal */
-export type BodyOf<T> = Omit<T, 'apiVersion' | 'kind' | 'metadata'>;
+type BodyOf<T> = Omit<T, 'apiVersion' | 'kind' | 'metadata'>;
 
 /**
  * Refers to a kind that exists already, such as another project's custom resource:
@@ -58,7 +58,7 @@ export function kind<T>(
     of: (objectName, { metadata, ...fields }) => ({
       apiVersion,
       kind: name,
-      metadata: { ...(objectName && { name: objectName }), ...metadata },
+      metadata: { ...metadata, ...(objectName && { name: objectName }) },
       ...fields,
     }),
   };

@@ -19,13 +19,13 @@ export interface Client {
   apply(object: Manifest): Promise<ObjectOf<Kind>>;
   /** Sends a JSON merge patch, in which `null` removes a field. */
   patch<K extends Kind>(kind: K, reference: Reference, patch: object): Promise<ObjectOf<K>>;
-  /** Succeeds if the object does not exist. */
-  delete(kind: Kind, reference: Reference): Promise<void>;
+  /** Succeeds if the object does not exist. With a `uid`, as in an object's `metadata`, it spares a newer object of that name. */
+  delete(kind: Kind, reference: string | (Exclude<Reference, string> & { readonly uid?: string })): Promise<void>;
 }
 
 /** The second argument of `reconcile` and `finalize`. */
 export interface OperatorContext<External = unknown> extends Context<External> {
-  /** The current object's children of a kind in `owns`, by name. Those in another namespace are `namespace/name`. */
+  /** The current object's children of a kind in `owns`, by name. If it is cluster-scoped, by `namespace/name`. */
   readonly children: <K extends Kind>(kind: K) => ReadonlyMap<string, ObjectOf<K>>;
   /**
    * A durable timer: true once `after` has passed since the first run that called it. It survives restarts, and
@@ -38,17 +38,18 @@ export interface OperatorContext<External = unknown> extends Context<External> {
   readonly client: Client;
   /** An owner reference to the current object, which makes an object that `client` creates a child. */
   readonly owner: IOwnerReference;
-  /** Aborts when the run has taken too long, or the process is no longer the leader. Pass it to `fetch`. */
-  readonly signal: AbortSignal;
 }
 
 /** What `reconcile` returns. Whatever it omits stays as it is. */
 export interface Result<Status = never> {
-  /** All objects that should exist, of kinds in `owns`. They are applied in order, and other children are deleted. */
+  /**
+   * All objects that should exist, of kinds in `owns`. They are applied in order, and other children are deleted. To
+   * leave a child as it is, return it as the context's `children` gave it.
+   */
   readonly children?: readonly Manifest[];
   /** Replaces the status. It is written after the children. */
   readonly status?: Status;
-  /** Deletes the object itself. The definition must set `deletes`. */
+  /** Deletes the object itself, instead of writing its children and status. The definition must set `deletes`. */
   readonly delete?: boolean;
   /** Runs `reconcile` again after this time, for example to poll an external system. */
   readonly requeueAfter?: Duration;
@@ -71,22 +72,24 @@ export interface OperatorDefinition<K extends Kind, External, Fake, R> extends D
   /** Restricts the operator and its permissions to these namespaces. */
   readonly namespaces?: readonly string[];
   /**
-   * Runs whenever the object, a child or something that it read has changed, and may run at any other time. It never
-   * runs twice at once for one object. If it throws, it is retried with back-off.
+   * Runs whenever the object, a child or something that it read has changed, and may run at any other time. Runs for
+   * one object do not overlap, unless one ignores its `signal`. If it throws, it is retried with back-off.
    */
   reconcile(object: ObjectOf<K>, context: OperatorContext<External>): R;
   /**
    * Cleans up outside the cluster. A finalizer keeps a deleted object until this has succeeded without returning
-   * `requeueAfter`. It may run more than once, and even if `reconcile` never ran.
+   * `requeueAfter`. Any other result is an error. It may run more than once, and even if `reconcile` never ran.
    */
   finalize?(object: ObjectOf<K>, context: OperatorContext<External>): Awaitable<Pick<Result, 'requeueAfter'> | void>;
   /** Settings for `troupe extension test`. */
   readonly test?: OperatorTest<K, Fake>;
 }
 
-/** @internal */
+/** What `operator` returns, which must be the file's default export. */
 export interface Operator extends OperatorDefinition<Kind, unknown, unknown, Awaitable<Result<object> | void>> {
+  /** @internal */
   readonly type: 'operator';
+  /** @internal */
   readonly kind: Kind;
 }
 

@@ -2,8 +2,9 @@
 import { type Kind, type KindOptions, kind } from './kind.js';
 import type { Infer, InputOf, Schema } from './schema.js';
 
+/** The third argument of `resource`. */
 export interface ResourceDefinition<Spec extends Schema, Status extends Schema> extends KindOptions {
-  /** What users ask for. */
+  /** The desired state, which users write. */
   readonly spec: Spec;
   /** What the operator reports. The SDK adds the fields `observedGeneration` and `timers`. */
   readonly status?: Status;

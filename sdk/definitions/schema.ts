@@ -20,6 +20,7 @@ export interface SchemaOptions<Input> {
   readonly rules?: readonly { readonly rule: string; readonly message?: string }[];
 }
 
+/** The options of `s.string`. */
 export interface StringOptions extends SchemaOptions<string> {
   readonly minLength?: number;
   readonly maxLength?: number;
@@ -29,11 +30,13 @@ export interface StringOptions extends SchemaOptions<string> {
   readonly format?: string;
 }
 
+/** The options of `s.integer` and `s.number`. The limits are inclusive. */
 export interface NumberOptions extends SchemaOptions<number> {
   readonly minimum?: number;
   readonly maximum?: number;
 }
 
+/** The options of `s.array`. */
 export interface ArrayOptions<Input> extends SchemaOptions<readonly Input[]> {
   readonly minItems?: number;
   readonly maxItems?: number;
@@ -97,6 +100,12 @@ export interface SchemaBuilders {
   optional<S extends Schema>(schema: S): Schema<Infer<S>, InputOf<S>, 'optional'>;
 }
 
+/** Files run without a type check, and the API server would silently drop a field that has no schema. */
+function openApiOf(schema: Schema | undefined, what: string): Schema['openApi'] {
+  if (!schema?.openApi) throw new Error(`${what} must be a schema, such as s.string()`);
+  return schema.openApi;
+}
+
 function describe(base: Record<string, unknown>, { rules, ...options }: SchemaOptions<unknown> = {}) {
   const openApi = { ...base, ...options, ...(rules && { 'x-kubernetes-validations': rules }) };
   return { openApi, presence: options.default === undefined ? 'required' : 'defaulted' } as never;
@@ -104,8 +113,8 @@ function describe(base: Record<string, unknown>, { rules, ...options }: SchemaOp
 
 function describeObject(fields: Fields) {
   const entries = Object.entries(fields);
+  const properties = Object.fromEntries(entries.map(([name, field]) => [name, openApiOf(field, `the field ${name}`)]));
   const required = entries.filter(([, { presence }]) => presence === 'required').map(([name]) => name);
-  const properties = Object.fromEntries(entries.map(([name, { openApi }]) => [name, openApi]));
   return { type: 'object', properties, ...(required.length > 0 && { required }) };
 }
 
@@ -116,9 +125,10 @@ export const s: SchemaBuilders = {
   number: (options) => describe({ type: 'number' }, options),
   boolean: (options) => describe({ type: 'boolean' }, options),
   enum: (values, options) => describe({ type: 'string', enum: values }, options),
-  array: (items, options) => describe({ type: 'array', items: items.openApi }, options),
-  record: (values, options) => describe({ type: 'object', additionalProperties: values.openApi }, options),
+  array: (items, options) => describe({ type: 'array', items: openApiOf(items, 'the argument of s.array') }, options),
+  record: (values, options) =>
+    describe({ type: 'object', additionalProperties: openApiOf(values, 'the argument of s.record') }, options),
   object: (fields, options) => describe(describeObject(fields), options),
   unknown: (options) => describe({ 'x-kubernetes-preserve-unknown-fields': true }, options),
-  optional: ({ openApi }) => ({ openApi, presence: 'optional' }),
+  optional: (schema) => ({ openApi: openApiOf(schema, 'the argument of s.optional'), presence: 'optional' }),
 };

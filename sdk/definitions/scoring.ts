@@ -21,8 +21,9 @@ export interface ScoringDefinition<External, Fake> extends Definition<External> 
   readonly test?: ScoringTest<Fake>;
 }
 
-/** @internal */
+/** What `scoring` returns, which must be the file's default export. */
 export interface Scoring extends ScoringDefinition<unknown, unknown> {
+  /** @internal */
   readonly type: 'scoring';
 }
 

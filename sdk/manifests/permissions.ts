@@ -39,7 +39,7 @@ function operatorPermissions(operator: Operator): Permission[] {
     sourcesOf(operator, { kind: type }).map((source) => permit(source, verbs, subresource));
   return [
     // `patch` also removes the finalizer of an earlier version that had `finalize`.
-    ...on(kind, [...WATCH, 'patch', ...(operator.deletes ? ['delete'] : [])]),
+    ...on(kind, ['get', ...WATCH, 'patch', ...(operator.deletes ? ['delete'] : [])]),
     // Deleting a namespace deletes its Roles, and the finalizers in it must still be removed. For a kind such as Secret,
     // that would be too much to grant.
     ...(operator.finalize && operator.namespaces && isResource(kind) ? [permit({ kind }, [...WATCH, 'patch'])] : []),

@@ -9,6 +9,8 @@ const placeOf = ({ stack }: Error) =>
     ?.slice(1)
     .join('');
 
+const quoted = (text: string) => (/^[\w./:-]+$/.test(text) ? text : JSON.stringify(text));
+
 function pairsOf(name: string, value: unknown): string[] {
   if (value === undefined) return [];
   if (value instanceof Error) {
@@ -17,7 +19,7 @@ function pairsOf(name: string, value: unknown): string[] {
     return [...pairsOf(name, value.message + cause), ...pairsOf('at', placeOf(value))];
   }
   const text = typeof value === 'string' ? value : inspect(value, { breakLength: Number.POSITIVE_INFINITY });
-  return [`${name}=${/^[\w./:-]+$/.test(text) ? text : JSON.stringify(text)}`];
+  return [`${quoted(name)}=${quoted(text)}`];
 }
 
 const writeAt = (level: string) => (fields: Record<string, unknown>, msg: string) => {

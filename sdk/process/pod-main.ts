@@ -8,11 +8,13 @@ import { podLayout } from '../manifests/workload-manifests.js';
 import { lineLogger } from './line-logger.js';
 import { loadExtension } from './load-extension.js';
 import { startInProcess } from './start-in-process.js';
-import { serveWebhook } from './webhook-server.js';
+import { drainWebhook, serveWebhook } from './webhook-server.js';
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** Calls keep arriving until the API server has seen that the pod left its Service. */
-const DRAIN_MS = 5_000;
+const UNROUTED_MS = 5_000;
+/** Less than the pod's grace period. */
+const STOP_MS_MAX = 9_000;
 
 /** The node replaces the token before it expires. */
 const endpoint: ApiEndpoint = async () => {
@@ -29,17 +31,22 @@ process.on('uncaughtException', (error) => {
 
 const { extension } = await loadExtension(process.argv[2]!, { isStripped: true });
 const running = startInProcess(extension, endpoint);
-if (extension.type === 'admission') {
-  const read = (name: string) => readFileSync(`${podLayout.tls}/${name}`, 'utf8');
-  await serveWebhook(running, { cert: read('tls.crt'), key: read('tls.key') }, { port: podLayout.webhookPort });
-}
+const readTls = (name: string) => readFileSync(`${podLayout.tls}/${name}`, 'utf8');
+const webhook =
+  extension.type === 'admission'
+    ? await serveWebhook(
+        running,
+        { cert: readTls('tls.crt'), key: readTls('tls.key') },
+        { port: podLayout.webhookPort },
+      )
+    : undefined;
 // It shares the extension's thread, so an endless loop fails the liveness probe.
 createServer(({ url }, response) => response.writeHead(url !== '/readyz' || running.isReady ? 200 : 503).end()).listen(
   podLayout.healthPort,
 );
 
 async function stop(): Promise<void> {
-  if (extension.type === 'admission') await pause(DRAIN_MS);
+  if (webhook) await Promise.race([drainWebhook(webhook, pause(UNROUTED_MS)), pause(STOP_MS_MAX)]);
   await running.stop();
   process.exit(0);
 }

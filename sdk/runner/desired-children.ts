@@ -1,5 +1,5 @@
 /** Turns the objects that `reconcile` returned into the manifests to apply. Pure. */
-import type { ObjectKey, OwnerReference } from '../../schemas/meta/object.js';
+import { controllerOf, type ObjectKey, type OwnerReference } from '../../schemas/meta/object.js';
 import { Secret } from '../definitions/built-in-kinds.js';
 import type { Kind, Manifest } from '../definitions/kind.js';
 import type { Operator } from '../definitions/operator.js';
@@ -9,13 +9,24 @@ import { keyOfManifest } from './object-api.js';
 export interface DesiredChild {
   readonly kind: Kind;
   readonly manifest: Manifest;
+  /** Whether it was returned as `children` gave it, and so is left as it is. */
+  readonly isKept: boolean;
 }
 
 export const idOf = ({ apiVersion, kind }: Kind, key: ObjectKey): string => `${apiVersion} ${kind} ${key}`;
 
+/** What the API server sets. A copy of another object's metadata has them, and they would act as preconditions. */
+const SERVER_METADATA = {
+  uid: undefined,
+  resourceVersion: undefined,
+  generation: undefined,
+  creationTimestamp: undefined,
+  managedFields: undefined,
+};
+
 /** Fills in the current object's namespace. */
 export function inNamespace(kind: Kind, manifest: Manifest, fallback: string | undefined): Manifest {
-  const namespace = kind.namespaced ? (manifest.metadata.namespace ?? fallback) : undefined;
+  const namespace = kind.namespaced ? manifest.metadata.namespace || fallback : undefined;
   if (kind.namespaced && !namespace) throw new Error(`${kind.kind} ${manifest.metadata.name} needs metadata.namespace`);
   return { ...manifest, metadata: { ...manifest.metadata, namespace } };
 }
@@ -49,12 +60,17 @@ export function desiredChildren(
     if (!given.metadata.name) throw new Error(`a child of kind ${kind.kind} has no name: derive one from its owner's`);
     const { metadata, ...body } = withChildLabel(inNamespace(kind, given, namespace), name);
     const others = (metadata.ownerReferences ?? []).filter(({ uid }) => uid !== owner.uid);
-    const manifest = { ...body, metadata: { ...metadata, ownerReferences: [...others, owner] } };
+    const manifest = { ...body, metadata: { ...metadata, ...SERVER_METADATA, ownerReferences: [...others, owner] } };
     const key = keyOfManifest(manifest);
     if (namespace && metadata.namespace !== namespace)
       throw new Error(`the child ${kind.kind} ${key} must be in its owner's namespace, ${namespace}`);
     if (desired.has(idOf(kind, key))) throw new Error(`the child ${kind.kind} ${key} was returned twice`);
-    desired.set(idOf(kind, key), { kind, manifest: isSameKind(kind, Secret) ? withoutStringData(manifest) : manifest });
+    const isKept = Object.isFrozen(given) && controllerOf(given)?.uid === owner.uid && Boolean(given.metadata.uid);
+    desired.set(idOf(kind, key), {
+      kind,
+      isKept,
+      manifest: isSameKind(kind, Secret) ? withoutStringData(manifest) : manifest,
+    });
   }
   return desired;
 }

@@ -14,8 +14,12 @@ import { withDeadline } from './with-deadline.js';
 const LEASE_SECONDS = 15;
 /** A leader stops this long after its last renewal. The rest of the Lease is for writes that are on their way. */
 const VALID_MS = 10_000;
-const RENEW_MS = 4_000;
+const RENEW_MS = 3_000;
+/** Leaves time for a second attempt within the term, if the first went into a dead connection. */
+const FIRST_ATTEMPT_MS = 4_000;
 const RETRY_MS = 2_000;
+/** These two fit in the pod's grace period of 10 s. */
+const DRAIN_MS = 5_000;
 const RELEASE_MS = 3_000;
 
 export interface Term {
@@ -25,11 +29,20 @@ export interface Term {
   readonly confirm: () => void;
 }
 
+/** What a leader does during one term. */
+export interface Leader {
+  /** Starts no more work, and resolves when the current work has finished. */
+  drain(): Promise<void>;
+}
+
 export class LeaderElection {
   /** Whether the Lease could be read, which shows that the API and the credentials work. */
   hasConnected = false;
   readonly #stopping = new AbortController();
   #term: AbortController | undefined;
+  #leader: Leader | undefined;
+  /** The Lease as the last renewal left it, which saves the next one a read. */
+  #renewed: KubeObject | undefined;
   #expiry: Timer | undefined;
   #validUntilMs = 0;
   #observed: { readonly version: string; readonly holder: string; readonly atMs: number } | undefined;
@@ -37,15 +50,21 @@ export class LeaderElection {
   constructor(
     private readonly name: string,
     private readonly ports: ExtensionPorts,
-    private readonly lead: (term: Term) => void,
+    private readonly lead: (term: Term) => Leader,
   ) {
     this.#campaign().catch(() => {}); // It rejects only when it is stopped.
   }
 
-  /** Releases the Lease, so that a successor need not wait for it to expire. */
+  /** Lets the current work finish, and then releases the Lease, so that a successor need not wait for it to expire. */
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the extension is stopping'));
+    const drain = async () => this.#leader?.drain();
+    const isDrained = await withDeadline(this.ports.clock, { ms: DRAIN_MS, what: 'draining' }, drain).then(
+      () => true,
+      () => false,
+    );
     this.#endTerm();
+    if (!isDrained) return; // Requests may still be on their way.
     await withDeadline(this.ports.clock, { ms: RELEASE_MS, what: 'releasing the Lease' }, async (signal) => {
       const api = this.#api(signal);
       const lease = await api.get(Lease, keyOf(EXTENSION_NAMESPACE, this.name));
@@ -59,9 +78,10 @@ export class LeaderElection {
     const parent = this.#stopping.signal;
     for (;;) {
       const startMs = clock.monotonic();
-      let waitMs = RETRY_MS;
+      const isRenewal = this.#renewed !== undefined;
+      let waitMs = isRenewal ? 0 : RETRY_MS;
       try {
-        const deadline = { ms: VALID_MS, what: 'the request', parent };
+        const deadline = { ms: isRenewal ? FIRST_ATTEMPT_MS : VALID_MS, what: 'the request', parent };
         const isHeld = await withDeadline(clock, deadline, (signal) => this.#acquire(this.#api(signal)));
         parent.throwIfAborted();
         if (isHeld) this.#extendTerm(startMs + VALID_MS);
@@ -85,8 +105,11 @@ export class LeaderElection {
 
   async #acquire(api: ObjectApi): Promise<boolean> {
     const { clock, identity } = this.ports;
+    const renewed = this.#renewed;
+    this.#renewed = undefined;
     // RBAC can restrict a create to one name only if it is an apply.
     const lease =
+      renewed ??
       (await api.get(Lease, keyOf(EXTENSION_NAMESPACE, this.name))) ??
       (await api.apply(Lease, Lease.of(this.name, { metadata: { namespace: EXTENSION_NAMESPACE } })));
     this.hasConnected = true;
@@ -98,7 +121,7 @@ export class LeaderElection {
         ? { acquireTime, leaseTransitions }
         : { acquireTime: now, leaseTransitions: leaseTransitions + 1 };
     const spec = { holderIdentity: identity, leaseDurationSeconds: LEASE_SECONDS, renewTime: now, ...since };
-    await api.replace(Lease, { ...lease, spec } as KubeObject);
+    this.#renewed = await api.replace(Lease, { ...lease, spec } as KubeObject);
     return true;
   }
 
@@ -123,13 +146,13 @@ export class LeaderElection {
       if (clock.monotonic() >= this.#validUntilMs) this.#endTerm();
       signal.throwIfAborted();
     };
-    this.lead({ signal, confirm });
+    this.#leader = this.lead({ signal, confirm });
   }
 
   #endTerm(): void {
     if (this.#term && !this.#stopping.signal.aborted) this.ports.logger.warn({}, 'lost the leadership; waiting');
     this.#expiry?.cancel();
     this.#term?.abort(new Error('this process is no longer the leader'));
-    this.#term = undefined;
+    this.#term = this.#leader = undefined;
   }
 }

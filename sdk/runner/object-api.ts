@@ -1,6 +1,6 @@
 /** Reads and writes single objects of known kinds. */
 import type { ApiCall, ApiTransport } from '../../runtime/remote-api/api-transport.js';
-import { StatusError } from '../../schemas/errors.js';
+import { type Status, StatusError } from '../../schemas/errors.js';
 import { type KubeObject, keyOf, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import type { Kind, Manifest } from '../definitions/kind.js';
 
@@ -31,14 +31,19 @@ function pathOf(kind: Kind, key: ObjectKey): string {
 
 export const keyOfManifest = ({ metadata }: Manifest): ObjectKey => keyOf(metadata.namespace, metadata.name ?? '');
 
+/** Learns of each write that has succeeded. */
+export interface WriteObserver {
+  onWritten(object: KubeObject): void;
+  onDeleted(kind: Kind, key: ObjectKey, uid: string): void;
+}
+
 export class ObjectApi {
   readonly #query: string;
 
-  /** `onWritten` receives the response to each write except deletions. */
   constructor(
     private readonly api: Pick<ApiTransport, 'json'>,
     fieldManager: string,
-    private readonly onWritten?: (object: KubeObject) => void,
+    private readonly observer?: WriteObserver,
   ) {
     this.#query = `?fieldManager=${fieldManager}&fieldValidation=Strict`;
   }
@@ -66,14 +71,18 @@ export class ObjectApi {
   }
 
   /** Succeeds if the object does not exist. Without the propagation policy, a Job would leave its pods behind. */
-  async delete(kind: Kind, key: ObjectKey, preconditions?: { uid: string; resourceVersion: string }): Promise<void> {
+  async delete(kind: Kind, key: ObjectKey, preconditions?: { uid: string; resourceVersion?: string }): Promise<void> {
     const body = { apiVersion: 'v1', kind: 'DeleteOptions', propagationPolicy: 'Background', preconditions };
-    await this.api.json('DELETE', pathOf(kind, key), { body }).catch(unlessNotFound);
+    const response = await this.api
+      .json<Partial<KubeObject> & Pick<Status, 'details'>>('DELETE', pathOf(kind, key), { body })
+      .catch(unlessNotFound);
+    const uid = response?.metadata?.uid ?? response?.details?.uid;
+    if (uid) this.observer?.onDeleted(kind, key, uid);
   }
 
   async #write(method: string, path: string, call: ApiCall): Promise<KubeObject> {
     const object = await this.api.json<KubeObject>(method, path, call);
-    this.onWritten?.(object);
+    this.observer?.onWritten(object);
     return object;
   }
 }

@@ -1,26 +1,26 @@
 /** A watched copy of the objects of one source, like an informer. */
 import { sleep } from '../../runtime/process/clock.js';
-import { followCollection } from '../../runtime/remote-api/follow-collection.js';
+import { type Follower, followCollection } from '../../runtime/remote-api/follow-collection.js';
 import { BackOff } from '../../schemas/back-off.js';
-import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { matchesSelector, selectorText } from '../../schemas/meta/label-selector.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import type { Source } from '../definitions/context.js';
+import type { Kind } from '../definitions/kind.js';
 import { isSameKind } from '../manifests/names.js';
 import { collectionPath, hasCode } from './object-api.js';
+import { PendingWrites } from './pending-writes.js';
 import type { ExtensionPorts } from './ports.js';
 
 /** Shorter than the idle timeouts of cloud load balancers, which drop a quiet connection without closing it. */
 const WATCH_SECONDS = 120;
 const RETRY_MS = { first: 200, max: 15_000 };
-const CATCH_UP_MS = 30_000;
 
 export type ChangeListener = (key: ObjectKey, before: KubeObject | undefined, after: KubeObject | undefined) => void;
 
 /** Zero for a server whose resourceVersions cannot be compared, which turns off waiting for them. */
 const numberOf = (resourceVersion: string): bigint => (/^\d+$/.test(resourceVersion) ? BigInt(resourceVersion) : 0n);
 
-function freeze<T>(value: T): T {
+export function freeze<T>(value: T): T {
   if (typeof value === 'object' && value !== null) for (const field of Object.values(value)) freeze(field);
   return Object.freeze(value);
 }
@@ -33,7 +33,9 @@ export function shareable(object: KubeObject): KubeObject {
 
 export class ObjectCache {
   readonly objects = new Map<ObjectKey, KubeObject>();
-  readonly #waiting = new Set<() => void>();
+  readonly #pending: PendingWrites;
+  #following: AbortController | undefined;
+  #isStopped = false;
   #version = 0n;
   #written = 0n;
 
@@ -41,10 +43,56 @@ export class ObjectCache {
     readonly source: Source,
     private readonly ports: ExtensionPorts,
     private readonly onChange: ChangeListener,
-  ) {}
+  ) {
+    this.#pending = new PendingWrites(ports.clock, () => this.#relist());
+  }
 
   /** Resolves when the cache is filled, however many attempts that takes. Rejects only if `signal` aborts. */
   async start(signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    signal.addEventListener('abort', () => {
+      this.#isStopped = true;
+      this.#following?.abort(signal.reason);
+    });
+    await this.#follow();
+  }
+
+  /** Makes `caughtUp` wait for a write, if the object belongs in this cache. */
+  expect(object: KubeObject): void {
+    const { kind, namespace, selector } = this.source;
+    const { metadata } = object;
+    if (!isSameKind(kind, object) || (namespace && namespace !== metadata.namespace)) return;
+    if (!matchesSelector(selector ?? {}, metadata.labels)) return;
+    const version = numberOf(metadata.resourceVersion);
+    if (version > this.#written) this.#written = version;
+    this.#pending.add(() => this.#version >= version);
+  }
+
+  /** The response to a deletion may have no resourceVersion. */
+  expectDeletion(kind: Kind, key: ObjectKey, uid: string): void {
+    if (!isSameKind(this.source.kind, kind)) return;
+    const written = this.#written; // The object's creation may still be on its way.
+    this.#pending.add(() => {
+      const metadata = this.objects.get(key)?.metadata;
+      return this.#version >= written && (metadata?.uid !== uid || Boolean(metadata.deletionTimestamp));
+    });
+  }
+
+  /** Resolves when the cache shows the expected writes. */
+  caughtUp(): Promise<void> {
+    return this.#pending.visible();
+  }
+
+  async #relist(): Promise<void> {
+    if (this.#isStopped) return;
+    this.ports.logger.info({}, `the watch of ${this.source.kind.plural} is behind; listing them again`);
+    this.#written = 0n;
+    await this.#follow();
+  }
+
+  async #follow(): Promise<void> {
+    this.#following?.abort();
+    const { signal } = (this.#following = new AbortController());
     const { api, clock, logger } = this.ports;
     const { kind, namespace, selector } = this.source;
     const query = selector ? `labelSelector=${encodeURIComponent(selectorText(selector))}&` : '';
@@ -52,7 +100,14 @@ export class ObjectCache {
     const onError = (error: Error) => {
       if (!hasCode(error, 410)) logger.warn({ cause: error.message }, `failed to watch ${kind.plural}; retrying`);
     };
-    const follower = { listener: this.#update, onVersion: this.#advance, onError, watchSeconds: WATCH_SECONDS };
+    const follower: Follower = {
+      // An aborted watch may still deliver the events that it has buffered.
+      listener: (key, object) => signal.aborted || this.#update(key, object),
+      onVersion: (version) => signal.aborted || this.#advance(version),
+      onError,
+      watchSeconds: WATCH_SECONDS,
+      known: [...this.objects.keys()],
+    };
     for (const retries = new BackOff(RETRY_MS.first, RETRY_MS.max); ; await sleep(clock, retries.next(), signal)) {
       try {
         return await followCollection(api, clock, { ...kind, path }, follower, signal);
@@ -63,47 +118,17 @@ export class ObjectCache {
     }
   }
 
-  /** Makes `caughtUp` wait for a write, if the object belongs in this cache. */
-  expect(object: KubeObject): void {
-    const { kind, namespace, selector } = this.source;
-    const { metadata } = object;
-    if (!isSameKind(kind, object) || (namespace && namespace !== metadata.namespace)) return;
-    const version = numberOf(metadata.resourceVersion);
-    if (version > this.#written && matchesSelector(selector ?? {}, metadata.labels)) this.#written = version;
-  }
-
-  /** Resolves when the cache contains the expected writes. Acting on it earlier would repeat them. */
-  async caughtUp(): Promise<void> {
-    const wanted = this.#written;
-    if (this.#version >= wanted) return;
-    await new Promise<void>((resolve, reject) => {
-      const timer = this.ports.clock.after(CATCH_UP_MS, () => {
-        this.#waiting.delete(check);
-        // The version may never come, if the cluster was restored from a backup.
-        if (this.#written === wanted) this.#written = 0n;
-        reject(new ServiceUnavailableError(`the cache of ${this.source.kind.plural} lacks the operator's own writes`));
-      });
-      const check = () => {
-        if (this.#version < wanted) return;
-        this.#waiting.delete(check);
-        timer.cancel();
-        resolve();
-      };
-      this.#waiting.add(check);
-    });
-  }
-
-  readonly #advance = (resourceVersion: string): void => {
+  #advance(resourceVersion: string): void {
     this.#version = numberOf(resourceVersion);
-    for (const check of this.#waiting) check();
-  };
+    this.#pending.update();
+  }
 
-  readonly #update = (key: ObjectKey, object: KubeObject | undefined): void => {
+  #update(key: ObjectKey, object: KubeObject | undefined): void {
     const before = this.objects.get(key);
     if (before?.metadata.resourceVersion === object?.metadata.resourceVersion) return;
     const after = object && shareable(object);
     if (after) this.objects.set(key, after);
     else this.objects.delete(key);
     this.onChange(key, before, after);
-  };
+  }
 }

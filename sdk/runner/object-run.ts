@@ -1,27 +1,36 @@
 /** One run of an operator for one object: its finalizer, its function, its children and its status. */
+import { parseExactly } from '../../schemas/json/slow-json.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { controllerRef, type KubeObject, keyOfObject } from '../../schemas/meta/object.js';
+import { isJsonObject } from '../../schemas/patch/json-value.js';
 import type { Context } from '../definitions/context.js';
 import type { Kind } from '../definitions/kind.js';
 import type { Operator, OperatorContext, Result } from '../definitions/operator.js';
 import { millisecondsOf, rejectUnknownFields } from '../manifests/field-checks.js';
 import { finalizerOf, isResource, timersAnnotationOf } from '../manifests/names.js';
-import type { Children } from './children.js';
+import { ChildWriter, type ChildWriterParts } from './child-writer.js';
 import { DurableTimers, type StoredTimers } from './durable-timers.js';
-import { type ObjectApi, preconditionsOf } from './object-api.js';
+import { preconditionsOf } from './object-api.js';
 import { shareable } from './object-cache.js';
 import { operatorClient } from './operator-client.js';
 
 /** Keeps `requeueAfter: { seconds: 0 }` from using a whole CPU. */
 const REQUEUE_MS_MIN = 100;
 
-export interface RunParts {
-  readonly operator: Operator;
-  readonly api: ObjectApi;
-  readonly children: Children;
+export interface RunParts extends ChildWriterParts {
   readonly context: Context;
-  readonly signal: AbortSignal;
   readonly nowMs: number;
+}
+
+/** Files run without a type check. */
+function checkResult({ kind, deletes }: Operator, result: Result<object>): void {
+  rejectUnknownFields(result, ['children', 'status', 'delete', 'requeueAfter'], 'the result of reconcile');
+  const { status, delete: isDeleted = false } = result;
+  if (status !== undefined && !isJsonObject(status)) throw new Error('the status must be an object');
+  if (status && !isResource(kind))
+    throw new Error(`cannot write the status of a ${kind.kind}, which is not this operator's resource`);
+  if (typeof isDeleted !== 'boolean') throw new Error('delete must be true or false');
+  if (isDeleted && !deletes) throw new Error('cannot delete the object: set deletes in the definition');
 }
 
 function storedTimers({ kind, name }: Operator, object: KubeObject): unknown {
@@ -60,16 +69,14 @@ export class ObjectRun {
   }
 
   async #reconcile(): Promise<void> {
-    const { operator, api, children } = this.parts;
+    const { operator, api } = this.parts;
     await this.#setFinalizer(operator.finalize !== undefined);
+    const children = new ChildWriter(this.parts, this.object);
     const result: Result<object> = (await operator.reconcile(this.object, this.#context())) ?? {};
-    rejectUnknownFields(result, ['children', 'status', 'delete', 'requeueAfter'], 'the result of reconcile');
-    if (result.status && !isResource(operator.kind))
-      throw new Error(`cannot write the status of a ${operator.kind.kind}, which is not this operator's resource`);
-    if (result.delete && !operator.deletes) throw new Error('cannot delete the object: set deletes in the definition');
+    checkResult(operator, result);
     if (result.delete) return api.delete(operator.kind, keyOfObject(this.object), preconditionsOf(this.object));
     this.#scheduleRequeue(result);
-    if (result.children !== undefined) await children.sync(api, this.object, result.children);
+    if (result.children !== undefined && !(await children.sync(result.children))) return;
     const status = { ...(result.status ?? this.object['status']), observedGeneration: this.object.metadata.generation };
     await this.#save(this.#timers.afterSuccess(), status);
   }
@@ -78,7 +85,8 @@ export class ObjectRun {
     const { operator } = this.parts;
     if (!this.object.metadata.finalizers?.includes(finalizerOf(operator.name))) return;
     const result = (await operator.finalize?.(this.object, this.#context())) ?? {};
-    // Other values are ignored, because `finalize: (…) => external.delete(…)` returns whatever that call does.
+    // `false` or a misspelt field may mean that the cleanup is not finished.
+    rejectUnknownFields(result, ['requeueAfter'], 'the result of finalize');
     this.#scheduleRequeue(result);
     await (result.requeueAfter ? this.#save(this.#timers.afterSuccess()) : this.#setFinalizer(false));
   }
@@ -89,7 +97,7 @@ export class ObjectRun {
   }
 
   #context(): OperatorContext {
-    const { operator, api, children, context, signal } = this.parts;
+    const { operator, api, children, context } = this.parts;
     const { object } = this;
     return {
       ...context,
@@ -98,7 +106,6 @@ export class ObjectRun {
       every: this.#timers.every,
       client: operatorClient(operator, api, object),
       owner: controllerRef(object),
-      signal,
     };
   }
 
@@ -114,7 +121,7 @@ export class ObjectRun {
     const { operator, api } = this.parts;
     if (isResource(operator.kind)) {
       const next = { ...status, timers };
-      if (deepEqual(JSON.parse(JSON.stringify(next)), this.object['status'] ?? {})) return;
+      if (deepEqual(parseExactly(JSON.stringify(next)), this.object['status'] ?? {})) return;
       await api.replace(operator.kind, { ...this.object, status: next } as KubeObject, '/status');
     } else if (!deepEqual(timers, storedTimers(operator, this.object)))
       await this.#patchMetadata({

@@ -5,7 +5,7 @@ import type { Kind, Manifest } from '../definitions/kind.js';
 import type { Client, Operator } from '../definitions/operator.js';
 import { isSameKind } from '../manifests/names.js';
 import { inNamespace, withChildLabel } from './desired-children.js';
-import type { ObjectApi } from './object-api.js';
+import { hasCode, type ObjectApi } from './object-api.js';
 import { resolveKey } from './read-caches.js';
 
 export function operatorClient(operator: Operator, api: ObjectApi, { metadata }: KubeObject): Client {
@@ -28,6 +28,11 @@ export function operatorClient(operator: Operator, api: ObjectApi, { metadata }:
     create: async (object) => api.create(...completed(object)),
     apply: async (object) => api.apply(...completed(object)),
     patch: async (kind, reference, patch) => api.patch(...located(kind, reference), patch),
-    delete: async (kind, reference) => api.delete(...located(kind, reference)),
+    async delete(kind, reference) {
+      const uid = typeof reference === 'object' ? reference.uid : undefined;
+      await api.delete(...located(kind, reference), uid ? { uid } : undefined).catch((error: unknown) => {
+        if (!uid || !hasCode(error, 409)) throw error;
+      });
+    },
   } as Client;
 }

@@ -1,5 +1,4 @@
 /** Runs an operator while this process is the leader: caches feed a work queue, which retries with back-off. */
-import { sleep } from '../../runtime/process/clock.js';
 import { WorkQueue } from '../../runtime/reconcile/work-queue.js';
 import type { ApiCall } from '../../runtime/remote-api/api-transport.js';
 import { backOffMs } from '../../schemas/back-off.js';
@@ -8,6 +7,7 @@ import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { Operator } from '../definitions/operator.js';
 import { Event, sourcesOf } from '../manifests/names.js';
+import type { AppliedChildren } from './child-writer.js';
 import { Children } from './children.js';
 import type { Term } from './leader-election.js';
 import { hasCode, ObjectApi } from './object-api.js';
@@ -15,13 +15,12 @@ import { ObjectCache } from './object-cache.js';
 import { ObjectRun } from './object-run.js';
 import type { ExtensionPorts } from './ports.js';
 import { ReadCaches } from './read-caches.js';
+import { RequestThrottle } from './request-throttle.js';
 import { toError, withDeadline } from './with-deadline.js';
 
 const CONCURRENCY = 8;
 /** A run that hangs would otherwise block its object and a worker forever. */
 export const RUN_MS_MAX = 300_000;
-/** 50 requests a second after a burst of 100, so that an operator that loops cannot saturate the API server. */
-const REQUESTS = { intervalMs: 20, burst: 100 };
 /** Bounds how long the queue remembers a deleted object, and how late a timer is after the clock has jumped. */
 const DELAY_MS_MAX = 3_600_000;
 /** A stale cache causes conflicts, which the next run resolves. After this many, it is not the cache. */
@@ -41,7 +40,10 @@ export class OperatorRunner {
   readonly #reads: ReadCaches;
   readonly #caches: readonly ObjectCache[];
   readonly #failures = new Map<ObjectKey, Failure>();
-  #nextRequestMs = Number.NEGATIVE_INFINITY;
+  readonly #applied = new Map<ObjectKey, AppliedChildren>();
+  readonly #runs = new Set<Promise<void>>();
+  readonly #throttle: RequestThrottle;
+  #isDraining = false;
 
   constructor(
     private readonly operator: Operator,
@@ -49,6 +51,7 @@ export class OperatorRunner {
     private readonly term: Term,
   ) {
     this.#queue = new WorkQueue(ports.clock, ports.turn, CONCURRENCY, (key) => this.#run(key));
+    this.#throttle = new RequestThrottle(ports.clock);
     const enqueue = (key: ObjectKey) => this.#queue.add(key);
     this.#objects = sourcesOf(operator, { kind: operator.kind }).map(
       (source) => new ObjectCache(source, ports, enqueue),
@@ -68,53 +71,71 @@ export class OperatorRunner {
     this.#queue.release();
   }
 
+  /** Starts no more runs, and resolves when the current ones have finished. */
+  async drain(): Promise<void> {
+    this.#isDraining = true;
+    this.#queue.stop();
+    await Promise.allSettled(this.#runs);
+  }
+
   async #run(key: ObjectKey): Promise<void> {
+    await Promise.all(this.#caches.map((cache) => cache.caughtUp()));
+    if (this.#isDraining) return;
+    this.#reads.forget(key);
+    const object = this.#objects.map(({ objects }) => objects.get(key)).find(Boolean);
+    if (!object) {
+      this.#failures.delete(key);
+      this.#applied.delete(key);
+      return;
+    }
+    const running = this.#runFor(key, object);
+    this.#runs.add(running);
+    await running;
+    this.#runs.delete(running);
+  }
+
+  async #runFor(key: ObjectKey, object: KubeObject): Promise<void> {
+    const { operator, term } = this;
     const { clock } = this.ports;
-    let object: KubeObject | undefined;
+    const applied: AppliedChildren = this.#applied.get(key) ?? new Map();
+    this.#applied.set(key, applied);
     let run: ObjectRun | undefined;
     try {
-      await Promise.all(this.#caches.map((cache) => cache.caughtUp()));
-      this.term.confirm();
-      this.#reads.forget(key);
-      object = this.#objects.map(({ objects }) => objects.get(key)).find(Boolean);
-      if (object)
-        await withDeadline(clock, { ms: RUN_MS_MAX, what: 'the run', parent: this.term.signal }, (signal) => {
-          const context = this.#reads.context({ key, namespace: object!.metadata.namespace }, key);
-          const parts = { operator: this.operator, api: this.#api(signal), children: this.#children, context, signal };
-          run = new ObjectRun({ ...parts, nowMs: clock.now() }, object!);
-          return run.run();
-        });
+      term.confirm();
+      await withDeadline(clock, { ms: RUN_MS_MAX, what: 'the run', parent: term.signal }, (signal) => {
+        const context = this.#reads.context({ key, namespace: object.metadata.namespace, signal }, key);
+        const parts = { operator, api: this.#api(signal), children: this.#children, applied, context };
+        run = new ObjectRun({ ...parts, nowMs: clock.now() }, object);
+        return run.run();
+      });
       this.#failures.delete(key);
     } catch (error) {
-      if (!this.term.signal.aborted) this.#retry(key, object, toError(error));
+      if (!term.signal.aborted) this.#retry(key, object, toError(error));
     }
     if (run && Number.isFinite(run.nextMs)) this.#queue.addAfter(key, Math.min(run.nextMs, DELAY_MS_MAX));
   }
 
   #api(signal: AbortSignal): ObjectApi {
-    const { api, clock } = this.ports;
+    const waitForSlot = this.#throttle.lane(signal);
     const json = async <T>(method: string, path: string, call?: ApiCall) => {
-      const nowMs = clock.monotonic();
-      this.#nextRequestMs =
-        Math.max(this.#nextRequestMs, nowMs - REQUESTS.burst * REQUESTS.intervalMs) + REQUESTS.intervalMs;
-      if (this.#nextRequestMs > nowMs) await sleep(clock, this.#nextRequestMs - nowMs);
-      signal.throwIfAborted();
+      await waitForSlot();
       this.term.confirm();
-      return api.json<T>(method, path, call);
+      return this.ports.api.json<T>(method, path, call);
     };
-    return new ObjectApi({ json }, this.operator.name, (written) => {
-      for (const cache of this.#caches) cache.expect(written);
+    return new ObjectApi({ json }, this.operator.name, {
+      onWritten: (object) => this.#caches.forEach((cache) => cache.expect(object)),
+      onDeleted: (...deleted) => this.#caches.forEach((cache) => cache.expectDeletion(...deleted)),
     });
   }
 
-  #retry(key: ObjectKey, object: KubeObject | undefined, error: Error): void {
+  #retry(key: ObjectKey, object: KubeObject, error: Error): void {
     const failure = this.#failures.get(key) ?? { count: 0 };
     this.#failures.set(key, failure);
     this.#queue.addAfter(key, backOffMs(failure.count++, limits.backOffFirstMs, limits.backOffMaxMs));
     const isRoutine = hasCode(error, 404, 409) && failure.count <= QUIET_CONFLICTS;
-    const step = object?.metadata.deletionTimestamp ? 'finalize' : 'reconcile';
+    const step = object.metadata.deletionTimestamp ? 'finalize' : 'reconcile';
     this.ports.logger[isRoutine ? 'debug' : 'warn']({ key, error }, `${step} failed; retrying`);
-    if (!object || isRoutine) return;
+    if (isRoutine) return;
     const [{ event }, { message }, atMs] = [failure, error, this.ports.clock.monotonic()];
     if (event && atMs - event.atMs < (event.message === message ? EVENT_MS.same : EVENT_MS.changed)) return;
     failure.event = { message, atMs };

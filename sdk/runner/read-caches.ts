@@ -11,6 +11,13 @@ import type { ExtensionPorts } from './ports.js';
 
 type Predicate = (object: KubeObject) => boolean;
 
+/** The object for which an extension's function is called. */
+interface Subject {
+  readonly key: string;
+  readonly namespace?: string | undefined;
+  readonly signal: AbortSignal;
+}
+
 /** Adds the current object's namespace to a reference that has none. */
 export function resolveKey(kind: Kind, reference: Reference, fallback: string | undefined): ObjectKey {
   const { name, namespace = fallback }: Exclude<Reference, string> =
@@ -41,7 +48,7 @@ export class ReadCaches {
   }
 
   /** Without a `reader`, nothing is recorded. */
-  context(subject: { readonly key: string; readonly namespace?: string | undefined }, reader?: string): Context {
+  context(subject: Subject, reader?: string): Context {
     const get = (kind: Kind, reference: Reference) => {
       const key = resolveKey(kind, reference, subject.namespace);
       const caches = this.#cachesOf(kind, splitKey(key).namespace);
@@ -60,7 +67,7 @@ export class ReadCaches {
       return [...found.keys()].sort().map((key) => found.get(key)!);
     };
     const log: Context['log'] = (message, fields) => this.ports.logger.info({ key: subject.key, ...fields }, message);
-    return { get, list, log, external: this.ports.external } as Context;
+    return { get, list, log, external: this.ports.external, signal: subject.signal } as Context;
   }
 
   forget(reader: string): void {

@@ -1,4 +1,5 @@
 /** Runs a scoring policy while this process is the leader, and publishes its table in the ScoringPolicy's status. */
+import { sleep } from '../../runtime/process/clock.js';
 import { WorkQueue } from '../../runtime/reconcile/work-queue.js';
 import { backOffMs } from '../../schemas/back-off.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
@@ -19,6 +20,8 @@ import { toError, withDeadline } from './with-deadline.js';
 const TABLE = 'table';
 /** Changes within this time share one run, which also limits how often the scheduler gets a new table. */
 const BATCH_MS = 1_000;
+/** Scoring many nodes without a pause would keep the process from renewing its Lease and answering its probes. */
+const SLICE_MS = 100;
 const RETRY_MS_MAX = 30_000;
 
 type Scores = Readonly<Record<string, number>>;
@@ -53,6 +56,11 @@ export class ScoringRunner {
     this.#queue.release();
   }
 
+  /** Waits for nothing, because a late table cannot replace a successor's. */
+  async drain(): Promise<void> {
+    this.#queue.stop();
+  }
+
   async #run(): Promise<void> {
     const { clock, logger } = this.ports;
     try {
@@ -72,10 +80,13 @@ export class ScoringRunner {
     const scores = new Map<string, number>();
     const failed: { key: string; error: Error }[] = [];
     this.#reads.forget(TABLE);
+    const { clock } = this.ports;
+    let pausedMs = clock.monotonic();
     for (const [key, node] of new Map(this.#nodes.objects)) {
+      if (clock.monotonic() - pausedMs > SLICE_MS) pausedMs = await sleep(clock, 0).then(() => clock.monotonic());
       signal.throwIfAborted();
       try {
-        const points = await this.policy.score(node, this.#reads.context({ key }, TABLE));
+        const points = await this.policy.score(node, this.#reads.context({ key, signal }, TABLE));
         if (typeof points !== 'number' || !(points >= 0 && points <= 100))
           throw new Error(`score returned ${String(points)}, which is not a number from 0 to 100`);
         if (points >= 0.5) scores.set(key, Math.round(points));

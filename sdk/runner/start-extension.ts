@@ -14,6 +14,7 @@ export interface RunningExtension {
   readonly isReady: boolean;
   /** Responds to a webhook call at `/mutate` or `/validate`. Throws StatusError. */
   review(path: string, body: unknown): Promise<object>;
+  /** Gives an operator's current runs 5 s to finish. */
   stop(): Promise<void>;
 }
 
@@ -44,6 +45,7 @@ export function startExtension(extension: Extension, ports: ExtensionPorts): Run
         ? new OperatorRunner(extension, ports, term)
         : new ScoringRunner(extension, ports, term);
     runner.start().catch(() => {});
+    return runner;
   });
   return {
     get isReady() {

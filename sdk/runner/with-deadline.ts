@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import type { Clock } from '../../runtime/process/clock.js';
 
 /** Rejects after `ms` or when `parent` aborts, even if `work` ignores its signal, which aborts at the same time. */
@@ -24,5 +25,9 @@ export async function withDeadline<T>(
 }
 
 /** An extension's code can throw anything. */
-export const toError = (thrown: unknown): Error =>
-  typeof (thrown as Error | undefined)?.message === 'string' ? (thrown as Error) : new Error(String(thrown));
+export function toError(thrown: unknown): Error {
+  // Node reports a host whose addresses all refuse the connection with an empty message.
+  if (thrown instanceof AggregateError && thrown.message === '') return toError(thrown.errors[0]);
+  if (typeof (thrown as Error | undefined)?.message === 'string') return thrown as Error;
+  return new Error(typeof thrown === 'string' ? thrown : inspect(thrown, { breakLength: Number.POSITIVE_INFINITY }));
+}

@@ -41,8 +41,8 @@ export class ExtensionStage {
     readonly namespace: string,
   ) {}
 
-  /** Installs or updates the extension, and runs it until the test ends. */
-  async start(extension: Extension): Promise<Started> {
+  /** Installs or updates the extension, and runs it until the test ends. `intercept` can add faults to its requests. */
+  async start(extension: Extension, intercept = (api: ApiTransport) => api): Promise<Started> {
     await this.cluster.apply(accessManifests(validateExtension(extension)));
     const account = `/api/v1/namespaces/${EXTENSION_NAMESPACE}/serviceaccounts/${extension.name}/token`;
     const { status } = await this.cluster.requests.json<KubeObject>('POST', account, { body: { spec: {} } });
@@ -63,7 +63,14 @@ export class ExtensionStage {
       void problems.push(`${message}: ${(fields['error'] as Error | undefined)?.message ?? String(fields['cause'])}`);
     const logger = { debug() {}, info() {}, warn, error: warn };
     const [clock, turn, identity] = [new SystemClock(), new SystemTurn(), `${this.namespace}-${++this.#starts}`];
-    const running = startExtension(extension, { api, clock, turn, logger, identity, external: extension.external?.() });
+    const running = startExtension(extension, {
+      api: intercept(api),
+      clock,
+      turn,
+      logger,
+      identity,
+      external: extension.external?.(),
+    });
     this.t.teardown(async () => {
       await running.stop();
       if (!this.t.passed) this.t.log(problems.slice(0, 10));

@@ -1,5 +1,7 @@
 /** Operators against a real API server, under the permissions that their definitions yield. */
 import { ConfigMap, kind, Namespace, operator, resource, Secret, ServiceAccount, s } from '../../sdk/index.js';
+import type { ApiTransport } from '../../runtime/remote-api/api-transport.js';
+import { controllerRef } from '../../schemas/meta/object.js';
 import { waitFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { type ExtensionStage, onExtensionStage } from './extension-stage.js';
@@ -46,8 +48,7 @@ check('children are created, updated, restored and pruned, and the status follow
   await stage.until(ConfigMap, 'b');
 
   await stage.patch(Site, 'shop', { spec: { pages: { a: 'three', b: null } } });
-  const changed = await stage.until(Site, 'shop', hasNote('a'));
-  t.is(changed['status'].observedGeneration, changed.metadata.generation);
+  await stage.until(Site, 'shop', ({ status }) => status.observedGeneration === 2 && status.note === 'a');
   t.is(await stage.get(ConfigMap, 'b'), undefined);
   t.deepEqual((await stage.get(ConfigMap, 'a'))!['data'], { three: '', foreign: 'kept' });
 });
@@ -150,7 +151,7 @@ check('a finalizer holds an object until its cleanup succeeds, and goes when fin
     ...plain,
     finalize({ metadata }) {
       if (calls.push(metadata.name) === 1) throw new Error('the provider is down');
-      return calls.length === 2 ? { requeueAfter: { seconds: 0 } } : undefined;
+      return [{ requeueAfter: { seconds: 0 } }, { requeuAfter: {} }, false][calls.length - 2] as never;
     },
   });
   for (const name of ['deleted', 'kept']) {
@@ -159,7 +160,7 @@ check('a finalizer holds an object until its cleanup succeeds, and goes when fin
   }
   await stage.delete(Site, 'deleted');
   await stage.untilGone(Site, 'deleted');
-  t.deepEqual(calls.slice(0, 3), ['deleted', 'deleted', 'deleted']);
+  t.deepEqual(calls.slice(0, 5), Array(5).fill('deleted'));
   await cleaning.stop();
   await stage.start(plain);
   await stage.until(Site, 'kept', ({ metadata }) => !metadata.finalizers?.length);
@@ -187,6 +188,159 @@ check('an operator of a cluster-scoped built-in kind has children in namespaces,
   t.deepEqual((await stage.until(Secret, 'key', ({ data }) => data.second))['data'], { second: btoa('text') });
 });
 
+check('a child that is returned as it was read is left alone, and copied metadata is harmless', async (t, stage) => {
+  await stage.create(Secret, Secret.of('source', { metadata: { labels: { team: 'a' } } }));
+  let count = 0;
+  const { writes } = await stage.start(
+    operator(Site, {
+      name: 'site',
+      namespaces: [stage.namespace],
+      reads: [Secret],
+      owns: [Secret],
+      reconcile(_, { children, get }) {
+        const fields = { metadata: get(Secret, 'source')!.metadata, stringData: { password: String(++count) } };
+        const kept = children(Secret).get('copy');
+        return { children: [kept ?? Secret.of('copy', fields)], status: { note: kept ? 'kept' : 'new' } };
+      },
+    }),
+  );
+  await stage.create(Site, Site.of('shop', { spec: {} }));
+  await stage.until(Site, 'shop', hasNote('kept'));
+  t.like(await stage.get(Secret, 'copy'), { metadata: { labels: { team: 'a' } }, data: { password: btoa('1') } });
+  t.is(writes.filter((write) => write.includes('/secrets/')).length, 1);
+});
+
+check("an orphaned child is adopted, but not another extension's child", async (t, stage) => {
+  const site = await stage.create(Site, Site.of('shop', { spec: { pages: { orphan: 'one', other: 'two' } } }));
+  const [ownerReferences, label] = [[controllerRef(site)], 'troupe.dev/managed-by'];
+  await stage.create(ConfigMap, ConfigMap.of('orphan', { metadata: { labels: { [label]: 'site' } } }));
+  const other = await stage.create(
+    ConfigMap,
+    ConfigMap.of('other', { metadata: { labels: { [label]: 'other' }, ownerReferences } }),
+  );
+  const { problems } = await stage.start(pagesOperator(stage));
+  t.like(await stage.until(ConfigMap, 'orphan', ({ data }) => data), { metadata: { ownerReferences } });
+  await waitFor(() => problems.some((problem) => problem.endsWith('is managed by the extension other')));
+  t.deepEqual(await stage.get(ConfigMap, 'other'), other);
+});
+
+/** Holds back the watch events of one resource, and can act before or after a request. */
+class Faults {
+  onRequest = <T>(_method: string, _path: string, send: () => Promise<T>): Promise<T> => send();
+  #held: (() => void)[] | undefined;
+
+  constructor(private readonly plural: string) {}
+
+  hold(): void {
+    this.#held = [];
+  }
+
+  release(): void {
+    for (const deliver of this.#held!) deliver();
+    this.#held = undefined;
+  }
+
+  readonly intercept = (api: ApiTransport): ApiTransport => ({
+    json: (method, path, call) => this.onRequest(method, path, () => api.json(method, path, call)),
+    watch: (path, onEvent, signal) =>
+      api.watch(
+        path,
+        (event) =>
+          this.#held && path.includes(`/${this.plural}?`) ? void this.#held.push(() => onEvent(event)) : onEvent(event),
+        signal,
+      ),
+  });
+}
+
+check('an object that appears just before a child is created is not taken over', async (t, stage) => {
+  const faults = new Faults('configmaps');
+  faults.onRequest = async (method, path, send) => {
+    if (method === 'PATCH' && path.includes('/configmaps/')) await stage.create(ConfigMap, ConfigMap.of('a', {}));
+    return send();
+  };
+  const { problems } = await stage.start(pagesOperator(stage), faults.intercept);
+  await stage.create(Site, Site.of('shop', { spec: { pages: { a: 'one' } } }));
+  await waitFor(async () => problems.length > 0 || (await stage.get(ConfigMap, 'a'))?.['data']);
+  t.is((await stage.get(ConfigMap, 'a'))!.metadata.ownerReferences, undefined);
+});
+
+check('a child is not created for an owner that only the cache still has', async (t, stage) => {
+  const pages = pagesOperator(stage);
+  let isDeleted = false;
+  const running = await stage.start({
+    ...pages,
+    async reconcile(site, context) {
+      await stage.delete(Site, 'shop');
+      isDeleted = true;
+      return pages.reconcile(site, context);
+    },
+  });
+  await stage.create(Site, Site.of('shop', { spec: { pages: { a: 'one' } } }));
+  await waitFor(() => isDeleted);
+  await running.stop();
+  t.deepEqual(running.writes, []);
+});
+
+check('after a lost response, a child that the cache lacks is not overwritten', async (t, stage) => {
+  const faults = new Faults('secrets');
+  let [count, reads] = [0, 0];
+  faults.onRequest = async (method, path, send) => {
+    if (method === 'GET' && path.includes('/secrets/')) reads++;
+    const response = await send();
+    if (method === 'PATCH' && path.includes('/secrets/') && count === 1) throw new Error('connection reset');
+    return response;
+  };
+  faults.hold();
+  const generated = () => Secret.of('key', { stringData: { password: String(++count) } });
+  await stage.start(
+    operator(Site, {
+      name: 'site',
+      namespaces: [stage.namespace],
+      owns: [Secret],
+      reconcile: (_, { children }) => ({
+        children: [children(Secret).get('key') ?? generated()],
+        status: { note: '' },
+      }),
+    }),
+    faults.intercept,
+  );
+  await stage.create(Site, Site.of('shop', { spec: {} }));
+  await waitFor(() => reads === 2);
+  faults.release();
+  await stage.until(Site, 'shop', hasNote(''));
+  t.deepEqual((await stage.get(Secret, 'key'))!['data'], { password: btoa('1') });
+});
+
+check('a run does not see what an earlier one deleted, and a UID spares a newer object', async (t, stage) => {
+  const faults = new Faults('configmaps');
+  await stage.create(ConfigMap, ConfigMap.of('doomed', {}));
+  await stage.create(ConfigMap, ConfigMap.of('newer', {}));
+  faults.hold();
+  let deletions = 0;
+  await stage.start(
+    operator(Site, {
+      name: 'site',
+      namespaces: [stage.namespace],
+      reads: [ConfigMap],
+      writes: [ConfigMap],
+      async reconcile(_, { get, client }) {
+        const doomed = get(ConfigMap, 'doomed');
+        if (!doomed) return { status: { note: 'done' } };
+        await client.delete(ConfigMap, { name: 'newer', uid: doomed.metadata.uid });
+        await client.delete(ConfigMap, doomed.metadata);
+        return { status: { note: `deleted ${++deletions}` } };
+      },
+    }),
+    faults.intercept,
+  );
+  await stage.create(Site, Site.of('shop', { spec: {} }));
+  await stage.until(Site, 'shop', ({ status }) => status?.note);
+  t.truthy(await stage.get(ConfigMap, 'newer'));
+  faults.release();
+  await stage.until(Site, 'shop', hasNote('done'));
+  t.is(deletions, 1);
+});
+
 check('each mistake in a result is reported, and other objects are still reconciled', async (t, stage) => {
   const results: Record<string, [unknown, RegExp]> = {
     field: [{ childs: [] }, /unknown field "childs"/],
@@ -197,6 +351,8 @@ check('each mistake in a result is reported, and other objects are still reconci
     child: [{ children: [ConfigMap.of('a', { daat: {} } as never)] }, /daat/],
     status: [{ status: { ntoe: '' } }, /status\.ntoe/],
     delete: [{ delete: true }, /set deletes/],
+    text: [{ delete: 'false' }, /delete must be true or false/],
+    number: [{ status: 5 }, /status must be an object/],
     again: [{ requeueAfter: { minutes: undefined } }, /requeueAfter must be a duration/],
   };
   const { problems } = await stage.start({

@@ -84,7 +84,8 @@ export class ExtensionProcess {
   /** The API server calls `mutate` again if another webhook modifies the object, which must then have no effect. */
   #twice(mutate: Mutate): Mutate {
     return async (request, context) => {
-      await mutate(request, context);
+      const result = await mutate(request, context);
+      if (result !== undefined) return result; // The SDK rejects it.
       const again = { ...request, object: structuredClone(request.object) };
       await mutate(again, { ...context, warn() {} });
       const fields = changedFields(request.object, again.object);

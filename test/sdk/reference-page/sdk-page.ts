@@ -45,6 +45,7 @@ function typeOf(text: string): string {
     .replaceAll(/\s*\n\s*/g, ' ')
     .replaceAll(/\( |,? \)/g, (found) => (found === '( ' ? '(' : ')'))
     .replaceAll('readonly ', '')
+    .replace('(| ', '(')
     .replaceAll(/WithDefault<(.*), D>\)/g, '$1)')
     .replace(/: Described<.*/, '')
     .replace(/: R$/, ': Awaitable<Result | void>');
@@ -62,6 +63,12 @@ function describeInterface(body: string): string[] {
   ];
 }
 
+/** The names of a function's parameters. Their types have their own sections. */
+function parametersOf(declaration: string): string {
+  const list = /\(([^]*?)\): /.exec(declaration)![1]!;
+  return [...list.matchAll(/(?:^|,)\s*(\w+): /g)].map(([, name]) => name).join(', ');
+}
+
 function describeFile(name: string): string[] {
   const found = [...readFileSync(path.join(root, 'sdk', `${name}.ts`), 'utf8').matchAll(DECLARATION)];
   const isFunction = ([, , form]: RegExpMatchArray) => Number(form === 'function' || form === 'const');
@@ -70,6 +77,7 @@ function describeFile(name: string): string[] {
     .toSorted((a, b) => isFunction(b) - isFunction(a))
     .flatMap(([, doc, form, title, body]) => [
       `### ${title}${form === 'function' ? '()' : ''}`,
+      ...(form === 'function' ? [`\`${title}(${parametersOf(body!)})\``] : []),
       ...(doc ? [wrapped(proseOf(doc).replace(/@example (.*)/, 'Example: `$1`'))] : []),
       ...(form === 'interface' ? describeInterface(body!) : []),
     ]);

@@ -59,6 +59,7 @@ test('each mistake in a definition is reported in one line', async (t) => {
     ["scoring({ name: 'a', score() {}, reads: [{ kind: Node, namespace: 'a' }] })", /Node is cluster-scoped/],
     ["operator(Pod, { name: 'a', owns: [Node], reconcile() {} })", /cannot own a cluster-scoped Node/],
     ["operator(Pod, { name: 'a', namespaces: [], reconcile() {} })", /at least one namespace/],
+    [site('spec: s.object({ a: s.string })'), /the field a must be a schema/],
     [site('spec: s.string()'), /must be s\.object/],
     [site('spec: s.object({}), status: s.object({ timers: s.string() })'), /manages status\.timers/],
     [site("spec: s.object({}), columns: { A: 'spec.a' }"), /spec\.a, which is not in the schema/],

@@ -1,53 +1,10 @@
-/** The runner in virtual time, against an API of one Lease and a fixed list. */
+/** Operators and scoring policies in virtual time. */
 import test from 'ava';
-import { silentLogger } from '../../../runtime/process/logger.js';
-import type { ApiCall } from '../../../runtime/remote-api/api-transport.js';
-import { StatusError } from '../../../schemas/errors.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
-import { applyJsonPatch } from '../../../schemas/patch/json-patch.js';
-import type { Admission } from '../../../sdk/definitions/admission.js';
-import type { Extension } from '../../../sdk/definitions/extension.js';
-import { admission, ConfigMap, Node, operator, scoring } from '../../../sdk/index.js';
-import { createJsonPatch } from '../../../sdk/runner/create-json-patch.js';
+import { ConfigMap, Node, operator, scoring } from '../../../sdk/index.js';
 import { DurableTimers } from '../../../sdk/runner/durable-timers.js';
-import { startExtension } from '../../../sdk/runner/start-extension.js';
-import { fc } from '../../harness/fast-check.js';
-import { ManualClock } from '../../harness/manual-clock.js';
-
-class FakeCluster {
-  readonly clock = new ManualClock();
-  readonly writes: { readonly by: string; readonly body: KubeObject }[] = [];
-  readonly cutOff = new Set<string>();
-  #lease = { metadata: { name: 'a', namespace: 'troupe-extensions', resourceVersion: '1' } };
-
-  constructor(private readonly names = ['node-1']) {}
-
-  start(extension: Extension, identity = 'first') {
-    const { clock } = this;
-    const json = async <T>(method: string, path: string, call?: ApiCall) =>
-      this.#respond(identity, method, path, call?.body as KubeObject) as T;
-    const turn = { afterThisTurn: (fn: () => void) => void clock.after(0, fn) };
-    const api = { json, watch: () => new Promise<void>(() => {}) };
-    return startExtension(extension, { api, clock, turn, logger: silentLogger, identity, external: undefined });
-  }
-
-  #respond(by: string, method: string, path: string, body: KubeObject): unknown {
-    if (this.cutOff.has(by) && path.includes('/leases/')) return new Promise(() => {});
-    if (path.includes('/leases/')) {
-      const { resourceVersion } = this.#lease.metadata;
-      if (method === 'GET') return this.#lease;
-      if (body.metadata.resourceVersion !== resourceVersion) throw new StatusError(409, 'Conflict', '');
-      return (this.#lease = {
-        ...body,
-        metadata: { ...this.#lease.metadata, resourceVersion: String(Number(resourceVersion) + 1) },
-      });
-    }
-    const items = this.names.map((name) => ({ metadata: { name, uid: name, resourceVersion: '1' } }));
-    if (method === 'GET') return { metadata: { resourceVersion: '1' }, items };
-    this.writes.push({ by, body });
-    return items[0];
-  }
-}
+import { resolveKey } from '../../../sdk/runner/read-caches.js';
+import { sleep } from '../../../runtime/process/clock.js';
+import { FakeCluster } from './fake-cluster.js';
 
 const writesForever = operator(Node, {
   name: 'a',
@@ -73,10 +30,108 @@ test('a leader that cannot renew its Lease stops writing before its successor st
   cluster.cutOff.add('first');
   await cluster.clock.advance(20_000);
   cluster.cutOff.clear();
-  await second.stop();
-  await cluster.clock.advance(12_000);
+  void second.stop();
+  await cluster.clock.advance(25_000);
   const writers = cluster.writes.map(({ by }) => by).filter((by, i, all) => by !== all[i - 1]);
   t.deepEqual(writers, ['first', 'second', 'first']);
+});
+
+test('one lost renewal does not end a term', async (t) => {
+  const cluster = new FakeCluster();
+  let runs = 0;
+  cluster.start(operator(Node, { name: 'a', reconcile: () => void runs++ }));
+  await cluster.clock.advance(1_000);
+  cluster.cutOff.add('first');
+  await cluster.clock.advance(4_000);
+  cluster.cutOff.clear();
+  await cluster.clock.advance(30_000);
+  t.is(runs, 1);
+});
+
+test('a leader that stops finishes its runs before it releases the Lease, and keeps it if they hang', async (t) => {
+  for (const [runMs, holder] of [
+    [4_000, ''],
+    [60_000, 'first'],
+  ] as const) {
+    const cluster = new FakeCluster();
+    const running = cluster.start(
+      operator(Node, { name: 'a', reconcile: (_, { signal }) => sleep(cluster.clock, runMs, signal) }),
+    );
+    await cluster.clock.advance(1_000);
+    const stopped = running.stop();
+    await cluster.clock.advance(2_000);
+    t.is(cluster.holder, 'first');
+    await cluster.clock.advance(3_000);
+    await stopped;
+    t.is(cluster.holder, holder);
+  }
+});
+
+test('a run that starts thousands of requests at once does not delay the requests of others', async (t) => {
+  const cluster = new FakeCluster(['greedy', 'modest']);
+  cluster.start(
+    operator(Node, {
+      name: 'a',
+      writes: [Node],
+      async reconcile({ metadata: { name } }, { client }) {
+        await Promise.all(
+          Array.from({ length: name === 'greedy' ? 5_000 : 1 }, () => client.patch(Node, name, { name })),
+        );
+      },
+    }),
+  );
+  await cluster.clock.advance(100);
+  t.true(cluster.writes.some(({ body }) => body['name'] === 'modest'));
+});
+
+test('if a watch never shows a write, the cache is listed again before the next run', async (t) => {
+  const cluster = new FakeCluster(['old', 'stays']);
+  cluster.writtenVersion = '99'; // No list reaches it, as after a restore from a backup.
+  const seen = new Set<string>();
+  let isWritten = false;
+  cluster.start(
+    operator(Node, {
+      name: 'a',
+      reads: [Node],
+      writes: [Node],
+      async reconcile({ metadata: { name } }, { client, list }) {
+        if (name !== 'stays') return;
+        seen.add(
+          `${isWritten} ${list(Node)
+            .map(({ metadata }) => metadata.name)
+            .join()}`,
+        );
+        if (!isWritten) await client.patch(Node, name, {});
+        [isWritten, cluster.names] = [true, ['new', 'stays']];
+        return { requeueAfter: { seconds: 1 } };
+      },
+    }),
+  );
+  await cluster.clock.advance(40_000);
+  t.deepEqual([...seen], ['false old,stays', 'true new,stays']);
+});
+
+test('whatever reconcile throws is reported', async (t) => {
+  const thrown: Record<string, unknown> = {
+    bare: Object.assign(Object.create(null), { code: 5 }),
+    refused: new AggregateError([new Error('connect ECONNREFUSED')]),
+  };
+  const cluster = new FakeCluster(Object.keys(thrown));
+  cluster.start(
+    operator(Node, { name: 'a', reconcile: ({ metadata }) => Promise.reject<void>(thrown[metadata.name]) }),
+  );
+  await cluster.clock.advance(1);
+  t.deepEqual(
+    cluster.writes.map(({ body }) => body['message']),
+    ['[Object: null prototype] { code: 5 }', 'connect ECONNREFUSED'],
+  );
+});
+
+test("a name cannot reach another namespace than the current object's", (t) => {
+  t.is(resolveKey(ConfigMap, 'a', 'own'), 'own/a');
+  t.is(resolveKey(ConfigMap, { namespace: 'other', name: 'a' }, 'own'), 'other/a');
+  for (const reference of ['other/a', { name: 'other/a' }, undefined as never])
+    t.throws(() => resolveKey(ConfigMap, reference, 'own'), { message: /does not name a ConfigMap/ });
 });
 
 test('a run that hangs is aborted and retried, and does not delay other objects', async (t) => {
@@ -111,46 +166,17 @@ test('a policy publishes only valid points, and renews its table three times in 
   t.is(new Set(cluster.writes.map(({ body }) => body['status'].renewTime)).size, 3);
 });
 
-test('a rule that throws, hangs or returns no reason follows its failure policy', async (t) => {
-  const request = { uid: '1', operation: 'CREATE', object: { metadata: {} } };
-  const checks: Admission['validate'][] = [
-    () => Promise.reject(new Error('down')),
-    () => new Promise(() => {}),
-    () => false as never,
-  ];
-  for (const failurePolicy of ['Fail', 'Ignore'] as const)
-    for (const validate of checks) {
-      const cluster = new FakeCluster();
-      const running = cluster.start(admission(ConfigMap, { name: 'a', failurePolicy, validate }));
-      await cluster.clock.advance(0);
-      const review = running.review('/validate', { request });
-      await cluster.clock.advance(9_000);
-      t.like(await review, { response: { uid: '1', allowed: failurePolicy === 'Ignore' } });
-      t.regex(JSON.stringify(await review), /the extension a failed: /);
-      await t.throwsAsync(running.review('/validate', { request: { uid: '1' } }), {
-        message: /not an AdmissionReview/,
-      });
-    }
-});
-
-test('a created JSON Patch turns one object into the other', (t) => {
-  const keys = fc.constantFrom('a', 'a/b', '~1', '');
-  const { object } = fc.letrec((tie) => ({
-    value: fc.oneof(
-      { maxDepth: 3 },
-      fc.constantFrom(null, 0, 'x'),
-      fc.array(tie('value'), { maxLength: 3 }),
-      tie('object'),
-    ),
-    object: fc.dictionary(keys, tie('value'), { noNullPrototype: true }),
-  }));
-  fc.assert(
-    fc.property(
-      object,
-      object,
-      (from, to) => void t.deepEqual(applyJsonPatch(from as object, createJsonPatch(from, to)), to),
-    ),
-  );
+test('a policy that computes for long lets other work run between nodes', async (t) => {
+  const [cluster, order] = [new FakeCluster(['a', 'b']), [] as string[]];
+  const score = () => {
+    order.push('score');
+    setImmediate(() => order.push('other'));
+    cluster.clock.jump(200);
+    return 1;
+  };
+  cluster.start(scoring({ name: 'a', score }));
+  await cluster.clock.advance(900);
+  t.deepEqual(order, ['score', 'other', 'score', 'other']);
 });
 
 test('a period stays due until a run succeeds, and a timer that is not called is reset', (t) => {
