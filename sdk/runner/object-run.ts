@@ -10,12 +10,14 @@ import { millisecondsOf, rejectUnknownFields } from '../manifests/field-checks.j
 import { finalizerOf, isResource, timersAnnotationOf } from '../manifests/names.js';
 import { ChildWriter, type ChildWriterParts } from './child-writer.js';
 import { DurableTimers, type StoredTimers } from './durable-timers.js';
-import { preconditionsOf } from './object-api.js';
+import { hasCode, preconditionsOf } from './object-api.js';
 import { shareable } from './object-cache.js';
 import { operatorClient } from './operator-client.js';
 
 /** Keeps `requeueAfter: { seconds: 0 }` from using a whole CPU. */
 const REQUEUE_MS_MIN = 100;
+/** After that, the whole run is repeated. */
+const SAVE_TRIES_MAX = 3;
 
 export interface RunParts extends ChildWriterParts {
   readonly context: Context;
@@ -117,7 +119,29 @@ export class ObjectRun {
     });
   }
 
+  /**
+   * An edit of the object during the run must not discard the record of what the run did, such as the ID of something
+   * that it created. A newer status or newer timers are never overwritten.
+   */
   async #save(timers: StoredTimers | undefined, status: object | undefined = this.object['status']): Promise<void> {
+    const { operator, api } = this.parts;
+    const recordOf = (object: KubeObject) => [
+      object.metadata.uid,
+      isResource(operator.kind) ? object['status'] : storedTimers(operator, object),
+    ];
+    for (let tries = 1; ; tries++) {
+      try {
+        return await this.#write(timers, status);
+      } catch (error) {
+        if (!hasCode(error, 409) || tries === SAVE_TRIES_MAX) throw error;
+        const live = await api.get(operator.kind, keyOfObject(this.object));
+        if (!live || !deepEqual(recordOf(live), recordOf(this.object))) throw error;
+        this.object = shareable(live);
+      }
+    }
+  }
+
+  async #write(timers: StoredTimers | undefined, status: object | undefined): Promise<void> {
     const { operator, api } = this.parts;
     if (isResource(operator.kind)) {
       const next = { ...status, timers };

@@ -224,6 +224,30 @@ check("an orphaned child is adopted, but not another extension's child", async (
   t.deepEqual(await stage.get(ConfigMap, 'other'), other);
 });
 
+check("an edit during a run keeps that run's status and period, unless it changed the status", async (t, stage) => {
+  const runs: string[] = [];
+  await stage.start(
+    operator(Site, {
+      name: 'site',
+      namespaces: [stage.namespace],
+      async reconcile({ metadata: { name } }, { every }) {
+        if (!every('backup', { hours: 1 })) return;
+        const isFirst = !runs.includes(name);
+        runs.push(name);
+        const live = await stage.patch(Site, name, { metadata: { labels: { run: String(runs.length) } } });
+        const withStatus = { ...live, status: { note: 'newer' } };
+        if (name === 'status' && isFirst) await stage.cluster.objects.replace(Site, withStatus, '/status');
+        return { status: { note: isFirst ? 'first' : 'second' } };
+      },
+    }),
+  );
+  for (const [name, note] of Object.entries({ label: 'first', status: 'second' })) {
+    await stage.create(Site, Site.of(name, { spec: {} }));
+    await stage.until(Site, name, hasNote(note));
+  }
+  t.deepEqual(runs, ['label', 'status', 'status']);
+});
+
 /** Holds back the watch events of one resource, and can act before or after a request. */
 class Faults {
   onRequest = <T>(_method: string, _path: string, send: () => Promise<T>): Promise<T> => send();

@@ -11,6 +11,7 @@ export class FakeCluster {
   readonly clock = new ManualClock();
   readonly writes: { readonly by: string; readonly body: KubeObject }[] = [];
   readonly cutOff = new Set<string>();
+  metadataOf: (name: string) => object = () => ({});
   writtenVersion = '1';
   #lease: {
     metadata: { name: string; namespace: string; resourceVersion: string };
@@ -43,7 +44,9 @@ export class FakeCluster {
         metadata: { ...this.#lease.metadata, resourceVersion: String(Number(resourceVersion) + 1) },
       });
     }
-    const items = this.names.map((name) => ({ metadata: { name, uid: name, resourceVersion: '1' } }));
+    const items = this.names.map((name) => ({
+      metadata: { name, uid: name, resourceVersion: '1', ...this.metadataOf(name) },
+    }));
     if (method === 'GET') return { metadata: { resourceVersion: '1' }, items };
     this.writes.push({ by, body });
     return { apiVersion: 'v1', kind: 'Node', metadata: { resourceVersion: this.writtenVersion } };

@@ -111,6 +111,22 @@ test('if a watch never shows a write, the cache is listed again before the next 
   t.deepEqual([...seen], ['false old,stays', 'true new,stays']);
 });
 
+test('a copy of a child in another namespace is not a child', async (t) => {
+  const cluster = new FakeCluster(['own', 'copy']);
+  const owner = { apiVersion: 'v1', kind: 'ConfigMap', name: 'own', uid: 'own', controller: true };
+  cluster.metadataOf = (name) => ({ namespace: name, ownerReferences: name === 'copy' ? [owner] : [] });
+  const counts: number[] = [];
+  cluster.start(
+    operator(ConfigMap, {
+      name: 'a',
+      owns: [ConfigMap],
+      reconcile: (_, { children }) => void counts.push(children(ConfigMap).size),
+    }),
+  );
+  await cluster.clock.advance(1);
+  t.deepEqual(counts, [0, 0]);
+});
+
 test('whatever reconcile throws is reported', async (t) => {
   const thrown: Record<string, unknown> = {
     bare: Object.assign(Object.create(null), { code: 5 }),
