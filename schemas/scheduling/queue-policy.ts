@@ -20,7 +20,7 @@ export interface NamespaceShare {
   readonly weight: number;
   /** The resource of which the namespace requests the largest fraction. Absent if it requests nothing. */
   readonly dominantResource?: string;
-  /** That fraction of the cluster's allocatable amount, from 0 to 1. */
+  /** That fraction of the cluster's total. It can exceed 1, for example while pods remain on deleted nodes. */
   readonly dominantShare: number;
   readonly waitingPods: number;
 }

@@ -75,7 +75,10 @@ const queueSpec = {
         description: 'Weights by namespace. Other namespaces have weight 1.',
         ...map(integer(1, SHARE_WEIGHT_MAX), SHARE_WEIGHTS_MAX),
       },
-      ignoredResources: { description: 'Resources that do not count towards a share.', ...list(string, 64) },
+      ignoredResources: {
+        description: 'Resources that do not count towards a share. The devices of a DRA driver are devices/DRIVER.',
+        ...list(string, 64),
+      },
     }),
   },
   gangReservation: {

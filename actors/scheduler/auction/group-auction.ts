@@ -59,6 +59,8 @@ export class GroupAuction {
       for (const each of won.splice(Math.max(missing, limit ?? won.length))) this.dependencies.rounds.cancel(each);
       this.dependencies.policies.queue?.reservation?.placed(group);
       await this.dependencies.sendAwards(won);
+      // With a limit, the members beyond the minimum must not preempt before their own turns.
+      if (limit !== undefined && missing > 0) return true;
       for (const { rest, decline, dependsOnOtherPods } of declined)
         await this.dependencies.decline(rest, decline!, dependsOnOtherPods);
       return true;

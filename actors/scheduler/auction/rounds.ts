@@ -32,6 +32,7 @@ export interface Round {
 }
 
 const NOTHING_DONE: Round = { won: [], rest: [], dependsOnOtherPods: false };
+const undecided = (rest: readonly UnboundPod[]): Round => ({ ...NOTHING_DONE, rest });
 
 export interface RoundDependencies {
   readonly self: ActorContext;
@@ -56,6 +57,8 @@ export class Rounds {
   async run(requested: readonly UnboundPod[], placed: readonly Placement[] = []): Promise<Round> {
     const first = requested.find(({ uid }) => this.dependencies.pending.isReady(uid));
     if (!first) return NOTHING_DONE;
+    const fairQueue = this.dependencies.policies.queue?.fairQueue;
+    if (fairQueue?.hasYielded) return undecided(requested);
     for (const pod of requested) if (pod.nominatedNode) this.dependencies.cluster.release(pod);
     const profile = this.dependencies.configuration.profiles.get(first.request.profile)!;
     const rejection = this.dependencies.cluster.volumes.preFilter(first, profile);
@@ -76,6 +79,8 @@ export class Rounds {
     );
     const { poolBids, isComplete, count } = results;
     const ready = requested.filter(({ uid }) => this.dependencies.pending.isReady(uid));
+    if (fairQueue && poolBids.some(({ bid }) => bid.offers.length > 0) && fairQueue.yieldIfOvertaken())
+      return undecided(ready);
     // The rules that apply to these pods may have changed while the call was in flight.
     const [pods = []] = this.dependencies.cluster.groupEquivalent(ready);
     const rulesNow = pods.length > 0 ? this.dependencies.cluster.rulesFor(pods[0]!, profile) : undefined;

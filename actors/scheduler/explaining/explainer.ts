@@ -66,18 +66,17 @@ export class Explainer {
       ...(held ? { held } : {}),
       ...(standing === 'ended' || standing === 'foreign'
         ? {}
-        : { ...this.#policiesOf(unboundPodOf(pod, key), standing, weights), now: await this.now(pod, key) }),
+        : { ...this.#policiesOf(unboundPodOf(pod, key), weights), now: await this.now(pod, key) }),
     };
   }
 
   #policiesOf(
     pod: UnboundPod,
-    standing: PodSchedulingState,
     weights: PlacementExplanation['weights'],
   ): Pick<PlacementExplanation, 'share' | 'reservation' | 'scoringPolicies' | 'weights'> {
     const { queue, scoring } = this.dependencies.policies;
     const share = queue?.fairQueue?.explain(pod);
-    const reservation = standing === 'bound' ? undefined : queue?.reservation?.explain(pod);
+    const reservation = queue?.reservation?.held?.explain(pod);
     const scoringPolicies = scoring?.explain(pod.identity) ?? [];
     const active = scoringPolicies.filter(({ state }) => state === 'active');
     const ofPolicies = Object.fromEntries(active.map(({ name, weight }) => [scorePartOf(name), weight]));
@@ -122,8 +121,13 @@ export class Explainer {
       return rules && pools.map((pool): DomainRules => cluster.forPool(rules, pool));
     });
     const additions = policies.additionsFor([pod], true);
+    const additionsOf = (pool: Pool) => {
+      const added = additions?.(pool);
+      // A gang's reservation does not take its own node from a running pod.
+      return added?.besides ? { ...added, besides: added.besides.filter((slot) => slot.node !== node) } : added;
+    };
     return pools.map((pool, i) => ({
-      ...additions?.(pool),
+      ...additionsOf(pool),
       request: pod.request,
       priority: pod.priority,
       count: 1,

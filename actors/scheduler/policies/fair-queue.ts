@@ -1,44 +1,26 @@
 /**
  * Orders the scheduling queue by weighted dominant-resource fairness (Ghodsi et al., NSDI 2011): within a priority, the
  * namespace with the lowest weighted share takes a turn with its oldest pods.
- *
- * Freed capacity must not go to whichever pod leaves its backoff first. So before a ready pod takes its turn, the pods
- * in backoff that rank ahead of it are tried early. That is called a probe.
  */
 import type { ShareExplanation } from '../../../schemas/messages/placement.js';
 import type { NamespaceShare } from '../../../schemas/scheduling/queue-policy.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
-import { byAge, type PodBatch, type QueuedPod } from '../queue/pending-pods.js';
+import type { PodBatch } from '../queue/pending-pods.js';
 import { type Lane, Lanes } from './lanes.js';
 import type { PolicyDependencies } from './lazy-policies.js';
 import type { NamespaceShares } from './namespace-shares.js';
+import { type Turn, TurnOrder } from './turn-order.js';
 
 /** A turn places one pod, or pods that add up to this share, so that large clusters still schedule in batches. */
 const TURN_SHARE = 0.001;
-/** Failed probes between two other turns. Without a limit, pods that fit nowhere could stall all others. */
-const PROBES_MAX = 32;
-const PROBES_PER_NAMESPACE_MAX = 4;
 /** After this many turns the auctioneer does its other work, such as noticing a changed policy. */
 const PASS_TURNS_MAX = 256;
 
-interface Turn {
-  readonly lane: Lane;
-  readonly entries: readonly QueuedPod[];
-  readonly share: number;
-}
-
-/** A pod whose auction decided nothing because bidders were silent. Its lane sits out twice as many turns each time. */
-interface Undecided {
-  readonly untilTurn: number;
-  readonly turns: number;
-}
-
-const byRank = (a: Turn, b: Turn): number =>
-  b.lane.priority - a.lane.priority || a.share - b.share || byAge(a.entries[0]!, b.entries[0]!);
-
 export class FairQueue {
   readonly #lanes: Lanes;
-  #current: Lane | undefined;
+  /** The lanes that have yielded since their last decision. Each does so once, or a slow gang might never finish. */
+  readonly #yielded = new WeakSet<Lane>();
+  #current: { readonly order: TurnOrder; readonly turn: Turn; hasYielded: boolean } | undefined;
 
   constructor(
     private readonly deps: Pick<PolicyDependencies, 'pending' | 'cluster'>,
@@ -57,52 +39,49 @@ export class FairQueue {
   /** Replaces `PendingPods.batches`. Each batch must be auctioned before the next is requested. */
   *batches(podsMax: number): IterableIterator<PodBatch> {
     const { pending, cluster } = this.deps;
-    const undecided = new Map<string, Undecided>();
-    let failed: UnboundPod[] = [];
-    for (let turns = 0; pending.ready > 0 && turns < PASS_TURNS_MAX; ) {
-      const turn = this.#next(failed, ({ uid }) => (undecided.get(uid)?.untilTurn ?? 0) > turns);
+    const order = new TurnOrder(this.#lanes, this.shares);
+    while (pending.ready > 0 && order.completed < PASS_TURNS_MAX) {
+      const turn = order.next();
       if (!turn) return;
-      const { lane, entries } = turn;
-      const [{ pod, queue }, isProbe] = [entries[0]!, entries === lane.backoff];
-      const limit = this.isContested(pod)
-        ? Math.max(1, Math.floor(TURN_SHARE / this.shares.ofPod(pod.request)))
-        : undefined;
-      const pods = entries.slice(0, Math.min(limit ?? podsMax, podsMax)).map((entry) => entry.pod);
-      const wasNominated = cluster.locations.has(pod.uid);
-      if (isProbe) for (const { uid } of pods) pending.activateNow(uid);
+      const { lane, first, isProbe } = turn;
+      const { uid } = first.pod;
+      const limit = this.#limitOf(first.pod);
+      const entries = (isProbe ? lane.backoff : lane.ready).slice(0, Math.min(limit ?? podsMax, podsMax));
+      const wasNominated = cluster.locations.has(uid);
+      if (isProbe) for (const { pod } of entries) pending.activateNow(pod.uid);
       pending.beginBatch();
-      this.#current = lane;
-      yield { pods, group: queue.group, limit };
-      const isPlaced = cluster.locations.has(pod.uid) && !wasNominated;
-      if (pending.isReady(pod.uid)) {
-        const skipped = 2 * (undecided.get(pod.uid)?.turns ?? 0.5);
-        undecided.set(pod.uid, { untilTurn: turns + skipped, turns: skipped });
-      } else if (isProbe && !isPlaced) failed.push(pod);
-      else [turns, failed] = [turns + 1, []];
+      const current = (this.#current = { order, turn, hasYielded: false });
+      yield { pods: entries.map(({ pod }) => pod), group: first.queue.group, limit };
+      this.#current = undefined;
+      if (!pending.isReady(uid)) {
+        this.#yielded.delete(lane);
+        order.recordDecided(turn, cluster.locations.has(uid) && !wasNominated);
+      } else if (!current.hasYielded) order.recordUndecided(turn);
     }
   }
 
-  #next(failed: readonly UnboundPod[], sitsOut: (pod: UnboundPod) => boolean): Turn | undefined {
-    const failures = Map.groupBy(failed, ({ namespace }) => namespace);
-    const mayProbe = (lane: Lane) => {
-      const own = failures.get(lane.namespace) ?? [];
-      return (
-        lane.waiting === 0 &&
-        failed.length < PROBES_MAX &&
-        own.length < PROBES_PER_NAMESPACE_MAX &&
-        !own.some(({ uid }) => uid === lane.backoff[0]!.pod.uid)
-      );
-    };
-    let best: Turn | undefined;
-    for (const lane of this.#lanes.active) {
-      const { ready, backoff } = lane;
-      const isProbe = backoff[0] && (!ready[0] || byAge(backoff[0], ready[0]) < 0) && mayProbe(lane);
-      const entries = isProbe ? backoff : ready;
-      if (!entries[0] || sitsOut(entries[0].pod)) continue;
-      const turn = { lane, entries, share: this.shares.weighted(lane.namespace) };
-      if (!best || byRank(turn, best) < 0) best = turn;
-    }
-    return best;
+  /** The most pods that a turn may place. The share that devices add is known only after their allocation. */
+  #limitOf(pod: UnboundPod): number | undefined {
+    if (!this.isContested(pod)) return undefined;
+    const { devices } = this.deps.cluster;
+    if (devices?.concerns(devices.delegate(pod).request)) return 1;
+    return Math.max(1, Math.floor(TURN_SHARE / this.shares.ofPod(pod.request)));
+  }
+
+  /** True if the current turn must place no more pods. They stay ready. */
+  get hasYielded(): boolean {
+    return this.#current?.hasYielded ?? false;
+  }
+
+  /**
+   * Call before accepting offers. Ends the turn and returns true if pods that rank ahead have arrived or were woken
+   * during the call for bids: the offers may be for capacity that was freed after those pods were declined.
+   */
+  yieldIfOvertaken(): boolean {
+    const current = this.#current;
+    if (!current || this.#yielded.has(current.turn.lane) || !current.order.isOvertaken(current.turn)) return false;
+    this.#yielded.add(current.turn.lane);
+    return (current.hasYielded = true);
   }
 
   /**
@@ -114,7 +93,7 @@ export class FairQueue {
     const [first] = declined;
     if (!first || !this.#current || declined.some(({ uid }) => cluster.locations.has(uid))) return [];
     const own = new Set(declined.map(({ uid }) => uid));
-    const others = this.#current.ready
+    const others = this.#current.turn.lane.ready
       .slice(0, podsMax)
       .map(({ pod }) => pod)
       .filter(
@@ -123,11 +102,7 @@ export class FairQueue {
     return cluster.groupEquivalent([first, ...others])[0]!.slice(1);
   }
 
-  /** Returns the other namespaces that have pending pods of the pod's priority. */
-  #rivalsOf({ namespace, priority }: UnboundPod): string[] {
-    return [...(this.#lanes.pending.get(priority)?.keys() ?? [])].filter((other) => other !== namespace);
-  }
-
+  /** True if another namespace has pending pods of the pod's priority. */
   isContested({ namespace, priority }: UnboundPod): boolean {
     const counts = this.#lanes.pending.get(priority);
     return counts !== undefined && counts.size > (counts.has(namespace) ? 1 : 0);
@@ -145,9 +120,10 @@ export class FairQueue {
     return Array.from(new Set([...this.shares.namespaces, ...waiting]), (namespace) => this.#shareOf(namespace));
   }
 
-  explain(pod: UnboundPod): ShareExplanation {
-    const [rivals, own] = [this.#rivalsOf(pod), this.shares.weighted(pod.namespace)];
+  explain({ namespace, priority }: UnboundPod): ShareExplanation {
+    const rivals = [...(this.#lanes.pending.get(priority)?.keys() ?? [])].filter((other) => other !== namespace);
+    const own = this.shares.weighted(namespace);
     const ahead = rivals.filter((other) => this.shares.weighted(other) < own).length;
-    return { ...this.#shareOf(pod.namespace), rivals: rivals.length, ahead };
+    return { ...this.#shareOf(namespace), rivals: rivals.length, ahead };
   }
 }

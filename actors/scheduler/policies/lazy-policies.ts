@@ -115,7 +115,7 @@ export class LazyPolicies {
 
   /** Like `additionsFor`, without the scores. */
   reservedFrom(pods: readonly UnboundPod[]): CallAdditions | undefined {
-    return this.queue?.reservation?.reservedFrom(pods);
+    return this.queue?.reservation?.held?.additionsFor(pods);
   }
 
   /** Returns sentences to append to the message of a declined pod, each with a leading space. */

@@ -1,10 +1,12 @@
 /**
- * The dominant share of each namespace: the largest fraction that its pods request of any resource of the cluster. Pods
- * count from their award or nomination on, so a decision never waits for a view.
+ * The dominant share of each namespace: the largest fraction of any resource of the cluster that its pods request or its
+ * claims hold. Pods count from their award or nomination on, so a decision never waits for a view.
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { FairShareSettings } from '../../../schemas/scheduling/queue-policy.js';
-import type { LocatedPod, PodLocations } from '../topology/pod-locations.js';
+import type { ClusterState } from '../topology/cluster-state.js';
+import type { LocatedPod } from '../topology/pod-locations.js';
+import { DeviceCounts } from './device-counts.js';
 
 /** A pod that names its node can request any amount. A larger one would round the other pods' amounts out of a sum. */
 const AMOUNT_MAX = 2 ** 45;
@@ -28,19 +30,29 @@ export const amountsOf = (
 ];
 
 export class NamespaceShares {
-  readonly stop: () => void;
+  readonly #unsubscribe: () => void;
+  readonly #ignored: ReadonlySet<string>;
   readonly #weights: ReadonlyMap<string, number>;
   readonly #requested = new Map<string, Map<string, number>>();
   readonly #shares = new Map<string, DominantShare>();
   readonly #allocatable = new Map<string, number>();
   #nodesVersion = -1;
+  #devices: DeviceCounts | undefined;
+  #isStopped = false;
 
   constructor(
-    private readonly locations: PodLocations,
-    private readonly settings: FairShareSettings,
+    private readonly cluster: Pick<ClusterState, 'locations' | 'devices'>,
+    settings: FairShareSettings,
   ) {
     this.#weights = new Map(Object.entries(settings.weights ?? {}));
-    this.stop = locations.watch((pod, by) => this.#count(pod, by));
+    this.#ignored = new Set(settings.ignoredResources);
+    this.#unsubscribe = cluster.locations.watch((pod, by) => this.#count(pod, by));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#unsubscribe();
+    this.#devices?.stop();
   }
 
   #count({ identity: { namespace }, request }: LocatedPod, by: 1 | -1): void {
@@ -52,21 +64,31 @@ export class NamespaceShares {
     this.#shares.delete(namespace);
   }
 
+  /** Starts to count devices once the auctioneer has loaded them. */
+  #followDevices(): void {
+    const views = this.cluster.devices?.scheduler?.state.views;
+    if (!views || this.#devices || this.#isStopped) return;
+    this.#devices = new DeviceCounts(views, (namespace) =>
+      namespace === undefined ? this.#shares.clear() : this.#shares.delete(namespace),
+    );
+  }
+
   #countNodes(): void {
-    if (this.#nodesVersion === this.locations.nodesVersion) return;
-    this.#nodesVersion = this.locations.nodesVersion;
+    const { nodes, nodesVersion } = this.cluster.locations;
+    if (this.#nodesVersion === nodesVersion) return;
+    this.#nodesVersion = nodesVersion;
     this.#shares.clear();
     this.#allocatable.clear();
-    for (const node of this.locations.nodes.values())
+    for (const node of nodes.values())
       for (const [resource, amount] of amountsOf(node, node.pods))
         this.#allocatable.set(resource, (this.#allocatable.get(resource) ?? 0) + amount);
-    for (const resource of this.settings.ignoredResources ?? []) this.#allocatable.delete(resource);
   }
 
   #dominantOf(amounts: Iterable<[string, number]>): DominantShare {
     let dominant = NO_SHARE;
     for (const [resource, amount] of amounts) {
-      const allocatable = this.#allocatable.get(resource);
+      if (this.#ignored.has(resource)) continue;
+      const allocatable = this.#allocatable.get(resource) ?? this.#devices?.published.get(resource);
       if (allocatable && amount / allocatable > dominant.dominantShare)
         dominant = { dominantResource: resource, dominantShare: amount / allocatable };
     }
@@ -80,10 +102,12 @@ export class NamespaceShares {
 
   of(namespace: string): DominantShare {
     this.#countNodes();
-    const requested = this.#requested.get(namespace);
-    if (!requested) return NO_SHARE;
+    this.#followDevices();
     let share = this.#shares.get(namespace);
-    if (!share) this.#shares.set(namespace, (share = this.#dominantOf(requested)));
+    if (share) return share;
+    const amounts = [...(this.#requested.get(namespace) ?? []), ...(this.#devices?.allocated.get(namespace) ?? [])];
+    if (amounts.length === 0) return NO_SHARE;
+    this.#shares.set(namespace, (share = this.#dominantOf(amounts)));
     return share;
   }
 

@@ -81,8 +81,7 @@ export class QueueRules {
     if (before?.metadata.uid === policy?.metadata.uid && deepEqual(before?.spec, policy?.spec)) return;
     const { fairShares, gangReservation } = policy?.spec ?? {};
     this.fairQueue?.stop();
-    this.fairQueue =
-      fairShares && new FairQueue(this.deps, new NamespaceShares(this.deps.cluster.locations, fairShares));
+    this.fairQueue = fairShares && new FairQueue(this.deps, new NamespaceShares(this.deps.cluster, fairShares));
     this.#applyReservation(gangReservation, policy?.status);
     this.#scheduleReport(0);
     this.deps.wake(ANY_CAUSE);
@@ -144,7 +143,7 @@ export class QueueRules {
     let notes = this.#notes.get(decline);
     if (notes === undefined) {
       notes =
-        (this.reservation?.blocks(pod) ? WAITS_FOR_GANG : '') +
+        (this.reservation?.held?.blocks(pod) ? WAITS_FOR_GANG : '') +
         (this.fairQueue?.isContested(pod) ? WAITS_FOR_TURN : '');
       this.#notes.set(decline, notes);
     }

@@ -34,6 +34,8 @@ export interface Slot {
   readonly isFree: boolean;
 }
 
+export const areFree = (slots: readonly Slot[]): boolean => slots.every(({ isFree }) => isFree);
+
 interface Candidate {
   readonly facts: NodeFacts;
   readonly tieBreak: number;

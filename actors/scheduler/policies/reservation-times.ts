@@ -2,12 +2,14 @@
  * Accounts for the time that each gang has held the reservation. The records are kept in the QueuePolicy's status, so
  * that the limit also holds when the auctioneer moves.
  */
-import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import { formatMicroTime, parseTime } from '../../../schemas/meta/time.js';
 import type { ReservationRecord } from '../../../schemas/scheduling/queue-policy.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 
 /** Bounds the status. The oldest record is dropped first. */
 const RECORDS_MAX = 1_000;
+/** A record from further in the future says nothing about the time that is left, so none is. */
+const CLOCK_SKEW_MAX_MS = 60_000;
 
 const namespaceOf = (group: string): string => group.slice(0, group.indexOf('/'));
 
@@ -24,8 +26,7 @@ export class ReservationTimes {
   ) {
     for (const { podGroup, heldSeconds, since } of records) {
       const elapsedMs = since === undefined ? 0 : clock.now() - parseTime(since);
-      // If the clocks disagree, the time is unknown and counts as used.
-      this.#heldMs.set(podGroup, elapsedMs >= 0 ? heldSeconds * 1000 + elapsedMs : maxMs);
+      this.#heldMs.set(podGroup, elapsedMs >= -CLOCK_SKEW_MAX_MS ? heldSeconds * 1000 + Math.max(elapsedMs, 0) : maxMs);
     }
   }
 
@@ -39,16 +40,19 @@ export class ReservationTimes {
   }
 
   begin(group: string): void {
-    this.#heldMs.set(group, this.#heldMs.get(group) ?? 0);
-    this.#running = { group, sinceMs: this.clock.monotonic(), since: formatTime(this.clock.now()) };
+    const heldMs = this.#heldMs.get(group) ?? 0;
+    this.#heldMs.set(group, heldMs);
+    // The record has whole seconds. `since` carries the rest, or each move of the auctioneer would round the time.
+    const since = formatMicroTime(this.clock.now() - (heldMs % 1000));
+    this.#running = { group, sinceMs: this.clock.monotonic(), since };
   }
 
-  /** After a reservation in vain, its namespace gets none for as long, so new gangs cannot hold capacity forever. */
-  end(wasInVain: boolean): void {
+  /** After an unused reservation, its namespace gets none for as long, so new gangs cannot hold capacity forever. */
+  end(wasUnused: boolean): void {
     const { group, sinceMs } = this.#running!;
     const nowMs = this.clock.monotonic();
     this.#heldMs.set(group, (this.#heldMs.get(group) ?? 0) + nowMs - sinceMs);
-    if (wasInVain) this.#pausedUntilMs.set(namespaceOf(group), nowMs + (nowMs - sinceMs));
+    if (wasUnused) this.#pausedUntilMs.set(namespaceOf(group), nowMs + (nowMs - sinceMs));
     this.#running = undefined;
   }
 
@@ -59,10 +63,10 @@ export class ReservationTimes {
     for (const group of this.#heldMs.keys())
       if (group !== this.#running?.group && (this.#heldMs.size > RECORDS_MAX || !isWaiting(group)))
         this.#heldMs.delete(group);
-    return Array.from(this.#heldMs, ([podGroup, heldMs]) => ({
-      podGroup,
-      heldSeconds: Math.ceil(heldMs / 1000),
-      ...(podGroup === this.#running?.group && { since: this.#running.since }),
-    }));
+    return Array.from(this.#heldMs, ([podGroup, heldMs]) =>
+      podGroup === this.#running?.group
+        ? { podGroup, heldSeconds: Math.floor(heldMs / 1000), since: this.#running.since }
+        : { podGroup, heldSeconds: Math.ceil(heldMs / 1000) },
+    );
   }
 }

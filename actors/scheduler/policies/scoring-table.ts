@@ -20,17 +20,17 @@ const bounded = (value: unknown, max: number): number =>
 
 export const tablesView: ViewSpec<Table> = {
   type: SCORING_POLICY_TYPE,
-  project(object) {
+  project(object, key) {
     const { metadata, spec, status } = object as ScoringPolicy;
     return {
-      name: metadata.name,
+      name: key,
       uid: metadata.uid,
       createdAt: metadata.creationTimestamp,
       selects: compileSelector(spec?.podSelector ?? {}),
       weight: bounded(spec?.weight ?? 1, scoringLimits.weightMax),
       validForMs: bounded(spec?.validForSeconds, scoringLimits.validForSecondsMax) * 1000,
       nodes: status?.nodes ?? {},
-      renewTime: status?.renewTime,
+      renewTime: typeof status?.renewTime === 'string' ? status.renewTime : undefined,
     };
   },
 };

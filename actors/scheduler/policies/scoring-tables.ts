@@ -54,7 +54,8 @@ export class ScoringTables {
       this.#order = undefined;
       this.#renewedMs.delete(name);
       if (after) this.#estimateRenewal(after);
-    } else if (after && before?.renewTime !== after.renewTime) {
+    } else if (after?.renewTime === undefined) this.#renewedMs.delete(name);
+    else if (before?.renewTime !== after.renewTime) {
       this.#renewedMs.set(name, this.self.clock.monotonic());
       if (!this.#tables().some((table) => table.name === name)) this.#reportIgnored(after);
     }

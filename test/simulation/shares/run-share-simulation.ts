@@ -15,8 +15,6 @@ const RESERVATION_MS = 20_000;
 const TABLE_MS = 6_000;
 /** Covers a failover and the latency of a few writes. */
 const SLACK_MS = 6_000;
-/** Capacity that is freed between two turns can go to the later one. */
-const OUT_OF_TURN_MAX = 1;
 
 export async function runShareSimulation(seed: number): Promise<SeedReport> {
   const world = new World(seed);
@@ -88,7 +86,6 @@ async function competition(users: ShareUsers, tenants: readonly Tenant[]): Promi
   const allocation = () => Object.fromEntries(tenants.map(({ name }) => [name, users.running(name).length]));
   while (users.running().length < CAPACITY.cpu) await users.place('team-0');
   const failoverAt = users.chance.pick([2, 5, 8]);
-  let outOfTurn = 0;
   for (const [i, oldest] of users.running().entries()) {
     for (const { name } of tenants) while (users.waiting(name).length < 2) await users.submit(name);
     await users.cluster.sleep(300 + users.chance.next() * 500);
@@ -100,8 +97,7 @@ async function competition(users: ShareUsers, tenants: readonly Tenant[]): Promi
     await users.until('freed capacity is used', () => users.running().length === CAPACITY.cpu);
     const after = allocation();
     const isInTurn = nextInTurn(tenants, before, CAPACITY).some(({ name }) => after[name]! > before[name]!);
-    if (!isInTurn && ++outOfTurn > OUT_OF_TURN_MAX)
-      world.broken('the lowest weighted share goes first', JSON.stringify({ before, after }));
+    if (!isInTurn) world.broken('the lowest weighted share goes first', JSON.stringify({ before, after }));
   }
   const [actual, fair] = [allocation(), fairAllocation(tenants, CAPACITY)];
   if (tenants.some(({ name }) => Math.abs(actual[name]! - fair[name]!) > 1))

@@ -18,9 +18,9 @@ export const shareMutations: readonly Mutation[] = [
   },
   {
     name: 'a new pod overtakes a lower share that is in backoff',
-    module: `${POLICIES}/fair-queue.js`,
-    find: 'lane.waiting === 0',
-    replace: 'false',
+    module: `${POLICIES}/turn-order.js`,
+    find: 'waiting > 0',
+    replace: 'true',
   },
   {
     name: 'a gang reservation never expires',

@@ -180,6 +180,10 @@ export class FakeClient {
     return this;
   }
 
+  by(): this {
+    return this;
+  }
+
   #written(result: WriteResult, object: KubeObject): Written {
     const bytes = new Uint8Array();
     return { result, stored: new StoredObject(bytes, object.metadata.resourceVersion, object), warnings: [] };

@@ -60,7 +60,7 @@ export class Hall {
       views: this.#views,
       clock: this.clock,
       events: { record: (event: Recorded) => this.#record(event) },
-      random: { next: () => this.#next() },
+      random: { next: () => this.#next(), uuid: () => String(this.#next()) },
       turn: { afterThisTurn: (fn: () => void) => this.#turn.push(fn) },
       directory: { ref: (_: string, bidder: string) => this.#ref(bidder) },
       setGuards: async (_: string, guards: Map<string, string>) => {

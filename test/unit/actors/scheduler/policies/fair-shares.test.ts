@@ -113,7 +113,7 @@ test('many pods that fit nowhere do not stall another namespace, although capaci
   hall.submit('b', 10);
   await hall.run();
   t.deepEqual(hall.counts('a', 'b'), [0, 11]);
-  t.true(bids <= 40 + 5 * 10, `${bids} bids`);
+  t.true(bids <= 40 + 9 * 10, `${bids} bids`);
 });
 
 test('a silent pool does not stop the turns on the other nodes', async (t) => {

@@ -91,6 +91,18 @@ test('nonsense that bypassed the schema is bounded, and does not affect another 
   t.true(now!.best.every(({ total }) => total >= 0 && total < 3_000));
 });
 
+test('a table without a usable renewTime counts as zero', async (t) => {
+  const hall = await open();
+  for (const renewTime of [undefined, 5, {}]) {
+    publish(hall, 'power', { n6: 100 });
+    const policy = hall.store.of(SCORING_POLICY_TYPE).get('power');
+    hall.store.put(SCORING_POLICY_TYPE, { ...policy, status: { nodes: { n6: 100 }, renewTime } });
+    t.not(await place(hall), 'n6');
+    await hall.restart();
+    t.regex((await place(hall)) ?? '', /^n[1-5]$/);
+  }
+});
+
 test('a flood of policies does not displace an older one, and those beyond the limit are reported', async (t) => {
   const hall = await open();
   publish(hall, 'z-good', { n6: 100 });
