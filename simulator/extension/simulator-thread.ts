@@ -64,7 +64,7 @@ export class SimulatorThread {
     });
     worker.stdout.resume();
     worker.on('message', (message: WorkerMessage) => this.#watch?.receive(message));
-    worker.on('error', (error: unknown) => this.#watch?.crashed(error));
+    worker.on('error', (error: Error) => this.#watch?.crashed(error.message));
     worker.on('exit', () => this.#watch?.exited());
     return worker;
   }
@@ -96,6 +96,7 @@ class SeedWatch {
     if (message.type === 'run') this.#story = [];
     else if (message.type === 'activity') this.#activity = message.text;
     else if (message.type === 'line') this.#story.push(message.line);
+    else if (message.type === 'crashed') this.crashed(message.cause);
     else if (message.type === 'shrinking') {
       this.#best = message.best;
       this.onShrink?.(message.best);
@@ -108,9 +109,8 @@ class SeedWatch {
     }
   }
 
-  crashed(error: unknown): void {
-    const cause = error instanceof Error ? error.message : String(error);
-    if (this.#activity === undefined) this.outcome.reject(error);
+  crashed(cause: string): void {
+    if (this.#activity === undefined) this.outcome.reject(new Error(`the simulator failed to start: ${cause}`));
     else this.#abort('crash', `The process crashed in or after ${this.#activity}: ${cause}`);
   }
 

@@ -8,7 +8,7 @@ import { setGeneratedDirectory } from '../../schemas/openapi/load.js';
 import type { Extension } from '../../sdk/definitions/extension.js';
 import { loadExtension } from '../../sdk/process/load-extension.js';
 import { World } from '../world/world.js';
-import { SetupError } from './findings/finding.js';
+import { describeError, SetupError } from './findings/finding.js';
 import { validateTest } from './findings/validate-test.js';
 import { shareErrorClasses } from './process/connect-fake.js';
 import { SkippableClock } from './process/skippable-clock.js';
@@ -67,4 +67,6 @@ function serve(): void {
 setGeneratedDirectory(fileURLToPath(new URL('../schemas/openapi/generated', import.meta.url)));
 installVirtualGlobals();
 shareErrorClasses();
+// Node's own handler calls process.exit, which the user's code is not allowed to do.
+process.on('uncaughtException', (error) => post({ type: 'crashed', cause: describeError(error) }));
 serve();

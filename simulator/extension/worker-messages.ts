@@ -7,7 +7,7 @@ export interface WorkerData {
   readonly heartbeat: Int32Array;
 }
 
-/** The thread answers each request with `result` or `failed`. */
+/** The thread answers each request with `result`, `crashed` or `failed`. */
 export interface SeedRequest {
   readonly file: string;
   readonly seed: number;
@@ -21,6 +21,7 @@ export type WorkerMessage =
   | { readonly type: 'activity'; readonly text: string }
   | { readonly type: 'line'; readonly line: StoryLine }
   | { readonly type: 'shrinking'; readonly best: SeedResult }
+  | { readonly type: 'crashed'; readonly cause: string }
   | { readonly type: 'result'; readonly result: SeedResult; readonly usedMb: number }
   | {
       readonly type: 'failed';

@@ -4,7 +4,7 @@ import { createThread, type SourceOptions, testSource } from './planted-bugs.js'
 const oneSeed: SourceOptions = { first: 1, count: 1, shrinkRunsMax: 0 };
 
 const anOperator = (members: string) => `
-import { ConfigMap, operator, resource, Role, s } from 'troupe/sdk';
+import { ConfigMap, Job, operator, resource, Role, s } from 'troupe/sdk';
 const Thing = resource('example.test/v1', 'Thing', { spec: s.object({ size: s.integer() }) });
 export default operator(Thing, { name: 'things', ${members} });`;
 
@@ -20,6 +20,13 @@ const cases: Readonly<Record<string, readonly [source: string, type: string, mes
     anOperator(`owns: [Role], reconcile: () => ({ children: [${grant}] })`),
     'missing-permission',
     /attempting to grant/,
+  ],
+  'a child that its TTL keeps deleting': [
+    anOperator(`owns: [Job], reconcile: ({ metadata: { name } }) => ({ children: [Job.of(name, { spec: {
+      ttlSecondsAfterFinished: 0, template: { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'a' }] } },
+    } })] })`),
+    'endless-writes',
+    /keeps creating Job default\/\w+/,
   ],
   'a real request': [
     anOperator(`reconcile: async () => void (await fetch('http://127.0.0.1:1'))`),
@@ -44,6 +51,11 @@ const cases: Readonly<Record<string, readonly [source: string, type: string, mes
      export default scoring({ name: 'zones', score: (node) => node.metadata.labels['topology.kubernetes.io/zone'].length });`,
     'error',
     /Node node-3 fails: TypeError/,
+  ],
+  'an uncaught exception': [
+    anOperator(`reconcile: () => queueMicrotask(() => JSON.parse('{'))`),
+    'crash',
+    /^The process crashed in or after reconcile for Thing .*\(extension\.ts:4\)/,
   ],
 };
 

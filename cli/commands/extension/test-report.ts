@@ -13,7 +13,7 @@ const ADVICE: Readonly<Record<FindingType, string>> = {
   duplicate: "Derive the name from the owner's, so that a repeated create cannot succeed.",
   orphan: 'Return it in children, add owner to its ownerReferences, or delete it in finalize.',
   'endless-writes':
-    'Each write starts another run. Write a time or a random value only when something else has changed.',
+    'Each write starts another run. Write a time or a random value only when something else has changed, and record finished work in the status.',
   'stuck-finalizer': 'finalize must also succeed if its work is already done, or was never needed.',
   'missing-permission':
     'Permissions follow from reads, owns and writes. An extension can grant only what it has itself.',

@@ -30,7 +30,7 @@ export class Story {
   }
 
   add(actor: string, text: string, isDetail = false): void {
-    if (this.lines.length >= (isDetail ? LINES_MAX.withDetails : LINES_MAX.all)) return;
+    if (this.world.failure || this.lines.length >= (isDetail ? LINES_MAX.withDetails : LINES_MAX.all)) return;
     const atMs = this.world.elapsedMs - (this.#beganMs ?? this.world.elapsedMs);
     const line = { atMs, actor, text: abbreviate(text, CHARACTERS_MAX), isDetail };
     this.lines.push(line);

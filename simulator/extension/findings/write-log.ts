@@ -3,9 +3,9 @@ import { controllerOf, type KubeObject, keyOfObject } from '../../../schemas/met
 import type { RunContext } from './run-context.js';
 import { changedFields, nameOf } from './story.js';
 
-/** No operator needs to change one object this often without a reason from outside. */
-const LOOP = { changes: 50, withinMs: 25_000 };
-/** The same for creations and deletions of any objects. */
+/** No operator needs to change or create one object this often without a reason from outside. */
+const LOOP = { changes: 50, creations: 10, withinMs: 25_000 };
+/** The same for creations and deletions of any objects, in any time. */
 const CHURN_MAX = 500;
 /** Deleting these loses data. An operator can restore other objects, and `missed-change` reports it if it does not. */
 const TYPES_WITH_DATA = new Set(['persistentvolumeclaims', 'persistentvolumes', 'namespaces']);
@@ -23,6 +23,8 @@ export interface Write {
   readonly subject: KubeObject | undefined;
   /** Whether the request was held up while another process became the leader. */
   readonly isLate: boolean;
+  /** Whether a fault may have kept the extension's caches out of date. */
+  readonly isStale: boolean;
 }
 
 export interface Creation extends Pick<Write, 'type' | 'subject' | 'isLate'> {
@@ -42,7 +44,7 @@ export class WriteLog {
   /** Changes since `reset` to more than an object's status and metadata. */
   changes: Change[] = [];
   readonly #created = new Map<string, Creation>();
-  readonly #changedAtMs = new Map<string, number[]>();
+  readonly #writtenAtMs = new Map<string, number[]>();
   #churn = 0;
 
   constructor(private readonly run: RunContext) {}
@@ -50,7 +52,7 @@ export class WriteLog {
   /** Call it when something outside the extension gives it a reason to write. */
   reset(): void {
     this.changes = [];
-    this.#changedAtMs.clear();
+    this.#writtenAtMs.clear();
     this.#churn = 0;
   }
 
@@ -78,7 +80,7 @@ export class WriteLog {
     this.#countChange(response, fields);
   }
 
-  #recordCreation(actor: string, { type, response: object, body, subject, isLate }: Write): void {
+  #recordCreation(actor: string, { type, response: object, body, subject, isLate, isStale }: Write): void {
     const { metadata, ...fields } = body as KubeObject;
     const content = JSON.stringify([fields, metadata?.labels, metadata?.annotations]);
     this.#created.set(object.metadata.uid, { type, object, content, subject, isLate });
@@ -86,6 +88,7 @@ export class WriteLog {
     this.run.story.add(actor, object.metadata.ownerReferences ? text : `${text}, without an owner`);
     this.changes.push({ type, isCreation: true, text });
     this.#countChurn(object);
+    if (!isStale) this.#countCreation(object);
   }
 
   #recordDeletion(actor: string, { type, intended, subject, isLate }: Write, deleted: KubeObject): void {
@@ -105,13 +108,25 @@ export class WriteLog {
   }
 
   #countChange(object: KubeObject, fields: readonly string[]): void {
-    const { elapsedMs } = this.run.world;
-    const earlier = this.#changedAtMs.get(object.metadata.uid) ?? [];
-    const times = [...earlier.filter((atMs) => atMs > elapsedMs - LOOP.withinMs), elapsedMs];
-    this.#changedAtMs.set(object.metadata.uid, times);
-    if (times.length < LOOP.changes) return;
-    const message = `The extension keeps changing ${fields.join(', ')} of ${nameOf(object)}: ${times.length} times in ${Math.ceil((elapsedMs - times[0]!) / 1_000)} s.`;
+    const rate = this.#count(object.metadata.uid, LOOP.changes);
+    if (!rate) return;
+    const message = `The extension keeps changing ${fields.join(', ')} of ${nameOf(object)}: ${rate}.`;
     this.run.report({ type: 'endless-writes', message });
+  }
+
+  #countCreation(object: KubeObject): void {
+    const rate = this.#count(nameOf(object), LOOP.creations);
+    if (!rate) return;
+    const message = `The extension keeps creating ${nameOf(object)}, which is deleted again, as by a Job's TTL: ${rate}.`;
+    this.run.report({ type: 'endless-writes', message });
+  }
+
+  /** Counts a write. Describes the rate if it has reached `limit`. */
+  #count(key: string, limit: number): string | undefined {
+    const { elapsedMs } = this.run.world;
+    const times = [...(this.#writtenAtMs.get(key) ?? []).filter((atMs) => atMs > elapsedMs - LOOP.withinMs), elapsedMs];
+    this.#writtenAtMs.set(key, times);
+    return times.length < limit ? undefined : `${times.length} times in ${Math.ceil((elapsedMs - times[0]!) / 1_000)} s`;
   }
 
   #countChurn(object: KubeObject): void {

@@ -47,7 +47,7 @@ export class SimulatedApi implements ApiTransport {
       const response = responseObject(await this.#send(method, path, { ...call, body }));
       const write = { type, isDelete: method === 'DELETE', intended, before, response, body, subject, isLate };
       if (!isWrite || !intent) return response as T;
-      writes.record(this.process.name, write);
+      writes.record(this.process.name, { ...write, isStale: watches.isStale });
       watches.countWrite();
       return response as T;
     });
