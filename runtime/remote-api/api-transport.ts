@@ -1,4 +1,6 @@
-/** The port to the API of any Kubernetes cluster. A rejection is a StatusError; other errors leave the outcome unknown. */
+/**
+ * The port to the API of any Kubernetes cluster. A rejection is a StatusError; other errors leave the outcome unknown.
+ */
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 export interface ApiCall {

@@ -30,13 +30,22 @@ export interface AdmissionDefinition<K extends Kind, External, Fake> extends Def
   readonly failurePolicy: 'Fail' | 'Ignore';
   /** The default is CREATE and UPDATE. Removing a finalizer from a deleted object is always admitted. */
   readonly operations?: readonly ('CREATE' | 'UPDATE' | 'DELETE')[];
-  /** Restricts the rule to these namespaces. It never applies in `kube-system`, `kube-node-lease` or `troupe-extensions`. */
+  /**
+   * Restricts the rule to these namespaces. It never applies in `kube-system`, `kube-node-lease` or
+   * `troupe-extensions`.
+   */
   readonly namespaces?: readonly string[];
   /** Restricts the rule to objects with these labels. */
   readonly selector?: Selector;
-  /** Modifies `request.object` in place, and returns nothing. It may run more than once for a write, and must have no side effects. */
+  /**
+   * Modifies `request.object` in place, and returns nothing. It may run more than once for a write, and must have no
+   * side effects.
+   */
   mutate?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<void>;
-  /** Returns the reason to reject the write, or undefined to admit it. It runs after all mutations, and must have no side effects. */
+  /**
+   * Returns the reason to reject the write, or undefined to admit it. It runs after all mutations, and must have no
+   * side effects.
+   */
   validate?(request: AdmissionRequest<K>, context: AdmissionContext<External>): Awaitable<string | undefined>;
   /** Settings for `troupe extension test`. */
   readonly test?: AdmissionTest<K, Fake>;

@@ -20,8 +20,8 @@ export interface Selector {
 }
 
 /**
- * Names an object: `{ namespace, name }`, or only a name. The default namespace is that of the current object, so a name
- * from a user's spec cannot reach another namespace.
+ * Names an object: `{ namespace, name }`, or only a name. The default namespace is that of the current object, so a
+ * name from a user's spec cannot reach another namespace.
  */
 export type Reference = string | { readonly name: string; readonly namespace?: string | undefined };
 

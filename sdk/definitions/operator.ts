@@ -19,8 +19,8 @@ export interface Client {
   apply(object: Manifest): Promise<ObjectOf<Kind>>;
   /** Sends a JSON merge patch, in which `null` removes a field. */
   patch<K extends Kind>(kind: K, reference: Reference, patch: object): Promise<ObjectOf<K>>;
-  /** Succeeds if the object does not exist. With a `uid`, as in an object's `metadata`, it spares a newer object of that name. */
-  delete(kind: Kind, reference: string | (Exclude<Reference, string> & { readonly uid?: string })): Promise<void>;
+  /** Succeeds if the object does not exist. With a `uid`, as in `metadata`, it spares a newer object of that name. */
+  delete(kind: Kind, reference: Reference | { name: string; namespace?: string; uid: string }): Promise<void>;
 }
 
 /** The second argument of `reconcile` and `finalize`. */

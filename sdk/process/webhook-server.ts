@@ -78,8 +78,8 @@ export async function serveWebhook(
 }
 
 /**
- * Serves until `unrouted`, and then resolves when the last review has been answered. Meanwhile it asks the API server to
- * close each connection, which would otherwise keep going to this pod after it has left its Service.
+ * Serves until `unrouted`, and then resolves when the last review has been answered. Meanwhile it asks the API server
+ * to close each connection, which would otherwise keep going to this pod after it has left its Service.
  */
 export async function drainWebhook(server: Server, unrouted: Promise<void>): Promise<void> {
   server.prependListener('request', (_, response) => void response.setHeader('connection', 'close'));

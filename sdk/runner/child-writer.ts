@@ -75,7 +75,8 @@ export class ChildWriter {
     if (!controller && manager === name && !object.metadata.deletionTimestamp) return 'orphan';
     const problem = isOwned ? `is managed by the extension ${manager}` : `does not belong to this ${kind}`;
     const message = `${object.kind} ${keyOfObject(object)} exists and ${problem}`;
-    // The garbage collector is about to delete the child of an earlier owner of this name, so that is a routine conflict.
+    // The garbage collector is about to delete the child of an earlier owner of this name, so that is a routine
+    // conflict.
     const isLeftOver = !isOwned && controller?.kind === kind && controller.name === metadata.name;
     throw isLeftOver ? new StatusError(409, 'AlreadyExists', message) : new Error(message);
   }

@@ -29,7 +29,7 @@ export function operatorClient(operator: Operator, api: ObjectApi, { metadata }:
     apply: async (object) => api.apply(...completed(object)),
     patch: async (kind, reference, patch) => api.patch(...located(kind, reference), patch),
     async delete(kind, reference) {
-      const uid = typeof reference === 'object' ? reference.uid : undefined;
+      const uid = (reference as { uid?: string } | undefined)?.uid;
       await api.delete(...located(kind, reference), uid ? { uid } : undefined).catch((error: unknown) => {
         if (!uid || !hasCode(error, 409)) throw error;
       });

@@ -1,7 +1,9 @@
 /** The writes of an operator that one of its caches does not show yet. Acting on that cache would repeat them. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 
-/** A write that is missing for one to two such periods shows that the watch is dead, or that the cluster was restored. */
+/**
+ * A write that is missing for one to two such periods shows that the watch is dead, or that the cluster was restored.
+ */
 const OVERDUE_MS = 15_000;
 
 interface PendingWrite extends PromiseWithResolvers<void> {
