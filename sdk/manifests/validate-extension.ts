@@ -25,6 +25,7 @@ const FIELDS = {
   admission: ['kind', 'failurePolicy', 'operations', 'namespaces', 'selector', 'mutate', 'validate'],
   scoring: ['weight', 'pods', 'validFor', 'score'],
 };
+const OPTIONAL_FUNCTIONS = ['external', 'finalize', 'mutate', 'validate'];
 const RESOURCE_FIELDS = ['spec', 'status', 'description', 'shortNames', 'columns', 'plural', 'namespaced'];
 
 function ensure(condition: unknown, message: string): asserts condition {
@@ -84,6 +85,7 @@ function validateResource(resource: Resource): void {
 function validateOperator(operator: Operator): void {
   const { kind, owns = [], writes = [] } = operator;
   ensure(typeof operator.reconcile === 'function', 'an operator needs the function reconcile');
+  ensure(typeof (operator.deletes ?? false) === 'boolean', 'deletes must be true or false');
   validateKinds(owns, 'owns');
   validateKinds(writes, 'writes');
   const unownable = kind.namespaced && owns.find(({ namespaced }) => !namespaced);
@@ -101,6 +103,8 @@ function validateAdmission(rule: Admission): void {
   ensure(['Fail', 'Ignore'].includes(rule.failurePolicy), "failurePolicy must be 'Fail' or 'Ignore'");
   const areKnown = Array.isArray(operations) && operations.every((one) => /^(CREATE|UPDATE|DELETE)$/.test(one));
   ensure(areKnown && operations.length > 0, 'operations must list CREATE, UPDATE or DELETE');
+  const onlyDeletes = operations.every((one) => one === 'DELETE');
+  ensure(!(rule.mutate && onlyDeletes), 'mutate never runs for DELETE: use validate, or add CREATE or UPDATE');
   const exempt = rule.namespaces?.find((name) => EXEMPT_NAMESPACES.includes(name));
   ensure(!exempt, `an admission rule cannot apply in the namespace ${exempt}`);
   validateSelector(rule.selector, 'selector');
@@ -110,7 +114,7 @@ function validateAdmission(rule: Admission): void {
   );
   const blocksNodes = isSameKind(rule.kind, Node) && rule.failurePolicy === 'Fail' && !rule.selector;
   ensure(
-    !blocksNodes || operations.every((one) => one === 'DELETE'),
+    !blocksNodes || onlyDeletes,
     "while this rule is down, no node could join or become ready to run it: use failurePolicy 'Ignore', or a selector",
   );
 }
@@ -139,6 +143,11 @@ export function validateExtension(value: unknown): Extension {
   const { type, reads = [] } = extension;
   rejectUnknownFields(extension, ['type', 'name', 'reads', 'external', 'test', ...FIELDS[type]], `${type}(…)`);
   validateName(extension.name);
+  for (const [field, given] of Object.entries(extension))
+    ensure(
+      !OPTIONAL_FUNCTIONS.includes(field) || /^(function|undefined)$/.test(typeof given),
+      `${field} must be a function`,
+    );
   ensure(Array.isArray(reads), 'reads must be a list');
   for (const read of reads) validateRead(read);
   if (type === 'scoring') validateScoring(extension);

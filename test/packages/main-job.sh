@@ -13,4 +13,9 @@ troupe k get pods
 port=$(troupe dashboard --print | sed 's|.*:\([0-9]*\)/#code=.*|\1|')
 get() { bash -c 'exec 3<> "/dev/tcp/127.0.0.1/$0"; printf "GET %s HTTP/1.0\r\nHost: localhost\r\n\r\n" "$1" >&3; cat <&3' "$port" "$1"; }
 get "$(get / | grep -o '/assets/main-[A-Z0-9]*\.js')" | grep -c 'Log in to Troupe'
+# The package has the SDK's examples, types, simulator and runner.
+troupe extension new preview
+[ -f "$(grep -o '/[^"]*/index\.d\.ts' tsconfig.json)" ]
+troupe extension test preview.ts --seeds 1
+troupe extension deploy preview.ts --print | troupe k apply -f -
 troupe down --purge --yes

@@ -143,7 +143,7 @@ check("removing the operator with --purge deletes its objects' children", async 
 });
 
 check(
-  'the admission example keeps its certificate across an update, and can be removed while it is down',
+  'the admission example is updated, gets a new certificate without an outage, and is removed while it is down',
   async (t, project) => {
     await deploy(project, 'require-owner');
     await untilPrinted(createUnowned, /name an owner/);
@@ -152,6 +152,18 @@ check(
     await deploy(project, 'require-owner', exampleText('require-owner').replace('name an owner', 'name a team'));
     t.is(await certificate(), before);
     await untilPrinted(createUnowned, /name a team/);
+    await troupe.kubectl.ok(`delete secret require-owner.tls ${OWN}`);
+    let isRenewed = false;
+    const renewal = deploy(project, 'require-owner').finally(() => (isRenewed = true));
+    await Promise.all([
+      renewal,
+      until(
+        async () => t.regex(await troupe.kubectl.fails(createUnowned), /denied the request: name/),
+        () => isRenewed,
+        150_000,
+      ),
+    ]);
+    t.not(await certificate(), before);
     await troupe.kubectl.ok(`scale deployment require-owner ${OWN} --replicas=0`);
     await untilPrinted(createUnowned, /failed calling webhook/);
     await deploy(project, 'cheap-power');

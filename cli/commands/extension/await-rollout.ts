@@ -1,10 +1,8 @@
 /** Waits for an extension's pods, and explains why they do not start. */
 import { text as readText } from 'node:stream/consumers';
-import { StatusError } from '../../../schemas/errors.js';
 import { type Deployment as DeploymentObject, keyOf, type Pod as PodObject } from '../../../schemas/meta/object.js';
-import { Deployment, Pod, Service } from '../../../sdk/definitions/built-in-kinds.js';
+import { Deployment, Pod } from '../../../sdk/definitions/built-in-kinds.js';
 import { EXTENSION_LABEL, EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';
-import { podLayout } from '../../../sdk/manifests/workload-manifests.js';
 import { collectionPath } from '../../../sdk/runner/object-api.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { printable } from '../../output/printable.js';
@@ -14,8 +12,6 @@ const BAD_IMAGE = /^(ImagePullBackOff|ErrImageNeverPull|InvalidImageName)$/;
 const BAD_CONTAINER = /^(CrashLoopBackOff|CreateContainerConfigError)$/;
 /** How often the log of a pod that runs but is not ready is shown. */
 const LOG_EVERY_MS = 15_000;
-const REACH_MS = 30_000;
-const PROBE_MS = 10_000;
 
 interface Problem {
   readonly text: string;
@@ -46,7 +42,7 @@ function problemOf({ status }: PodObject): Problem | undefined {
 
 async function lastLogLine({ requests }: ExtensionCluster, { metadata }: PodObject): Promise<string | undefined> {
   const path = `${collectionPath(Pod, EXTENSION_NAMESPACE)}/${metadata.name}/log?tailLines=1&limitBytes=1000`;
-  const line = await requests.open('GET', path, { silenceMs: PROBE_MS }).then(readText, () => '');
+  const line = await requests.open('GET', path, { silenceMs: LOG_EVERY_MS }).then(readText, () => '');
   return printable(line.trim().replace(/^time=\S+ /, '')) || undefined;
 }
 
@@ -84,25 +80,5 @@ export async function awaitRollout(cluster: ExtensionCluster, name: string, time
     }
     if (text && text !== reported) progress.print(`  ${(reported = text)}`);
     return false;
-  });
-}
-
-/** A firewall often lets the API server reach only a few ports. The webhook would then fail every write that it matches. */
-export async function awaitReachable({ requests }: ExtensionCluster, name: string): Promise<void> {
-  const path = `${collectionPath(Service, EXTENSION_NAMESPACE)}/https:${name}:443/proxy/`;
-  let cause = '';
-  const isReached = () =>
-    requests.json('GET', path, { silenceMs: PROBE_MS }).then(
-      () => true,
-      (error: Error) => {
-        cause = error.message;
-        // The pod answers 400. With 403, this user may not use the proxy, so nothing can be checked.
-        return error instanceof StatusError && error.code < 500;
-      },
-    );
-  await waitUntil(name, REACH_MS, isReached).catch(() => {
-    throw new Error(
-      `the API server cannot reach port ${podLayout.webhookPort} of the pods of ${name} (${printable(cause)}): check firewalls and NetworkPolicies`,
-    );
   });
 }

@@ -3,9 +3,9 @@ import { Console } from 'node:console';
 import { stringify } from 'yaml';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { keyOf, type Node as NodeObject } from '../../../schemas/meta/object.js';
-import { Deployment, Namespace, Node, Secret } from '../../../sdk/definitions/built-in-kinds.js';
+import { Deployment, Node, Secret } from '../../../sdk/definitions/built-in-kinds.js';
 import type { Extension } from '../../../sdk/definitions/extension.js';
-import { accessManifests, type ExtensionObject } from '../../../sdk/manifests/extension-manifests.js';
+import { accessManifests } from '../../../sdk/manifests/extension-manifests.js';
 import { EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';
 import { webhookManifests } from '../../../sdk/manifests/webhook-manifests.js';
 import {
@@ -17,7 +17,7 @@ import {
 import { loadExtension } from '../../../sdk/process/load-extension.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { awaitReachable, awaitRollout } from './await-rollout.js';
+import { awaitRollout } from './await-rollout.js';
 import { checkKinds } from './check-kinds.js';
 import { checkUpdate } from './check-update.js';
 import { describeAccess } from './describe-access.js';
@@ -25,6 +25,7 @@ import { ExtensionCluster } from './extension-cluster.js';
 import { chooseImage, PUBLIC_IMAGE } from './node-image.js';
 import { collectPodFiles, type PodFiles } from './pod-files.js';
 import { resolveSettings } from './pod-settings.js';
+import { awaitReachable, registerWebhooks, trustCa } from './register-webhooks.js';
 import { requireConfirmation } from './require-confirmation.js';
 import { isReusable, issueWebhookCertificate, type TlsData } from './webhook-certificate.js';
 
@@ -47,14 +48,7 @@ function manifestsOf(extension: Extension, workload: Workload, existing?: Partia
   const dnsNames = [`${extension.name}.${EXTENSION_NAMESPACE}.svc`];
   const tls = isReusable(existing) ? existing : issueWebhookCertificate({ dnsNames });
   const webhooks = webhookManifests(extension, { caBundle: tls['ca.crt'] });
-  return { first: [...access, ...workloadManifests(extension, { ...workload, tls })], webhooks };
-}
-
-/** Deleting the namespace deletes a rule's pods. A webhook that remained would reject the writes that it matches. */
-async function ownedByNamespace(cluster: ExtensionCluster, webhooks: readonly ExtensionObject[]) {
-  const { apiVersion, kind, metadata } = (await cluster.objects.get(Namespace, EXTENSION_NAMESPACE))!;
-  const ownerReferences = [{ apiVersion, kind, name: metadata.name, uid: metadata.uid }];
-  return webhooks.map((webhook) => ({ ...webhook, metadata: { ...webhook.metadata, ownerReferences } }));
+  return { first: [...access, ...workloadManifests(extension, { ...workload, tls })], webhooks, ca: tls['ca.crt'] };
 }
 
 async function install(extension: Extension, code: PodFiles, options: DeployOptions): Promise<void> {
@@ -64,7 +58,7 @@ async function install(extension: Extension, code: PodFiles, options: DeployOpti
   const { provide, ...image } = chooseImage((await cluster.list(Node)) as NodeObject[], settings.image, options);
   await checkKinds(cluster, extension);
   const secret = await cluster.objects.get(Secret, keyOf(EXTENSION_NAMESPACE, tlsSecretNameOf(name)));
-  const { first, webhooks } = manifestsOf(extension, { ...code, ...image, settings }, secret?.['data']);
+  const { first, webhooks, ca } = manifestsOf(extension, { ...code, ...image, settings }, secret?.['data']);
   const existing = await cluster.claim(name, [...first, ...webhooks]);
   const harm = await checkUpdate(cluster, extension);
   if (harm && !options.force) throw new Error(`${harm}: change the schema or the objects, or pass --force`);
@@ -72,6 +66,7 @@ async function install(extension: Extension, code: PodFiles, options: DeployOpti
   await cluster.dryRun([...first, ...webhooks]);
   await requireConfirmation(`Deploy it to ${(await cluster.endpoint()).url}?`, options);
   await provide?.(progress);
+  if (ca) await trustCa(cluster, await cluster.findParts(name), ca);
   try {
     await cluster.apply(first);
     await progress.step(`Waiting for the pods of ${name}`, async () => {
@@ -87,7 +82,7 @@ async function install(extension: Extension, code: PodFiles, options: DeployOpti
     throw error;
   }
   // Last, because a webhook without pods would reject the writes that it matches.
-  await cluster.apply(await ownedByNamespace(cluster, webhooks));
+  await registerWebhooks(cluster, webhooks);
   await cluster.prune(name, [...first, ...webhooks]);
   const logs = commandLine('k', ['logs', '-n', EXTENSION_NAMESPACE, `deployment/${name}`]);
   process.stdout.write(`Deployed ${name}. Its log: ${logs}\n`);

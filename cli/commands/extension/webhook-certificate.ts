@@ -15,7 +15,9 @@ export function issueWebhookCertificate(names: { dnsNames?: string[]; addresses?
     notAfterMs: Date.now() + LIFETIME_MS,
     serial: randomBytes(16),
   });
-  const ca = makeCertificate({ commonName: 'troupe-extension-ca', use: 'ca', ...validity() });
+  // During a renewal two CAs are trusted, and OpenSSL tells them apart by name.
+  const commonName = `troupe-extension-ca-${randomBytes(4).toString('hex')}`;
+  const ca = makeCertificate({ commonName, use: 'ca', ...validity() });
   const server = makeCertificate({ commonName: 'troupe-extension', use: 'server', ...names, ...validity() }, ca);
   return { 'ca.crt': btoa(ca.certificatePem), 'tls.crt': btoa(server.certificatePem), 'tls.key': btoa(server.keyPem) };
 }

@@ -35,6 +35,13 @@ test('a rule that could keep its own nodes from starting, or that would never be
   t.throws(() => validateName('default'), { message: /reserved/ });
 });
 
+test('a setting that would have no effect is refused', (t) => {
+  const rule = { name: 'a', failurePolicy: 'Fail', mutate() {} } as const;
+  t.throws(() => validateExtension(admission(Secret, { ...rule, operations: ['DELETE'] })), { message: /never runs/ });
+  t.throws(() => validateExtension({ ...admission(Secret, rule), validate: 'no' }), { message: /must be a function/ });
+  t.throws(() => validateExtension({ ...operator(Secret, cleaning), deletes: 'no' }), { message: /true or false/ });
+});
+
 test('a pod setting that is omitted keeps its deployed value, and an impossible one is refused', (t) => {
   const settings = resolveSettings({ image: 'mirror.example/node:24', memory: '1Gi' });
   const workload = { files: new Map(), command: [], image: 'any', settings };
