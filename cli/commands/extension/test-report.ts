@@ -18,7 +18,7 @@ const ADVICE: Readonly<Record<FindingType, string>> = {
   'missing-permission':
     'Permissions follow from reads, owns and writes. An extension can grant only what it has itself.',
   'stale-delete':
-    "Put the owner's UID into the name, or make the object a child and leave its deletion to the cluster.",
+    "Pass the object's uid to client.delete, put the owner's UID into the name, or make the object a child.",
   'missed-change': 'Keep no state in variables, and list what the result depends on in owns or reads.',
   error:
     'If the extension needs other objects or valid settings, add test.objects or test.samples.\nIf the object itself is invalid, reject it in the schema, with bounds, a pattern or rules such as self == oldSelf.',
