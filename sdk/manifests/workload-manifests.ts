@@ -5,7 +5,8 @@ import type { Extension } from '../definitions/extension.js';
 import { type ExtensionObject, labelled } from './extension-manifests.js';
 import { EXTENSION_LABEL, EXTENSION_NAMESPACE, SETTINGS_ANNOTATION } from './names.js';
 
-export const podLayout = { code: '/extension', tls: '/tls', healthPort: 8080, webhookPort: 8443 } as const;
+/** The webhook has the kubelet's port, which the firewalls of managed clusters already open to the API server. */
+export const podLayout = { code: '/extension', tls: '/tls', healthPort: 8080, webhookPort: 10_250 } as const;
 /** The user `nonroot` of distroless images. */
 const USER = 65_532;
 

@@ -180,7 +180,7 @@ check('a rule that the API server cannot reach is not registered', async (t, pro
       Server.prototype.listen = function () { return listen.call(this, 0); };
     }`;
   await t.throwsAsync(deploy(project, 'require-owner', `${rule}\n${listensElsewhere}`, '--replicas 1'), {
-    message: /cannot reach port 8443/,
+    message: /cannot reach port 10250/,
   });
   await troupe.kubectl.ok(createUnowned);
 });

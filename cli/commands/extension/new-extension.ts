@@ -10,11 +10,14 @@ import { exampleFile, rootDirectory } from '../../../server/process/installation
 
 const EXAMPLES = { operator: 'preview', admission: 'require-owner', scoring: 'cheap-power' };
 
-/** The types come from the project's own Troupe if it has one, and otherwise from this installation. */
-function compilerSettings(): object {
-  const types = path.join(rootDirectory, 'build', 'sdk-package', 'types', 'sdk', 'index.d.ts');
+/** Where the compiler finds the SDK's types. Undefined if the project has its own Troupe. */
+function typePaths(): object | undefined {
   const searched = createRequire(path.resolve('tsconfig.json')).resolve.paths('troupe') ?? [];
-  const isInProject = searched.some((modules) => existsSync(path.join(modules, 'troupe', 'build', 'sdk-package')));
+  if (searched.some((modules) => existsSync(path.join(modules, 'troupe', 'build', 'sdk-package')))) return undefined;
+  return { 'troupe/sdk': [path.join(rootDirectory, 'build', 'sdk-package', 'types', 'sdk', 'index.d.ts')] };
+}
+
+function compilerSettings(paths: object | undefined): object {
   const compilerOptions = {
     strict: true,
     target: 'es2022',
@@ -23,7 +26,7 @@ function compilerSettings(): object {
     verbatimModuleSyntax: true,
     allowImportingTsExtensions: true,
     noEmit: true,
-    ...(!isInProject && { paths: { 'troupe/sdk': [types] } }),
+    paths,
   };
   return { compilerOptions };
 }
@@ -50,8 +53,10 @@ export function createExtension(
   if (existsSync(file)) throw new Error(`${file} already exists: choose another name`);
   const example = readFileSync(exampleFile(path.join('extensions', `${EXAMPLES[type]}.ts`)), 'utf8');
   writeFileSync(file, rename(example, type, name), { flag: 'wx' });
-  const hasSettings = existsSync('tsconfig.json');
-  if (!hasSettings) writeFileSync('tsconfig.json', `${JSON.stringify(compilerSettings(), undefined, 2)}\n`);
+  const [hasSettings, paths] = [existsSync('tsconfig.json'), typePaths()];
+  if (!hasSettings) writeFileSync('tsconfig.json', `${JSON.stringify(compilerSettings(paths), undefined, 2)}\n`);
+  else if (paths && !readFileSync('tsconfig.json', 'utf8').includes('troupe/sdk'))
+    process.stderr.write(`For the SDK's types, add to compilerOptions in tsconfig.json: "paths": ${JSON.stringify(paths)}\n`);
   const next = ['test', 'run', 'deploy'].map((command) => `  ${commandLine('extension', [command, file])}\n`);
   process.stdout.write(`Created ${file}${hasSettings ? '' : ' and tsconfig.json'}. Try next:\n${next.join('')}`);
 }

@@ -68,10 +68,11 @@ test("the image is built only for a single real node of Troupe's on this machine
     t.is(imageFor(...changes), PUBLIC_IMAGE);
 });
 
-test('each new operator has its own kind', async (t) => {
+test('each new operator has its own kind, and an existing tsconfig.json gets advice', async (t) => {
   const project = new Project(t);
+  project.write('tsconfig.json', '{}');
   for (const [name, expected] of Object.entries({ 'web-shop-2': 'WebShop2', service: 'CustomService' })) {
-    await project.ok(`troupe extension new ${name}`);
+    t.regex(await project.ok(`troupe extension new ${name}`), /add to compilerOptions .*index\.d\.ts/);
     const { extension } = await loadExtension(path.join(project.directory, `${name}.ts`));
     t.like(extension, { name, kind: { kind: expected } });
   }
