@@ -113,7 +113,7 @@ check('printed manifests can be applied, and deploy refuses a cluster without re
   const project = new Project(t, stage.kubeconfig);
   for (const name of ['preview', 'require-owner']) {
     project.write(`${name}.ts`, exampleText(name));
-    await project.ok(`troupe extension deploy ${name}.ts --print > all.yaml; troupe k apply -f all.yaml`);
+    await project.ok(`troupe extension deploy ${name}.ts --print | troupe k apply -f -`);
     t.truthy(await stage.get(Deployment, `troupe-extensions/${name}`));
     t.regex(await project.fails(`troupe extension run ${name}.ts`), /is deployed in this cluster/);
     await project.ok(`troupe extension remove ${name} --purge --yes`);

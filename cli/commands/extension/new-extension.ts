@@ -56,7 +56,9 @@ export function createExtension(
   const [hasSettings, paths] = [existsSync('tsconfig.json'), typePaths()];
   if (!hasSettings) writeFileSync('tsconfig.json', `${JSON.stringify(compilerSettings(paths), undefined, 2)}\n`);
   else if (paths && !readFileSync('tsconfig.json', 'utf8').includes('troupe/sdk'))
-    process.stderr.write(`For the SDK's types, add to compilerOptions in tsconfig.json: "paths": ${JSON.stringify(paths)}\n`);
+    process.stderr.write(
+      `For the SDK's types, add to compilerOptions in tsconfig.json: "paths": ${JSON.stringify(paths)}\n`,
+    );
   const next = ['test', 'run', 'deploy'].map((command) => `  ${commandLine('extension', [command, file])}\n`);
   process.stdout.write(`Created ${file}${hasSettings ? '' : ' and tsconfig.json'}. Try next:\n${next.join('')}`);
 }

@@ -16,7 +16,7 @@ export interface ApplyOptions {
 }
 
 export async function apply(session: Session, { filename, dryRun, namespace }: ApplyOptions): Promise<number> {
-  const objects = readManifests(filename);
+  const objects = await readManifests(filename);
   if (objects.length === 0) throw new Error('error: no objects passed to apply');
   let failed = 0;
   for (const object of objects) {

@@ -17,7 +17,7 @@ export interface CreateOptions {
 const BATCH = 'batch/v1';
 
 export async function create(session: Session, args: readonly string[], options: CreateOptions): Promise<number> {
-  const objects = options.filename ? readManifests(options.filename) : [await jobOf(session, args, options)];
+  const objects = options.filename ? await readManifests(options.filename) : [await jobOf(session, args, options)];
   if (objects.length === 0) throw new Error('error: no objects passed to create');
   let failed = 0;
   for (const object of objects) {

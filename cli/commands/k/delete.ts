@@ -31,7 +31,7 @@ export interface ObjectRef {
 const pollMs = 250;
 
 export async function remove(session: Session, args: readonly string[], options: DeleteOptions): Promise<number> {
-  const refs = options.filename ? resolveFiles(session, options) : await resolveArguments(session, args, options);
+  const refs = options.filename ? await resolveFiles(session, options) : await resolveArguments(session, args, options);
   if (refs.length === 0) process.stderr.write('No resources found\n');
   const uids = new Map<ObjectRef, string | undefined>();
   let failed = 0;
@@ -49,8 +49,8 @@ export async function remove(session: Session, args: readonly string[], options:
   return failed > 0 ? 1 : 0;
 }
 
-function resolveFiles(session: Session, { filename = [], namespace }: DeleteOptions): ObjectRef[] {
-  return readManifests(filename).map((object) => targetOf(session, object, namespace));
+async function resolveFiles(session: Session, { filename = [], namespace }: DeleteOptions): Promise<ObjectRef[]> {
+  return (await readManifests(filename)).map((object) => targetOf(session, object, namespace));
 }
 
 export async function resolveArguments(

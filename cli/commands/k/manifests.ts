@@ -1,17 +1,18 @@
 /** Reads objects from YAML or JSON files, directories or stdin, as kubectl does. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
 import { commandText, shellWord } from '../../../server/process/command-line.js';
 import type { ApiObject } from '../../../client/session.js';
 import { unpackItems } from '../../../client/unpack-items.js';
 
 /** Returns the objects in file and document order, with lists flattened. Throws an Error that names the file. */
-export function readManifests(files: readonly string[]): ApiObject[] {
+export async function readManifests(files: readonly string[]): Promise<ApiObject[]> {
+  // A synchronous read fails with EAGAIN if the pipe's writer is slower than this process's start.
+  const input = files.includes('-') ? await buffer(process.stdin) : undefined;
   return files.flatMap((file) =>
-    file === '-'
-      ? objectsIn(readFileSync(0), 'stdin')
-      : pathsOf(file).flatMap((found) => objectsIn(readFileSync(found), found)),
+    file === '-' ? objectsIn(input!, 'stdin') : pathsOf(file).flatMap((found) => objectsIn(readFileSync(found), found)),
   );
 }
 

@@ -126,7 +126,9 @@ export class WriteLog {
     const { elapsedMs } = this.run.world;
     const times = [...(this.#writtenAtMs.get(key) ?? []).filter((atMs) => atMs > elapsedMs - LOOP.withinMs), elapsedMs];
     this.#writtenAtMs.set(key, times);
-    return times.length < limit ? undefined : `${times.length} times in ${Math.ceil((elapsedMs - times[0]!) / 1_000)} s`;
+    return times.length < limit
+      ? undefined
+      : `${times.length} times in ${Math.ceil((elapsedMs - times[0]!) / 1_000)} s`;
   }
 
   #countChurn(object: KubeObject): void {
