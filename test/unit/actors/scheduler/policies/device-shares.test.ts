@@ -12,6 +12,8 @@ import { nodes, PolicyHall } from './policy-hall.js';
 
 const RESOURCE = `devices/${DEVICE_DRIVER}`;
 
+const gpus = (count: number): string[] => Array.from({ length: count }, (_, i) => `gpu-${i}`);
+
 /** The node is so large that a turn would otherwise place many pods. */
 async function open(fairShares: FairShareSettings, devices: Parameters<typeof aSlice>[1]): Promise<PolicyHall> {
   const hall = await PolicyHall.open(nodes(1, { cpu: '100000', pods: '100000' }), { fairShares });
@@ -40,7 +42,7 @@ const shareOf = async (hall: PolicyHall, pod: string | undefined) => {
 };
 
 test('namespaces share the devices of claims by weight', async (t) => {
-  const hall = await open({ weights: { b: 3 } }, [...'stuvwxyz']);
+  const hall = await open({ weights: { b: 3 } }, gpus(8));
   const [first] = ['a', 'b'].flatMap((namespace) => Array.from({ length: 8 }, () => claim(hall, namespace)[0]));
   await hall.run();
   t.deepEqual(hall.counts('a', 'b'), [2, 6]);
@@ -50,11 +52,11 @@ test('namespaces share the devices of claims by weight', async (t) => {
 });
 
 test('a claim counts once for all its pods, and the share follows claims, slices and the policy', async (t) => {
-  const hall = await open({}, ['x', 'y']);
+  const hall = await open({}, gpus(2));
   const [pod] = claim(hall, 'a', 3);
   await hall.run();
   t.deepEqual([...hall.counts('a'), ...(await shareOf(hall, pod))], [3, RESOURCE, 0.5]);
-  hall.store.put(RESOURCE_SLICES, aSlice('n1', [...'wxyz'], { nodeName: 'n1' }));
+  hall.store.put(RESOURCE_SLICES, aSlice('n1', gpus(4), { nodeName: 'n1' }));
   t.deepEqual(await shareOf(hall, pod), [RESOURCE, 0.25]);
   hall.setPolicy({ fairShares: { ignoredResources: [RESOURCE] } });
   await hall.run();
