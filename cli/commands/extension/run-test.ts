@@ -39,10 +39,13 @@ export async function runTest(file: string, { seeds, seed }: TestFlags): Promise
 
   print(`Testing ${printable(displayPath(file))} with ${seed === undefined ? counted(seeds, 'seed') : `seed ${seed}`}`);
   const thread = new SimulatorThread(new URL('./simulator-worker.js', import.meta.url));
-  const failure = await testExtension(thread, { file, first: seed ?? 1, count, onPass, onShrink }).finally(() => {
+  let failure: SeedResult | undefined;
+  try {
+    failure = await testExtension(thread, { file, first: seed ?? 1, count, onPass, onShrink });
+  } finally {
     progress.clear();
-    return thread.close();
-  });
+    await thread.close();
+  }
   if (failure) {
     const repeat = commandLine('extension', ['test', displayPath(file), '--seed', String(failure.seed)]);
     print(`\n${formatFailure(failure, seed !== undefined)}\n\nTo repeat it: ${repeat}`);
