@@ -95,7 +95,7 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
     export default scoring({ name: '${name}', weight: 10, validFor: { seconds: 15 }, reads: [Namespace],
       score(node, { get }) { ${score} } });`;
   const bad = {
-    loops: policy('loops', "while (get(Namespace, 'loop-now')); return 100;"),
+    loops: policy('loops', "if (get(Namespace, 'loop-now')) for (;;); return 100;"),
     crashes: policy('crashes', 'for (const kept = []; ; ) kept.push(Buffer.alloc(1e7, 1));'),
     nonsense: policy('nonsense', 'return -1e99;'),
     writes: `import { Namespace, operator } from 'troupe/sdk';
@@ -117,7 +117,7 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
   await troupe.kubectl.ok('create namespace loop-now');
   const lastStop = (name: string) => `get pods ${OWN} -l troupe.dev/extension=${name} -o jsonpath={..lastState}`;
   await untilPrinted(lastStop('crashes'), /OOMKilled/);
-  await untilPrinted(`get events ${OWN}`, /pod\/loops-.*failed (liveness|startup) probe/);
+  await untilPrinted(lastStop('loops'), /"exitCode":137,.*"reason":"Error"/); // Killed after failed probes.
   await untilPrinted(`logs ${OWN} deployment/nonsense`, /not a number from 0 to 100/);
   await untilPrinted('get namespace default -o jsonpath={.metadata.annotations}', /"at"/);
   const explained = await project.until('troupe explain-placement batch', /loops \(expired, counts as 0\)/);
