@@ -52,6 +52,7 @@ function aCheckout(t: ExecutionContext): Checkout {
   chmodSync(path.join(folder, 'path', 'npm'), 0o755);
   put('node_modules/typescript/bin/tsc', called('compile'));
   put('build/tools/openapi/generate.js', '');
+  put('tools/sdk-declarations.mjs', '');
   put('tools/bundle.mjs', '');
   put('tools/bundle-dashboard.mjs', '');
   put('build/bundle/main.js', called('run'));
