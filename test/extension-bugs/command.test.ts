@@ -28,7 +28,7 @@ test.serial("the manual's faulty operator fails with one action, one fault and t
   t.is(code, 1);
   t.regex(stdout, /^FAILED at seed \d+: duplicate$/m);
   t.deepEqual(stdout.match(/(?<= s {2})(user|FAULT)/g), ['user', 'FAULT'], stdout);
-  t.regex(stdout, /^To repeat it: .*extension test backup\.ts --seed \d+$/m);
+  t.regex(stdout, /^To repeat it: .*extension test \S*backup\.ts --seed \d+$/m);
 });
 
 test.serial("the manual's operator with a fake passes, and a seed runs the same alone and after another", async (t) => {
