@@ -17,7 +17,7 @@ A1UdEwEB/wQFMAMBAf8wBQYDK2VwA0EAjXuVQz9yiwvHBxmE2FmNJKDeIv84VqQQ
 /** A CA that signs nothing and accepts no kubelet. */
 export const inertCa: CertificateAuthority = {
   sign: async () => {
-    throw new Error('no authority');
+    throw new Error('a simulated cluster signs no certificates');
   },
   mayBeKubelet: async () => false,
 };
