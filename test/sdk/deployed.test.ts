@@ -103,6 +103,8 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
         async reconcile({ metadata }, { client }) {
           await client.patch(Namespace, metadata.name, { metadata: { annotations: { at: String(Math.random()) } } });
         } });`,
+    hangs: `import { admission, Deployment } from 'troupe/sdk';
+      export default admission(Deployment, { name: 'hangs', failurePolicy: 'Ignore', validate() { for (;;); } });`,
   };
   // `deploy` itself would wait for pods that never become ready.
   const [{ image }] = (await troupe.kubectl.get(`deployment preview ${OWN}`)).spec.template.spec.containers;
@@ -125,6 +127,7 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
   t.notRegex(explained, /ScoringPolicy\/loops/);
   t.deepEqual((await troupe.kubectl.get('scoringpolicy nonsense')).status?.nodes ?? {}, {});
 
+  await troupe.kubectl.ok(`rollout status deployment/hangs ${OWN} --timeout=120s`);
   await troupe.kubectl.apply({
     apiVersion: 'example.dev/v1',
     kind: 'Preview',
@@ -132,6 +135,7 @@ check('extensions that loop, crash or publish nonsense harm neither scheduling n
     spec: { image: IMAGE },
   });
   await untilPrinted('get preview later', /^later +true/m);
+  await untilPrinted(lastStop('hangs'), /"exitCode":137/); // The operator's Deployment made the rule loop.
   await troupe.kubectl.ok('patch configmap power-prices -p {"data":{"north":"30"}}');
   await untilPrinted('get scoringpolicy cheap-power -o jsonpath={.status.nodes}', /:70}/);
 });
