@@ -12,7 +12,7 @@ export interface AdmissionRequest<K extends Kind> {
   readonly object: K['body'] & { apiVersion: string; kind: string; metadata: IObjectMeta };
   /** The stored object, unless the operation is CREATE. */
   readonly oldObject: ObjectOf<K> | undefined;
-  /** Who sent the request. */
+  /** The user that sent the request. */
   readonly user: { readonly name: string; readonly groups: readonly string[] };
   /** Whether the write will be discarded, as with `kubectl --dry-run=server`. */
   readonly dryRun: boolean;

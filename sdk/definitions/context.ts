@@ -54,7 +54,7 @@ export interface Context<External = unknown> {
   readonly list: <K extends Kind>(kind: K, filter?: Selector & { readonly namespace?: string }) => ObjectOf<K>[];
   /** The result of the definition's `external`. */
   readonly external: External;
-  /** Aborts when the call has taken too long, or the process is no longer the leader. Pass it to `fetch`. */
+  /** Aborts when the call has taken too long, or the process has lost its leadership. Pass it to `fetch`. */
   readonly signal: AbortSignal;
   /** Writes a line to the extension's log. */
   readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void;

@@ -21,7 +21,7 @@ const counted = (count: number, noun: string): string => `${count} ${noun}${coun
 
 /** `file` is absolute. Resolves with the exit code. Throws if the test cannot run. */
 export async function runTest(file: string, { seeds, seed }: TestFlags): Promise<number> {
-  const [startMs, count, progress] = [performance.now(), seed === undefined ? seeds : 1, new Progress()];
+  const [startMs, count, progress] = [performance.now(), seed === undefined ? seeds : 1, new StatusLine()];
   const total = { seeds: 0, steps: 0, faults: 0, rejected: 0 };
   let last: SeedResult | undefined;
   const onPass = (result: SeedResult) => {
@@ -63,7 +63,8 @@ export async function runTest(file: string, { seeds, seed }: TestFlags): Promise
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
-class Progress {
+/** Unlike `Progress`, it overwrites its line on a terminal. */
+class StatusLine {
   #shownMs = performance.now();
 
   show(text: string): void {

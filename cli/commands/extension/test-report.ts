@@ -1,4 +1,4 @@
-/** Formats a finding of `troupe extension test`, and the steps that lead to it. */
+/** Formats a finding of `troupe extension test`, and the steps that reproduce it. */
 import type { FindingType } from '../../../simulator/extension/findings/finding.js';
 import type { StoryLine } from '../../../simulator/extension/findings/story.js';
 import type { SeedResult } from '../../../simulator/extension/test-seed.js';
