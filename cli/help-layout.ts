@@ -9,7 +9,19 @@ const FLAG_WIDTH_MAX = 32;
 
 const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Single-node cluster commands:': ['up', 'down', 'status', 'test-cluster'],
-  'Workload commands:': ['dashboard', 'k', 'stack', 'image', 'helm', 'addon', 'extension', 'logs', 'problems', 'top'],
+  'Workload commands:': [
+    'dashboard',
+    'k',
+    'stack',
+    'image',
+    'volume',
+    'helm',
+    'addon',
+    'extension',
+    'logs',
+    'problems',
+    'top',
+  ],
   'Multi-node cluster commands:': [
     'init',
     'join',

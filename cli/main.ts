@@ -31,6 +31,7 @@ import { addSupportBundle } from './commands/support-bundle/support-bundle-comma
 import { addTestCluster } from './commands/test-cluster/test-cluster-command.js';
 import { addTop } from './commands/top/top-command.js';
 import { addUsers } from './commands/users/user-commands.js';
+import { addVolume } from './commands/volume/volume-command.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
@@ -115,6 +116,7 @@ function commandsFor(word: string): Command {
   // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
   if (word === 'stack') program.enablePositionalOptions();
   addImage(program);
+  addVolume(program);
   addHelm(program);
   addAddon(program);
   addExtension(program);

@@ -95,7 +95,7 @@ export interface ControllerRegistryDependencies {
   /** Without these two, no disconnection policy of a site evicts pods. */
   readonly sites?: SiteLookup;
   readonly explainPlacement?: SiteEvictionDependencies['explainPlacement'];
-  readonly directories: Pick<NodeDirectories, 'create' | 'remove'>;
+  readonly directories: Pick<NodeDirectories, 'create' | 'remove' | 'trash' | 'undelete'>;
   /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
   /** Without it, custom and external metrics need an adapter. */

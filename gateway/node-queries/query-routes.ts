@@ -14,6 +14,12 @@ export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promis
   'DELETE /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).clearFaults(call),
   'GET /troupe/v1/logs': async (call) => (await import('./logs/search-logs.js')).searchLogs(call),
   'DELETE /troupe/v1/logs': async (call) => (await import('./logs/purge-logs.js')).purgeLogs(call),
+  'GET /troupe/v1/deleted-volumes': async (call) =>
+    (await import('./volumes/deleted-volumes.js')).listDeletedVolumes(call),
+  'POST /troupe/v1/deleted-volumes': async (call) =>
+    (await import('./volumes/deleted-volumes.js')).assignDeletedVolume(call),
+  'DELETE /troupe/v1/deleted-volumes': async (call) =>
+    (await import('./volumes/deleted-volumes.js')).purgeDeletedVolume(call),
   'GET /troupe/v1/window': async (call) => (await import('./windows/read-window.js')).readWindow(call),
   'GET /troupe/v1/node-sums': async (call) => (await import('./windows/read-node-sums.js')).readNodeSums(call),
   'GET /troupe/v1/namespaces': async (call) =>

@@ -10,6 +10,7 @@ import type { MachineGauge } from './machine-gauge.js';
 import { PodMeter } from './pod-meter.js';
 import { hasStorageLimit, findLimitViolation } from './storage-limits.js';
 import type { Shortage } from './thresholds.js';
+import { TrashCleaner } from './trash-cleaner.js';
 
 export interface EvictorDependencies {
   readonly agent: HousekeepingContext;
@@ -48,6 +49,7 @@ export class Evictor {
     const { resource } = shortage;
     agent.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
     if ((await this.#reclaimUnused(shortage)) || (await this.#reclaimLogs(shortage))) return [];
+    if (await this.#reclaimTrash(shortage)) return [];
     const meter = await this.#getMeter();
     const measured = resource === 'inodes' ? 'inodes' : resource === 'ephemeral-storage' ? 'disk' : 'memory';
     const using = [];
@@ -90,6 +92,17 @@ export class Evictor {
       if ((await shortages()).length === 0) return true;
     }
     return false;
+  }
+
+  /** Erases deleted volumes, which go last because nothing can replace them. Returns whether that was enough. */
+  async #reclaimTrash(shortage: Shortage): Promise<boolean> {
+    const { agent, hasImageDisk, shortages } = this.deps;
+    const isOfDataDisk = ({ resource, signal }: Shortage) =>
+      (resource === 'ephemeral-storage' || resource === 'inodes') && (!hasImageDisk() || signal.startsWith('nodefs'));
+    if (!agent.trash || !isOfDataDisk(shortage)) return false;
+    const isShort = async () => (await shortages()).some(isOfDataDisk);
+    await new TrashCleaner(agent).reclaim(isShort);
+    return !(await isShort());
   }
 
   #getMeter(): Promise<PodMeter> {

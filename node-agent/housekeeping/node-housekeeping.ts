@@ -14,6 +14,7 @@ import { FileText, type PersistedText } from './persisted-text.js';
 import { LinuxGauge, type MachineGauge } from './machine-gauge.js';
 import { hasStorageLimit } from './storage-limits.js';
 import { type Shortage, shortagesOf, type Threshold } from './thresholds.js';
+import { TrashCleaner } from './trash-cleaner.js';
 import type { ImageGcPolicy } from './unused-images.js';
 
 export interface HousekeepingOptions {
@@ -46,6 +47,7 @@ const PRESSURE_TRANSITION_MS = 300_000;
 export class NodeHousekeeping implements Housekeeping {
   readonly #gauge: MachineGauge;
   readonly #imageList: PersistedText;
+  readonly #trash: TrashCleaner;
   /** When each pressure was last observed. */
   readonly #pressures = new Map<Pressure, number>();
   #images: Promise<ImageManager> | undefined;
@@ -57,6 +59,7 @@ export class NodeHousekeeping implements Housekeeping {
     private readonly options: HousekeepingOptions,
     private readonly agent: HousekeepingContext,
   ) {
+    this.#trash = new TrashCleaner(agent);
     this.#gauge = options.gauge ?? new LinuxGauge(options.isEngineElsewhere);
     this.#imageList = options.imageList ?? new FileText(path.join(options.dataDirectory, pulledImagesFile));
   }
@@ -76,6 +79,7 @@ export class NodeHousekeeping implements Housekeeping {
   async runOnce(): Promise<number> {
     const { clock, logger } = this.agent;
     if (this.options.shutdownSeconds && !this.#shutdown) await this.#holdShutdown(this.options.shutdownSeconds);
+    void this.#trash.sweep(); // Erasing a large volume must not delay an eviction for memory.
     if (this.#isEvictionPending()) return EVICTING_INTERVAL_MS;
     try {
       const evicted = await this.#check();

@@ -6,6 +6,7 @@ import type { Machine } from './machine.js';
 import type { HostAccess } from './node-streams.js';
 import type { PodServices } from '../pod/pod-services.js';
 import type { PodWorker } from '../pod/pod-worker.js';
+import type { LazyTrash } from '../volumes/lazy-trash.js';
 
 /** What housekeeping needs from the agent. */
 export interface HousekeepingContext {
@@ -19,6 +20,7 @@ export interface HousekeepingContext {
   readonly pods: () => Iterable<PodWorker>;
   /** Deletes archived logs until this fraction of them is left. */
   readonly shrinkLogs?: (fraction: number) => Promise<void>;
+  readonly trash?: LazyTrash | undefined;
   /** Records an Event about the node. */
   readonly event: (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 }

@@ -15,6 +15,7 @@ import { Connectivity } from '../offline/connectivity.js';
 import { LocalEndpoints } from '../offline/local-endpoints.js';
 import { ExecSlots } from '../probes/exec-slots.js';
 import { NodeClaims } from '../claims/node-claims.js';
+import { trashQueries } from '../volumes/trash-queries.js';
 import { Adoption } from './adoption.js';
 import { AgentEvents } from './agent-events.js';
 import { agentLimits } from '../agent-limits.js';
@@ -189,6 +190,7 @@ export class NodeAgent {
     this.#history = host && directory ? new LazyHistory(host, { ...sampled, directory }) : undefined;
     const queries: Record<string, NodeQueryHandler> = {
       ...logs.queries,
+      ...trashQueries(deps.volumes),
       history: this.#history?.query ?? (async () => {}),
       claims: async (_, send) => send(await this.#streams.claimUsage()),
     };
@@ -198,6 +200,7 @@ export class NodeAgent {
       ...deps,
       machine,
       shrinkLogs,
+      trash: deps.volumes.trash,
       pods: () => pods.all(),
       event: events.recordNodeEvent.bind(events),
     };

@@ -3,8 +3,10 @@ import type { Ask } from '../../bus/bus.js';
 import { BadRequestError, ServiceUnavailableError } from '../../schemas/errors.js';
 import type { PodMetricRequest, RequestRateRequest } from '../../schemas/messages/custom-metrics.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
+import type { DeletedClaim } from '../../schemas/messages/deleted-volumes.js';
 import type { NodeClaims } from '../claims/node-claims.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
+import { requireTrash } from '../volumes/trash-queries.js';
 import type { DesiredState } from './desired-state.js';
 import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import type { NodeStreams } from './node-streams.js';
@@ -29,7 +31,12 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
     case 'makeFolder':
       return volumes.createDirectory(message as VolumeDirectory).catch(throwUnavailable);
     case 'removeFolder':
-      return volumes.removeDirectory(message as VolumeDirectory).catch(throwUnavailable);
+    case 'trashFolder':
+      return deleteDirectory(volumes, message as DeletedClaim).catch(throwUnavailable);
+    case 'undeleteFolder':
+      return requireTrash(volumes)
+        .then((trash) => trash.undelete(message as DeletedClaim))
+        .catch(throwUnavailable);
     case 'preparedClaims':
       return claims.report();
     case 'usage':
@@ -41,6 +48,11 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
     default:
       throw new BadRequestError(`the node agent does not support the request ${method}`);
   }
+}
+
+async function deleteDirectory(volumes: PodVolumes, claim: DeletedClaim & { isPermanent?: boolean }): Promise<void> {
+  if (claim.isPermanent || !volumes.trash) await volumes.removeDirectory(claim);
+  else await (await volumes.trash.open()).add(claim);
 }
 
 function throwUnavailable(error: Error): never {

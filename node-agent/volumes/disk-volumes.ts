@@ -24,6 +24,7 @@ import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
+import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
 import { WrittenVolumes } from './written-volumes.js';
 
@@ -48,6 +49,7 @@ export interface DiskVolumesOptions {
 const messageOf = (error: unknown) => (error as Error).message;
 
 export class DiskVolumes implements PodVolumes {
+  readonly trash: LazyTrash;
   private readonly root: string;
   private readonly asRoot: RootWork;
   private readonly pods: PodDirectories;
@@ -74,6 +76,7 @@ export class DiskVolumes implements PodVolumes {
       isRoot: !options.isRootless,
     });
     this.directories = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
+    this.trash = new LazyTrash(join(dirname(this.root), claimedVolumes), this.asRoot, clock);
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);
     this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);

@@ -7,6 +7,7 @@ import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { CertificateState, ProjectionSource } from '../../schemas/messages/pod-certificates.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
+import type { LazyTrash } from './lazy-trash.js';
 
 /** The API access that a pod's volumes need, provided by the agent. */
 export interface VolumeSources {
@@ -94,6 +95,8 @@ export interface PodVolumes {
   createDirectory(directory: VolumeDirectory): Promise<string>;
   /** Deletes a persistent volume's directory and its contents. Throws VolumeError. */
   removeDirectory(directory: VolumeDirectory): Promise<void>;
+  /** Deleted persistent volumes. Absent on a node without a disk. */
+  readonly trash?: LazyTrash;
   /** Returns the UIDs of the pods that have data on disk. */
   list(): Promise<readonly string[]>;
   /** The machine's own resolv.conf content, safe to use in pods (no 127.0.0.53). */

@@ -7,7 +7,7 @@ import { chmod, mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { RootWork } from '../root-work/root-tasks.js';
-import { VolumeError } from './pod-volumes.js';
+import { GONE, nameOf } from './directory-names.js';
 
 /** The subdirectory of the data directory that holds these volumes. */
 export const claimedVolumes = 'claimed-volumes';
@@ -16,8 +16,6 @@ export const imageVolumes = 'image-volumes';
 
 /** World-writable, because containers may run as any user. Only its owner can enter the data directory. */
 const MODE = 0o777;
-/** File systems with encrypted names limit them to 143 characters. */
-const OWNER_CHARACTERS_MAX = 90;
 
 export class VolumeDirectories {
   /** Removals in progress, by path. */
@@ -45,7 +43,7 @@ export class VolumeDirectories {
     const path = join(this.root, name);
     const running = this.#removals.get(path);
     if (running) return running;
-    const removal = this.#remove(path, join(this.root, `.gone-${name}`)).finally(() => this.#removals.delete(path));
+    const removal = this.#remove(path, join(this.root, GONE + name)).finally(() => this.#removals.delete(path));
     this.#removals.set(path, removal);
     return removal;
   }
@@ -57,14 +55,6 @@ export class VolumeDirectories {
     });
     await this.asRoot({ kind: 'remove', path: gone });
   }
-}
-
-function nameOf({ namespace, claim, volume }: VolumeDirectory): string {
-  for (const name of [namespace, claim, volume]) {
-    if (!/^[a-z0-9][a-z0-9.-]*$/.test(name))
-      throw new VolumeError(`${JSON.stringify(name)} is not a valid name for a volume directory`);
-  }
-  return `${`${namespace}_${claim}`.slice(0, OWNER_CHARACTERS_MAX)}_${volume}`;
 }
 
 /** Maps the names of volume directories to their claims, as `namespace/claim`. */

@@ -2,6 +2,7 @@
  * Messages between a node agent and its `node-link/<node>` actor in the control plane. The agent opens the connection,
  * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
+import type { DeletedClaim } from './deleted-volumes.js';
 import type { PodClaims, PodOnNode, PreparedClaim } from './prepared-claims.js';
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
 import type { PodMetricRequest, PodMetricValue, RequestRate, RequestRateRequest } from './custom-metrics.js';
@@ -273,8 +274,12 @@ export interface NodeAskProtocol {
   ping(message: Record<string, never>): NodePong;
   /** Creates the directory for a claim's volume if it does not exist, and returns its path. */
   makeFolder(message: VolumeDirectory): Promise<string>;
-  /** Deletes the directory and its contents. Idempotent. */
-  removeFolder(message: VolumeDirectory): Promise<void>;
+  /** Erases the directory. Hosts of earlier releases omit `isPermanent`, and it then goes to the trash. Idempotent. */
+  removeFolder(message: VolumeDirectory & { readonly isPermanent?: boolean }): Promise<void>;
+  /** Moves the directory to the trash. Idempotent. */
+  trashFolder(message: DeletedClaim): Promise<void>;
+  /** Takes the directory out of the trash if it belonged to this claim, and returns its new path. Idempotent. */
+  undeleteFolder(message: DeletedClaim): Promise<string>;
   /** Lists the ResourceClaims that are prepared. The agent then reads again any claims that it was just reading. */
   preparedClaims(message: Record<string, never>): Promise<readonly PreparedClaim[]>;
   /** Returns the cumulative resource usage of the machine and its containers. */

@@ -24,10 +24,10 @@ const startsSeen = (k: KubectlSession, count: number): Promise<string> =>
   );
 
 const foldersOf = ({ dataDirectory }: TroupeProcess): string[] =>
-  readdirSync(path.join(dataDirectory, 'claimed-volumes'));
+  readdirSync(path.join(dataDirectory, 'claimed-volumes')).filter((name) => !name.startsWith('.'));
 
 check(
-  `a StatefulSet's data survives a pod replacement and a Troupe restart, and is deleted with its claim${why ? ` (skipped: ${why})` : ''}`,
+  `a StatefulSet's data survives a pod replacement, a Troupe restart, and a claim that is deleted and undeleted${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     const troupe = await startTroupe(t, { runtime: 'docker' });
     const k = troupe.kubectl;
@@ -47,7 +47,19 @@ check(
       async () => foldersOf(troupe),
       (left) => left.length === 0,
     );
-    t.is(await k.ok('get pv -o name'), '');
+    await until(
+      () => k.ok('get pv -o name'),
+      (names) => names === '',
+    );
+    await troupe.restartGateway();
+    const volume = (...args: string[]) => runTroupe(['volume', ...args, '--kubeconfig', troupe.kubeconfig]);
+    await until(
+      () => volume('list', '--deleted'),
+      ({ stdout }) => /^default\/data-db-0 .* 24h$/m.test(stdout),
+    );
+    await volume('undelete', 'default/data-db-0');
+    await k.apply(database);
+    await startsSeen(k, 4);
   },
 );
 

@@ -103,10 +103,16 @@ check(
     t.regex(await k.ok('exec keeps -- ls -ldn /data'), /^drwxrwsrwx +\d+ \d+ +2000 /);
     await k.ok('delete pod makes-files shares remembers keeps --timeout=30s');
     await k.ok('delete pvc data --timeout=30s');
+    await until(
+      () => k.ok('get pv -o name'),
+      (names) => names === '',
+    );
+    await runTroupe(['volume', 'purge', 'default/data', '--yes', '--data', data], as);
     for (const folder of ['pods', 'claimed-volumes']) {
       await until(
         async () => readdirSync(path.join(data, folder)),
         (left) => left.length === 0,
+        60_000,
       );
     }
     await k.apply({ ...makesFiles }, remembers);

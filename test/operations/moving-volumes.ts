@@ -66,6 +66,11 @@ export const movingVolumes: Scenario = async ({ machines }, progress) => {
   );
   assert.deepEqual(await startsIn(old), [uid]);
   await runClient(m1, 'delete', '-f', '/var/lib/writer.yaml');
+  const volume = (...args: string[]) =>
+    mustRunOn(m1, 'volume', ...args, '--kubeconfig', '/etc/troupe/admin.kubeconfig');
+  const isInTrash = async () => volumesIn(moved).some((name) => name.startsWith('.deleted-'));
+  await until(isInTrash, Boolean, startMs);
+  await volume('purge', 'default/diary', '--yes');
   await until(
     async () => volumesIn(moved),
     (names) => names.length === 0,

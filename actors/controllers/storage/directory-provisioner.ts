@@ -1,9 +1,15 @@
 /**
  * The built-in provisioner. It gives each claim of its class a directory on the node that the scheduler selected, and
- * deletes the directory after the claim, unless the volume's reclaim policy is Retain.
+ * moves the directory to the node's trash after the claim, unless the volume's reclaim policy is Retain.
  */
 import { DIRECTORY_FINALIZER, directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
-import { keyOf, keyOfObject, type ObjectKey, type PersistentVolume } from '../../../schemas/meta/object.js';
+import {
+  keyOf,
+  keyOfObject,
+  type ObjectKey,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+} from '../../../schemas/meta/object.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
@@ -14,11 +20,15 @@ import {
 } from '../../../runtime/reconcile/controller.js';
 import { NodeUnavailableError, type NodeDirectories } from '../../../runtime/reconcile/node-directories.js';
 import { messageOf, unlessGone } from '../write-errors.js';
+import { detailsToKeep, updateNote } from './claim-note.js';
 import { DirectoryProvisioning } from './directory-provisioning.js';
-import { awaitsDirectory, needsReclaim } from './directory-volume.js';
+import { awaitsDirectory, awaitsUndelete, needsReclaim } from './directory-volume.js';
+import { undeleteVolume } from './undelete-volume.js';
 import { claimsView, classesView, type StorageViews, VOLUMES, volumesView } from './volume-views.js';
 
 const RECHECK_MS = 60_000;
+/** Shorter, because a user is waiting. */
+const UNDELETE_RETRY_MS = 10_000;
 
 /** Keys are claim keys and volume names. They cannot collide, because only claims have a namespace. */
 export class DirectoryProvisioner implements Controller {
@@ -28,7 +38,7 @@ export class DirectoryProvisioner implements Controller {
   #views!: StorageViews;
   #provisioning!: DirectoryProvisioning;
 
-  constructor(private readonly directories: Pick<NodeDirectories, 'create' | 'remove'>) {}
+  constructor(private readonly directories: Pick<NodeDirectories, 'create' | 'remove' | 'trash' | 'undelete'>) {}
 
   async start(context: ControllerContext): Promise<void> {
     const { views, events } = context;
@@ -39,7 +49,8 @@ export class DirectoryProvisioner implements Controller {
     this.#provisioning = new DirectoryProvisioning(this.#views, this.directories, (...event) =>
       events.record(...event),
     );
-    context.watch(claims, (claim) => (awaitsDirectory(claim) ? [keyOfObject(claim)] : []));
+    context.watch(claims, (claim) => (awaitsDirectory(claim) || awaitsUndelete(claim) ? [keyOfObject(claim)] : []));
+    context.watch(claims, ({ spec }) => (spec.volumeName ? [spec.volumeName] : []));
     context.watch(volumes, (volume, key) => {
       const { claimRef } = volume.spec;
       // A waiting claim needs a new volume if this one is deleted.
@@ -49,9 +60,26 @@ export class DirectoryProvisioner implements Controller {
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const claim = this.#views.claims.get(key);
+    if (claim && awaitsUndelete(claim)) return this.#undelete(claim, client);
     if (claim) return awaitsDirectory(claim) ? this.#provisioning.create(claim, client) : done;
     const volume = this.#views.volumes.get(key);
-    return volume && directoryOfVolume(volume) && needsReclaim(volume) ? this.#reclaim(volume, client) : done;
+    if (!volume || !directoryOfVolume(volume)) return done;
+    if (needsReclaim(volume)) return this.#reclaim(volume, client);
+    const { namespace, name = '', uid } = volume.spec.claimRef ?? {};
+    const bound = this.#views.claims.get(keyOf(namespace, name));
+    if (bound && bound.metadata.uid === uid) await updateNote(volume, bound, client);
+    return done;
+  }
+
+  async #undelete(claim: PersistentVolumeClaim, client: ResourceClient): Promise<Outcome> {
+    try {
+      await undeleteVolume(claim, this.directories, client);
+      return done;
+    } catch (error) {
+      const message = `failed to undelete volume: ${messageOf(error)}`;
+      this.#context.events.record(claim, 'Warning', 'ProvisioningFailed', message);
+      return again(UNDELETE_RETRY_MS);
+    }
   }
 
   /**
@@ -76,9 +104,11 @@ export class DirectoryProvisioner implements Controller {
   /** Removes the directory, or returns an error message. A deleted node counts as success, as its disk is gone too. */
   async #tryRemove(volume: PersistentVolume, client: ResourceClient): Promise<string | undefined> {
     const { nodes, ...directory } = directoryOfVolume(volume)!;
+    const details = detailsToKeep(volume);
     for (const node of nodes) {
       try {
-        await this.directories.remove(node, directory);
+        if (details) await this.directories.trash(node, { ...details, ...directory });
+        else await this.directories.remove(node, directory);
       } catch (error) {
         const isNodeGone = error instanceof NodeUnavailableError && !(await client.read('nodes', node));
         if (!isNodeGone) return messageOf(error);

@@ -3,6 +3,7 @@
  * idempotent.
  */
 import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
+import { KEEP_DELETED } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { keyOfObject, type KubeObject, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
@@ -10,6 +11,7 @@ import type { Draft, ResourceClient } from '../../../runtime/writes/resource-cli
 import { again, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { NodeUnavailableError, type NodeDirectories } from '../../../runtime/reconcile/node-directories.js';
 import { isAlreadyExists, messageOf } from '../write-errors.js';
+import { noteOf, readNamespaceUid } from './claim-note.js';
 import type { RecordClaimEvent } from './claim-provisioning.js';
 import { directoryOf, directoryVolume, findUnsupportedFeature } from './directory-volume.js';
 import { CLAIMS, type StorageViews, VOLUMES } from './volume-views.js';
@@ -33,10 +35,15 @@ export class DirectoryProvisioning {
     if (!storageClass) return again(CLASS_COMES_MS); // The binder reports the missing class.
     const problem = findUnsupportedFeature(claim);
     if (problem) return this.#fail(claim, problem);
+    const { keepDeleted = 'true' } = storageClass.parameters ?? {};
+    if (keepDeleted !== 'true' && keepDeleted !== 'false')
+      return this.#fail(claim, 'the parameter keepDeleted must be "true" or "false"');
     const name = claim.metadata.annotations?.[SELECTED_NODE];
     if (!name) return waitsForConsumer(storageClass) ? done : this.#fail(claim, NO_NODE_SELECTED);
     const node = (await client.read('nodes', name))?.object;
     if (!node) return this.#leaveNode(claim, client, `node ${JSON.stringify(name)} no longer exists`);
+    const note = noteOf(claim, await readNamespaceUid(claim, client));
+    const annotations = { ...note, ...(keepDeleted === 'false' && { [KEEP_DELETED]: keepDeleted }) };
     let path: string;
     try {
       path = await this.directories.create(name, directoryOf(claim));
@@ -44,7 +51,9 @@ export class DirectoryProvisioning {
       if (error instanceof NodeUnavailableError && isReady(node)) return again(AGENT_STARTS_MS);
       return this.#leaveNode(claim, client, messageOf(error));
     }
-    return this.#publish(claim, directoryVolume(claim, storageClass, node, path), client);
+    const { reclaimPolicy } = storageClass;
+    const volume = directoryVolume(claim, { name: directoryOf(claim).volume, node, path, annotations, reclaimPolicy });
+    return this.#publish(claim, volume, client);
   }
 
   async #publish(claim: PersistentVolumeClaim, volume: Draft, client: ResourceClient): Promise<Outcome> {

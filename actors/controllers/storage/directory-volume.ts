@@ -1,4 +1,5 @@
 /** Which claims the built-in provisioner supports, and the volumes that it creates. Pure. */
+import { storageClassOf } from '../../../schemas/kinds/pod/claim-spec.js';
 import {
   DIRECTORY_FINALIZER,
   DIRECTORY_NODES,
@@ -6,14 +7,11 @@ import {
   STANDS_IN_FOR,
 } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { PROVISIONED_BY, PROVISIONER } from '../../../schemas/kinds/storage/volume-annotations.js';
+import { UNDELETE } from '../../../schemas/messages/deleted-volumes.js';
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
-import type {
-  KubeObject,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  StorageClass,
-} from '../../../schemas/meta/object.js';
+import type { KubeObject, PersistentVolume, PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import type { Draft } from '../../../runtime/writes/resource-client.js';
+import { isCompleted } from './volume-binding.js';
 
 const HOSTNAME = 'kubernetes.io/hostname';
 const ONE_NODE: readonly string[] = ['ReadWriteOnce', 'ReadWriteOncePod'];
@@ -24,6 +22,10 @@ export function awaitsDirectory({ metadata, spec }: PersistentVolumeClaim): bool
     !spec.volumeName && !metadata.deletionTimestamp && metadata.annotations?.[PROVISIONER] === DIRECTORY_PROVISIONER
   );
 }
+
+/** Whether the claim waits for a deleted volume. */
+export const awaitsUndelete = (claim: PersistentVolumeClaim): boolean =>
+  claim.metadata.annotations?.[UNDELETE] !== undefined && !claim.metadata.deletionTimestamp && !isCompleted(claim);
 
 /** Returns why a directory cannot satisfy the claim, or undefined if it can. */
 export function findUnsupportedFeature({ spec }: PersistentVolumeClaim): string | undefined {
@@ -50,8 +52,17 @@ export function needsReclaim({ metadata, spec, status }: PersistentVolume): bool
   return status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Delete';
 }
 
+interface VolumeSettings {
+  readonly name: string;
+  readonly node: KubeObject;
+  readonly path: string;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly reclaimPolicy?: string | undefined;
+}
+
 /** Returns the volume for a claim whose directory is at `path` on the node. */
-export function directoryVolume(claim: PersistentVolumeClaim, of: StorageClass, node: KubeObject, path: string): Draft {
+export function directoryVolume(claim: PersistentVolumeClaim, settings: VolumeSettings): Draft {
+  const { node, path, annotations, reclaimPolicy = 'Delete' } = settings;
   const { namespace, name, uid } = claim.metadata;
   const { [HOSTNAME]: host = node.metadata.name, [STANDS_IN_FOR]: machine } = node.metadata.labels ?? {};
   const next = machine ? [machine] : [];
@@ -59,16 +70,20 @@ export function directoryVolume(claim: PersistentVolumeClaim, of: StorageClass, 
     apiVersion: 'v1',
     kind: 'PersistentVolume',
     metadata: {
-      name: directoryOf(claim).volume,
-      annotations: { [PROVISIONED_BY]: DIRECTORY_PROVISIONER, [DIRECTORY_NODES]: [node.metadata.name, ...next].join() },
+      name: settings.name,
+      annotations: {
+        ...annotations,
+        [PROVISIONED_BY]: DIRECTORY_PROVISIONER,
+        [DIRECTORY_NODES]: [node.metadata.name, ...next].join(),
+      },
       finalizers: [DIRECTORY_FINALIZER],
     },
     spec: {
       capacity: { storage: claim.spec.resources?.requests?.['storage'] },
       accessModes: claim.spec.accessModes,
       volumeMode: 'Filesystem',
-      persistentVolumeReclaimPolicy: of.reclaimPolicy ?? 'Delete',
-      storageClassName: of.metadata.name,
+      persistentVolumeReclaimPolicy: reclaimPolicy,
+      storageClassName: storageClassOf(claim),
       claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid },
       local: { path },
       nodeAffinity: {

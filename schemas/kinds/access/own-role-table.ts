@@ -20,7 +20,7 @@ federation-controller
 folder-provisioner
   create,delete,get,list,patch,update,watch :persistentvolumes
   get,list,patch,update,watch :persistentvolumeclaims
-  read :nodes
+  read :namespaces,nodes
   read storage.k8s.io:storageclasses
   record events
 gateway-controller

@@ -24,6 +24,9 @@ export const STANDS_IN_FOR = 'node.troupe.dev/stands-in-for';
  */
 export const SIMULATED_VOLUMES_PATH = '/simulated/claimed-volumes';
 
+/** Annotation on a volume: "false" bypasses the trash. Set from the StorageClass's parameter `keepDeleted`. */
+export const KEEP_DELETED = 'volume.troupe.dev/keep-deleted';
+
 /** Blocks deletion of a volume until its directory has been deleted, or left in place under the Retain policy. */
 export const DIRECTORY_FINALIZER = 'volume.troupe.dev/folder';
 

@@ -15,7 +15,7 @@ const dependencies = {
   heartbeats: { connectedSinceMs: 0, lastSeen: () => 0, confirmSilent: async () => new Set<string>() },
   sites: { load: async () => {}, get: () => undefined, onChange: () => () => {} },
   explainPlacement: async () => ({ kind: 'absent' as const }),
-  directories: { create: async () => '/disk', remove: async () => {} },
+  directories: { trash: async () => {}, undelete: async () => '', create: async () => '/disk', remove: async () => {} },
   usage: { of: async () => undefined },
   records: { getRecord: async () => undefined, putRecordIfAbsent: async (_: string, bytes: Uint8Array) => bytes },
   tokens: { issue: async () => ({ token: 'signed' }) },

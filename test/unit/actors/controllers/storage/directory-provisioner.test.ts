@@ -13,6 +13,7 @@ const [VOLUMES, CLAIMS, CLASSES] = [
   'storageclasses.storage.k8s.io',
 ] as const;
 const SELECTED = 'volume.kubernetes.io/selected-node';
+const NOTE = 'volume.troupe.dev/claim';
 const PROTECTION = 'kubernetes.io/pv-protection';
 
 const aClaim = (spec: object = {}, annotations: object = {}) => ({
@@ -57,12 +58,20 @@ async function start() {
       answer('make', node, folder);
       return '/disk/folder';
     },
+    async trash(node, folder) {
+      answer('trash', node, folder);
+    },
+    async undelete(node, folder) {
+      answer('undelete', node, folder);
+      return '/disk/undeleted';
+    },
     async remove(node, folder) {
       answer('remove', node, folder);
     },
   });
   stage.store.put(CLASSES, builtInStorageClass(true));
   stage.store.put('nodes', aNode('True'));
+  stage.store.put('namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
   await stage.start(controller);
   const run = async () => {
     await stage.run(controller);
@@ -78,7 +87,9 @@ test('a PVC gets a directory on the selected node, as a local volume with node a
   stage.store.put(CLAIMS, aClaim());
   t.deepEqual(await run(), ['make shop/data pvc-uid-data on node-1']);
   const { metadata, spec } = volume();
-  t.deepEqual(metadata.annotations, {
+  const { [NOTE]: note, ...annotations } = metadata.annotations;
+  t.like(JSON.parse(note), { uid: 'uid-data', namespaceUid: 'uid-shop' });
+  t.deepEqual(annotations, {
     'pv.kubernetes.io/provisioned-by': 'troupe.dev/folder',
     'volume.troupe.dev/nodes': 'node-1',
   });
@@ -144,7 +155,7 @@ test('a failed or lost node is returned to the scheduler, but not a Ready one wh
   }
 });
 
-test('reclaim policy Delete removes the directory, and Retain keeps it even if the volume is deleted', async (t) => {
+test('reclaim policy Delete moves the directory to the trash, and Retain keeps it even if the volume is deleted', async (t) => {
   const { stage, run, volume } = await start();
   const released = async (policy: string) => {
     stage.store.put(CLAIMS, aClaim());
@@ -160,7 +171,7 @@ test('reclaim policy Delete removes the directory, and Retain keeps it even if t
     });
   };
   await released('Delete');
-  t.deepEqual(await run(), ['remove shop/data pvc-uid-data on node-1']);
+  t.deepEqual(await run(), ['trash shop/data pvc-uid-data on node-1']);
   t.deepEqual(volume().metadata.finalizers, [PROTECTION]);
   stage.store.remove(VOLUMES, 'pvc-uid-data');
 
@@ -170,6 +181,51 @@ test('reclaim policy Delete removes the directory, and Retain keeps it even if t
   await stage.client.delete(VOLUMES, 'pvc-uid-data');
   t.deepEqual(await run(), []);
   t.deepEqual(volume().metadata.finalizers, [PROTECTION]);
+});
+
+test('only a class that opts out and a generic ephemeral volume bypass the trash', async (t) => {
+  const ownedBy = (name: string) => [{ apiVersion: 'v1', kind: 'Pod', name, uid: 'pod', controller: true }];
+  const cases: [string, object, RegExp][] = [
+    ['false', {}, /^remove /],
+    ['true', { name: 'job-scratch', ownerReferences: ownedBy('job') }, /^remove /],
+    ['true', { name: 'data-db-0', ownerReferences: ownedBy('db-0') }, /^trash /],
+  ];
+  for (const [keepDeleted, own, request] of cases) {
+    const { stage, run, volume } = await start();
+    const metadata = { ...aClaim().metadata, uid: 'uid-data', ...own };
+    stage.store.put(CLASSES, { ...builtInStorageClass(true), parameters: { keepDeleted } });
+    stage.store.put(CLAIMS, { ...aClaim(), metadata });
+    await run();
+    stage.store.remove(CLAIMS, `shop/${metadata.name}`);
+    stage.store.put(VOLUMES, { ...volume(), status: { phase: 'Released' } });
+    t.regex((await run()).join(), request);
+  }
+});
+
+test('a mistyped keepDeleted or undelete annotation is reported, and provisions nothing', async (t) => {
+  const cases: [string | undefined, RegExp][] = [
+    [undefined, /keepDeleted must be "true" or "false"/],
+    ['pvc-1', /must have the form NODE\/VOLUME/],
+    ['node-1/pvc-1', /volumeName must be "pvc-1-r1"/],
+  ];
+  for (const [wanted, message] of cases) {
+    const { stage, run } = await start();
+    stage.store.put(CLASSES, { ...builtInStorageClass(true), parameters: { keepDeleted: 'no' } });
+    stage.store.put(CLAIMS, aClaim({}, { 'volume.troupe.dev/undelete': wanted }));
+    t.deepEqual(await run(), []);
+    t.regex(stage.messages.join(), message);
+  }
+});
+
+test("an earlier release's volume gets a note of its claim, without binding or oversized annotations", async (t) => {
+  const { stage, run, volume } = await start();
+  stage.store.put(CLAIMS, aClaim({}, { huge: 'x'.repeat(200_000), team: 'a' }));
+  await run();
+  const { [NOTE]: _, ...annotations } = volume().metadata.annotations;
+  stage.store.put(VOLUMES, { ...volume(), metadata: { ...volume().metadata, annotations } });
+  await run();
+  const { namespaceUid, metadata } = JSON.parse(volume().metadata.annotations[NOTE]);
+  t.deepEqual([namespaceUid, metadata.annotations], ['uid-shop', { team: 'a' }]);
 });
 
 test('deleting a volume waits for its unavailable node, and completes once the Node is deleted', async (t) => {

@@ -1,0 +1,41 @@
+/** Reads the nodes' trash. */
+import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
+import type { DeletedVolume, DeletedVolumeList } from '../../../schemas/messages/deleted-volumes.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { explainOldServer } from '../../output/old-server.js';
+import { printable } from '../../output/printable.js';
+
+export const DELETED_VOLUMES_PATH = '/troupe/v1/deleted-volumes';
+
+export interface DeletedClaimOptions extends ConnectOptions {
+  readonly volume?: string;
+}
+
+/** Warns of each node that did not answer. */
+export async function readDeleted(client: ClusterClient, namespace: string | undefined): Promise<DeletedVolumeList> {
+  const list = await client
+    .get<DeletedVolumeList>(DELETED_VOLUMES_PATH, { namespace })
+    .catch(explainOldServer('volume'));
+  for (const { node, message } of list.failures)
+    process.stderr.write(`Warning: cannot list the deleted volumes of node ${printable(`${node}: ${message}`)}\n`);
+  return list;
+}
+
+/** Throws unless exactly one volume matches: the newest is often the empty one that replaced the wanted one. */
+export async function findDeleted(
+  client: ClusterClient,
+  key: string,
+  volume: string | undefined,
+): Promise<DeletedVolume> {
+  const [, namespace, claim] = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/.exec(key) ?? [];
+  if (!namespace) throw new Error(`invalid claim ${JSON.stringify(key)}: use NAMESPACE/CLAIM, such as default/data`);
+  const { items } = await readDeleted(client, namespace);
+  const found = items.filter((item) => item.claim === claim && (volume === undefined || item.volume === volume));
+  if (!found[0])
+    throw new Error(
+      `found no such deleted volume of ${key}; see \`${commandLine('volume', ['list', '--deleted'])}\`. A claim is deleted only after its pods, and only administrators see the volumes of a deleted namespace`,
+    );
+  if (found.length === 1) return found[0];
+  const choices = printable(found.map((item) => `${item.volume} (deleted ${item.deletedAt})`).join(', '));
+  throw new Error(`${key} was deleted ${found.length} times; choose with --volume: ${choices}`);
+}

@@ -1,0 +1,73 @@
+/** `troupe volume list`. */
+import { type ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
+import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
+import { ageText } from '../../output/age-text.js';
+import { printable, printableJson } from '../../output/printable.js';
+import { columnsOf } from '../../output/table.js';
+import { withClient } from '../addon/addon-client.js';
+import { readDeleted } from './find-deleted.js';
+
+interface ListOptions extends ConnectOptions {
+  readonly deleted?: boolean;
+  readonly namespace?: string;
+  readonly output?: string;
+}
+
+export async function listVolumes(options: ListOptions): Promise<void> {
+  const text = await withClient(options, (client) => (options.deleted ? formatDeleted : formatClaims)(client, options));
+  process.stdout.write(`${text}\n`);
+}
+
+async function formatDeleted(client: ClusterClient, { namespace, output }: ListOptions): Promise<string> {
+  const list = await readDeleted(client, namespace);
+  if (output) return printableJson(list);
+  if (list.items.length === 0) return 'No deleted volumes found.';
+  const rows = list.items.map((item) => [
+    `${item.namespace}/${item.claim}`,
+    item.volume,
+    item.capacity,
+    item.node,
+    item.deletedAt.replace(/\.\d+Z$/, 'Z'),
+    ageText(item.remainingSeconds * 1000),
+    item.isFromDeletedNamespace ? 'from a deleted namespace' : '',
+  ]);
+  return formatTable([['CLAIM', 'VOLUME', 'CAPACITY', 'NODE', 'DELETED', 'EXPIRES IN', 'NOTE'], ...rows]);
+}
+
+async function formatClaims(client: ClusterClient, { namespace, output }: ListOptions): Promise<string> {
+  const items = (await readClaims(client, namespace)).map(({ metadata, spec, status }) => ({
+    namespace: metadata.namespace,
+    claim: metadata.name,
+    status: metadata.deletionTimestamp ? 'Terminating' : status?.phase,
+    volume: spec.volumeName,
+    capacity: status?.capacity?.['storage'],
+    storageClassName: spec.storageClassName,
+    node: metadata.annotations?.[SELECTED_NODE],
+  }));
+  if (output) return printableJson({ items });
+  if (items.length === 0) return 'No claims found.';
+  const rows = items.map((item) => [
+    `${item.namespace}/${item.claim}`,
+    item.status,
+    item.volume,
+    item.capacity,
+    item.storageClassName,
+    item.node,
+  ]);
+  return formatTable([['CLAIM', 'STATUS', 'VOLUME', 'CAPACITY', 'STORAGECLASS', 'NODE'], ...rows]);
+}
+
+/** A user who may not list all namespaces gets that of the kubeconfig's context. */
+async function readClaims(client: ClusterClient, namespace: string | undefined): Promise<PersistentVolumeClaim[]> {
+  const scope = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
+  try {
+    return (await client.get<{ items: PersistentVolumeClaim[] }>(`/api/v1${scope}/persistentvolumeclaims`)).items;
+  } catch (error) {
+    if (namespace || !(error instanceof ServerError) || error.status.code !== 403) throw error;
+    return readClaims(client, client.namespace || 'default');
+  }
+}
+
+const formatTable = (rows: readonly (string | number | undefined)[][]): string =>
+  columnsOf(rows.map((row) => row.map((cell) => printable(String(cell ?? '<none>'))))).join('\n');

@@ -1,0 +1,17 @@
+/** `troupe volume purge`. */
+import { confirm, isInteractive } from '../../../server/process/prompt.js';
+import { printable } from '../../output/printable.js';
+import { withClient } from '../addon/addon-client.js';
+import { DELETED_VOLUMES_PATH, type DeletedClaimOptions, findDeleted } from './find-deleted.js';
+
+export async function purge(key: string, options: DeletedClaimOptions & { readonly yes?: boolean }): Promise<void> {
+  const summary = await withClient(options, async (client) => {
+    const { node, namespace, volume, deletedAt } = await findDeleted(client, key, options.volume);
+    const what = printable(`volume ${volume} of ${key} (deleted ${deletedAt})`);
+    if (!options.yes && !isInteractive()) throw new Error(`this would erase ${what}: pass --yes to confirm`);
+    if (!options.yes && !(await confirm(`Erase ${what} for good?`, false))) return 'Nothing was changed.';
+    await client.json('DELETE', DELETED_VOLUMES_PATH, { query: { node, namespace, volume } });
+    return `Node ${node} is erasing ${what}.`;
+  });
+  process.stdout.write(`${summary}\n`);
+}

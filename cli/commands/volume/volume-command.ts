@@ -1,0 +1,41 @@
+/** Defines `troupe volume`. */
+import type { Command } from 'commander';
+import { examples } from '../../../server/process/command-line.js';
+import { parseJsonFormat } from '../../flags/shared-flags.js';
+import { timeoutOption, withCluster } from '../addon/addon-command.js';
+
+const withDeletedClaim = (command: Command): Command =>
+  withCluster(command)
+    .argument('<claim>', 'The deleted claim, as NAMESPACE/CLAIM')
+    .option('--volume <name>', 'Which volume, if a claim of this name was deleted several times');
+
+export function addVolume(program: Command): void {
+  const volume = program
+    .command('volume')
+    .alias('volumes')
+    .helpCommand(false)
+    .description('List persistent volumes, and bring back deleted ones')
+    .addHelpText('after', examples('volume', ['list', 'list --deleted', 'undelete shop/data']));
+  withCluster(volume.command('list'))
+    .alias('ls')
+    .description('List claims with their volumes and nodes')
+    .option('--deleted', 'List the deleted built-in volumes, which nodes keep for 24 hours')
+    .option('-n, --namespace <name>', 'Show only this namespace')
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .addHelpText('after', examples('volume list', ['', '--deleted -n shop']))
+    .action(async (options) => (await import('./list.js')).listVolumes(options));
+  withDeletedClaim(volume.command('undelete'))
+    .description('Create a deleted claim again, with its data, labels and annotations')
+    .option(
+      '--from-deleted-namespace',
+      'Give the data of a deleted namespace to the new one of that name; for administrators',
+    )
+    .addOption(timeoutOption().default(60_000, '1m'))
+    .addHelpText('after', examples('volume undelete', ['shop/data', 'shop/data --from-deleted-namespace']))
+    .action(async (claim, options) => (await import('./undelete.js')).undelete(claim, options));
+  withDeletedClaim(volume.command('purge'))
+    .description('Erase a deleted volume now; for administrators')
+    .option('--yes', 'Do not ask for confirmation')
+    .addHelpText('after', examples('volume purge', ['shop/data']))
+    .action(async (claim, options) => (await import('./purge.js')).purge(claim, options));
+}
