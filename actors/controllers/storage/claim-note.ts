@@ -42,7 +42,11 @@ export async function updateNote(
   claim: PersistentVolumeClaim,
   client: ResourceClient,
 ): Promise<void> {
-  const note = noteOf(claim, readNote(volume)?.namespaceUid ?? (await readNamespaceUid(claim, client)));
+  const read = await client.read(CLAIMS, keyOfObject(claim));
+  if (read?.object.metadata.uid !== claim.metadata.uid) return;
+  // Only the bytes include managedFields.
+  const whole = JSON.parse(Buffer.from(read.bytes).toString()) as PersistentVolumeClaim;
+  const note = noteOf(whole, readNote(volume)?.namespaceUid ?? (await readNamespaceUid(claim, client)));
   if (!withAnnotations(volume, note)) return;
   const { name, uid } = volume.metadata;
   await unlessGone(client.update<PersistentVolume>(VOLUMES, name, uid, (stored) => withAnnotations(stored, note)));
