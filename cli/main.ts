@@ -177,6 +177,7 @@ function addDown(program: Command): void {
       ),
     )
     .option('--yes', 'With --purge, do not ask for confirmation', false)
+    .option('--dry-run', 'Change nothing; with --purge, name the claims whose data would be deleted')
     .addHelpText('after', examples('down', ['', '--keep-pods', '--purge']))
     .action(async (options) => (await import('../server/lifecycle/down.js')).down(options));
 }

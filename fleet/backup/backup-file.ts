@@ -28,6 +28,8 @@ export interface BackupMetadata {
   readonly audit?: AuditFiles;
   /** Absent in backups from releases without fleet settings. */
   readonly settings?: FleetSettings;
+  /** The claims whose only copy is on the machines that a restore replaces. Absent if unknown. */
+  readonly controlPlaneClaims?: readonly string[] | undefined;
 }
 
 export interface Backup {

@@ -1,8 +1,12 @@
 /** `troupe backup FILE`: writes the state of a running cluster to one file. */
 import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { describeWrongRole, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { nodesOf } from '../../schemas/fleet/machine-record.js';
+import { readLocalClaims } from '../maintenance/local-claims.js';
+import { withCluster } from '../state/cluster-access.js';
 import { readStoreMap } from '../store/read-store-map.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -12,6 +16,8 @@ import { Progress } from '../../server/process/progress.js';
 import { troupeVersion } from '../../server/process/version.js';
 import { writeBackup } from './backup-file.js';
 import { createPrivateDirectory } from './private-directory.js';
+
+const API_DEADLINE_MS = 5_000;
 
 export interface BackupOptions {
   readonly fleet: string;
@@ -41,9 +47,10 @@ export async function backup(name: string, options: BackupOptions): Promise<void
     };
     const format = await withFormat(storeAccess(options), (store) => store.inUse());
     const facts = { made, version: troupeVersion, format, fleet, machines: directory.readMachines(), secrets };
+    const controlPlaneClaims = await readControlPlaneClaims(directory, options);
     await writeBackup(
       path.join(own, 'whole'),
-      { ...facts, audit: directory.readAudit(), settings: directory.readSettings() },
+      { ...facts, controlPlaneClaims, audit: directory.readAudit(), settings: directory.readSettings() },
       copy,
     );
     renameDurablySync(path.join(own, 'whole'), file);
@@ -53,6 +60,18 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   progress.print(
     `Backed up cluster ${fleet.cluster} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). The file contains all of the cluster's secrets: store it securely. Pod volumes are not included.`,
   );
+}
+
+/** Undefined if the API does not answer, because a backup must work without it. */
+async function readControlPlaneClaims(directory: FleetDirectory, options: BackupOptions) {
+  if (!existsSync(directory.kubeconfig)) return undefined;
+  const nodes = directory
+    .readMachines()
+    .filter(({ address }) => address !== undefined)
+    .flatMap(nodesOf);
+  return withCluster(options, (_, client) =>
+    Promise.race([readLocalClaims(nodes, client), pause(API_DEADLINE_MS, undefined, { ref: false })]),
+  ).catch(() => undefined);
 }
 
 /** Writes an RDB file that includes every write acknowledged so far. */

@@ -16,7 +16,7 @@ import { ensureFleetCertificates } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { eraOf } from '../supervisor/peer-reports.js';
 import { type MachineSetupOptions, createInitialToken, buildFleetConfig, recordSettings } from '../install/init.js';
-import { emptyDirectory } from '../../server/process/machine-directories.js';
+import { emptyDirectory, MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { redisTool } from '../state/server-programs.js';
 import { planMachine, formatPlan } from '../install/machine-plan.js';
@@ -52,6 +52,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
   });
+  warnOfVolumes(metadata, progress); // Before the problems, whose fix may be a reset.
   assertNoProblems(plan.problems);
   progress.print(
     `Restoring cluster ${fleet.cluster} as of ${metadata.made}, with ${fleet.machine} as its first control-plane node:\n${formatPlan(plan)}`,
@@ -66,6 +67,15 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
   await startMachine({ ...options, progress }, true);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   return formatNextSteps(metadata, directory, fleet, await createInitialToken(directory, fleet, ports));
+}
+
+function warnOfVolumes({ controlPlaneClaims: claims, fleet }: BackupMetadata, progress: Progress): void {
+  if (claims?.length === 0) return;
+  const what = claims ? `the data of the PersistentVolumeClaims ${claims.join(', ')}` : 'any persistent volumes';
+  const machines = fleet.controlMachines.map(({ name }) => name).join(', ');
+  progress.print(
+    `Warning: the backup contains no volumes. Copy ${what} from ${machines} before you run \`${commandLine('reset')}\` there.`,
+  );
 }
 
 /** The restored fleet gets a new ID, so that etcd members on the old machines cannot interfere. */
@@ -114,7 +124,7 @@ async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet
     await run('chown', ['-R', `${serviceUsers.redis}:`, own]);
     flushTreeSync(own);
   } catch (error) {
-    emptyDirectory(data); // It was empty before, and may be a mount point.
+    emptyDirectory(data, [MANIFESTS_DIRECTORY]); // It had nothing else before, and may be a mount point.
     const { stdout, message } = error as Error & { stdout?: string };
     const reason = stdout?.trim().split('\n').at(-1) || message;
     throw new Error(

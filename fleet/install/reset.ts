@@ -5,7 +5,7 @@ import path from 'node:path';
 import { removeFirewallRules } from '../../node-agent/network/firewall/host-firewall.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { findPackageManager } from '../../server/dependencies/package-manager.js';
-import { isDataDirectory } from '../../server/node/data-directory.js';
+import { claimsWithVolumes, isDataDirectory } from '../../server/node/data-directory.js';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { takeDown } from '../../server/lifecycle/down.js';
 import { removeAndReport } from '../../server/lifecycle/kubeconfig-removal.js';
@@ -28,6 +28,7 @@ import {
 export interface ResetOptions {
   readonly fleet: string;
   readonly yes: boolean;
+  readonly dryRun?: boolean;
 }
 
 /** Runs one step and returns whether it succeeded. A failure is recorded and does not stop the reset. */
@@ -39,7 +40,7 @@ const isOwnEntry = (name: string): boolean =>
   dataEntries.includes(name) || name === machineAddressFile || name.startsWith('run.log') || /^host-\d+$/.test(name);
 
 /** Removes the keys even if another step fails, then throws with a list of what remains. Idempotent. */
-export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
+export async function reset({ fleet: file, yes, dryRun }: ResetOptions): Promise<void> {
   const progress = new Progress();
   const directory = new FleetDirectory(file);
   const made = readInstallManifest(directory.directory);
@@ -52,10 +53,14 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const hasStore =
     fleet !== undefined && !hasFailoverManagers(fleet) && fleet.controlMachines[0]?.name === fleet.machine;
   const loses = hasStore ? `all objects of cluster ${fleet.cluster}` : "this machine's pods and volumes";
+  const claims = made.folders.flatMap((data) => claimsWithVolumes(path.join(data, 'node')));
+  if (claims.length > 0)
+    progress.print(`Warning: a reset deletes the data of these PersistentVolumeClaims for good: ${claims.join(', ')}.`);
+  const plan = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}.`;
+  if (dryRun) return progress.print(`${plan}\nNo changes were made (--dry-run).`);
   if (!yes) {
-    const question = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}. Continue?`;
     if (!isInteractive()) throw new Error(`reset would delete ${loses}: pass --yes to confirm`);
-    if (!(await confirm(question, false))) return progress.print('No changes were made.');
+    if (!(await confirm(`${plan} Continue?`, false))) return progress.print('No changes were made.');
   }
   process.chdir('/'); // The current directory may be about to be deleted.
   if (existsSync(directory.kubeconfig)) await removeAndReport(directory.kubeconfig, progress);

@@ -1,6 +1,7 @@
 /** `troupe machines drain` and `uncordon`: prepares a machine for shutdown, and returns it to service. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MachineRecord, nodesOf } from '../../schemas/fleet/machine-record.js';
+import type { Volume } from '../../schemas/meta/object.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import type { ApiObject } from '../../client/session.js';
@@ -11,6 +12,7 @@ import { getMachine, type MachinesOptions, withCluster } from '../state/cluster-
 import { assertCanDrain, handOver, waitForReplication, setLeaving } from './handover.js';
 import { type ControlPlaneMembers, isFixedPrimary } from './quorum-rules.js';
 import { setNonVotingLeaving, waitUntilDrained } from './drain-non-voting.js';
+import { warnOfLocalClaims } from './local-claims.js';
 import { readControlPlane } from './control-plane-members.js';
 
 const pollIntervalMs = 500;
@@ -18,13 +20,14 @@ const reportIntervalMs = 10_000;
 
 export interface DrainOptions extends MachinesOptions {
   readonly force: boolean;
+  readonly dryRun?: boolean;
 }
 
 /** Idempotent, even after an interruption. */
 export async function drainMachine(name: string, options: DrainOptions): Promise<void> {
   const progress = new Progress();
   const directory = new FleetDirectory(options.fleet);
-  const { controlPlane, nonVoting } = await withCluster(options, async (records, client) => {
+  const drained = await withCluster(options, async (records, client) => {
     const machine = await getMachine(name, records);
     if (machine.nonVoting && !directory.exists)
       throw new Error(
@@ -33,14 +36,22 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     const around = await getControlPlaneOf(machine, records, options);
     if (around?.hasFailover) await assertCanDrain(name, options);
     const nodes = nodesOf(machine);
-    const bare = (await podsOn(nodes, client)).filter((pod) => !isSkippedByDrain(pod) && !controllerOf(pod)).map(keyOf);
+    const hasClaims = await warnOfLocalClaims(machine, client, 'Their pods stay Pending until it is uncordoned');
+    const pods = (await podsOn(nodes, client)).filter((pod) => !isSkippedByDrain(pod));
+    const bare = pods.filter((pod) => !controllerOf(pod)).map(keyOf);
     if (bare.length > 0 && !options.force)
       throw new Error(`cannot drain pods without a controller: ${bare.join(', ')}. Use --force to delete them`);
+    const scratch = pods.filter(hasScratchVolume).map(keyOf);
+    if (scratch.length > 0)
+      progress.print(`Warning: these pods lose their emptyDir or ephemeral volumes: ${scratch.join(', ')}.`);
+    if (options.dryRun) return undefined;
     await setCordoned(nodes, true, client);
     await progress.step(`Evicting pods from ${name}`, () => evictAllPods(nodes, client, progress));
     await setNonVotingLeaving(name, true, records);
-    return { controlPlane: around, nonVoting: machine.nonVoting };
+    return { controlPlane: around, nonVoting: machine.nonVoting, hasClaims };
   });
+  if (!drained) return progress.print('No changes were made (--dry-run).');
+  const { controlPlane, nonVoting, hasClaims } = drained;
   const stop = () => waitUntilDrained(name, nonVoting!.address, directory);
   if (nonVoting && !(await progress.step('Stopping the hosts and the gateway', stop)))
     progress.print(`Warning: ${name} does not respond at ${nonVoting.address}, so it may still run hosts.`);
@@ -50,7 +61,10 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     controlPlane && isFixedPrimary(name, controlPlane)
       ? `${name} is drained, but it runs the only Redis primary: while it is off, writes fail and pods are not replaced`
       : `${name} is drained and can be shut down`;
-  progress.print(`${verdict}. To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`);
+  const volumes = hasClaims ? ' Its volumes were not moved: do not reset it while you need their data.' : '';
+  progress.print(
+    `${verdict}.${volumes} To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`,
+  );
 }
 
 /** Resolves once the node has caught up, so that another control-plane node can be shut down. */
@@ -88,6 +102,8 @@ async function podsOn(nodes: readonly string[], client: ClusterClient): Promise<
 
 const controllerOf = ({ metadata }: ApiObject) => metadata.ownerReferences?.find(({ controller }) => controller);
 const keyOf = ({ metadata }: ApiObject): string => `${metadata.namespace}/${metadata.name}`;
+const hasScratchVolume = ({ spec }: ApiObject): boolean =>
+  spec?.volumes?.some(({ emptyDir, ephemeral }: Volume) => emptyDir ?? ephemeral) === true;
 /** Drain skips DaemonSet pods, which tolerate cordoned nodes, and pods that have finished. */
 const isSkippedByDrain = (pod: ApiObject): boolean =>
   controllerOf(pod)?.kind === 'DaemonSet' || ['Succeeded', 'Failed'].includes(pod.status?.phase);

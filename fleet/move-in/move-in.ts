@@ -14,7 +14,7 @@ import { commandLine, displayPath } from '../../server/process/command-line.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { down } from '../../server/lifecycle/down.js';
 import { createFleet, buildFleetConfig, type InitOptions } from '../install/init.js';
-import { emptyDirectory } from '../../server/process/machine-directories.js';
+import { emptyDirectory, MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import type { Progress } from '../../server/process/progress.js';
 import { parseServiceRangeFlag, loadServiceRange } from '../../server/control-plane/service-ranges.js';
@@ -89,7 +89,7 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
     await run('chown', ['-R', `${serviceUsers.redis}:`, redis.directory]);
     progress.print(`Migrated ${count} objects.`);
   } catch (error) {
-    emptyDirectory(data); // It was empty before, and may be a mount point.
+    emptyDirectory(data, [MANIFESTS_DIRECTORY]); // It had nothing else before, and may be a mount point.
     const reason = error instanceof Error ? error.message.trim().split('\n').at(-1) : String(error);
     throw new Error(
       `failed to migrate the cluster (${reason}): fix the cause and try again, or run \`${commandLine('reset')}\``,

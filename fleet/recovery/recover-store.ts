@@ -52,7 +52,7 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
     ? `The last write to the copy on ${fleet.machine} was at ${copy.lastWrite.toISOString()}: later writes on other nodes are lost`
     : describeDataLoss(copy);
   progress.print(
-    `${lost.join(' and ')} ${lost.length > 1 ? 'are' : 'is'} not responding.\n${missing}.\n${fleet.machine} will continue with this data as the only control-plane node. ${others.join(' and ')} must never start again with the old data: run \`${commandLine('reset')}\` there first.`,
+    `${lost.join(' and ')} ${lost.length > 1 ? 'are' : 'is'} not responding.\n${missing}.\n${fleet.machine} will continue with this data as the only control-plane node. ${others.join(' and ')} must never start again with the old data: run \`${commandLine('reset')}\` there first. That deletes their persistent volumes, so copy those before.`,
   );
   if (!yes) {
     if (!isInteractive()) throw new Error('no changes were made: pass --yes to confirm the recovery');

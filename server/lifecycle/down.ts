@@ -7,12 +7,14 @@ import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
 import { commandLine, dataFlag, displayPath } from '../process/command-line.js';
 import {
   claimsWithVolumes,
+  clusterFiles,
   deletionOrder,
   isDataDirectory,
   isClusterFile,
   assertWritable,
 } from '../node/data-directory.js';
 import { readContainerRecord } from '../node/container/container-record.js';
+import { removeGitIgnore } from '../node/git-ignore.js';
 import { NodeCleanup } from './node-cleanup.js';
 import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../process/machine-directories.js';
 import { Progress } from '../process/progress.js';
@@ -26,6 +28,7 @@ export interface DownOptions {
   readonly keepPods?: boolean;
   /** Purge without asking, even if the cluster is running or its container runtime is unreachable. */
   readonly yes: boolean;
+  readonly dryRun?: boolean;
 }
 
 const stopDeadlineMs = 30_000;
@@ -38,7 +41,10 @@ export async function down(options: DownOptions): Promise<void> {
 }
 
 /** Like `down`, for use by other commands: returns the summary instead of printing it. */
-export async function takeDown({ data, purge, keepPods, yes }: DownOptions, progress: Progress): Promise<string> {
+export async function takeDown(
+  { data, purge, keepPods, yes, dryRun }: DownOptions,
+  progress: Progress,
+): Promise<string> {
   const dataDirectory = path.resolve(data);
   const shown = displayPath(dataDirectory);
   if (existsSync(dataDirectory)) assertWritable(dataDirectory);
@@ -50,10 +56,11 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   const running = runningCluster(dataDirectory);
   const claims = purge ? claimsWithVolumes(dataDirectory) : [];
   if (claims.length > 0)
-    progress.print(`The data directory holds the volumes of these PersistentVolumeClaims: ${shortList(claims)}.`);
+    progress.print(`The data directory holds the volumes of these PersistentVolumeClaims: ${claims.join(', ')}.`);
   const container = readContainerRecord(dataDirectory);
   if (purge && container)
     progress.print("The node's Docker volume holds the cluster's persistent volumes, if it has any.");
+  if (dryRun) return 'Nothing was changed (--dry-run).';
   const mayHaveClaims = claims.length > 0 || (purge && container !== undefined);
   if (running && purge && !yes && !(await confirmPurge(running, dataDirectory))) return 'Nothing was changed.';
   if (!running && mayHaveClaims && !yes && isInteractive() && !(await confirm('Delete them too?', false)))
@@ -119,7 +126,8 @@ async function deleteState(dataDirectory: string, asRoot: RootWork): Promise<str
   const left = isStoreElsewhere ? emptyDirectory(store) : [];
   if (left.length > 0) throw new Error(left.join('; '));
   for (const file of own) await asRoot({ kind: 'remove', path: file });
-  const others = names.filter((name) => !isClusterFile(name) && name !== LOST_AND_FOUND);
+  removeGitIgnore(dataDirectory, clusterFiles);
+  const others = readdirSync(dataDirectory).filter((name) => !isClusterFile(name) && name !== LOST_AND_FOUND);
   if (others.length > 0)
     return `Deleted the cluster. Kept unrelated files in ${displayPath(dataDirectory)}: ${others.join(', ')}.`;
   return tryRemoveDirectory(dataDirectory)
@@ -142,11 +150,6 @@ async function assertNoMounts(paths: readonly string[]): Promise<void> {
   const inside = (await Promise.all(paths.map((directory) => mountsBelow(directory)))).flat();
   if (inside.length > 0) throw new Error(`${inside.join(', ')} is still mounted, so nothing was deleted`);
 }
-
-const listedMax = 20;
-
-const shortList = (names: readonly string[]): string =>
-  [...names.slice(0, listedMax), ...(names.length > listedMax ? ['…'] : [])].join(', ');
 
 function isWithin(directory: string, outer: string): boolean {
   return directory === outer || directory.startsWith(outer.endsWith('/') ? outer : `${outer}/`);

@@ -12,6 +12,7 @@ import {
 } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { firewallFile } from '../../node-agent/network/firewall/firewall-file.js';
+import { DELETED, withPrefix } from '../../node-agent/volumes/directory-names.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
@@ -24,6 +25,7 @@ import { ingressProxyFile, ingressProxyDirectory } from './machine-ingress-proxy
 import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { containerdDirectory, criDirectory } from './runtimes/runtime-directories.js';
+import { ignoreInGit } from './git-ignore.js';
 import { sinkCursorsFile } from './sink-cursors-file.js';
 
 /**
@@ -32,7 +34,7 @@ import { sinkCursorsFile } from './sink-cursors-file.js';
 const markerFiles = ['run.json', 'admin.kubeconfig', 'cluster-id'];
 export const dashboardLoginsDirectory = 'dashboard-logins';
 const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsDirectory, ...dnsFiles];
-const clusterFiles = [
+export const clusterFiles = [
   ...markerFiles,
   ...machineFiles,
   ...siteFiles,
@@ -59,12 +61,13 @@ export const isClusterFile = (name: string): boolean =>
   clusterFiles.includes(name) || /\.(log(\.\d)?|new|next)$/.test(name);
 
 /**
- * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error
- * that names it on failure.
+ * Creates the directory with mode 0700, and makes Git ignore it. Returns false if it already exists. Throws a one-line
+ * Error that names it on failure.
  */
 export function createDataDirectory(directory: string): boolean {
+  let isNew: boolean;
   try {
-    if (ensureDirectory(directory, 0o700)) return true;
+    isNew = ensureDirectory(directory, 0o700);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isFile = code === 'EEXIST' || code === 'ENOTDIR';
@@ -74,8 +77,18 @@ export function createDataDirectory(directory: string): boolean {
     throw new Error(`failed to create data directory ${displayPath(directory)}: ${reason}`);
   }
   assertWritable(directory);
-  return false;
+  try {
+    ignoreInGit(directory, clusterFiles, isShared(directory));
+  } catch {
+    // A full disk must not prevent the start. The next start tries again.
+  }
+  return isNew;
 }
+
+/** Whether the user keeps files there too, as with `--data .`. */
+const isShared = (directory: string): boolean =>
+  path.basename(directory) !== '.troupe' &&
+  (path.resolve(directory) === process.cwd() || !readdirSync(directory).every(isClusterFile));
 
 /** Throws if the current user cannot use the directory, for example because it was created with sudo. */
 export function assertWritable(directory: string): void {
@@ -92,10 +105,11 @@ export function isDataDirectory(directory: string): boolean {
   return readdirSync(directory).some((name) => markerFiles.includes(name));
 }
 
-/** Returns `namespace/name` of each PersistentVolumeClaim whose volume is a directory on this machine. */
+/** Returns `namespace/name` of each PersistentVolumeClaim whose volume is a directory here, even in the trash. */
 export function claimsWithVolumes(directory: string): readonly string[] {
   const volumes = path.join(directory, claimedVolumes);
-  return existsSync(volumes) ? ownersOf(readdirSync(volumes)) : [];
+  const names = existsSync(volumes) ? readdirSync(volumes) : [];
+  return [...ownersOf(names), ...new Set(ownersOf(withPrefix(names, DELETED)).map((claim) => `${claim} (deleted)`))];
 }
 
 /** Returns the names that belong to the cluster, with the marker files last. */

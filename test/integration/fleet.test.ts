@@ -1,6 +1,6 @@
 /** Creates a cluster from scratch, with the join command that `troupe init` prints. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { BareLab } from '../../tools/lab/bare-lab.js';
@@ -26,6 +26,11 @@ interface Row {
   readonly role: string;
   readonly node: string;
 }
+
+const aClaim = (name: string, node: string): string => `apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: ${name}, annotations: { volume.kubernetes.io/selected-node: ${node} } }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }`;
 
 const usersOf = (machine: LabMachine): string => readFileSync(machine.fileIn('etc/passwd'), 'utf8');
 
@@ -73,6 +78,29 @@ inLab(`init and the printed join command create a cluster, and reset removes it 
   }
   t.is(starts()?.length, 1);
   t.regex((await runOn(m1, 'machines', 'drain', 'm1')).stderr, /m1 is drained, but it runs the only Redis primary/);
+
+  const k = (...args: string[]) => mustRunOn(m1, 'k', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...args);
+  writeFileSync(m1.fileIn('var/lib/claims.yaml'), [aClaim('users', 'm1-1'), aClaim('orders', 'm2-1')].join('\n---\n'));
+  await k('create', '-f', '/var/lib/claims.yaml');
+  await until(
+    () => k('get', 'pvc'),
+    (table) => table.match(/Bound/g)?.length === 2,
+  );
+  for (const verb of ['drain', 'replace', 'remove'])
+    t.regex((await runOn(m1, 'machines', verb, 'm2', '--dry-run')).stderr, /Claims: default\/orders\. .*No changes/s);
+  t.regex(await k('get', 'nodes'), /^m2-1 +Ready /m);
+  await mustRunOn(m1, 'backup', '/var/lib/backup');
+  t.regex(
+    (await runOn(m1, 'restore', '/var/lib/backup', '--dry-run', ...simulated)).stderr,
+    /Claims default\/users from m1/,
+  );
+  const removal = await runOn(m1, 'machines', 'remove', 'm2');
+  t.regex(removal.stderr + removal.stdout, /Claims: default\/orders\. .*Removed m2/s);
+  const volume = m2.fileIn('var/lib/troupe-machine/node/claimed-volumes/default_orders_pvc-1');
+  mkdirSync(volume, { recursive: true }); // A simulated node has no directories.
+  for (const flags of [[], ['--yes', '--dry-run']])
+    t.regex((await runOn(m2, 'reset', ...flags)).stderr, /for good: default\/orders\./);
+  t.true(existsSync(volume));
 
   for (const machine of [m2, m1]) {
     await mustRunOn(machine, 'reset', '--yes');

@@ -58,6 +58,7 @@ export function addFleet(program: Command): void {
   withFleetFlag(program.command('reset'))
     .description('Uninstall: remove what `troupe init` or `troupe join` created on this machine')
     .option('--yes', 'Do not ask for confirmation', false)
+    .option('--dry-run', 'Name the data that would be affected, without changing anything')
     .action(async (options) => (await import('../../../fleet/install/reset.js')).reset(options));
   withFleetFlag(program.command('change-runtime'))
     .description("Change this machine's container runtime; drain its node first")
@@ -231,6 +232,8 @@ function addMachines(program: Command): void {
   withAdminFlags(machines.command('remove').alias('delete'))
     .description('Remove a machine from the cluster, revoke its credentials and reschedule its pods')
     .argument('<name>', 'Machine name')
+    .option('--abandon-volumes', 'Do not ask for confirmation if the machine has the only copy of a volume')
+    .option('--dry-run', 'Name the data that would be affected, without changing anything')
     .addHelpText('after', examples('machines', ['remove m4']))
     .action(async (name, options) => (await import('./machines.js')).removeMachine(name, options));
   withPublicFlags(withAdminFlags(machines.command('replace')))
@@ -238,12 +241,15 @@ function addMachines(program: Command): void {
       'Print a join command for a machine that replaces this one; the old machine is removed when it is used',
     )
     .argument('<name>', 'Name of the machine to replace')
+    .option('--abandon-volumes', 'Do not ask for confirmation if the machine has the only copy of a volume')
+    .option('--dry-run', 'Name the data that would be affected, without changing anything')
     .addHelpText('after', examples('machines', ['replace m2']))
     .action(async (name, options) => (await import('./machines.js')).replaceMachine(name, options));
   withAdminFlags(machines.command('drain'))
     .description('Evict pods from a machine and hand over its control-plane roles, so that it can be shut down')
     .argument('<name>', 'Machine name')
     .option('--force', 'Also evict pods that no controller will recreate', false)
+    .option('--dry-run', 'Name the data that would be affected, without changing anything')
     .addHelpText('after', examples('machines', ['drain m2']))
     .action(async (name, options) =>
       (await import('../../../fleet/maintenance/drain-machine.js')).drainMachine(name, options),

@@ -13,6 +13,7 @@ import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { createJoinToken, type TokenOptions, tokenContextOf } from '../../../fleet/join/join-tokens.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
 import { setNonVotingLeaving, waitUntilDrained } from '../../../fleet/maintenance/drain-non-voting.js';
+import { type AbandonOptions, confirmAbandon } from '../../../fleet/maintenance/local-claims.js';
 import { findRemoveBlocker, findReplaceBlocker } from '../../../fleet/maintenance/quorum-rules.js';
 import { type MachinesOptions, getMachine, withCluster } from '../../../fleet/state/cluster-access.js';
 import { readControlPlane } from '../../../fleet/maintenance/control-plane-members.js';
@@ -72,13 +73,15 @@ function createJoinCommand(records: FleetRecords, options: MachinesOptions, want
 /** Prints a join command. Nothing changes until the new machine runs it. */
 export async function replaceMachine(
   name: string,
-  options: MachinesOptions & Pick<TokenOptions, 'public'>,
+  options: MachinesOptions & Pick<TokenOptions, 'public'> & AbandonOptions,
 ): Promise<void> {
-  const line = await withCluster(options, async (records) => {
-    const { address, nonVoting, site } = await getMachine(name, records);
+  const line = await withCluster(options, async (records, client) => {
+    const machine = await getMachine(name, records);
+    const { address, nonVoting, site } = machine;
     const reason =
       address === undefined ? undefined : findReplaceBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
+    if (!(await confirmAbandon(machine, client, options))) return undefined;
     return createJoinCommand(records, options, {
       isControl: address !== undefined,
       isNonVoting: nonVoting !== undefined,
@@ -89,18 +92,21 @@ export async function replaceMachine(
       public: options.public,
     });
   });
+  if (line === undefined) return;
   process.stdout.write(
     `Shut down ${name} if it is still running. Then run this on the replacement machine within an hour:\n\n  ${line}\n\nThe join removes ${name} from the cluster. The new machine may use the same name.\n`,
   );
 }
 
 /** Revokes the machine's credentials. Its pods are replaced on other nodes. */
-export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
-  await withCluster(options, async (records) => {
-    const { address, nonVoting } = await getMachine(name, records);
+export async function removeMachine(name: string, options: MachinesOptions & AbandonOptions): Promise<void> {
+  const isRemoved = await withCluster(options, async (records, client) => {
+    const machine = await getMachine(name, records);
+    const { address, nonVoting } = machine;
     const reason =
       address === undefined ? undefined : findRemoveBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
+    if (!(await confirmAbandon(machine, client, options))) return false;
     const directory = new FleetDirectory(options.fleet);
     // A gateway without credentials still accepts connections, and so would stay an endpoint of the API.
     if (nonVoting && directory.exists) {
@@ -112,8 +118,10 @@ export async function removeMachine(name: string, options: MachinesOptions): Pro
         .catch((error: Error) => process.stderr.write(`Warning: ${error.message}.\n`));
     }
     await records.deleteMachine(name);
+    return true;
   });
+  if (!isRemoved) return;
   process.stdout.write(
-    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up; a control-plane node holds the cluster's keys until then.\n`,
+    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up, which deletes its volumes; a control-plane node holds the cluster's keys until then.\n`,
   );
 }

@@ -1,0 +1,40 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { takeDown } from '../../../../server/lifecycle/down.js';
+import { createDataDirectory } from '../../../../server/node/data-directory.js';
+
+const hasGit = !spawnSync('git', ['--version']).error;
+const DATA = ['store/data.mdb', 'claimed-volumes/shop_db_pvc-1/rows', 'claimed-volumes/.deleted-shop_old_pvc-2/rows'];
+
+for (const own of [[], ['app.js'], ['.gitignore', 'app.js']]) {
+  (hasGit ? test : test.skip)(
+    `git clean spares a data directory with the user's files [${own.join()}], and a purge spares those${hasGit ? '' : ' (skipped: needs Git)'}`,
+    async (t) => {
+      const cwd = mkdtempSync(path.join(tmpdir(), 'troupe-git-'));
+      t.teardown(() => rmSync(cwd, { recursive: true }));
+      const git = (...args: string[]) =>
+        execFileSync('git', args, { cwd, env: { PATH: process.env['PATH'] }, encoding: 'utf8' });
+      const data = path.join(cwd, 'data');
+      for (const file of [...DATA, ...own].map((name) => path.join(data, name))) {
+        mkdirSync(path.dirname(file), { recursive: true });
+        writeFileSync(file, 'kept');
+      }
+      createDataDirectory(data);
+      git('init', '-q');
+      git('add', '.');
+      t.is(git('ls-files'), own.map((name) => `data/${name}\n`).join(''));
+      git('clean', '-fd');
+      writeFileSync(path.join(data, 'admin.kubeconfig'), '');
+      const lines: string[] = [];
+      const progress = { print: (line: string) => lines.push(line) } as never;
+      await takeDown({ data, purge: true, yes: true, dryRun: true }, progress);
+      t.regex(lines.join(), /PersistentVolumeClaims: shop\/db, shop\/old \(deleted\)\./);
+      for (const name of [...DATA, ...own]) t.is(readFileSync(path.join(data, name), 'utf8'), 'kept');
+      await takeDown({ data, purge: true, yes: true }, progress);
+      t.deepEqual(existsSync(data) ? readdirSync(data) : [], own);
+    },
+  );
+}
