@@ -58,7 +58,7 @@ export const clusterFiles = [
 ];
 
 export const isClusterFile = (name: string): boolean =>
-  clusterFiles.includes(name) || /\.(log(\.\d)?|new|next)$/.test(name);
+  clusterFiles.includes(name) || /.\.(log(\.\d)?|new|next)$/.test(name);
 
 /**
  * Creates the directory with mode 0700, and makes Git ignore it. Returns false if it already exists. Throws a one-line

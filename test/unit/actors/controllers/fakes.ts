@@ -281,7 +281,7 @@ export class FakeClient {
 
   async read(type: string, key: ObjectKey): Promise<StoredObject | undefined> {
     const object = this.store.of(type).get(key);
-    return object && new StoredObject(new Uint8Array(), object.metadata.resourceVersion, object);
+    return object && new StoredObject(Buffer.from(JSON.stringify(object)), object.metadata.resourceVersion, object);
   }
 
   async updateStatus(type: string, key: ObjectKey, uid: string, change: any): Promise<Written | undefined> {

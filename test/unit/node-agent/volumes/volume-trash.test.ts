@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Evictor } from '../../../../node-agent/housekeeping/evictor.js';
 import type { Shortage } from '../../../../node-agent/housekeeping/thresholds.js';
+import { handleNodeRequest } from '../../../../node-agent/node/node-requests.js';
 import { performRootTask, type RootWork } from '../../../../node-agent/root-work/root-tasks.js';
 import { LazyTrash } from '../../../../node-agent/volumes/lazy-trash.js';
 import { VolumeDirectories } from '../../../../node-agent/volumes/volume-directories.js';
+import { NodeDirectories } from '../../../../runtime/reconcile/node-directories.js';
 import { DELETED_VOLUMES_MAX, type DeletedClaim } from '../../../../schemas/messages/deleted-volumes.js';
 
 const HOUR_MS = 3_600_000;
@@ -115,6 +117,18 @@ test("a namespace that overfills the trash loses its own oldest volume, not anot
   await trash.sweep(({ volume }) => erased.push(volume));
   t.deepEqual(erased, ['v1']);
   t.is(trash.list().length, DELETED_VOLUMES_MAX);
+});
+
+test('neither an older host nor an older agent erases a volume', async (t) => {
+  const { root, lazy, trash } = await start(t);
+  const directory = { namespace: 'shop', claim: 'old', volume: 'pvc-2' };
+  await new VolumeDirectories(root, performRootTask).create(directory);
+  const ask = (method: string) =>
+    handleNodeRequest({ method, message: directory } as never, { volumes: { trash: lazy } } as never);
+  await ask('removeFolder');
+  t.like(trash.list(), [claim, directory]);
+  const ofOldAgent = new NodeDirectories({ ask: () => ask('unknown') });
+  await t.throwsAsync(ofOldAgent.trash('m2', claim), { message: /cannot keep deleted volumes: upgrade it/ });
 });
 
 test('disk pressure erases the oldest volumes, no more than needed, before it evicts a pod', async (t) => {

@@ -9,7 +9,7 @@ import { createDataDirectory } from '../../../../server/node/data-directory.js';
 const hasGit = !spawnSync('git', ['--version']).error;
 const DATA = ['store/data.mdb', 'claimed-volumes/shop_db_pvc-1/rows', 'claimed-volumes/.deleted-shop_old_pvc-2/rows'];
 
-for (const own of [[], ['app.js'], ['.gitignore', 'app.js']]) {
+for (const own of [[], ['.next', 'app.js'], ['.gitignore', 'app.js']]) {
   (hasGit ? test : test.skip)(
     `git clean spares a data directory with the user's files [${own.join()}], and a purge spares those${hasGit ? '' : ' (skipped: needs Git)'}`,
     async (t) => {
