@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { release } from '../../schemas/release.js';
-import { createDataDirectory } from '../node/data-directory.js';
+import { createDataDirectory, hideFromGit } from '../node/data-directory.js';
 import { fileLogger } from '../process/file-logger.js';
 import { keepOutputRotated } from '../process/log-rotation.js';
 import { keepMachineAddress } from '../process/machine-address.js';
@@ -22,6 +22,7 @@ export function createProcessContext(
 ): { context: ProcessContext; close: () => Promise<void> } {
   const dataDirectory = path.resolve(data);
   createDataDirectory(dataDirectory);
+  hideFromGit(dataDirectory);
   const log = path.join(dataDirectory, `${role}.log`);
   keepMachineAddress(dataDirectory, existsSync(log));
   const ports = processPorts(fileLogger(log), new Progress());

@@ -61,13 +61,12 @@ export const isClusterFile = (name: string): boolean =>
   clusterFiles.includes(name) || /.\.(log(\.\d)?|new|next)$/.test(name);
 
 /**
- * Creates the directory with mode 0700, and makes Git ignore it. Returns false if it already exists. Throws a one-line
- * Error that names it on failure.
+ * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error
+ * that names it on failure.
  */
 export function createDataDirectory(directory: string): boolean {
-  let isNew: boolean;
   try {
-    isNew = ensureDirectory(directory, 0o700);
+    if (ensureDirectory(directory, 0o700)) return true;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isFile = code === 'EEXIST' || code === 'ENOTDIR';
@@ -77,12 +76,16 @@ export function createDataDirectory(directory: string): boolean {
     throw new Error(`failed to create data directory ${displayPath(directory)}: ${reason}`);
   }
   assertWritable(directory);
+  return false;
+}
+
+/** Idempotent, and never throws. */
+export function hideFromGit(directory: string): void {
   try {
     ignoreInGit(directory, clusterFiles, isShared(directory));
   } catch {
     // A full disk must not prevent the start. The next start tries again.
   }
-  return isNew;
 }
 
 /** Whether the user keeps files there too, as with `--data .`. */

@@ -249,6 +249,7 @@ check('a purge that stopped halfway can be repeated: the id of the cluster is de
   const troupe = await startTroupe(undefined, { data: aFolder(t) });
   await troupe.stop();
   const names = readdirSync(troupe.dataDirectory);
+  t.true(names.includes('.gitignore'));
   t.is(deletionOrder(names).at(-1), 'cluster-id');
   for (const name of names.filter((name) => name !== 'cluster-id'))
     rmSync(path.join(troupe.dataDirectory, name), { recursive: true });

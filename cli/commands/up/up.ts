@@ -9,7 +9,7 @@ import type { HelmFlag } from '../../../server/flags/helm-flag.js';
 import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
-import { createDataDirectory } from '../../../server/node/data-directory.js';
+import { createDataDirectory, hideFromGit } from '../../../server/node/data-directory.js';
 import { awaitDataPathReport } from '../../../server/node/data-path-file.js';
 import { type EmbeddedOptions, startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
 import { fileLogger } from '../../../server/process/file-logger.js';
@@ -145,6 +145,7 @@ async function startInForeground(
   const dashboardUrl = dashboardPort === undefined ? undefined : loopbackUrl(dashboardPort);
   const dashboard = await describeDashboard(dashboardUrl, dataDirectory);
   const flags = effectiveFlags(options, machine, url);
+  hideFromGit(dataDirectory); // Only now, so that a rejected directory stays unchanged.
   writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
   persistMachine(dataDirectory, machine, {
     apiHost: api?.host ?? defaultHost,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { takeDown } from '../../../../server/lifecycle/down.js';
-import { createDataDirectory } from '../../../../server/node/data-directory.js';
+import { hideFromGit } from '../../../../server/node/data-directory.js';
 
 const hasGit = !spawnSync('git', ['--version']).error;
 const DATA = ['store/data.mdb', 'claimed-volumes/shop_db_pvc-1/rows', 'claimed-volumes/.deleted-shop_old_pvc-2/rows'];
@@ -22,7 +22,7 @@ for (const own of [[], ['.next', 'app.js'], ['.gitignore', 'app.js']]) {
         mkdirSync(path.dirname(file), { recursive: true });
         writeFileSync(file, 'kept');
       }
-      createDataDirectory(data);
+      hideFromGit(data);
       git('init', '-q');
       git('add', '.');
       t.is(git('ls-files'), own.map((name) => `data/${name}\n`).join(''));
