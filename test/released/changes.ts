@@ -36,6 +36,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   { by: 'StatefulSets that were only stored get their pods', change: /^Pod shop\/db-[01] created$/ },
   { by: 'these come with their claims', change: /^PersistentVolumeClaim shop\/data-db-[01] created$/ },
   { by: 'a claim gets a folder as its volume', change: /^PersistentVolume pvc-[\da-f-]{36} created$/ },
+  {
+    by: 'a built-in volume gets a note of its claim, for an undelete',
+    change: /^PersistentVolume \S+ metadata\.annotations\.volume\.troupe\.dev\/claim$/,
+  },
+  { by: 'the provisioner reads namespaces', change: /^ClusterRole system:controller:folder-provisioner rules\.5$/ },
   { by: 'the class that such volumes are of is made once', change: /^StorageClass standard created$/ },
   { by: 'both have revisions', change: /^ControllerRevision shop\/(logs|db)-\w+ created$/ },
   { by: 'Jobs that were only stored run', change: /^Pod shop\/import-\w{5} created$/ },
