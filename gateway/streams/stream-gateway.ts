@@ -102,11 +102,11 @@ export class StreamGateway implements PodStreams {
       const protocol = chooseProtocol(request, kind, webSocketCommandProtocols);
       const format = webSocketCommandProtocol(protocol);
       const channels = new ChannelSocket(await this.#webSocket(upgrade, protocol), format);
-      return runRemoteCommand(new WebSocketCommandClient(channels, options), format.outcome, openNode);
+      return runRemoteCommand(new WebSocketCommandClient(channels, options), format.outcome, openNode, this.clock);
     }
     const protocol = chooseProtocol(request, kind, spdyCommandProtocols);
     const client = new SpdyCommandClient(this.#spdy(upgrade, protocol), this.clock, options, protocol);
-    if (await client.isReady) await runRemoteCommand(client, spdyOutcomeFormat(protocol), openNode);
+    if (await client.isReady) await runRemoteCommand(client, spdyOutcomeFormat(protocol), openNode, this.clock);
     else client.finish();
   }
 
@@ -126,7 +126,7 @@ export class StreamGateway implements PodStreams {
     }
     const ports = portsOf(query);
     const channels = new ChannelSocket(await this.#webSocket(upgrade, protocol), webSocketPortFormat(protocol));
-    await forwardWebSocketPorts(channels, ports, target, open);
+    await forwardWebSocketPorts(channels, ports, target, open, this.clock);
   }
 
   #webSocket({ call, socket, head }: Upgrade, protocol: string) {

@@ -18,6 +18,12 @@ export const streamLimits = {
   pingsUnansweredMax: 3,
   /** How long a client may take to close its side after the server has closed. */
   lingerMs: 5_000,
+  /** How long a command may work on its input after the client has closed normally. It may be restoring a database. */
+  commandDeliveryMs: 3_600_000,
+  /** The same for a server behind a forwarded port or a proxy. */
+  portDeliveryMs: 300_000,
+  /** The connections of one SPDY port-forward, including those that only deliver their remaining input. */
+  connectionsMax: 512,
   /**
    * A log response starts with the first byte or after this time. Until then, an error can be sent as an HTTP status.
    */

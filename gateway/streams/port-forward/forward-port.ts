@@ -1,14 +1,17 @@
 /** Forwards one connection to a pod's port, over any transport. */
-import type { BusStream } from '../../../bus/stream.js';
+import type { BusStream, StreamFrame } from '../../../bus/stream.js';
+import type { Clock } from '../../../runtime/process/clock.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
 import type { PodTarget } from '../pod-target.js';
+import { type Disconnect, InputDelivery } from '../input-delivery.js';
 import { statusOf } from '../node-streams.js';
+import { streamLimits } from '../stream-limits.js';
 
 /** The client side of a forwarded connection. */
 export interface PortClient {
   /** Finishes when the client closes its side. */
   readonly input: AsyncIterable<Uint8Array>;
-  readonly gone: Promise<void>;
+  readonly gone: Promise<Disconnect>;
   /** Resolves when more may be written. Rejects once the client has disconnected. */
   write(data: Uint8Array): Promise<void>;
   fail(message: string): Promise<void>;
@@ -16,16 +19,26 @@ export interface PortClient {
   finish(): void;
 }
 
+/** The bytes of output per byte of input that still count as replies. */
+const REPLY_RATIO_MAX = 16;
+
 export type OpenPort = (port: number) => Promise<BusStream>;
 
 /** Resolves when the connection is closed. Never rejects. */
-export async function forwardPort(client: PortClient, port: number, target: PodTarget, open: OpenPort): Promise<void> {
+export async function forwardPort(
+  client: PortClient,
+  port: number,
+  target: PodTarget,
+  open: OpenPort,
+  clock: Clock,
+): Promise<void> {
   try {
     const node = await open(port);
-    void client.gone.then(() => node.close());
-    copyInput(client, node).catch(() => undefined); // The pod closed the connection, which `copyOutput` sees too.
+    const input = { frames: inputOf(client), gone: client.gone, channel: streamChannel.data };
+    const delivery = new InputDelivery({ ...input, deliveryMs: streamLimits.portDeliveryMs }, node, clock);
+    delivery.start();
     try {
-      await copyOutput(node, client);
+      await copyOutput(node, client, delivery);
       const error = await node.closed;
       if (error) throw error;
     } finally {
@@ -42,19 +55,25 @@ export async function forwardPort(client: PortClient, port: number, target: PodT
   }
 }
 
-async function copyInput(client: PortClient, node: BusStream): Promise<void> {
-  for await (const data of client.input) await node.write(streamChannel.data, data);
-  node.end(streamChannel.data);
+async function* inputOf({ input }: PortClient): AsyncGenerator<StreamFrame> {
+  const channel = streamChannel.data;
+  for await (const data of input) yield { channel, data };
+  yield { channel, data: new Uint8Array() };
 }
 
-/** Copies until the pod closes the connection or the client disconnects. */
-async function copyOutput(node: BusStream, client: PortClient): Promise<void> {
+/**
+ * Copies until the stream closes. Without a client, replies to the remaining input are dropped. Output that far exceeds
+ * the input is an abandoned download, which is stopped.
+ */
+async function copyOutput(node: BusStream, client: PortClient, delivery: InputDelivery): Promise<void> {
+  let droppedBytes = 0;
   for await (const { data } of node.frames) {
     if (data.length === 0) continue;
     try {
       await client.write(data);
     } catch {
-      return node.close();
+      droppedBytes += data.length;
+      if (droppedBytes > REPLY_RATIO_MAX * delivery.bytes + streamLimits.outputBytesMax) return node.close();
     }
   }
 }

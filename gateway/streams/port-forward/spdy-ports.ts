@@ -1,6 +1,7 @@
 /** Port-forward over SPDY: the client opens two streams for each connection, one for data and one for an error. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ByteTransport } from '../byte-transport.js';
+import type { Disconnect } from '../input-delivery.js';
 import type { PodTarget } from '../pod-target.js';
 import type { SpdyHeaders } from '../../../runtime/spdy/header-block.js';
 import { SpdyConnection } from '../spdy/spdy-connection.js';
@@ -21,8 +22,10 @@ interface Pair {
 }
 
 export class SpdyPorts {
+  /** Resolves when the session and all its connections are closed. */
   readonly closed: Promise<void>;
   readonly #pairs = new Map<string, Pair>();
+  readonly #forwarding = new Set<Promise<void>>();
 
   constructor(
     transport: ByteTransport,
@@ -30,12 +33,14 @@ export class SpdyPorts {
     private readonly target: PodTarget,
     private readonly open: OpenPort,
   ) {
-    this.closed = new SpdyConnection(transport, clock, (headers, id) => this.#accept(headers, id)).closed;
+    const session = new SpdyConnection(transport, clock, (headers, id) => this.#accept(headers, id));
+    this.closed = session.closed.then(async () => void (await Promise.all(this.#forwarding)));
   }
 
   #accept(headers: SpdyHeaders, id: number): ((stream: SpdyStream) => void) | undefined {
     const type = headers.get('streamtype');
     if (type !== 'data' && type !== 'error') return undefined;
+    if (this.#forwarding.size >= streamLimits.connectionsMax) return undefined;
     try {
       const port = parsePort(headers.get('port') ?? '');
       // Old clients send no request ID, and open the data stream directly after the error stream.
@@ -52,7 +57,10 @@ export class SpdyPorts {
     pair[type] = stream;
     if (!pair.data || !pair.error) return;
     this.#pairs.delete(requestId);
-    void forwardPort(new SpdyPortClient(pair.data, pair.error), pair.port, this.target, this.open);
+    const client = new SpdyPortClient(pair.data, pair.error);
+    const forwarding = forwardPort(client, pair.port, this.target, this.open, this.clock);
+    this.#forwarding.add(forwarding);
+    void forwarding.then(() => this.#forwarding.delete(forwarding));
   }
 
   #newPair(requestId: string, port: number): Pair {
@@ -78,7 +86,7 @@ class SpdyPortClient implements PortClient {
     return this.data.input;
   }
 
-  get gone(): Promise<void> {
+  get gone(): Promise<Disconnect> {
     return this.data.gone;
   }
 

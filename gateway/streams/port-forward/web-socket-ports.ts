@@ -3,8 +3,10 @@
  * channel.
  */
 import type { Query } from '../../query.js';
+import type { Clock } from '../../../runtime/process/clock.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import { BoundedQueue } from '../bounded-queue.js';
+import type { Disconnect } from '../input-delivery.js';
 import type { PodTarget } from '../pod-target.js';
 import { streamLimits } from '../stream-limits.js';
 import type { ChannelFormat, ChannelSocket } from '../websocket/channel-socket.js';
@@ -42,10 +44,11 @@ export async function forwardWebSocketPorts(
   ports: readonly number[],
   target: PodTarget,
   open: OpenPort,
+  clock: Clock,
 ): Promise<void> {
   const clients = ports.map((port, index) => new ChannelPortClient(channels, index, port));
   void copyInput(channels, clients);
-  await Promise.all(clients.map((client) => forwardPort(client, client.port, target, open)));
+  await Promise.all(clients.map((client) => forwardPort(client, client.port, target, open, clock)));
   channels.finish();
 }
 
@@ -69,7 +72,7 @@ class ChannelPortClient implements PortClient {
     for (const channel of [2 * index, 2 * index + 1]) channels.write(channel, number).catch(() => undefined);
   }
 
-  get gone(): Promise<void> {
+  get gone(): Promise<Disconnect> {
     return this.channels.gone;
   }
 

@@ -1,6 +1,7 @@
 /**
  * Proxies HTTP requests to nodes, pods and aggregated API servers, usually over a connection that a node agent opens.
  */
+import { once } from 'node:events';
 import {
   type ClientRequest,
   type IncomingMessage,
@@ -75,7 +76,11 @@ export class HttpProxy implements RequestProxy {
     if (head.length > 0) backend.write(head);
     // The two pipelines add so many listeners to each end that Node would warn of a leak.
     for (const end of [socket, backend]) end.setMaxListeners(2 * end.getMaxListeners());
-    await Promise.race([pipeline(socket, backend), pipeline(backend, socket)]).catch(ignore);
+    // When the client has finished, the backend may still have input to read.
+    const delivered = pipeline(socket, backend).then(() =>
+      once(socket, 'close', { signal: AbortSignal.timeout(streamLimits.portDeliveryMs) }),
+    );
+    await Promise.race([delivered, pipeline(backend, socket)]).catch(ignore);
     socket.destroy();
   }
 

@@ -4,6 +4,7 @@ import type { StreamFrame } from '../../../bus/stream.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
 import { BoundedQueue } from '../bounded-queue.js';
 import type { ByteTransport } from '../byte-transport.js';
+import type { Disconnect } from '../input-delivery.js';
 import { SpdyConnection } from '../spdy/spdy-connection.js';
 import type { SpdyStream } from '../spdy/spdy-stream.js';
 import { streamLimits } from '../stream-limits.js';
@@ -45,14 +46,20 @@ const channelNames: ReadonlyMap<string, number> = new Map(
 export class SpdyCommandClient implements RemoteCommandClient {
   /** Resolves with true when the client has opened its streams, or with false if it disconnects or times out. */
   readonly isReady: Promise<boolean>;
-  readonly gone: Promise<void>;
+  readonly gone: Promise<Disconnect>;
   readonly #connection: SpdyConnection;
   readonly #awaited: Set<number>;
   readonly #streams = new Map<number, SpdyStream>();
   readonly #input = new BoundedQueue<StreamFrame>(streamLimits.inputBytesMax, ({ data }) => data.length + 1);
+  #stdinCopied: Promise<void> | undefined;
   #resolveReady!: (isReady: boolean) => void;
 
-  constructor(transport: ByteTransport, clock: Clock, options: StreamOptions, protocol: string) {
+  constructor(
+    transport: ByteTransport,
+    clock: Clock,
+    readonly options: StreamOptions,
+    protocol: string,
+  ) {
     this.#awaited = channelsOf(options, protocol);
     this.isReady = new Promise((resolve) => {
       this.#resolveReady = resolve;
@@ -60,9 +67,12 @@ export class SpdyCommandClient implements RemoteCommandClient {
     const timer = clock.after(streamLimits.streamCreationMs, () => this.#resolveReady(false));
     void this.isReady.then(() => timer.cancel());
     this.#connection = new SpdyConnection(transport, clock, (headers) => this.#accept(headers.get('streamtype') ?? ''));
-    this.gone = this.#connection.closed;
-    void this.gone.then(() => {
+    this.gone = this.#connection.closed.then(() =>
+      this.#streams.get(streamChannel.stdin)?.isRemoteClosed ? 'closed' : 'broken',
+    );
+    void this.gone.then(async () => {
       this.#resolveReady(false);
+      await this.#stdinCopied;
       this.#input.close();
     });
   }
@@ -81,6 +91,7 @@ export class SpdyCommandClient implements RemoteCommandClient {
       if (channel === streamChannel.stdin || channel === streamChannel.resize) stream.reset();
       else stream.end();
     }
+    this.#input.abort();
     this.#connection.close();
   }
 
@@ -92,7 +103,7 @@ export class SpdyCommandClient implements RemoteCommandClient {
     if (channel === undefined || !isAwaited) return undefined;
     return (stream) => {
       this.#streams.set(channel, stream);
-      if (channel === streamChannel.stdin) void this.#copyStdin(stream);
+      if (channel === streamChannel.stdin) this.#stdinCopied = this.#copyStdin(stream);
       else if (channel === streamChannel.resize) void this.#copySizes(stream);
       if (this.#awaited.size === 0) this.#resolveReady(true);
     };

@@ -1,6 +1,7 @@
 /** exec and attach over WebSocket. */
 import type { StreamFrame } from '../../../bus/stream.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
+import type { Disconnect } from '../input-delivery.js';
 import type { ChannelFormat, ChannelSocket } from '../websocket/channel-socket.js';
 import type { StreamOptions } from './command-options.js';
 import type { OutcomeFormat, RemoteCommandClient } from './remote-command.js';
@@ -28,7 +29,7 @@ export const webSocketCommandProtocol = (name: string): Protocol => protocols[na
 export class WebSocketCommandClient implements RemoteCommandClient {
   constructor(
     private readonly channels: ChannelSocket,
-    private readonly options: StreamOptions,
+    readonly options: StreamOptions,
   ) {
     // An empty message shows the client that the connection is open.
     const { stdout, stderr } = options;
@@ -40,7 +41,7 @@ export class WebSocketCommandClient implements RemoteCommandClient {
     return this.channels.input;
   }
 
-  get gone(): Promise<void> {
+  get gone(): Promise<Disconnect> {
     return this.channels.gone;
   }
 

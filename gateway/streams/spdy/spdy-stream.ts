@@ -1,5 +1,6 @@
 /** A bidirectional stream that the client opened. Each direction closes independently. */
 import { BoundedQueue } from '../bounded-queue.js';
+import type { Disconnect } from '../input-delivery.js';
 import { streamLimits } from '../stream-limits.js';
 import { dataFrame, resetStatus, rstStreamFrame } from '../../../runtime/spdy/frames.js';
 import type { SpdyHeaders } from '../../../runtime/spdy/header-block.js';
@@ -25,8 +26,8 @@ class StreamGoneError extends Error {
 export class SpdyStream {
   readonly window = new SendWindow();
   /** Resolves when the stream is reset or its connection is closed. */
-  readonly gone: Promise<void>;
-  #resolveGone!: () => void;
+  readonly gone: Promise<Disconnect>;
+  #resolveGone!: (disconnect: Disconnect) => void;
   #isGone = false;
   #isLocalClosed: boolean;
   #isRemoteClosed = false;
@@ -99,7 +100,7 @@ export class SpdyStream {
     this.#isGone = true;
     this.#input.close();
     this.window.release();
-    this.#resolveGone();
+    this.#resolveGone(this.#isRemoteClosed ? 'closed' : 'broken');
     this.carrier.forget(this);
   }
 

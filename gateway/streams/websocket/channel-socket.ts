@@ -1,5 +1,6 @@
 /** Kubernetes' channel protocol over WebSocket: each message starts with its channel number. */
 import type { StreamFrame } from '../../../bus/stream.js';
+import type { Disconnect } from '../input-delivery.js';
 import type { MessageSocket } from './message-socket.js';
 
 /**
@@ -44,7 +45,7 @@ export class ChannelSocket {
     private readonly format: ChannelFormat,
   ) {}
 
-  get gone(): Promise<void> {
+  get gone(): Promise<Disconnect> {
     return this.socket.closed;
   }
 

@@ -6,6 +6,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import { type ApiRequest, headerOf } from '../../api-request.js';
 import { BoundedQueue } from '../bounded-queue.js';
+import type { Disconnect } from '../input-delivery.js';
 import { KeepAlive } from '../keep-alive.js';
 import { streamLimits } from '../stream-limits.js';
 
@@ -15,6 +16,9 @@ interface Handshake {
   readonly headers: ApiRequest['headers'];
   readonly chosenProtocol: string;
 }
+
+/** RFC 6455, 7.4.1. */
+const NO_CLOSE_FRAME = 1006;
 
 const server = new WebSocketServer({
   noServer: true,
@@ -55,7 +59,7 @@ export function acceptWebSocket(
 
 export class MessageSocket {
   /** Resolves when the client has disconnected or the closing handshake is complete. */
-  readonly closed: Promise<void>;
+  readonly closed: Promise<Disconnect>;
   readonly #keepAlive: KeepAlive;
   readonly #messages: BoundedQueue<Buffer>;
 
@@ -73,7 +77,9 @@ export class MessageSocket {
       isReading: () => !webSocket.isPaused,
       onTimeout: () => webSocket.terminate(),
     });
-    this.closed = new Promise((resolve) => webSocket.once('close', () => resolve()));
+    this.closed = new Promise((resolve) =>
+      webSocket.once('close', (code) => resolve(code === NO_CLOSE_FRAME ? 'broken' : 'closed')),
+    );
     void this.closed.then(() => {
       this.#keepAlive.stop();
       this.#messages.close();

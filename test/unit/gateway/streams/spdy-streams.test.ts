@@ -5,7 +5,7 @@ import type { BusStream } from '../../../../bus/stream.js';
 import { spdyDictionary } from '../../../../runtime/spdy/dictionary.js';
 import { FrameParser } from '../../../../runtime/spdy/frame-parser.js';
 import { controlFrame, dataFrame, frameType, pingFrame, windowUpdateFrame } from '../../../../runtime/spdy/frames.js';
-import { Stage } from './stage.js';
+import { slowReader, Stage } from './stage.js';
 
 /** A client that opens streams like kubectl and records every frame that it receives. */
 class SpdyClient {
@@ -36,6 +36,10 @@ class SpdyClient {
 
   send(frame: Uint8Array): void {
     this.socket.write(frame);
+  }
+
+  end(): void {
+    this.socket.end();
   }
 
   bytesOf(id: number): number {
@@ -160,3 +164,18 @@ test('a client that requests a TTY may open stderr instead of the resize stream'
   t.true(client.seen.includes('data 3 out'));
   t.true(client.seen.includes('data 5 $'), 'the client waits for the end of stderr');
 });
+
+for (const [target, protocol, streamtype] of [
+  ['/exec?command=cat&stdin=true', 'v4.channel.k8s.io', 'stdin'],
+  ['/portforward', 'portforward.k8s.io', 'data'],
+] as const)
+  test(`all input of ${target} arrives if the client disconnects right after its end`, async (t) => {
+    const { stage, received } = slowReader();
+    const client = spdy(stage, target, protocol);
+    client.closed.catch(() => undefined);
+    await client.open(1, { streamtype: 'error', port: '80' });
+    await client.open(3, { streamtype, port: '80' });
+    for (let i = 1; i <= 60; i++) client.send(dataFrame(3, Buffer.alloc(50_000), i === 60));
+    client.end();
+    t.is(await received, 3_000_000);
+  });

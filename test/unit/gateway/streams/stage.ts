@@ -11,17 +11,15 @@ import { Query, splitTarget } from '../../../../gateway/query.js';
 import { errorResponse } from '../../../../gateway/respond.js';
 import { StreamGateway } from '../../../../gateway/streams/stream-gateway.js';
 import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
-import type { Clock } from '../../../../runtime/process/clock.js';
 import type { StreamOpen } from '../../../../schemas/messages/node-link.js';
-
-/** A frozen clock: nothing here may depend on time. */
-const stillClock: Clock = { now: () => 0, monotonic: () => 0, after: () => ({ cancel: () => undefined }) };
+import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
 export const aPod = (spec: object = { nodeName: 'n1', containers: [{ name: 'a' }] }): CacheEntry =>
   ({ namespace: 'default', name: 'p', uid: 'u1', object: { metadata: { name: 'p' }, spec } }) as unknown as CacheEntry;
 
 export class Stage {
   readonly opened: StreamOpen[] = [];
+  readonly clock = new ManualClock();
   readonly gateway: StreamGateway;
   readonly #server = createServer();
 
@@ -31,7 +29,7 @@ export class Stage {
       this.opened.push(open as StreamOpen);
       void serve(open as StreamOpen, stream);
     });
-    this.gateway = new StreamGateway(bus, stillClock);
+    this.gateway = new StreamGateway(bus, this.clock);
     this.#server.on('upgrade', (message, socket: Duplex, head) => {
       const request: ApiRequest = {
         method: message.method ?? '',
@@ -91,4 +89,25 @@ export async function conversation(socket: WebSocket, onOpen: () => void = () =>
     });
   });
   return messages;
+}
+
+/**
+ * A pod that reads slowly and echoes its input. Like a runtime, it discards what is queued when its stream closes.
+ * `received` has the bytes that it read before the end of input.
+ */
+export function slowReader() {
+  const { promise: received, resolve } = Promise.withResolvers<number | 'cut off'>();
+  const stage = new Stage(async (_open, stream) => {
+    void stream.closed.then(() => resolve('cut off'));
+    let bytes = 0;
+    for await (const { data } of stream.frames) {
+      await settle();
+      if (data.length === 0) break;
+      bytes += data.length;
+      await stream.write(1, data).catch(() => undefined);
+    }
+    resolve(bytes);
+    stream.close();
+  });
+  return { stage, received };
 }

@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import test from 'ava';
 import type { BusStream } from '../../../../bus/stream.js';
+import { streamLimits } from '../../../../gateway/streams/stream-limits.js';
 import { BadRequestError } from '../../../../schemas/errors.js';
-import { aPod, conversation, Stage } from './stage.js';
+import { aPod, conversation, slowReader, Stage } from './stage.js';
 
 const success = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success' };
 const failed = {
@@ -143,4 +145,48 @@ test('logs over WebSocket are binary, or base64 text, after an empty message', a
     );
   t.deepEqual((await read(['binary.k8s.io'])).map(String), ['', 'line\n']);
   t.deepEqual((await read(['base64.binary.k8s.io'])).map(String), ['', btoa('line\n')]);
+});
+
+for (const target of ['/exec?command=cat&stdin=true', '/attach?stdin=true', '/portforward?ports=80'])
+  test(`all input of ${target} arrives after a normal close`, async (t) => {
+    const { stage, received } = slowReader();
+    const socket = stage.webSocket(target, ['v4.channel.k8s.io']);
+    await conversation(socket, () => {
+      for (let i = 0; i < 60; i++) socket.send(Buffer.alloc(50_001));
+      socket.close(1000);
+    });
+    t.is(await received, 3_000_000);
+  });
+
+for (const [title, target, input, leave, afterMs] of [
+  ['a command without input', '/exec?command=x&stdin=true', '', 'close', 0],
+  ['a command whose connection broke', '/exec?command=x&stdin=true', 'in', 'terminate', 0],
+  ['a terminal', '/exec?command=x&stdin=true&tty=true', 'in', 'close', streamLimits.lingerMs],
+  ['a command that never exits', '/exec?command=x&stdin=true', 'in', 'close', streamLimits.commandDeliveryMs],
+  ['a server that never closes', '/portforward?ports=80', 'in', 'close', streamLimits.portDeliveryMs],
+] as const)
+  test(`the stream of ${title} is closed ${afterMs} ms after its client`, async (t) => {
+    let closedMs: number | undefined;
+    const stage = new Stage((_open, stream) => void stream.closed.then(() => (closedMs = stage.clock.monotonic())));
+    const socket = stage.webSocket(target, ['v4.channel.k8s.io']);
+    socket.on('open', () => socket.send(Buffer.from(`\0${input}`), () => socket[leave]()));
+    await once(socket, 'close');
+    await stage.clock.advance(2 * streamLimits.commandDeliveryMs);
+    t.is(closedMs, afterMs);
+  });
+
+test('a download through a forwarded port stops when its client has closed', async (t) => {
+  const { promise: stopped, resolve } = Promise.withResolvers<boolean>();
+  const stage = new Stage(async (_open, stream) => {
+    await left;
+    resolve(
+      await stream.write(0, Buffer.alloc(10_000_000)).then(
+        () => false,
+        () => true,
+      ),
+    );
+  });
+  const socket = stage.webSocket('/portforward?ports=80', ['v4.channel.k8s.io']);
+  const left = conversation(socket, () => socket.send(Buffer.from('\0GET /'), () => socket.close()));
+  t.true(await stopped);
 });
