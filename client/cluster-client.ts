@@ -2,15 +2,13 @@
  * A minimal API client. @kubernetes/client-node parses the kubeconfig, but requests use plain HTTPS so that tables and
  * watch events arrive exactly as the server sends them.
  */
-import { readFileSync } from 'node:fs';
 import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
-import path from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
-import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
+import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { parseJson } from '../schemas/encoding/parse-json.js';
-import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
 import { requireKubeconfigFiles } from './kubeconfig-files.js';
+import { loadKubeconfig } from './load-kubeconfig.js';
 import { startCommand } from './start-command.js';
 
 export interface Status {
@@ -60,8 +58,8 @@ export class ClusterClient {
 
   /** Uses the first of: `--kubeconfig`, the kubeconfig in `--data`, KUBECONFIG, and ./.troupe/admin.kubeconfig. */
   static async connect(options: ConnectOptions): Promise<ClusterClient> {
-    const config = new KubeConfig();
-    const server = loadInto(config, options).getCurrentCluster()?.server;
+    const config = selectContext(options);
+    const server = config.getCurrentCluster()?.server;
     if (!server) throw new Error('the kubeconfig names no cluster for its current context');
     const secrets: RequestOptions = {};
     await config.applyToHTTPSOptions(secrets);
@@ -134,14 +132,8 @@ export class ClusterClient {
   }
 }
 
-function loadInto(config: KubeConfig, options: ConnectOptions): KubeConfig {
-  const files = requireKubeconfigFiles(options);
-  if (files.length > 1) config.loadFromDefault();
-  else {
-    // The file may be UTF-16, which PowerShell writes when output is redirected.
-    config.loadFromString(decodeText(readFileSync(files[0]!)));
-    config.makePathsAbsolute(path.dirname(files[0]!));
-  }
+function selectContext(options: ConnectOptions): KubeConfig {
+  const config = loadKubeconfig(requireKubeconfigFiles(options));
   const { context } = options;
   if (context === undefined) return config;
   if (!config.getContextObject(context)) throw new Error(`the kubeconfig has no context ${JSON.stringify(context)}`);
