@@ -8,7 +8,8 @@ import type { NodeItem } from '../node-view.js';
 
 /** If a larger share of nodes is silent, the fault is assumed to be the control plane's. */
 const SILENT_SHARE_MAX = 0.55;
-const ZONE_NODES_MIN = 3;
+/** As in Kubernetes, fewer silent nodes do not make a zone partially disrupted. */
+const ZONE_SILENT_MIN = 3;
 
 const REPORTED = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'] as const;
 
@@ -37,21 +38,21 @@ export const evictingTaints = ({ site, taints }: NodeItem): readonly Taint[] =>
   taints.filter((taint) => !isLeftToSite(site, taint));
 
 /**
- * Returns the silent nodes to act on: none if most of all nodes are silent, and none from a zone of at least
- * `ZONE_NODES_MIN` nodes of which most are silent. It is normal for a whole site to go silent, so nodes in sites are
- * always returned and do not count.
+ * Returns the silent nodes to act on. As in Kubernetes, these include a zone that is entirely silent while another is
+ * not, but no zone that is only mostly silent. Outside lost zones, none counts while most nodes are silent. It is
+ * normal for a whole site to go silent, so nodes in sites are always returned and do not count.
  */
 export function confirmedSilentNodes(all: readonly NodeItem[], silent: ReadonlySet<string>): ReadonlySet<string> {
   const nodes = all.filter(({ site }) => site === undefined);
-  const inSites = all.filter(({ name, site }) => site !== undefined && silent.has(name));
-  const isMassive = (some: readonly NodeItem[]) =>
-    some.filter(({ name }) => silent.has(name)).length > SILENT_SHARE_MAX * some.length;
-  if (isMassive(nodes)) return new Set(inSites.map(({ name }) => name));
-  const believable = new Set(silent);
-  for (const zone of Map.groupBy(nodes, ({ zone }) => zone).values()) {
-    if (zone.length >= ZONE_NODES_MIN && isMassive(zone)) for (const { name } of zone) believable.delete(name);
-  }
-  return believable;
+  const countSilent = (some: readonly NodeItem[]): number => some.filter(({ name }) => silent.has(name)).length;
+  const isMassive = (some: readonly NodeItem[]): boolean => countSilent(some) > SILENT_SHARE_MAX * some.length;
+  const zones = [...Map.groupBy(nodes, ({ zone }) => zone).values()];
+  const remaining = zones.filter((zone) => countSilent(zone) < zone.length);
+  const disrupted = isMassive(remaining.flat())
+    ? remaining
+    : remaining.filter((zone) => countSilent(zone) >= ZONE_SILENT_MIN && isMassive(zone));
+  const doubtful = new Set(remaining.length === 0 ? nodes : disrupted.flat());
+  return new Set(all.filter((node) => silent.has(node.name) && !doubtful.has(node)).map(({ name }) => name));
 }
 
 /** Returns a silent node's conditions set to Unknown, or the same array if they already are. */

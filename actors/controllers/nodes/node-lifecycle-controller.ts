@@ -1,7 +1,7 @@
 /**
  * Updates node conditions and taints from missed heartbeats and reported conditions:
  * https://kubernetes.io/docs/concepts/architecture/nodes/. The grace period counts only time in which the control plane
- * itself was connected. While most nodes are silent at once, none is tainted as unreachable.
+ * itself was connected. While most nodes are silent at once, only those of a lost zone are tainted as unreachable.
  */
 import type { Condition, Node, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';

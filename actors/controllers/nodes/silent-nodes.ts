@@ -11,7 +11,7 @@ export class SilentNodes {
     return this.#silent.has(node);
   }
 
-  /** Whether the node is silent while most others are not. */
+  /** Whether the node is silent, and the control plane is not the likelier cause. */
   isConfirmed(node: string): boolean {
     return this.#confirmed.has(node);
   }
