@@ -13,6 +13,7 @@ import type { CustomResourceDefinition } from '../../schemas/custom/definition.j
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import { type Bundle, bundles } from './bundles.js';
+import { updateSchemas } from './update-schemas.js';
 
 export interface OfferedTypesDependencies {
   readonly catalog: KindCatalog;
@@ -47,6 +48,7 @@ export class OfferedTypes {
 
   constructor(private readonly deps: OfferedTypesDependencies) {
     deps.catalog.offer((defined) => bundles.flatMap((bundle) => missingOf(bundle, defined)).flatMap(customKinds));
+    updateSchemas(deps);
   }
 
   /**

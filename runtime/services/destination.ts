@@ -51,11 +51,13 @@ function dial(host: string, port: number): Promise<Socket> {
     const timeout = AbortSignal.timeout(CONNECT_MS);
     const onTimeout = () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`));
     timeout.addEventListener('abort', onTimeout);
-    socket.once('error', reject);
+    // If all addresses of a name fail, Node reports an AggregateError without a message.
+    const onError = (error: Error): void => reject(error instanceof AggregateError ? error.errors[0] : error);
+    socket.once('error', onError);
     socket.once('close', () => timeout.removeEventListener('abort', onTimeout));
     socket.once('connect', () => {
       timeout.removeEventListener('abort', onTimeout);
-      socket.off('error', reject);
+      socket.off('error', onError);
       resolve(socket);
     });
   });

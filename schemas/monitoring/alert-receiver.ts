@@ -1,4 +1,5 @@
 /** An AlertReceiver gets the cluster's problems as alerts. Its CRD is installed on first use. */
+import { withSchemaRevision } from '../custom/schema-revision.js';
 import type { Condition, KubeObject } from '../meta/object.js';
 import type { Severity } from '../problems/problem.js';
 import {
@@ -16,6 +17,11 @@ export interface FiringAlert {
   readonly startsAt: string;
 }
 
+/** An alert whose post has failed. */
+export interface UnpostedAlert extends FiringAlert {
+  readonly description: string;
+}
+
 export interface AlertReceiver extends KubeObject {
   readonly spec: DestinationSpec & {
     readonly type: 'Alertmanager' | 'Webhook';
@@ -23,14 +29,18 @@ export interface AlertReceiver extends KubeObject {
     readonly minSeverity?: Severity;
     readonly labels?: Readonly<Record<string, string>>;
   };
-  readonly status?: { readonly conditions?: readonly Condition[]; readonly firing?: readonly FiringAlert[] };
+  readonly status?: {
+    readonly conditions?: readonly Condition[];
+    readonly firing?: readonly FiringAlert[];
+    readonly unposted?: readonly UnpostedAlert[];
+  };
 }
 
 const text = { type: 'string' };
 const labels = { type: 'object', additionalProperties: text };
 const listOf = (properties: object) => ({ type: 'array', items: { type: 'object', properties } });
 
-export const alertReceiverDefinition = ownDefinition({
+const definition = ownDefinition({
   kind: 'AlertReceiver',
   description: 'An Alertmanager or a webhook to which the problems of the cluster are posted.',
   spec: {
@@ -73,6 +83,10 @@ export const alertReceiverDefinition = ownDefinition({
     properties: {
       conditions: listOf({ type: text, status: text, reason: text, message: text, lastTransitionTime: text }),
       firing: { description: 'The alerts that the receiver has accepted.', ...listOf({ labels, startsAt: text }) },
+      unposted: {
+        description: 'The alerts that are posted once the receiver is reachable.',
+        ...listOf({ labels, startsAt: text, description: text }),
+      },
     },
   },
   columns: [
@@ -81,3 +95,5 @@ export const alertReceiverDefinition = ownDefinition({
     { name: 'Message', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].message' },
   ],
 });
+
+export const alertReceiverDefinition = withSchemaRevision(1, definition);

@@ -1,14 +1,29 @@
 /** Posts the cluster's problems to AlertReceivers, at least once. Loaded when the first receiver exists. */
 import { ProblemFinder, type ProblemFinderDependencies } from '../../../runtime/problems/problem-finder.js';
+import type { Clock } from '../../../runtime/process/clock.js';
 import type { CallDestination } from '../../../runtime/services/destination-call.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { AlertReceiver } from '../../../schemas/monitoring/alert-receiver.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
-import { type AlertChanges, alertmanagerBody, alertsOf, changesOf, fingerprintOf, webhookBody } from './alerts.js';
+import {
+  type AlertChanges,
+  alertmanagerBody,
+  alertsFor,
+  changesOf,
+  fingerprintOf,
+  toUnposted,
+  webhookBody,
+} from './alerts.js';
 
 export interface AlertPosterDependencies extends ProblemFinderDependencies {
   readonly call: CallDestination;
+}
+
+interface PosterPorts {
+  readonly clock: Clock;
+  readonly call: CallDestination;
+  readonly findProblems: () => Promise<readonly Problem[]>;
 }
 
 /** What is remembered of a receiver. After a failover, resolving and repeating merely start over. */
@@ -25,24 +40,37 @@ const SEARCH_FRESH_MS = 5_000;
 const RESOLVE_AFTER_MS = 25_000;
 const REPEAT_MS = 60_000;
 const POST_MS = 10_000;
+const SEARCH_MS = 60_000;
+
+export function createAlertPoster(deps: AlertPosterDependencies): AlertPoster {
+  const finder = new ProblemFinder(deps);
+  const findProblems = async (): Promise<Problem[]> =>
+    (await finder.find({ mayList: async () => true })).problems.map(({ problem }) => problem);
+  return new AlertPoster({ ...deps, findProblems });
+}
 
 export class AlertPoster {
-  readonly #finder: ProblemFinder;
   readonly #memories = new Map<string, Memory>();
   #search: { readonly atMs: number; readonly problems: Promise<readonly Problem[]> } | undefined;
 
-  constructor(private readonly deps: AlertPosterDependencies) {
-    this.#finder = new ProblemFinder(deps);
-  }
+  constructor(private readonly deps: PosterPorts) {}
 
   forget(name: string): void {
     this.#memories.delete(name);
   }
 
-  /** Returns the receiver's next status. Rejects only if the problems cannot be determined. */
+  /** Returns the receiver's next status. Never rejects. */
   async post(receiver: AlertReceiver): Promise<NonNullable<AlertReceiver['status']>> {
     const { metadata, spec, status: { firing = [], conditions = [] } = {} } = receiver;
-    const alerts = alertsOf(await this.#problems(), spec);
+    const ready = (status: 'True' | 'False', reason: string, message: string) =>
+      setCondition(conditions, { type: 'Ready', status, reason, message }, formatTime(this.deps.clock.now()));
+    const problems = await this.#problems().catch((error: Error) => error);
+    if (problems instanceof Error)
+      return {
+        ...receiver.status,
+        conditions: ready('False', 'SearchFailed', `failed to search for problems: ${problems.message}`),
+      };
+    const alerts = alertsFor(receiver, problems);
     const nowMs = this.deps.clock.monotonic();
     const known = this.#memories.get(metadata.name);
     const memory =
@@ -59,11 +87,10 @@ export class AlertPoster {
     const isChanged = changes.started.length + changes.resolved.length > 0;
     // Alertmanager also gets an empty list, which tests the connection. A webhook would show that to people.
     const isDue = isChanged || (spec.type === 'Alertmanager' && nowMs - memory.postedMs >= REPEAT_MS);
-    const ready = (status: 'True' | 'False', reason: string, message: string) =>
-      setCondition(conditions, { type: 'Ready', status, reason, message }, formatTime(this.deps.clock.now()));
     const failure = isDue ? await this.#send(receiver, changes) : undefined;
-    memory.postedMs = failure ? Number.NEGATIVE_INFINITY : isDue ? nowMs : memory.postedMs;
-    if (failure) return { firing, conditions: ready('False', 'PostFailed', failure) };
+    if (isDue) memory.postedMs = failure === undefined ? nowMs : Number.NEGATIVE_INFINITY;
+    if (failure !== undefined)
+      return { firing, unposted: changes.started.map(toUnposted), conditions: ready('False', 'PostFailed', failure) };
     const next = [...changes.active, ...changes.lingering].map(({ labels, startsAt }) => ({ labels, startsAt }));
     const omitted = changes.omitted > 0 ? `, ${changes.omitted} more omitted` : '';
     return {
@@ -95,9 +122,15 @@ export class AlertPoster {
   #problems(): Promise<readonly Problem[]> {
     const atMs = this.deps.clock.monotonic();
     if (this.#search && atMs - this.#search.atMs < SEARCH_FRESH_MS) return this.#search.problems;
-    const problems = this.#finder
-      .find({ mayList: async () => true })
-      .then((found) => found.problems.map(({ problem }) => problem));
+    const problems = new Promise<readonly Problem[]>((resolve, reject) => {
+      const timer = this.deps.clock.after(SEARCH_MS, () =>
+        reject(new Error(`no result within ${SEARCH_MS / 1_000} s`)),
+      );
+      this.deps
+        .findProblems()
+        .finally(() => timer.cancel())
+        .then(resolve, reject);
+    });
     this.#search = { atMs, problems };
     return problems;
   }

@@ -58,7 +58,7 @@ export class AlertReceiverController implements Controller {
       return done;
     }
     const deps = { ...this.deps, kinds: this.kinds, clock: this.#context.clock };
-    this.#poster ??= import('./alert-poster.js').then(({ AlertPoster: Poster }) => new Poster(deps));
+    this.#poster ??= import('./alert-poster.js').then(({ createAlertPoster }) => createAlertPoster(deps));
     const status = await (await this.#poster).post(receiver);
     const { uid, resourceVersion } = receiver.metadata;
     if (!deepEqual(status, receiver.status))

@@ -1,8 +1,9 @@
 /** Turns problems into alerts, and decides what to post to a receiver. Pure. */
 import { createHash } from 'node:crypto';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { AlertReceiver, FiringAlert } from '../../../schemas/monitoring/alert-receiver.js';
+import type { AlertReceiver, FiringAlert, UnpostedAlert } from '../../../schemas/monitoring/alert-receiver.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
+import { admitAlerts } from './alert-shares.js';
 
 export interface Alert extends FiringAlert {
   readonly annotations: Readonly<Record<string, string>>;
@@ -20,8 +21,8 @@ export interface AlertChanges {
   readonly omitted: number;
 }
 
-/** The firing alerts are stored in the receiver's status. */
-const ALERTS_MAX = 200;
+/** Unposted alerts are stored in the receiver's status. */
+const STORED_DESCRIPTION_MAX = 200;
 /** Alertmanager resolves an alert by itself if it is not repeated within this time. */
 const VALID_MS = 5 * 60_000;
 const TEXT_LINES_MAX = 20;
@@ -35,18 +36,32 @@ export const fingerprintOf = ({ labels }: Pick<FiringAlert, 'labels'>): string =
 const subjectOf = ({ labels }: FiringAlert): string =>
   `${labels['owner_kind']} ${labels['namespace'] ? `${labels['namespace']}/` : ''}${labels['owner_name']}: ${labels['reason']}`;
 
+/** Returns the alerts of the current problems, and those that are still owed to the receiver. */
+export function alertsFor({ spec, status }: AlertReceiver, problems: readonly Problem[]): Alert[] {
+  const owed = (status?.unposted ?? []).map(({ description, ...alert }) => ({
+    ...alert,
+    annotations: { summary: subjectOf(alert), description },
+  }));
+  const covers = (namespace: string | undefined, severity: string | undefined): boolean =>
+    (spec.namespaces?.includes(namespace ?? '') ?? true) &&
+    (spec.minSeverity !== 'critical' || severity === 'critical');
+  const covered = problems.filter(({ owner, severity }) => covers(owner.namespace, severity));
+  return [
+    ...owed.filter(({ labels }) => covers(labels['namespace'], labels['severity'])),
+    ...alertsOf(covered, spec.labels),
+  ];
+}
+
+export const toUnposted = ({ labels, startsAt, annotations: { description = '' } }: Alert): UnpostedAlert => ({
+  labels,
+  startsAt,
+  description: description.slice(0, STORED_DESCRIPTION_MAX).toWellFormed(),
+});
+
 /** Log lines are never included. Labels name the owner rather than its pods, so that replacing a pod changes nothing. */
-export function alertsOf(
-  problems: readonly Problem[],
-  { namespaces, minSeverity, labels: own }: AlertReceiver['spec'],
-): Alert[] {
-  return problems
-    .filter(
-      ({ owner, severity }) =>
-        (namespaces?.includes(owner.namespace ?? '') ?? true) &&
-        (minSeverity !== 'critical' || severity === 'critical'),
-    )
-    .map(({ alert: alertname, severity, reason, owner, since: startsAt, cause, event, advice, command }) => {
+function alertsOf(problems: readonly Problem[], own: AlertReceiver['spec']['labels']): Alert[] {
+  return problems.map(
+    ({ alert: alertname, severity, reason, owner, since: startsAt, cause, event, advice, command }) => {
       const { namespace, kind, name } = owner;
       const labels = {
         ...own,
@@ -63,7 +78,8 @@ export function alertsOf(
         startsAt,
         annotations: { summary: subjectOf({ labels, startsAt }), description, advice, command },
       };
-    });
+    },
+  );
 }
 
 /** `isOver` tells whether an alert without a problem has been so for long enough. */
@@ -82,7 +98,7 @@ export function changesOf(
     absent.filter(([id]) => isOver(id) === wanted).map(([, alert]) => alert),
   );
   const fresh = [...current].filter(([id]) => !known.has(id)).map(([, alert]) => alert);
-  const started = fresh.slice(0, Math.max(0, ALERTS_MAX - continuing.length - lingering!.length));
+  const started = admitAlerts(fresh, [...continuing, ...lingering!]);
   return {
     active: [...continuing, ...started],
     started,

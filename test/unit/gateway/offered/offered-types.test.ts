@@ -2,6 +2,7 @@ import test, { type ExecutionContext } from 'ava';
 import { gatewayApiDefinitions } from '../../../../gateway/offered/gateway-api-definitions.js';
 import { gatewayApiNames } from '../../../../gateway/offered/gateway-api-names.js';
 import { serviceDefinitions } from '../../../../schemas/federation/service-definitions.js';
+import { alertReceiverDefinition } from '../../../../schemas/monitoring/alert-receiver.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -119,4 +120,15 @@ test("the first request for ServiceExports installs only their two CRDs, and a u
     metadata: { name: serviceDefinitions[0]!.metadata.name, labels: { from: 'user' } },
   };
   t.is((await late(api, api.ok('POST', DEFINITIONS, own))).metadata.labels.from, 'user');
+});
+
+test("one of Troupe's CRDs that an earlier version stored gets the new fields", async (t) => {
+  const api = await started(t);
+  const earlier = JSON.parse(JSON.stringify(alertReceiverDefinition));
+  const statusOf = (crd: typeof earlier) => crd.spec.versions[0].schema.openAPIV3Schema.properties.status.properties;
+  earlier.metadata = { name: earlier.metadata.name };
+  delete statusOf(earlier).unposted;
+  t.falsy(statusOf(await api.ok('POST', DEFINITIONS, earlier)).unposted);
+  await late(api, api.ok('GET', '/apis/troupe.dev/v1/alertreceivers'));
+  t.truthy(statusOf(await api.ok('GET', `${DEFINITIONS}/${earlier.metadata.name}`)).unposted);
 });

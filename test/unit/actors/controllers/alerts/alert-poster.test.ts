@@ -1,0 +1,95 @@
+import test from 'ava';
+import { AlertPoster } from '../../../../../actors/controllers/alerts/alert-poster.js';
+import type { AlertReceiver } from '../../../../../schemas/monitoring/alert-receiver.js';
+import type { Problem } from '../../../../../schemas/problems/problem.js';
+import { ManualClock } from '../../../../harness/manual-clock.js';
+
+const problemsIn = (namespace: string | undefined, length = 1) =>
+  Array.from({ length }, (_, i) => ({
+    owner: { kind: 'Pod', namespace, name: `p${i}` },
+    reason: 'CrashLoop',
+    alert: 'KubePodCrashLooping',
+    severity: 'critical',
+    since: '2026-01-01T00:00:00Z',
+    cause: 'It crashed.',
+  })) as Problem[];
+
+class Receiver {
+  readonly clock = new ManualClock();
+  readonly received: string[] = [];
+  object = { metadata: { name: 'on-call', uid: '1' }, spec: { type: 'Webhook' } } as AlertReceiver;
+  problems: Problem[] | Error | 'hangs' = [];
+  outage: Error | undefined;
+  poster = this.newPoster();
+
+  newPoster() {
+    return new AlertPoster({
+      clock: this.clock,
+      findProblems: async () => {
+        if (this.problems instanceof Error) throw this.problems;
+        return this.problems === 'hangs' ? new Promise<never>(() => {}) : this.problems;
+      },
+      call: async (_to, { body }) => {
+        if (this.outage) throw this.outage;
+        for (const { status, labels } of JSON.parse(body).alerts) this.received.push(`${status} ${labels.namespace}`);
+        return { status: 200, body: '' };
+      },
+    });
+  }
+
+  /** Returns the Ready condition. */
+  async post() {
+    const [status] = await Promise.all([this.poster.post(this.object), this.clock.advance(60_000)]);
+    this.object = { ...this.object, status };
+    return `${status.conditions![0]!.status} ${status.conditions![0]!.reason}`;
+  }
+}
+
+test('an alert is posted after an outage and a restart, although its problem has gone meanwhile', async (t) => {
+  const receiver = new Receiver();
+  receiver.problems = problemsIn('shop');
+  receiver.outage = new AggregateError([]);
+  t.is(await receiver.post(), 'False PostFailed');
+  receiver.problems = [];
+  receiver.poster = receiver.newPoster();
+  t.is(await receiver.post(), 'False PostFailed');
+  receiver.outage = undefined;
+  for (let i = 0; i < 4; i++) t.is(await receiver.post(), 'True UpToDate');
+  t.deepEqual(receiver.received, ['firing shop', 'resolved shop']);
+});
+
+test('an unposted alert is not sent to a receiver that no longer covers its namespace', async (t) => {
+  const receiver = new Receiver();
+  receiver.problems = [...problemsIn('shop'), ...problemsIn('bank')];
+  receiver.outage = new Error('unreachable');
+  await receiver.post();
+  receiver.outage = undefined;
+  receiver.object = { ...receiver.object, spec: { type: 'Webhook', namespaces: ['shop'] } };
+  await receiver.post();
+  t.deepEqual(receiver.received, ['firing shop']);
+});
+
+test('a receiver is not Ready while the search fails or hangs, and nothing is resolved', async (t) => {
+  const receiver = new Receiver();
+  for (const fault of [new Error('no store'), 'hangs'] as const) {
+    receiver.problems = problemsIn('shop');
+    t.is(await receiver.post(), 'True UpToDate');
+    receiver.problems = fault;
+    t.is(await receiver.post(), 'False SearchFailed');
+  }
+  t.deepEqual(receiver.received, ['firing shop']);
+});
+
+test('a namespace that fills the receiver leaves others their share, and the cluster its reserve', async (t) => {
+  const receiver = new Receiver();
+  const problems: Problem[] = (receiver.problems = []);
+  const posted = async (added: Problem[]) => {
+    problems.push(...added);
+    await receiver.post();
+    return receiver.received.splice(0).length;
+  };
+  t.is(await posted(problemsIn('a', 300)), 200);
+  t.is(await posted(problemsIn('b', 300)), 100);
+  t.is(await posted(Array.from({ length: 300 }, (_, i) => problemsIn(`n${i}`)).flat()), 200);
+  t.is(await posted(problemsIn(undefined, 300)), 100);
+});
