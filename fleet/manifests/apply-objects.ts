@@ -4,7 +4,7 @@ import { type ClusterClient, ServerError } from '../../client/cluster-client.js'
 import { findObject } from '../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
-import { FILE_ANNOTATION } from '../../schemas/manifests/manifest-file.js';
+import { ADOPTED_ANNOTATION, FILE_ANNOTATION } from '../../schemas/manifests/manifest-file.js';
 import { isHelmChart } from './embed-archive.js';
 import { chooseDefinitions, entryOf, keyOf } from './object-keys.js';
 import type { Manifest } from './parse-manifests.js';
@@ -81,9 +81,12 @@ async function applyObject(
   if (applied.get(key)?.hash === hash) return undefined;
   applied.delete(key);
   const where = pathOf(type, namespace, object.metadata.name);
+  const live = await findObject(client, where);
+  const marks = live?.metadata.annotations ?? {};
+  if (live && (!marks[FILE_ANNOTATION] || marks[ADOPTED_ANNOTATION])) annotations[ADOPTED_ANNOTATION] = 'true';
   if (isHelmChart(object) && annotations[CONFIG_ANNOTATION] === undefined) {
     // The release would be upgraded without the values of a file that was only deleted or broken.
-    const config = (await findObject(client, where))?.metadata.annotations?.[CONFIG_ANNOTATION];
+    const config = marks[CONFIG_ANNOTATION];
     const fix = 'restore that file, or leave only a comment in it';
     if (config !== undefined && !validFiles.has(config))
       return failure(manifest, `its HelmChartConfig was in ${config}, which is missing or broken; ${fix}`);

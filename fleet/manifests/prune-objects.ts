@@ -1,9 +1,10 @@
 /** Deletes the objects that were removed from a file. */
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { findObject } from '../../client/find-object.js';
+import { findOwnedClaims } from '../../client/find-owned-claims.js';
 import { pathOf, type ResourceType } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
-import { FILE_ANNOTATION, type InventoryEntry } from '../../schemas/manifests/manifest-file.js';
+import { ADOPTED_ANNOTATION, FILE_ANNOTATION, type InventoryEntry } from '../../schemas/manifests/manifest-file.js';
 import { isHelmChart } from './embed-archive.js';
 import { groupOf, typeOf } from './object-keys.js';
 
@@ -56,8 +57,9 @@ async function pruneObject({ client, types, report }: PruneContext, file: string
   const live = await findObject(client, where);
   // Otherwise another file has taken the object over, or it was never applied from this one.
   if (live?.metadata.annotations?.[FILE_ANNOTATION] !== file) return true;
-  if (KEPT_KINDS.includes(`${groupOf(entry.apiVersion)}/${entry.kind}`)) {
-    report(`${file}: kept ${describeEntry(entry)}, because this kind is never pruned`);
+  const reason = await whyKept(client, types, live);
+  if (reason !== undefined) {
+    report(`${file}: kept ${describeEntry(entry)}, because ${reason}`);
     return true;
   }
   if (!live.metadata.deletionTimestamp) {
@@ -67,4 +69,15 @@ async function pruneObject({ client, types, report }: PruneContext, file: string
   }
   // An uninstallation needs the chart's service account.
   return !isHelmChart(entry) || (await findObject(client, where)) === undefined;
+}
+
+async function whyKept(
+  client: ClusterClient,
+  types: readonly ResourceType[],
+  { apiVersion, kind, metadata }: ApiObject,
+): Promise<string | undefined> {
+  if (KEPT_KINDS.includes(`${groupOf(apiVersion)}/${kind}`)) return 'this kind is never pruned';
+  if (metadata.annotations?.[ADOPTED_ANNOTATION]) return 'it existed before the file defined it';
+  const claims = await findOwnedClaims(client, types, [metadata]);
+  return claims.length > 0 ? `deleting it would delete the claim ${claims[0]}` : undefined;
 }

@@ -4,6 +4,8 @@ import { ownDefinition } from '../monitoring/destination-schema.js';
 
 /** On each applied object: the path of its file in the directory. An object without it is never pruned. */
 export const FILE_ANNOTATION = 'troupe.dev/manifest-file';
+/** Marks an object that existed before a file defined it. It is never pruned. */
+export const ADOPTED_ANNOTATION = 'troupe.dev/manifest-adopted';
 
 /** `namespace` is as the file specifies it, so it may be missing or, on a cluster-scoped kind, meaningless. */
 export interface InventoryEntry {

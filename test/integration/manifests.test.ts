@@ -192,3 +192,24 @@ test.serial("the API accepts the translation of k3s' HelmChart, whose values sur
   t.is(spec.serviceAccountName, 'helm-web');
   t.deepEqual(JSON.parse(spec.valuesContent), { replicas: 3, image: { tag: '2' } });
 });
+
+test.serial('an object that existed before its file, or that owns a claim, is not pruned', async (t) => {
+  const directory = await directoryFor(t, 'spared');
+  const base = '/api/v1/namespaces/spared';
+  const create = (resource: string, object: object) =>
+    directory.api('POST', `${base}/${resource}`, JSON.stringify(object));
+  const ownedBy = async (name: string) => {
+    const { uid } = (await directory.api('GET', `${base}/configmaps/${name}`)).body.metadata;
+    return [{ apiVersion: 'v1', kind: 'ConfigMap', name, uid }];
+  };
+  await create('configmaps', { metadata: { name: 'earlier' } });
+  await directory.save({ 'spared.yaml': configMaps('spared', 'earlier', 'owner', 'plain') });
+  await create('configmaps', { metadata: { name: 'child', ownerReferences: await ownedBy('owner') } });
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  await create('persistentvolumeclaims', { metadata: { name: 'db', ownerReferences: await ownedBy('child') }, spec });
+  directory.restart();
+  await directory.save();
+  await directory.save({ 'spared.yaml': '# nothing\n' });
+  t.is(await namesIn('spared'), 'child earlier owner');
+  t.is(await namesIn('spared', 'persistentvolumeclaims'), 'db');
+});

@@ -116,7 +116,11 @@ check('printed manifests can be applied, and deploy refuses a cluster without re
     await project.ok(`troupe extension deploy ${name}.ts --print | troupe k apply -f -`);
     t.truthy(await stage.get(Deployment, `troupe-extensions/${name}`));
     t.regex(await project.fails(`troupe extension run ${name}.ts`), /is deployed in this cluster/);
+    const copy = { name: `my-${name}`, namespace: 'troupe-extensions', labels: { 'troupe.dev/extension': name } };
+    project.write('copy.json', JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: copy }));
+    await project.ok('troupe k apply -f copy.json');
     await project.ok(`troupe extension remove ${name} --purge --yes`);
+    await project.ok(`troupe k get secret ${copy.name} -n troupe-extensions`);
     t.deepEqual(await stage.cluster.findParts(name), []);
   }
   t.regex(await project.fails('troupe extension deploy preview.ts --yes'), /no node that runs real containers/);

@@ -12,6 +12,7 @@ import {
   EXTENSION_LABEL,
   EXTENSION_NAMESPACE,
   isSameKind,
+  qualifiedNameOf,
   Lease,
   ScoringPolicy,
 } from '../../../sdk/manifests/names.js';
@@ -44,6 +45,10 @@ const partKinds = [
 
 const kindOf = (object: Manifest): Kind => [...partKinds, Crd, Namespace].find((one) => isSameKind(one, object))!;
 const describe = (object: ExtensionObject) => `${object.kind} ${keyOfObject(object)}`;
+
+/** The label is not enough, because `kubectl expose` and copies of a manifest keep it. */
+const isNamedAfter = (extension: string, { metadata: { name } }: KubeObject): boolean =>
+  name === extension || name === qualifiedNameOf(extension) || name.startsWith(`${extension}.`);
 
 /** An update does not change objects of these kinds. */
 const UNCHANGING = new Set<Kind>([Namespace, Service, ConfigMap]);
@@ -89,7 +94,7 @@ export class ExtensionCluster {
         const namespace = type.namespaced && !roleKinds.includes(type as never) ? EXTENSION_NAMESPACE : undefined;
         return this.list(type, { namespace, labels: `${EXTENSION_LABEL}=${name}` });
       });
-    return (await Promise.all(lists)).flat();
+    return (await Promise.all(lists)).flat().filter((object) => isNamedAfter(name, object));
   }
 
   /** Returns those of the objects that exist. Throws if one is not this extension's to change. */

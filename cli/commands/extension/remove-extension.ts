@@ -4,6 +4,7 @@ import { Deployment } from '../../../sdk/definitions/built-in-kinds.js';
 import { EXTENSION_LABEL, KIND_ANNOTATION } from '../../../sdk/manifests/names.js';
 import { validateName } from '../../../sdk/manifests/validate-extension.js';
 import { Progress } from '../../../server/process/progress.js';
+import { describePurge } from './describe-purge.js';
 import { Crd, ExtensionCluster, waitUntil } from './extension-cluster.js';
 import { describeObjects, findHeld, operatorKindOf, releaseHeld } from './held-objects.js';
 import { requireConfirmation } from './require-confirmation.js';
@@ -33,7 +34,10 @@ export async function removeExtension(name: string, options: RemoveOptions): Pro
     throw new Error(
       `${describeObjects(held, kind!)} could never be deleted without ${name}: delete them while it runs, or pass --force to skip their cleanup`,
     );
-  if (isPurging) await requireConfirmation(`Delete all ${crdNames} and their children?`, options);
+  if (isPurging) {
+    process.stdout.write(await describePurge(crds, options));
+    await requireConfirmation(`Delete all ${crdNames} and their children?`, options);
+  }
   if (kind && options.force) {
     // Without its roles, the operator cannot add its finalizer again. The record of its kind stays for a retry.
     await cluster.delete(parts.filter(({ metadata }) => !metadata.annotations?.[KIND_ANNOTATION]));
