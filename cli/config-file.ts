@@ -9,7 +9,7 @@ import { excludedFlags, flagAliases } from '../fleet/settings/setting-flags.js';
 import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
 import { collectValues } from '../server/flags/access-flags.js';
 import { commandLine } from '../server/process/command-line.js';
-import { nearestWord } from './commands/completion/nearest-word.js';
+import { nearestWord } from '../schemas/nearest-word.js';
 
 const FILE_BYTES_MAX = 64 * 1_024;
 /** The placeholders of flags that take a comma-separated list. */

@@ -7,6 +7,7 @@ import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import type { Allocation } from '../../schemas/messages/resource.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
+import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
 import type { Change } from './update.js';
 
@@ -24,9 +25,11 @@ export function newObject(
   if (!isAllocated(object, undefined, settled, definition)) return { object, warnings: [], isUnallocated: true };
   const errors = definition.validate(object);
   if (definition.validateCreate) errors.push(...definition.validateCreate(object));
+  const own = checkOwnMetadata(object);
+  errors.push(...own.errors);
   if (errors.length > 0)
     throw new InvalidError({ group: definition.group, kind: definition.kind, name: object.metadata.name }, errors);
-  return { object, warnings: definition.warningsOf?.(object) ?? [] };
+  return { object, warnings: [...(definition.warningsOf?.(object) ?? []), ...own.warnings] };
 }
 
 /**

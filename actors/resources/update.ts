@@ -17,6 +17,7 @@ import { shareEqualParts } from '../../schemas/meta/structural-sharing.js';
 import { type NormalizedObject, normalizeObject } from '../../schemas/openapi/structural.js';
 import { applyPatch, touchesManagedFields, type PatchType } from '../../schemas/patch/apply-patch.js';
 import { checkPreconditions } from './preconditions.js';
+import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
 
 export interface Change {
@@ -194,10 +195,11 @@ function finished(
     next.metadata.generation = (previous.metadata.generation ?? 0) + 1;
   }
   if (context.isDraft) return { object: next, warnings: decodeWarnings };
-  const errors = violations(next, previous, target, definition, context);
+  const own = checkOwnMetadata(next, previous);
+  const errors = [...violations(next, previous, target, definition, context), ...own.errors];
   if (errors.length > 0)
     throw new InvalidError({ group: definition.group, kind: definition.kind, name: previous.metadata.name }, errors);
-  const warnings = [...decodeWarnings, ...warningsOf(next, previous, target, definition)];
+  const warnings = [...decodeWarnings, ...warningsOf(next, previous, target, definition), ...own.warnings];
   if (deepEqual(next, previous)) return { object: previous, warnings };
   return { object: next, warnings };
 }

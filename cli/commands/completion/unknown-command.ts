@@ -1,6 +1,6 @@
 /** Explains an unknown command and suggests what the user may have meant. */
 import { commandText } from '../../../server/process/command-line.js';
-import { nearestWord } from './nearest-word.js';
+import { nearestWord } from '../../../schemas/nearest-word.js';
 
 /** These need the sources, a compiler and test tools, which the package omits. */
 const developmentCommands = [

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { editDistance, nearestWord } from '../../../cli/commands/completion/nearest-word.js';
+import { editDistance, nearestWord } from '../../../schemas/nearest-word.js';
 import { describeUnknownCommand } from '../../../cli/commands/completion/unknown-command.js';
 
 const commands = ['up', 'down', 'status', 'completion', 'host', 'gateway', 'explain-placement'];
