@@ -70,7 +70,7 @@ function flagsInFile(command: Command, file: string, overridden: ReadonlySet<str
 }
 
 const fileError = (file: string, line: number, problem: string): Error =>
-  new Error(`${file}, line ${line}: ${problem.replace(/\s*\n\s*/g, ' ')}`);
+  new Error(`${file}, line ${line}: ${problem.replace(/(?<!\s)\s*\n\s*/g, ' ')}`);
 
 function readEntries(file: string): Entry[] {
   const lineCounter = new LineCounter();

@@ -20,7 +20,7 @@ export interface ReviewResponse {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const BASE64 = /^[A-Za-z0-9+/\r\n]*={0,2}[\r\n]*$/;
+const BASE64 = /^[A-Za-z0-9+/\r\n]*(={1,2}[\r\n]*)?$/;
 
 /** `request` describes the review that was sent. Throws an Error with Kubernetes' message. */
 export function parseReviewResponse(

@@ -17,7 +17,7 @@ export function userOf(text: string | undefined): { ids: SecurityContext; named?
 }
 
 function convertOption(option: string): SecurityContext | undefined {
-  const [, name, value] = /^([^:=]*)[:=]?(.*)$/s.exec(option)!;
+  const [, name, value] = /^([^:=]*)[:=]?(.*)/s.exec(option)!;
   if (name === 'no-new-privileges' && /^(|true|1)$/i.test(value!)) return { allowPrivilegeEscalation: false };
   if (name === 'no-new-privileges' && /^(false|0)$/i.test(value!)) return {};
   if (name === 'seccomp' && value === 'unconfined') return { seccompProfile: { type: 'Unconfined' } };

@@ -132,7 +132,7 @@ function runningState(pod: Pod, { ready, restartCount }: ContainerStatus, contex
   const failure = events.findLast(({ reason }) => reason === 'Unhealthy')?.message;
   if (failure === undefined) return { ...starting('waiting for its health check'), log };
   const output = failure.replace(/^\w+ probe (failed|errored):?\s*/, '').trim();
-  const suffix = output === '' ? '' : `: ${output.replaceAll(/\s*\n\s*/g, ' ')}`;
+  const suffix = output === '' ? '' : `: ${output.replaceAll(/(?<!\s)\s*\n\s*/g, ' ')}`;
   const inherited = isProbed ? {} : context.inheritedCheck();
   if (inherited && ageMs > unhealthyAfterMs({ ...inherited, ...service.healthcheck }, /timed out/.test(failure)))
     return { phase: 'failed', detail: `is unhealthy${suffix}`, log };

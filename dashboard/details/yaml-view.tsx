@@ -10,7 +10,7 @@ import { withoutLastApplied } from './last-applied.js';
 const COLORED_LINES_MAX = 3000;
 
 function Line({ text }: { text: string }): ReactElement {
-  const [, indent = '', key = '', rest = text] = /^([ -]*)([\w./-]+)(:(?: .*|$))/.exec(text) ?? [];
+  const [, indent = '', key = '', rest = text] = /^([ -]*)([\w./][\w./-]*)(:(?: .*|$))/.exec(text) ?? [];
   return (
     <>
       {indent}

@@ -78,7 +78,7 @@ export function parseManifests(text: string): Manifest[] {
 export function rangeOfField({ text, offset }: Section, field: string): Range | undefined {
   let node: unknown = parseDocument(text).contents;
   let found: Node['range'];
-  for (const [, bracketed, plain] of field.matchAll(/\[([^\]]*)\]|([^.[]+)/g)) {
+  for (const [, bracketed, plain] of field.matchAll(/\[([^[\]]*)\]|([^.[]+)/g)) {
     const step = bracketed ?? plain!;
     if (isSeq(node)) node = node.items[/^\d+$/.test(step) ? Number(step) : 0];
     if (bracketed !== undefined && /^\d+$/.test(step)) continue;

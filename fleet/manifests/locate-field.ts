@@ -14,7 +14,7 @@ export function locateField(text: string, firstLine: number, field: string): num
     source.cursor.skipToToken();
     let node = blockNode(source, 'item');
     ({ line } = node);
-    for (const [, bracketed, plain] of field.matchAll(/\[([^\]]*)\]|([^.[\]]+)/g)) {
+    for (const [, bracketed, plain] of field.matchAll(/\[([^[\]]*)\]|([^.[\]]+)/g)) {
       const next = childOf(node, bracketed ?? plain!);
       if (!next) break;
       [{ line }, node] = next;

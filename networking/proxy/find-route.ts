@@ -5,6 +5,7 @@
 import { canonicalPath, canonicalPathMatch } from './canonical-path.js';
 import type { ProxyAction, VirtualHost, HostPattern, PathMatch, ProxyRule, RoutingTable } from './routing-table.js';
 import type { ProxyValueMatch } from './proxy-filters.js';
+import { testRoutePattern } from './test-route-pattern.js';
 
 export interface RouteQuery {
   readonly port: number;
@@ -81,9 +82,9 @@ function matchesRule(
 }
 
 function matchesPath({ kind, value, ignoresCase }: PathMatch, path: string): boolean {
-  if (kind === 'regex') return new RegExp(`^(?:${value})`, ignoresCase ? 'i' : '').test(path);
+  if (kind === 'regex') return testRoutePattern(`^(?:${value})`, path, ignoresCase);
   return path === value || (kind === 'prefix' && (value === '/' || path.startsWith(`${value}/`)));
 }
 
 const matchesValue = ({ kind, value }: ProxyValueMatch, text: string | undefined): boolean =>
-  text !== undefined && (kind === 'exact' ? text === value : new RegExp(value).test(text));
+  text !== undefined && (kind === 'exact' ? text === value : testRoutePattern(value, text));

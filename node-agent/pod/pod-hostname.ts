@@ -10,7 +10,7 @@ const HOSTNAME_CHARACTERS_MAX = 63;
 export function nameAndDomainOf({ metadata, spec }: Pod, clusterDomain: string): { hostname: string; domain: string } {
   const name = spec.hostnameOverride || spec.hostname || metadata.name;
   const isLong = name.length > HOSTNAME_CHARACTERS_MAX;
-  const hostname = isLong ? name.slice(0, HOSTNAME_CHARACTERS_MAX).replace(/[-.]+$/, '') : name;
+  const hostname = isLong ? name.slice(0, HOSTNAME_CHARACTERS_MAX).replace(/(?<![-.])[-.]+$/, '') : name;
   const hasDomain = spec.subdomain && !spec.hostnameOverride;
   return { hostname, domain: hasDomain ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : '' };
 }

@@ -20,7 +20,7 @@ export function parseResolvConf(text: string): DnsSettings {
   let options: string[] = [];
   for (const line of text.split('\n')) {
     const [keyword, ...values] = line
-      .replace(/[#;].*$/, '')
+      .replace(/[#;].*/, '')
       .trim()
       .split(/\s+/);
     if (keyword === 'nameserver' && values[0]) servers.push(values[0]);

@@ -60,7 +60,7 @@ export class BulkEngine implements Engine {
     private readonly http: EngineHttp,
     private readonly clock: Pick<Clock, 'monotonic'>,
   ) {
-    this.#base = target.url.replace(/\/+$/, '');
+    this.#base = target.url.replace(/(?<!\/)\/+$/, '');
   }
 
   async send({ node, streams }: LogBatch): Promise<SendResult> {

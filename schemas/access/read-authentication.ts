@@ -119,7 +119,7 @@ function readDiscoveryUrl(reader: FieldReader, issuer: Fields, path: string, url
   const at = child(path, 'discoveryURL');
   if (!reader.text(issuer['discoveryURL'], at)) return usual;
   const discovery = readUrl(reader, issuer['discoveryURL'], at);
-  if (discovery.replace(/\/+$/, '') === url.replace(/\/+$/, ''))
+  if (discovery.replace(/(?<!\/)\/+$/, '') === url.replace(/(?<!\/)\/+$/, ''))
     reader.reject(invalid(at, discovery, 'discoveryURL must be different from URL'));
   return discovery;
 }

@@ -100,7 +100,7 @@ class Parser {
   #filter(): void {
     const match = this.#take(/((?:[^"')\n]|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*')*)\)\]/y);
     if (!match) throw new PathSyntaxError();
-    const [, left = match[1]!, operator = '', right = ''] = /^([^!<>=]+)([!<>=]+)(.+)$/.exec(match[1]!) ?? [];
+    const [, left = match[1]!, operator = '', right = ''] = /^([^!<>=]+)([!<>=]{1,64})(.+)$/.exec(match[1]!) ?? [];
     this.#steps.push({ kind: 'filter', left: this.#inner(left), operator, right: this.#inner(right) });
   }
 }

@@ -43,7 +43,7 @@ const HASH_LENGTH = 10;
 export function copyNameOf(name: string, site: string): string {
   const plain = `${name}--${site}`;
   if (plain.length <= NAME_LENGTH_MAX && !site.includes('.') && !site.includes('--')) return plain;
-  const start = name.slice(0, NAME_LENGTH_MAX - HASH_LENGTH - 2).replace(/[.-]+$/, '');
+  const start = name.slice(0, NAME_LENGTH_MAX - HASH_LENGTH - 2).replace(/(?<![.-])[.-]+$/, '');
   return `${start}--${createHash('sha256').update(`${name}/${site}`).digest('hex').slice(0, HASH_LENGTH)}`;
 }
 

@@ -42,7 +42,7 @@ function unescapeValue(value: string): string {
 }
 
 /** Nothing is escaped before the operator. */
-const TERM = /^(.*?)(!=|==|=)(.*)$/s;
+const TERM = /^(.*?)(!=|==|=)(.*)/s;
 
 /** Throws BadRequestError for a malformed selector. Does not check field names. */
 export function parseFieldSelector(text: string): FieldRequirement[] {

@@ -16,7 +16,7 @@ interface Quantity {
 const NANOS = 1_000_000_000n;
 const PARSED_MAX = 4_096;
 const TEXT_MAX = 256;
-const SYNTAX = /^([+-]?)0*(\d*)(?:\.(\d*))?([eEinumkKMGTP]*[+-]?\d*)$/;
+const SYNTAX = /^([+-]?)0*([1-9]\d*|)(?:\.(\d*))?((?:[eEinumkKMGTP]+[+-]?|[+-])\d*|)$/;
 const EXPONENT = /^[eE][+-]?\d{1,9}$/;
 const DECIMAL_EXPONENTS: Record<string, number> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
 const DECIMAL_SUFFIXES = new Map(Object.entries(DECIMAL_EXPONENTS).map(([suffix, exponent]) => [exponent, suffix]));

@@ -79,7 +79,7 @@ export function findSettingsError(settings: MonitoringSettings): string | undefi
   const job = excludeJobs === '' ? undefined : excludeJobs.split(',').find((name) => !isJob(name));
   if (job !== undefined) return `unknown job ${JSON.stringify(job)}: the jobs are ${JOBS.join(', ')}`;
   if (!/^(true|false)$/.test(includeSites)) return 'includeSites must be true or false';
-  if (remoteWriteUrl !== '' && !/^https?:\/\/[^\s/]+\S*$/.test(remoteWriteUrl))
+  if (remoteWriteUrl !== '' && !/^https?:\/\/[^\s/]\S*$/.test(remoteWriteUrl))
     return 'invalid remote-write URL: it must begin with http:// or https://';
   return undefined;
 }

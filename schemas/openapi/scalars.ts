@@ -87,7 +87,7 @@ function checkQuantity(value: unknown): unknown {
 
 /** Go's parser checks the overall form first, then the suffix, then the digits. */
 function quantityError(text: string): string {
-  const parts = /^[+-]?(\d*\.?\d*)([eEinumkKMGTP]*[-+]?\d*)$/.exec(text);
+  const parts = /^[+-]?(\d*(?:\.\d*)?)(?:(?:[eEinumkKMGTP]+[-+]?|[-+])\d*)?$/.exec(text);
   if (!text || !parts)
     return "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
   if (/\d/.test(parts[1]!)) return "unable to parse quantity's suffix";

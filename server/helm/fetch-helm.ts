@@ -22,7 +22,7 @@ const platform = `${process.platform}-${architectures[process.arch] ?? process.a
 /** The archive's URL. Throws one line if `TROUPE_HELM_MIRROR` is invalid. */
 export function helmArchiveUrl(environment = process.env): URL {
   const site = environment['TROUPE_HELM_MIRROR'] || OFFICIAL_SITE;
-  const url = URL.parse(`${site.replace(/\/+$/, '')}/helm-${HELM_VERSION}-${platform}.tar.gz`);
+  const url = URL.parse(`${site.replace(/(?<!\/)\/+$/, '')}/helm-${HELM_VERSION}-${platform}.tar.gz`);
   if (!url?.protocol.startsWith('http')) throw new Error(`TROUPE_HELM_MIRROR must be a URL, such as ${OFFICIAL_SITE}`);
   return url;
 }

@@ -10,7 +10,10 @@ const LENGTH_MIN = 6;
 const LENGTH_MAX = 64 * 1_024;
 const VALUES_MAX = 500_000;
 
-const base64Of = (text: string): string => Buffer.from(text).toString('base64').replace(/=+$/, '');
+const base64Of = (text: string): string =>
+  Buffer.from(text)
+    .toString('base64')
+    .replace(/(?<!=)=+$/, '');
 
 export class KnownSecrets {
   /** Indexed by their first characters, so that text is scanned once for all of them. */
@@ -27,7 +30,7 @@ export class KnownSecrets {
     if (typeof value === 'object' && value !== null) for (const part of Object.values(value)) this.add(part);
     const text = typeof value === 'number' ? String(value) : value;
     if (typeof text !== 'string' || text.length > LENGTH_MAX) return;
-    const words = text.split(/[\s"'=:,;@&]+/).filter((word) => !/^[-/]*[A-Z]?[a-z./_-]*$/.test(word));
+    const words = text.split(/[\s"'=:,;@&]+/).filter((word) => !/^([-/]*[A-Z])?[a-z./_-]*$/.test(word));
     for (const part of new Set([text, ...text.split('\n').map((line) => line.trim()), ...words]))
       if (part.length >= LENGTH_MIN && !/^[\d.]+\.\d+$/.test(part)) this.#addForms(part);
   }

@@ -27,7 +27,7 @@ function coversResource({ resources = [] }: IPolicyRule, resource: string, subre
 }
 
 const coversPath = ({ nonResourceURLs = [] }: IPolicyRule, path: string): boolean =>
-  nonResourceURLs.some((url) => url === path || (url.endsWith('*') && path.startsWith(url.replace(/\*+$/, ''))));
+  nonResourceURLs.some((url) => url === path || (url.endsWith('*') && path.startsWith(url.replace(/(?<!\*)\*+$/, ''))));
 
 export class CompiledPermissions {
   readonly errors: readonly string[];

@@ -12,7 +12,7 @@ export type SortValue = number | string | null;
 const EMPTY = new Set(['', '<none>', '<unknown>', '<unset>']);
 const RATIO = /^(\d+)\/(\d+)$/;
 const IPV4 = /^(\d+)\.(\d+)\.(\d+)\.(\d+)$/;
-const DURATION_PART = /(\d+)([ydhms])/g;
+const DURATION_PART = /(?<!\d)(\d+)([ydhms])/g;
 const UNIT_SECONDS: Readonly<Record<string, number>> = { y: 31_536_000, d: 86_400, h: 3_600, m: 60, s: 1 };
 
 function parseText(text: string, isDuration: boolean): SortValue {

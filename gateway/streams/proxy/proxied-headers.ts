@@ -66,7 +66,7 @@ function hostOf(headers: RequestHeaders): string | undefined {
  * unchanged.
  */
 export function linkThrough({ request, target, prefix }: ProxyCall, link: string): string {
-  const [, , host, path = '', rest = ''] = /^(?:([a-z][a-z\d+.-]*:)?\/\/([^/?#]*))?([^?#]*)(.*)$/is.exec(link) ?? [];
+  const [, , host, path = '', rest = ''] = /^(?:([a-z][a-z\d+.-]*:)?\/\/([^/?#]*))?([^?#]*)(.*)/is.exec(link) ?? [];
   const isOurs = host === undefined || host === target.host || host === hostOf(request.headers);
   if (!isOurs || !path.startsWith('/')) return link;
   return (path === prefix || path.startsWith(`${prefix}/`) ? path : prefix + path) + rest;

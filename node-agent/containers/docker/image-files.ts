@@ -27,7 +27,7 @@ export function readDirectory(
     if (await engine.isPodman())
       return (await import('./podman-directory.js')).readMountedDirectory(engine, name, directory, into);
     // With the dot, the engine follows a symlink and archives the directory's content without its name.
-    const query = { path: `${directory.replace(/\/+$/, '')}/.` };
+    const query = { path: `${directory.replace(/(?<!\/)\/+$/, '')}/.` };
     const archive = await engine.read(`/containers/${name}/archive`, query).catch(async (error: RuntimeError) => {
       if (error.kind !== 'not-found') throw error;
       await engine.call((docker) => docker.getContainer(name).inspect()); // `docker container prune` may have removed it.

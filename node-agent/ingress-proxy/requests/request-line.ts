@@ -14,7 +14,7 @@ export interface SeenRequest {
   readonly seconds: number;
 }
 
-const parts = /^\S+ - - \[[^\]]*\] "([A-Z]*)[^"]*" (\d+) (\d+) .* (-?\d+) (\S+) \S+ \S+$/;
+const parts = /^\S+ - - \[[^\]]*\] "([A-Z]*)(?:[^"A-Z][^"]*)?" (\d+) (\d+) .* (-?\d+) (\S+) \S+ \S+$/;
 
 /** Returns undefined for a line that is not a complete request. */
 export function readRequest(line: string): SeenRequest | undefined {

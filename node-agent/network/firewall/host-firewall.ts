@@ -76,7 +76,7 @@ async function applyAll(
   includesIpv6: boolean,
 ): Promise<{ readonly error: string; readonly hasReloaded: boolean }> {
   const errors: string[] = [];
-  const record = (error: Error) => void errors.push(error.message.replaceAll(/\s*\n\s*/g, ' '));
+  const record = (error: Error) => void errors.push(error.message.replaceAll(/(?<!\s)\s*\n\s*/g, ' '));
   const hasReloaded = await isFirewalldActive()
     .then((isActive) => isActive && applyFirewalld(owner, rules))
     .catch(record);

@@ -101,7 +101,7 @@ async function make(device: string): Promise<string> {
     return await keyOf(device);
   } catch (error) {
     await remove();
-    throw new Error((error as Error).message.replaceAll(/\s*\n\s*/g, '; '));
+    throw new Error((error as Error).message.replaceAll(/(?<!\s)\s*\n\s*/g, '; '));
   }
 }
 

@@ -45,14 +45,14 @@ class Quantity extends Extension {
 const exponents: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
 
 function scaleOf(text: string): number | undefined {
-  const [, whole = '', fraction = '', suffix = ''] = /^[+-]?0*(\d*)\.?(\d*)(.*)$/.exec(text)!;
+  const [, whole = '', fraction = '', suffix = ''] = /^[+-]?0*(\d*)\.?(\d*)(.*)/.exec(text)!;
   if (whole.length + fraction.length > DIGITS_MAX) return undefined;
   if (suffix.endsWith('i')) return fraction === '' && whole.length <= 15 ? 0 : undefined;
   const exponent = exponents[suffix] ?? (suffix === '' ? 0 : Number(suffix.slice(1)));
   return exponent - fraction.length >= -9 ? exponent - fraction.length : undefined;
 }
 
-const WITH_ANY_SUFFIX = /^[+-]?\d*(\.\d*)?[eEinumkKMGTP]*[+-]?\d*$/;
+const WITH_ANY_SUFFIX = /^[+-]?\d*(\.\d*)?(([eEinumkKMGTP]+[+-]?|[+-])\d*)?$/;
 
 /** Kubernetes treats a missing number as 0, so `k` and `+` are valid quantities. */
 const withDefaultNumber = (text: string) => (text === '' ? text : text.replace(/^[+-]?(?![\d+-])/, '$&0'));

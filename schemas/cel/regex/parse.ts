@@ -13,11 +13,15 @@ const escapedAssertions: Readonly<Record<string, Assertion>> = {
   B: 'no word edge',
 };
 
+/** Parsing takes memory for each character before the size of the program is known. */
+const TEXT_MAX = 200_000;
+
 const anyCharacter = rangeSet([[0, 0x10ffff]]);
 const newline = rangeSet([[10, 10]]);
 
 /** Parses RE2 syntax as accepted by Go's regexp package. Throws PatternError. */
 export function parseRegex(text: string): Regex {
+  if (text.length > TEXT_MAX) throw new PatternError('expression too large', `${text.slice(0, 100)}…`);
   const parser = new Parser(new Reader(text));
   const regex = parser.choice({ i: false, m: false, s: false, U: false }, 0);
   if (parser.reader.at < text.length) throw new PatternError('unexpected )', text);

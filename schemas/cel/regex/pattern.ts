@@ -30,8 +30,8 @@ export class Pattern {
   private readonly finder: Finder;
   readonly size: number;
 
-  private constructor(text: string) {
-    const program = compileRegex(parseRegex(text), text);
+  private constructor(text: string, meter: Meter | undefined) {
+    const program = compileRegex(parseRegex(text), text, meter);
     this.tester = new Tester(program);
     this.finder = new Finder(program);
     this.size = program.instructions.length + text.length + 100;
@@ -42,7 +42,7 @@ export class Pattern {
     const found = cache.get(text);
     if (found) return found;
     meter?.charge(text.length);
-    const pattern = new Pattern(text);
+    const pattern = new Pattern(text, meter);
     addToCache(text, pattern);
     return pattern;
   }

@@ -1,3 +1,4 @@
+import type { Meter } from '../values/meter.js';
 import type { CharacterSet } from './character-set.js';
 import { type Assertion, PatternError, type Regex } from './syntax.js';
 
@@ -10,6 +11,9 @@ export type Instruction =
 
 /** `x{1000}` expands to 1,000 copies of `x`, and each input character may cost one step per instruction. */
 const INSTRUCTIONS_MAX = 10_000;
+/** An empty group takes a step to compile, but emits no instruction. */
+const STEPS_MAX = 10 * INSTRUCTIONS_MAX;
+const STEP_COST = 0.2;
 
 /** Execution begins at `start`. Instruction 0 accepts. */
 export interface Program {
@@ -18,8 +22,9 @@ export interface Program {
 }
 
 /** Throws PatternError if the pattern is too large after its repetitions are expanded. */
-export function compileRegex(regex: Regex, text: string): Program {
+export function compileRegex(regex: Regex, text: string, meter?: Meter): Program {
   const instructions: Instruction[] = [{ done: true }];
+  let steps = 0;
 
   function add(instruction: Instruction): number {
     if (instructions.length >= INSTRUCTIONS_MAX) throw new PatternError('expression too large', text);
@@ -31,6 +36,8 @@ export function compileRegex(regex: Regex, text: string): Program {
 
   /** Compiles back to front: given the instruction that follows `part`, returns the first instruction of `part`. */
   function build(part: Regex, next: number): number {
+    if (++steps > STEPS_MAX) throw new PatternError('expression too large', text);
+    meter?.charge(STEP_COST);
     if (part.kind === 'set') return add({ set: part.set, next });
     if (part.kind === 'assertion') return add({ assertion: part.assertion, next });
     if (part.kind === 'sequence') return part.parts.reduceRight((after, inner) => build(inner, after), next);

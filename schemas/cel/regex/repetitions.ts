@@ -43,7 +43,7 @@ export class Repetitions {
   joined(sequences: readonly Regex[][]): Regex {
     const parts = sequences.map((inner): Regex => ({ kind: 'sequence', parts: inner }));
     const regex: Regex = parts.length === 1 ? parts[0]! : { kind: 'choice', parts };
-    const copies = sequences.flat().reduce((max, part) => Math.max(max, this.copiesOf(part)), 0);
+    const copies = sequences.flat().reduce((max, part) => Math.max(max, this.copiesOf(part)), 1);
     this.copies.set(regex, copies);
     return regex;
   }

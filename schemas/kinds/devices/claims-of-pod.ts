@@ -67,7 +67,7 @@ export function generatedClaimOf({ metadata }: Pod, entry: string): { readonly n
   const uid = derivedUid(metadata.uid, entry);
   const label = entry.replace(' ', '-');
   const room = NAME_LENGTH_MAX - SUFFIX_LENGTH - 2;
-  const podPart = metadata.name.slice(0, Math.max(room - label.length, room / 2)).replace(/[.-]+$/, '');
+  const podPart = metadata.name.slice(0, Math.max(room - label.length, room / 2)).replace(/(?<![.-])[.-]+$/, '');
   const suffix = Number.parseInt(uid.slice(-12), 16).toString(36).slice(-SUFFIX_LENGTH);
   return { name: `${podPart}-${label.slice(0, room - podPart.length)}-${suffix}`, uid };
 }

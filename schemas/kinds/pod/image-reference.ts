@@ -49,7 +49,7 @@ export function validateImageReference(text: string): string | undefined {
   if (parseImageReference(text)) return undefined;
   const lower = parseImageReference(text.toLowerCase());
   if (!lower) return 'invalid reference format';
-  const path = splitDomain(text.replace(/@.*$|:[^:/]*$/g, '')).path;
+  const path = splitDomain(text.replace(/@.*|:[^:/]*$/g, '')).path;
   return `invalid reference format: repository name (${path}) must be lowercase`;
 }
 

@@ -96,3 +96,13 @@ test('patterns that RE2 rejects fail with the Go error message', (t) => {
     t.is(findPatternError(pattern), `error parsing regexp: ${detail}`, pattern);
   t.regex(findPatternError('('.repeat(2000)) ?? '', /expression nests too deeply/);
 });
+
+test('compiling is bounded and charged, also for groups that emit no instruction', (t) => {
+  for (const inner of ['', 'a{0}', '(?i)', '|'])
+    t.regex(findPatternError(`((((${inner}){1000}){1000}){1000}){1000}`) ?? '', /invalid repeat count/);
+  for (const pattern of [`(${'()'.repeat(50_000)}){1000}`, `${'('.repeat(60)}${')+'.repeat(60)}`, '()'.repeat(1e6)])
+    t.regex(findPatternError(pattern) ?? '', /expression too large/);
+  const meter = new Meter(1e6);
+  Pattern.of('(charged){1000}', meter);
+  t.true(meter.cost > 1_000);
+});
