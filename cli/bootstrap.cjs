@@ -73,6 +73,7 @@ function main([command = 'up', ...rest]) {
     'docs-api': [path.join(root, 'build', 'test', 'conformance', 'api-page', 'main.js')],
     'docs-cli': [path.join(root, 'build', 'test', 'conformance', 'cli-page', 'main.js')],
     'docs-sdk': [path.join(root, 'build', 'test', 'sdk', 'reference-page', 'main.js')],
+    'record-release': [path.join(root, 'build', 'test', 'released', 'record', 'main.js')],
     screenshots: [path.join(root, 'build', 'test', 'dashboard', 'screenshots.js')],
     'check-operators': [path.join(root, 'build', 'test', 'conformance', 'operators', 'main.js')],
     'check-chaos': [path.join(root, 'build', 'test', 'chaos', 'main.js')],

@@ -7,7 +7,7 @@ import { waitFor } from '../harness/deadlines.js';
 import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 import { rawApi } from '../harness/raw-api.js';
 import { allObjects } from './all-objects.js';
-import { allowedChangesOf, changesOf } from './changes.js';
+import { allowedChangesOf, changesOf, isWrittenAfterListing } from './changes.js';
 import { dayAfterRecording, whyNoFixedTime } from './fixed-time.js';
 import { objectsOf, releases, type Setting, unpack } from './release.js';
 import { startOn } from './running.js';
@@ -44,7 +44,7 @@ async function changesOnlyWhatItMay(t: ExecutionContext, release: string, settin
   const changes = changesOf(
     objectsOf(release, setting),
     await allObjects(rawApi(troupe.kubeconfig, { verifyServer: false })),
-  );
+  ).filter((change) => !isWrittenAfterListing(release, change));
   t.true(changes.length > 0, 'nodes have reported since');
   t.deepEqual(
     changes.filter((line) => !allowedChangesOf(release).some(({ change }) => change.test(line))),

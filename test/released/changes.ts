@@ -104,6 +104,14 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     by: 'a StatefulSet gets a new default when it is written',
     change: /^StatefulSet shop\/db spec\.updateStrategy\.rollingUpdate\.maxUnavailable$/,
   },
+  {
+    by: 'a chart whose repository is down is retried',
+    change: /^HelmChart shop\/shop status\.(failures|nextAttemptTime)$/,
+  },
+  {
+    by: 'a sink that is down falls behind',
+    change: /^LogSink central status\.(lagSeconds|pendingBytes|conditions\.0\.\w+)$/,
+  },
   { by: 'a pod reports its total resources', change: /^Pod shop\/\S+ status\.(resources|allocatedResources)$/ },
 ];
 
@@ -113,6 +121,14 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
  */
 export const allowedChangesOf = (release: string) =>
   release === '531b6ce' ? allowedChanges : [...allowedChanges, nightRun];
+
+/** What a release itself still wrote between listing its objects and stopping. Listing a kind installs its definition. */
+export const isWrittenAfterListing = (release: string, change: string): boolean =>
+  change === 'LogSink central status.lagSeconds' ||
+  (release === '25f69c8' &&
+    /^CustomResourceDefinition (clusterprofiles|service(ex|im)ports|works)\.multicluster\.x-k8s\.io created$/.test(
+      change,
+    ));
 
 export function changesOf(before: readonly StoredObject[], now: ReadonlyMap<string, StoredObject>): string[] {
   // Match by UID, because one object may be listed in several API versions. Objects without a UID are not stored.
@@ -125,6 +141,10 @@ export function changesOf(before: readonly StoredObject[], now: ReadonlyMap<stri
   });
   return [...created.map((object) => `${titleOf(object)} created`), ...changed];
 }
+
+/** The objects that are gone, were recreated or are terminating. */
+export const lossesOf = (before: readonly StoredObject[], now: ReadonlyMap<string, StoredObject>): string[] =>
+  changesOf(before, now).filter((change) => / (deleted|metadata\.(uid|deletionTimestamp))$/.test(change));
 
 /** The object as kubectl prints it, without its resourceVersion. */
 function asListed(object: StoredObject): StoredObject {

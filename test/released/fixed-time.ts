@@ -15,8 +15,8 @@ export const whyNoFixedTime = library ? undefined : (process.env['TROUPE_TEST_FA
  * Returns an environment in which a process's clock starts at noon (UTC) on the day after the release's data was
  * recorded.
  */
-export function dayAfterRecording(release: string): ProcessOwner {
-  const createdMs = objectsOf(release, 'embedded').map(({ metadata }) => Date.parse(metadata.creationTimestamp));
+export function dayAfterRecording(release: string, objects = objectsOf(release, 'embedded')): ProcessOwner {
+  const createdMs = objects.map(({ metadata }) => Date.parse(metadata.creationTimestamp));
   const noonMs = (Math.floor(Math.max(...createdMs) / DAY_MS) + 1.5) * DAY_MS;
   const seconds = Math.round((noonMs - Date.now()) / 1_000);
   const offset = `${seconds < 0 ? '' : '+'}${seconds}`;

@@ -17,12 +17,13 @@ import {
   type Promises,
 } from './promises.js';
 import { directoryOf, releases } from './release.js';
+import { sdkExports } from './sdk-exports.js';
 
 /** If set, records the current interfaces in that release's directory. Use it on the commit that is being released. */
 const recorded = process.env['TROUPE_RECORD_RELEASE'];
 const why = whyNoCluster();
 const title =
-  'commands, flags, variables, npm scripts, API paths and printed JSON of released versions are still there';
+  'commands, flags, variables, npm scripts, API paths, printed JSON and SDK exports of released versions are still there';
 
 if (why) test.skip(`${title} (skipped: ${why})`, () => {});
 else
@@ -60,6 +61,7 @@ async function promisesOfToday(t: ExecutionContext): Promise<Promises> {
     environment: sorted(environmentVariables()),
     api: sorted(await apiLines(api)),
     printedJson: sorted(await printedJson(api, troupe, nats.url)),
+    sdk: sorted(await sdkExports()),
   };
 }
 

@@ -13,6 +13,7 @@ export interface Promises {
   readonly environment: readonly string[];
   readonly api: readonly string[];
   readonly printedJson: readonly string[];
+  readonly sdk: readonly string[];
 }
 
 /** `(default: 30s)`, `(default 24)` or `(choices: "on", "off")`, but not the prose `(default in new clusters)`. */

@@ -9,11 +9,13 @@ import { gunzipSync } from 'node:zlib';
 // biome-ignore lint/suspicious/noExplicitAny: objects of every kind, which tests compare
 export type StoredObject = Record<string, any>;
 export type Setting = 'embedded' | 'redis';
+/** An archive of files on a lab machine. */
+export type Recording = 'stack' | 'site-node' | 'federation';
 
 const folder = fileURLToPath(new URL('../../../test/released', import.meta.url));
 
 export const releases: readonly string[] = readdirSync(folder, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
+  .filter((entry) => /^[\da-f]{7,}$/.test(entry.name))
   .map(({ name }) => name);
 
 export const directoryOf = (release: string): string => path.join(folder, release);
@@ -26,7 +28,7 @@ export const releasesWithBackup: readonly string[] = releases.filter((release) =
 export const backupOf = (release: string): Buffer => gunzipSync(readFileSync(backupFile(release)));
 
 /** Returns every listable object, as the release's own API served it before shutdown. */
-export function objectsOf(release: string, setting: Setting | 'backup'): StoredObject[] {
+export function objectsOf(release: string, setting: Setting | 'backup' | 'stack' | 'hub' | 'member'): StoredObject[] {
   const json = gunzipSync(readFileSync(path.join(folder, release, `${setting}.json.gz`)));
   const { items } = JSON.parse(json.toString()) as { items: StoredObject[] };
   // ComponentStatuses have no UID: they are computed on request, not stored.

@@ -2,7 +2,7 @@ import test from 'ava';
 import { whyNoRedis } from '../harness/redis-server.js';
 import { aGateway } from '../unit/gateway/on-stage.js';
 import { allObjects } from './all-objects.js';
-import { changesOf } from './changes.js';
+import { changesOf, isWrittenAfterListing } from './changes.js';
 import { objectsOf, releases, type Setting } from './release.js';
 import { withoutControllers } from './stores.js';
 
@@ -22,7 +22,10 @@ async function isWhole(t: Parameters<typeof withoutControllers>[0], release: str
   const found = await allObjects(ask);
   const before = objectsOf(release, setting);
   t.true(before.length > 100);
-  t.deepEqual(changesOf(before, found), []);
+  t.deepEqual(
+    changesOf(before, found).filter((change) => !isWrittenAfterListing(release, change)),
+    [],
+  );
   // Clients compare resourceVersions only for equality, but one that a client saved for a watch must never be reused
   // for a different state.
   const written = await ask('POST', '/api/v1/namespaces', { metadata: { name: 'written-later' } });

@@ -1,0 +1,101 @@
+/** How each file of a release is made. Every recorder gets two new machines. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '../../harness/kubectl-session.js';
+import { parseJoinToken } from '../../harness/machine-commands.js';
+import { root } from '../../harness/source-rules.js';
+import { noUpstream } from '../../harness/troupe-process.js';
+import type { ReleaseMachine } from '../release-machine.js';
+import type { ReleaseFiles } from './release-files.js';
+
+type Recorder = (files: ReleaseFiles, first: ReleaseMachine, second: ReleaseMachine) => Promise<void>;
+
+/** Time for controllers to finish, and for agents to write their files. */
+const SETTLE_MS = 20_000;
+const input = (name: string): string => readFileSync(path.join(root, 'test', 'released', 'record', name), 'utf8');
+
+async function fill(cluster: ReleaseMachine, files: ReleaseFiles): Promise<void> {
+  await cluster.apply(files.manifests);
+  await cluster.objects(); // The first list of some kinds installs their definitions.
+  await pause(SETTLE_MS);
+}
+
+async function fillStore(files: ReleaseFiles, name: string, machine: ReleaseMachine, flags = ''): Promise<void> {
+  const cluster = await machine.up('data', `--runtime simulated --nodes 3 ${flags}`.trim());
+  await fill(cluster, files);
+  await files.writeObjects(name, cluster);
+  await machine.troupe('down --keep-pods --data /var/lib/data');
+}
+
+const embedded: Recorder = async (files, machine) => {
+  await fillStore(files, 'embedded', machine);
+  files.writeArchive('embedded', machine.lab.fileIn('var/lib'), 'data');
+};
+
+const redis: Recorder = async (files, machine) => {
+  const servers = 'nats-server -a 127.0.0.1 & redis-server --bind 127.0.0.1 --appendonly yes --appendfsync always &';
+  await machine.run('sh', '-c', `cd /var/lib; exec > servers.log 2>&1; ${servers}`);
+  await fillStore(files, 'redis', machine, '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379');
+  await machine.run('redis-cli', 'shutdown');
+  files.writeArchive('redis', machine.lab.fileIn('var/lib'), 'appendonlydir');
+};
+
+const backup: Recorder = async (files, first, worker) => {
+  await worker.troupe('join --runtime simulated', parseJoinToken(await first.troupe('init --runtime simulated')));
+  const cluster = first.clientOf('/etc/troupe');
+  await fill(cluster, files);
+  await cluster.troupe('backup /var/lib/cluster.backup');
+  await files.writeObjects('backup', cluster);
+  files.write('cluster.backup', readFileSync(first.lab.fileIn('var/lib/cluster.backup')));
+};
+
+const stack: Recorder = async (files, machine) => {
+  await machine.loadImages();
+  const cluster = await machine.up('troupe', '--runtime docker');
+  mkdirSync(machine.lab.fileIn('var/lib/shop'));
+  writeFileSync(machine.lab.fileIn('var/lib/shop/compose.yaml'), input('compose.yaml'));
+  await cluster.apply(input('report.yaml'));
+  await cluster.troupe('stack deploy -c /var/lib/shop/compose.yaml');
+  await cluster.troupe('stack exec shop db sh -c', 'echo named > /data/orders; echo image > /cache/orders');
+  await until(
+    () => cluster.troupe('logs report'),
+    (lines) => lines.includes('closed'),
+  );
+  await cluster.troupe('k delete pod report');
+  await files.writeObjects('stack', cluster);
+  await machine.troupe('down --keep-pods --data /var/lib/troupe');
+  files.writeArchive('stack', machine.lab.fileIn(''), 'var/lib/troupe', 'var/lib/shop');
+};
+
+/** The control plane is the second machine, so that a lab of one machine can replay the node. */
+const siteNode: Recorder = async (files, node, control) => {
+  await Promise.all([node.loadImages(), control.troupe('init --runtime simulated', ...noUpstream)]);
+  await node.troupe('join --runtime docker', parseJoinToken(await control.troupe('machines token --site shop')));
+  await control.clientOf('/etc/troupe').apply(input('site.yaml'));
+  await node.fetch('http://10.96.0.80/');
+  await pause(SETTLE_MS);
+  files.writeArchive('site-node', node.lab.fileIn(''), 'etc/troupe', 'var/lib/troupe-machine');
+};
+
+const federation: Recorder = async (files, machine) => {
+  const hub = await machine.up('hub', '--runtime simulated --api 127.0.0.1:6443');
+  const member = await machine.up('member', '--runtime simulated --api 127.0.0.1:6444');
+  const printed = await hub.troupe('federation token --name eu --label region=eu --address 127.0.0.1:6443');
+  await member.troupe('federation join', /federation join (\S+)/.exec(printed)![1]!);
+  await hub.apply(input('federation.yaml'));
+  for (const name of ['deployment/web', 'statefulset/db']) await hub.troupe(`k -n shop rollout status ${name}`);
+  await Promise.all([files.writeObjects('hub', hub), files.writeObjects('member', member)]);
+  for (const name of ['hub', 'member']) await machine.troupe(`down --keep-pods --data /var/lib/${name}`);
+  files.writeArchive('federation', machine.lab.fileIn(''), 'var/lib/hub', 'var/lib/member');
+};
+
+/** By the file that each writes last. */
+export const recorders: Readonly<Record<string, Recorder>> = {
+  'embedded.tar.gz': embedded,
+  'redis.tar.gz': redis,
+  'cluster.backup.gz': backup,
+  'stack.tar.gz': stack,
+  'site-node.tar.gz': siteNode,
+  'federation.tar.gz': federation,
+};
