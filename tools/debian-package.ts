@@ -34,10 +34,16 @@ export function machineSuite(): string | undefined {
  * the last line of apt's output.
  */
 export function unpackPackage(directory: string, { name, suite, withDependencies }: DebianPackage): Promise<void> {
-  const has = withDependencies ? readFileSync(machineStatus, 'utf8') : undefined;
+  const has = withDependencies ? statusWithout(name) : undefined;
   return withPackages(directory, { names: [name], suite, has }, async (archives) => {
     for (const archive of archives) await run('dpkg-deb', ['-x', archive, directory]);
   });
+}
+
+/** Omits a package and its parts, such as redis-tools for redis-server, so that apt fetches them even if installed. */
+function statusWithout(name: string): string {
+  const entries = readFileSync(machineStatus, 'utf8').split('\n\n');
+  return entries.filter((entry) => !entry.startsWith(`Package: ${name.replace(/-server$/, '')}`)).join('\n\n');
 }
 
 export interface DebianPackages {

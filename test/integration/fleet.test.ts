@@ -86,8 +86,6 @@ inLab(`init and the printed join command create a cluster, and reset removes it 
  * then simulates Ctrl-C.
  */
 const interruptedInstaller = String.raw`
-mount -t tmpfs tmpfs /usr/sbin
-mount -t tmpfs tmpfs /var/tmp
 mkdir /run/programs /run/empty
 cd /run/programs
 for name in chmod id mkdir mktemp rm tail tar; do ln -s "$(command -v $name)" .; done
@@ -95,6 +93,9 @@ for name in dockerd iptables ip redis-server; do ln -s /bin/true $name; done
 printf '#!/bin/sh\ncase "$*" in *" install "*) echo "$*"; /bin/ls /usr/sbin; kill -INT $PPID;; esac\n' > apt-get
 chmod 755 apt-get
 { sed "s/@LINE@/$(($(wc -l < "$1") + 1))/" "$1"; tar -c -C /run/empty .; } > /run/installer
+# Only now, because the checkout may be below /var/tmp.
+mount -t tmpfs tmpfs /usr/sbin
+mount -t tmpfs tmpfs /var/tmp
 PATH=/run/programs /bin/sh /run/installer || echo interrupted
 echo left: $(find /usr/sbin /var/tmp -mindepth 1)
 `;

@@ -28,6 +28,7 @@ import {
 } from '../contract/several-redis-stage.js';
 import * as entries from '../contract/store-entries.js';
 import { waitFor } from '../harness/deadlines.js';
+import { findServer } from '../harness/debian-binary.js';
 import { type RedisServer, whyNoRedis } from '../harness/redis-server.js';
 import { loadedRedis } from '../released/stores.js';
 
@@ -173,6 +174,8 @@ real('a server that is down, rejects writes or has lost a type affects only its 
 });
 
 real('a snapshot under writes shows both servers at one moment, and opens as a single server', async (t) => {
+  // The snapshot is merged in a temporary Redis, which Troupe looks for on the PATH.
+  process.env['PATH'] += `:${path.dirname(findServer('redis-server').binary!)}`;
   const { home, flags, host } = await startSeveral(t);
   await owned(host, 'host~1');
   await host.putRecord('key', Buffer.from([0, 255]));

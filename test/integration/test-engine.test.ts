@@ -37,3 +37,20 @@ asRoot(`with isolated mounts, the machine's kubelet directory is neither seen no
   t.is(inside('mkdir /var/lib/kubelet && touch /var/lib/kubelet/marker && ls -A /var/lib/kubelet'), 'marker');
   t.false(existsSync('/var/lib/kubelet/marker'));
 });
+
+const whyNoHiding = whyNot || (existsSync('/usr/bin/dpkg-query') ? '' : ' (skipped: needs dpkg)');
+
+(whyNoHiding ? test.skip : test)(
+  `a program that was installed by hand is hidden unless declared${whyNoHiding}`,
+  (t) => {
+    const module = import.meta.resolve('../../tools/test-runner/declared-programs.js');
+    const print = `console.log((await import('${module}')).hideUndeclaredPrograms(['provided']))`;
+    const script = `
+    mount -t tmpfs tmpfs /usr/local/sbin
+    for name in redis-server "it's mine" git provided; do touch "/usr/local/sbin/$name"; done
+    eval "$("$0" --eval "$1")"
+    ls -A /usr/local/sbin`;
+    const args = ['--mount', 'sh', '-ec', script, process.execPath, print];
+    t.is(execFileSync('unshare', args, { encoding: 'utf8' }), 'git\nprovided\n');
+  },
+);

@@ -15,8 +15,7 @@ import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
 import { installForTests } from './test-installations.js';
 import { ensureKubectl } from './test-kubectl.js';
-import { installTestPackages } from './test-packages.js';
-import { ensureFaketime, ensureServer, type TestServer } from './test-servers.js';
+import { ensureFaketime, unpackServer, type TestServer, withTools } from './test-servers.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildDirectory, '..');
@@ -36,7 +35,9 @@ async function main(args: readonly string[]): Promise<number> {
   const progress = new Progress();
   // Downloads come first, because the tests' network namespace has no internet access.
   const programs = await testPrograms(files, progress);
-  const { engine, entering, stop } = await testEngine(buildDirectory, progress);
+  const binaries = programs.parts.flatMap((part) => (part.kind === 'found' ? part.binary : []));
+  const installed = binaries.filter((binary) => !binary.startsWith(buildDirectory));
+  const { engine, entering, stop } = await testEngine(buildDirectory, progress, installed.flatMap(withTools));
   try {
     const missing = [engine, ...programs.parts].flatMap((part) => (part.kind === 'absent' ? [part.reason] : []));
     for (const reason of missing) progress.print(`Some tests are skipped: ${reason}.`);
@@ -55,14 +56,14 @@ async function main(args: readonly string[]): Promise<number> {
 
 /** Finds or fetches the programs that tests start, and returns the environment variables that name them. */
 async function testPrograms(files: readonly string[], progress: Progress) {
-  if (isCi) await installTestPackages(progress);
   await fetchGoModules(root, progress);
   const kubectl = await ensureKubectl(path.join(buildDirectory, 'kubectl'), progress);
-  const nats = await ensureServer('nats-server', path.join(buildDirectory, 'nats-server'), progress);
-  const redis = await ensureServer('redis-server', path.join(buildDirectory, 'redis-server'), progress);
-  const strace = await ensureServer('strace', path.join(buildDirectory, 'strace'), progress);
-  const haproxy = await ensureServer('haproxy', path.join(buildDirectory, 'haproxy'), progress);
-  const nginx = await ensureServer('nginx', path.join(buildDirectory, 'nginx'), progress);
+  const nats = await unpackServer('nats-server', path.join(buildDirectory, 'nats-server'), progress);
+  const redis = await unpackServer('redis-server', path.join(buildDirectory, 'redis-server'), progress);
+  const strace = await unpackServer('strace', path.join(buildDirectory, 'strace'), progress);
+  const haproxy = await unpackServer('haproxy', path.join(buildDirectory, 'haproxy'), progress);
+  const nginx = await unpackServer('nginx', path.join(buildDirectory, 'nginx'), progress);
+  const postgres = await unpackServer('initdb', path.join(buildDirectory, 'postgresql'), progress, 'postgresql');
   const faketime = await ensureFaketime(path.join(buildDirectory, 'libfaketime'), progress);
   const chromium = await ensureChromium(path.join(buildDirectory, 'chromium'), progress);
   const environment = {
@@ -79,7 +80,7 @@ async function testPrograms(files: readonly string[], progress: Progress) {
     ...serverVariable('TROUPE_TEST_FAKETIME', faketime),
     ...serverVariable('TROUPE_TEST_CHROMIUM', chromium),
   };
-  return { parts: [kubectl, nats, redis, strace, haproxy, nginx, faketime, chromium], environment };
+  return { parts: [kubectl, nats, redis, strace, haproxy, nginx, postgres, faketime, chromium], environment };
 }
 
 function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {

@@ -9,6 +9,9 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { NETWORK_DEPENDENCIES } from '../../server/dependencies/dependency-table.js';
+import { installPackages } from '../../server/dependencies/install-dependencies.js';
+import { planDependencies } from '../../server/dependencies/plan-dependencies.js';
 import { resolveDockerAddress } from '../../server/node/runtimes/docker-address.js';
 import {
   isEngineReachable,
@@ -18,6 +21,7 @@ import {
 } from '../../server/node/runtimes/docker-engine.js';
 import type { Progress } from '../../server/process/progress.js';
 import { isInteractive } from '../../server/process/prompt.js';
+import { hideUndeclaredPrograms } from './declared-programs.js';
 
 /** Not in the build directory, because the path of a Unix socket is limited to 107 characters. */
 const parentDirectory = '/var/tmp';
@@ -97,9 +101,13 @@ export interface OwnEngine extends TestEngine {
 
 /**
  * Uses the engine at DOCKER_HOST if it responds. Otherwise root gets a private engine, and other users get the
- * machine's.
+ * machine's. With `programs`, commands that enter a private engine see only those and the declared ones.
  */
-export async function testEngine(dataDirectory: string, progress: Progress): Promise<TestEngine> {
+export async function testEngine(
+  dataDirectory: string,
+  progress: Progress,
+  programs?: readonly string[],
+): Promise<TestEngine> {
   // Only an interactive user is asked before packages are installed.
   const options = { assumeYes: Boolean(process.env['CI']) || !isInteractive(), dataDirectory, progress };
   const docker = resolveDockerAddress();
@@ -108,7 +116,13 @@ export async function testEngine(dataDirectory: string, progress: Progress): Pro
     return { engine: await ensureEngine(docker, options), entering: [], stop: async () => {} };
   const reason = await installEngine(options);
   if (reason !== undefined) return { engine: { kind: 'absent', reason }, entering: [], stop: async () => {} };
-  return startTestEngine(parentDirectory, { isolateMounts: true });
+  if (options.assumeYes) {
+    // An engine that was already installed may lack the network tools.
+    const { packages } = await planDependencies(NETWORK_DEPENDENCIES, progress);
+    if (packages.length > 0) await installPackages(packages, progress);
+  }
+  const setUp = programs ? hideUndeclaredPrograms(programs) : '';
+  return startTestEngine(parentDirectory, { isolateMounts: true, setUp });
 }
 
 /** Requires root, dockerd, containerd and busybox. The engine's files are in a new directory below `parent`. */

@@ -1,4 +1,4 @@
-/** Provides the servers that tests start: the installed ones, or else Debian's packages unpacked into a directory. */
+/** Provides the servers that tests start: the installed ones, or Debian's packages unpacked into a directory. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -9,32 +9,54 @@ export type TestServer =
   | { readonly kind: 'found'; readonly binary: string }
   | { readonly kind: 'absent'; readonly reason: string };
 
-/** Reuses an earlier download in `directory`. */
+/** Prefers the installed server, which may be newer than Debian's. */
 export async function ensureServer(
   executable: string,
   directory: string,
   progress: Progress,
   packageName = executable,
 ): Promise<TestServer> {
-  // Debian installs nats-server outside of an ordinary user's PATH.
-  const installed = [executable, `/usr/sbin/${executable}`].find(runs);
-  if (installed) return { kind: 'found', binary: installed };
+  return findInstalled(executable) ?? unpackServer(executable, directory, progress, packageName);
+}
+
+/**
+ * Prefers Debian's package, so that every machine runs the tests in the same way. Reuses an earlier download in
+ * `directory`.
+ */
+export async function unpackServer(
+  executable: string,
+  directory: string,
+  progress: Progress,
+  packageName = executable,
+): Promise<TestServer> {
   const fetched = path.join(directory, executable);
   if (runs(fetched)) return { kind: 'found', binary: fetched };
-  const reason = `no ${executable} is on the PATH`;
+  const fallBack = (cause: string): TestServer =>
+    findInstalled(executable) ?? { kind: 'absent', reason: `${packageName} is not installed, and ${cause}` };
   const suite = machineSuite();
-  if (!suite) return { kind: 'absent', reason: `${reason}, and this is no Debian that could provide one` };
+  if (!suite) return fallBack('it can be fetched only on Debian');
   try {
-    await progress.step(`Fetching Debian ${suite}'s ${packageName}, since ${reason}`, () =>
+    await progress.step(`Fetching Debian ${suite}'s ${packageName}`, () =>
       fetch(executable, packageName, suite, directory),
     );
   } catch (error) {
-    return { kind: 'absent', reason: `${reason}, and Debian's can't be had: ${(error as Error).message}` };
+    return fallBack(`fetching it failed: ${(error as Error).message}`);
   }
-  return runs(fetched)
-    ? { kind: 'found', binary: fetched }
-    : { kind: 'absent', reason: `${reason}, and Debian's doesn't run here` };
+  return runs(fetched) ? { kind: 'found', binary: fetched } : fallBack("Debian's does not run here");
 }
+
+/** Debian installs some servers outside of an ordinary user's PATH. */
+const programsIn = (root: string, executable: string): string[] =>
+  globSync(path.join(root, 'usr/{bin,sbin,lib/postgresql/*/bin}', executable));
+
+function findInstalled(executable: string): TestServer | undefined {
+  const binary = [executable, ...programsIn('/', executable)].find(runs);
+  return binary ? { kind: 'found', binary } : undefined;
+}
+
+/** Adds the programs that Troupe expects next to a server. */
+export const withTools = (executable: string): string[] =>
+  executable === 'redis-server' ? ['redis-cli', 'redis-check-rdb', executable] : [executable];
 
 /** Finds the machine's libfaketime, or unpacks Debian's into `directory`. The result's `binary` is the library. */
 export async function ensureFaketime(directory: string, progress: Progress): Promise<TestServer> {
@@ -61,11 +83,10 @@ const runs = (binary: string): boolean =>
 async function fetch(executable: string, packageName: string, suite: string, directory: string): Promise<void> {
   mkdirSync(directory, { recursive: true });
   await unpackPackage(directory, { name: packageName, suite, withDependencies: true });
-  const [binary] = globSync(path.join(directory, 'usr', '{bin,sbin}', executable));
+  const [binary] = programsIn(directory, executable);
   if (!binary) throw new Error(`Debian's package has no ${executable}`);
   const libraries = globSync(path.join(directory, 'usr', 'lib', '*-linux-gnu*')).join(':');
-  const tools = executable === 'redis-server' ? ['redis-cli', 'redis-check-rdb'] : [];
-  for (const name of [...tools, executable]) {
+  for (const name of withTools(executable)) {
     const script = path.join(directory, name);
     const program = path.join(path.dirname(binary), name);
     writeFileSync(script, `#!/bin/sh\nLD_LIBRARY_PATH='${libraries}' exec '${program}' "$@"\n`);
