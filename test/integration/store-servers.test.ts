@@ -1,4 +1,5 @@
 /** `troupe store add`, `move`, `remove` and `snapshot` on real Redis servers, with the permissions of each role. */
+import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -67,7 +68,8 @@ real('a moved type keeps its objects, history, asks and guards, and can move bac
     const renewed = await reclaim(host);
     t.true(renewed.storeGeneration > token.storeGeneration && renewed.epoch > token.epoch);
     await waitFor(async () => !(await gateway.newest([TYPE])).get(TYPE)!.raiseDue);
-    t.deepEqual(await everything(gateway), before);
+    // On a busy machine, ava compares large buffers so slowly that the ask expires.
+    assert.deepEqual(await everything(gateway), before);
     t.is((await gateway.generations(TYPE)).at(-1)!.startedAfter, 5);
     t.is(((await asAdmin(home, 'KEYS', '{test//pods}:s:*')) as string[]).length, to === 'home' ? 1 : 0);
   }

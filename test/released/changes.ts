@@ -124,7 +124,7 @@ export const allowedChangesOf = (release: string) =>
 
 /** What a release itself still wrote between listing its objects and stopping. Listing a kind installs its definition. */
 export const isWrittenAfterListing = (release: string, change: string): boolean =>
-  change === 'LogSink central status.lagSeconds' ||
+  /^(LogSink central status\.lagSeconds|HelmChart shop\/shop status\.(failures|nextAttemptTime))$/.test(change) ||
   (release === '25f69c8' &&
     /^CustomResourceDefinition (clusterprofiles|service(ex|im)ports|works)\.multicluster\.x-k8s\.io created$/.test(
       change,

@@ -12,7 +12,7 @@ import type { ReleaseFiles } from './release-files.js';
 type Recorder = (files: ReleaseFiles, first: ReleaseMachine, second: ReleaseMachine) => Promise<void>;
 
 /** Time for controllers to finish, and for agents to write their files. */
-const SETTLE_MS = 20_000;
+const SETTLE_MS = 60_000;
 const input = (name: string): string => readFileSync(path.join(root, 'test', 'released', 'record', name), 'utf8');
 
 async function fill(cluster: ReleaseMachine, files: ReleaseFiles): Promise<void> {

@@ -21,7 +21,9 @@ export class ReleaseFiles {
   }
 
   async writeObjects(name: string, cluster: ReleaseMachine): Promise<void> {
-    this.write(`${name}.json`, Buffer.from(JSON.stringify({ items: [...(await cluster.objects()).values()] })));
+    const byUid = Map.groupBy((await cluster.objects()).values(), ({ metadata }) => metadata.uid);
+    const items = Array.from(byUid.values(), ([inPreferredVersion]) => inPreferredVersion);
+    this.write(`${name}.json`, Buffer.from(JSON.stringify({ items })));
   }
 
   /** Leaves out the processes' own logs, and the copy of the release's program, which would run instead of ours. */
