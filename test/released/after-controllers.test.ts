@@ -32,7 +32,7 @@ for (const release of releases) {
     const why = whyNoFixedTime ?? (setting === 'redis' ? whyNoCluster() : undefined);
     const title = `controllers change only what they may in what ${release} stored (${setting})`;
     if (why) test.skip(`${title} (skipped: ${why})`, () => {});
-    else test(title, (t) => changesOnlyWhatItMay(t, release, setting));
+    else test.serial(title, (t) => changesOnlyWhatItMay(t, release, setting));
   }
 }
 

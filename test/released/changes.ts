@@ -112,6 +112,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     by: 'a sink that is down falls behind',
     change: /^LogSink central status\.(lagSeconds|pendingBytes|conditions\.0\.\w+)$/,
   },
+  {
+    by: 'a receiver has a new field for the alerts that it could not post',
+    change:
+      /^(AlertReceiver on-call status\.unposted|CustomResourceDefinition alertreceivers\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.unposted))$/,
+  },
   { by: 'a pod reports its total resources', change: /^Pod shop\/\S+ status\.(resources|allocatedResources)$/ },
 ];
 
