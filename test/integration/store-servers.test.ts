@@ -1,4 +1,5 @@
 /** `troupe store add`, `move`, `remove` and `snapshot` on real Redis servers, with the permissions of each role. */
+import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -28,6 +29,7 @@ import {
 } from '../contract/several-redis-stage.js';
 import * as entries from '../contract/store-entries.js';
 import { waitFor } from '../harness/deadlines.js';
+import { findServer } from '../harness/debian-binary.js';
 import { type RedisServer, whyNoRedis } from '../harness/redis-server.js';
 import { loadedRedis } from '../released/stores.js';
 
@@ -66,7 +68,8 @@ real('a moved type keeps its objects, history, asks and guards, and can move bac
     const renewed = await reclaim(host);
     t.true(renewed.storeGeneration > token.storeGeneration && renewed.epoch > token.epoch);
     await waitFor(async () => !(await gateway.newest([TYPE])).get(TYPE)!.raiseDue);
-    t.deepEqual(await everything(gateway), before);
+    // On a busy machine, ava compares large buffers so slowly that the ask expires.
+    assert.deepEqual(await everything(gateway), before);
     t.is((await gateway.generations(TYPE)).at(-1)!.startedAfter, 5);
     t.is(((await asAdmin(home, 'KEYS', '{test//pods}:s:*')) as string[]).length, to === 'home' ? 1 : 0);
   }
@@ -173,6 +176,8 @@ real('a server that is down, rejects writes or has lost a type affects only its 
 });
 
 real('a snapshot under writes shows both servers at one moment, and opens as a single server', async (t) => {
+  // The snapshot is merged in a temporary Redis, which Troupe looks for on the PATH.
+  process.env['PATH'] += `:${path.dirname(findServer('redis-server').binary!)}`;
   const { home, flags, host } = await startSeveral(t);
   await owned(host, 'host~1');
   await host.putRecord('key', Buffer.from([0, 255]));
