@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { KeyPath, LoadedProject, Mount, Service } from '../project.js';
 import type { ClusterFacts } from './conversion.js';
 import { storeFiles } from './file-objects.js';
-import { hashOf } from './object-names.js';
+import { hashOf } from '../../schemas/stacks/object-names.js';
 import type { MountOptions, PlannedMount } from './planned-mount.js';
 import { isGlobal } from './run-mode.js';
 import type { ServiceScope } from './scope.js';

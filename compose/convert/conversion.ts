@@ -11,6 +11,8 @@ export interface Facts {
   readonly files?: ReadonlyMap<string, FileFact>;
   /** By service. Without an entry, a service runs its `image`, or else `PROJECT-SERVICE`. */
   readonly images?: ReadonlyMap<string, ImageFact>;
+  /** By service: the paths that its image declares with VOLUME, as far as they are known. */
+  readonly imageVolumes?: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface ClusterFacts {

@@ -7,7 +7,7 @@ import { headlessServices } from './dns-names.js';
 import { planMounts } from './mounts.js';
 import { membershipLabels, membershipsOf, policiesOf, withNamedNetworksShared } from './networks.js';
 import { compareText, Notices } from './notices.js';
-import { namespaceOf, ServiceNames } from './object-names.js';
+import { namespaceOf, ServiceNames } from '../../schemas/stacks/object-names.js';
 import { type Placement, type PlannedService, placeServices } from './placement.js';
 import { podTemplateOf } from './pod-template.js';
 import { checkPortConflicts, openPortsOf, planPorts, publishingServices } from './ports.js';

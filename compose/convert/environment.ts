@@ -3,7 +3,7 @@ import { configMapKey, envVarName } from '../../schemas/meta/names.js';
 import type { Container } from '../../schemas/meta/object.js';
 import type { KeyPath, Service } from '../project.js';
 import { FILE_BYTES_MAX, type Manifest } from './conversion.js';
-import { hashOf } from './object-names.js';
+import { hashOf } from '../../schemas/stacks/object-names.js';
 import { manifestOf, nonEmpty, type ServiceScope, sortedEntries } from './scope.js';
 
 export interface Environment extends Pick<Container, 'env' | 'envFrom'> {

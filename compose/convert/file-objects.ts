@@ -5,7 +5,7 @@ import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import type { FileObject, FileReference, KeyPath } from '../project.js';
 import { FILE_BYTES_MAX, type FileContent, type Manifest } from './conversion.js';
 import { compareText } from './notices.js';
-import { hashOf, slugOf, uniqueName } from './object-names.js';
+import { hashOf, slugOf, uniqueName } from '../../schemas/stacks/object-names.js';
 import type { PlannedMount } from './planned-mount.js';
 import {
   convertLabels,

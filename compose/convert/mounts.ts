@@ -5,7 +5,7 @@ import type { KeyPath, Mount } from '../project.js';
 import { planBind, planHostPath } from './bind-mounts.js';
 import { fileTarget, planFile } from './file-objects.js';
 import { compareText } from './notices.js';
-import { hashOf, slugOf, uniqueName } from './object-names.js';
+import { hashOf, slugOf, uniqueName } from '../../schemas/stacks/object-names.js';
 import type { PlannedMount } from './planned-mount.js';
 import { entryOf, nonEmpty, type ServiceScope } from './scope.js';
 import { planMemory, planTmpfs } from './tmpfs.js';
@@ -84,6 +84,10 @@ export function planMounts(scope: ServiceScope): Mounts {
     if (!service.privileged || !source.startsWith('/')) notices.refuse('device', at('devices', i));
     else add(target, () => planHostPath(scope, source, at('devices', i)));
   });
+  // Replicas cannot share a claim. Their nodes keep these paths.
+  if (scope.mode.kind !== 'DaemonSet' && scope.mode.replicas <= 1)
+    for (const target of scope.facts.imageVolumes?.get(scope.name) ?? [])
+      add(target, () => planVolume(scope, scope.name, { type: 'volume', target }, at('image')));
   const root = mounts.get('/');
   if (root) notices.refuse('invalid-value', root.path, 'the target cannot be /');
   return new Map([...mounts].sort(([a], [b]) => compareText(a, b)));

@@ -3,7 +3,7 @@ import type { INetworkPolicyPeer, INetworkPolicyPort } from '../../schemas/api/n
 import { MEMBER, networkLabel, sharedNetworkLabel } from '../../schemas/stacks/stack-labels.js';
 import type { LoadedProject, Network, Project, Service } from '../project.js';
 import type { Manifest } from './conversion.js';
-import { uniqueName } from './object-names.js';
+import { uniqueName } from '../../schemas/stacks/object-names.js';
 import {
   convertLabels,
   entryOf,

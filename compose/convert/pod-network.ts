@@ -2,7 +2,7 @@
 import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import type { PodSpec } from '../../schemas/meta/object.js';
 import { usesHostNetwork } from './networks.js';
-import { slugOf } from './object-names.js';
+import { slugOf } from '../../schemas/stacks/object-names.js';
 import { nonEmpty, type ServiceScope } from './scope.js';
 
 /** The kernel's limit. */

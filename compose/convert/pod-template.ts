@@ -6,7 +6,7 @@ import { initContainers, mainContainer } from './containers.js';
 import type { Manifest } from './conversion.js';
 import { podVolumesOf } from './mounts.js';
 import { membershipLabels, membershipsOf } from './networks.js';
-import { hashOf } from './object-names.js';
+import { hashOf } from '../../schemas/stacks/object-names.js';
 import { type Placement, type PlannedService, schedulingOf } from './placement.js';
 import { podNetworkOf } from './pod-network.js';
 import { convertLabels, metadataOf, nonEmpty } from './scope.js';

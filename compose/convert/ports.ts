@@ -5,7 +5,7 @@ import type { Container } from '../../schemas/meta/object.js';
 import type { KeyPath, Port } from '../project.js';
 import type { Manifest, PublishedPort } from './conversion.js';
 import { isConfined, usesHostNetwork } from './networks.js';
-import { hashOf } from './object-names.js';
+import { hashOf } from '../../schemas/stacks/object-names.js';
 import { manifestOf, nonEmpty, selectorOf, type ServiceScope } from './scope.js';
 
 /** Each port is an entry in the pod and a rule on its node. */

@@ -4,7 +4,7 @@ import { labelsOfStack, selectorOfStack, stackAnnotations, toLabelValue } from '
 import type { KeyPath, LoadedProject, Project, Service, Strings } from '../project.js';
 import type { Facts, Manifest } from './conversion.js';
 import { compareText, type Notices } from './notices.js';
-import type { ServiceNames } from './object-names.js';
+import type { ServiceNames } from '../../schemas/stacks/object-names.js';
 import type { RunMode } from './run-mode.js';
 
 export interface ProjectScope {

@@ -2,7 +2,7 @@
 import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import type { KeyPath, Mount, Volume } from '../project.js';
 import { planHostPath } from './bind-mounts.js';
-import { hashOf, slugOf, uniqueName } from './object-names.js';
+import { anonymousClaimName, slugOf, uniqueName } from '../../schemas/stacks/object-names.js';
 import type { PlannedMount } from './planned-mount.js';
 import { isGlobal, replicasOf } from './run-mode.js';
 import { convertLabels, entryOf, manifestOf, type Metadata, projectScopeOf, type ServiceScope } from './scope.js';
@@ -11,15 +11,17 @@ import { planTmpfs } from './tmpfs.js';
 /** The default StorageClass does not enforce it. */
 const DEFAULT_SIZE = '1Gi';
 
+export const claimSpecOf = (storageClassName: string | undefined, storage = DEFAULT_SIZE): object => ({
+  accessModes: ['ReadWriteOnce'],
+  storageClassName,
+  resources: { requests: { storage } },
+});
+
 function planClaim(scope: ServiceScope, name: string, path: KeyPath, volume?: Volume, own?: Metadata): PlannedMount {
   // An extension can hold any YAML. What is not a name or a quantity fails validation.
   const setting = (key: string): string | undefined =>
     typeof volume?.[key] === 'string' ? volume[key] : JSON.stringify(volume?.[key]);
-  const spec = {
-    accessModes: ['ReadWriteOnce'],
-    storageClassName: setting('x-storage-class'),
-    resources: { requests: { storage: setting('x-storage-size') ?? DEFAULT_SIZE } },
-  };
+  const spec = claimSpecOf(setting('x-storage-class'), setting('x-storage-size'));
   const object = manifestOf(projectScopeOf(scope), 'PersistentVolumeClaim', name, { spec }, own);
   return { path, volume: { persistentVolumeClaim: { claimName: name } }, fill: true, object };
 }
@@ -73,7 +75,7 @@ function planAnonymous(scope: ServiceScope, owner: string, target: string, path:
       scope.notices.refuse('invalid-value', path, 'an anonymous volume of several replicas cannot be shared; name it');
     return { path, volume: { emptyDir: {} }, fill: true };
   }
-  return planClaim(scope, `anonymous.${uniqueName(owner)}.${hashOf(target)}`, path);
+  return planClaim(scope, anonymousClaimName(owner, target), path);
 }
 
 function planSource(scope: ServiceScope, owner: string, mount: Mount, path: KeyPath): PlannedMount | undefined {

@@ -4,6 +4,8 @@ import { INT32_MAX, secondsOf } from './commands.js';
 import type { Manifest } from './conversion.js';
 import { isOnePerNode, type PlannedService } from './placement.js';
 import { convertLabels, manifestOf, selectorOf, type ServiceScope } from './scope.js';
+import { isAnonymousClaim } from '../../schemas/stacks/object-names.js';
+import { claimsOf } from './mounts.js';
 
 /** The default of a Deployment, which must exceed `minReadySeconds`. */
 const PROGRESS_DEADLINE_SECONDS = 600;
@@ -14,7 +16,9 @@ function rollingUpdateOf(planned: PlannedService, template: PodTemplateSpec): ob
   const { order, parallelism = 1 } = service.deploy?.update_config ?? {};
   const step = parallelism === 0 ? '100%' : Math.min(INT32_MAX, parallelism);
   if (order === 'start-first') {
-    if (!isOnePerNode(planned) && !template.spec?.hostNetwork) return { maxSurge: step, maxUnavailable: 0 };
+    const hasOwnVolume = claimsOf(planned.mounts).some(isAnonymousClaim);
+    if (!isOnePerNode(planned) && !template.spec?.hostNetwork && !hasOwnVolume)
+      return { maxSurge: step, maxUnavailable: 0 };
     notices.warn('stop-first', at('deploy', 'update_config', 'order'));
   }
   // A rolling update does not wait for the old pod to exit, so two databases would use one directory.

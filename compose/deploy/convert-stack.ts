@@ -1,10 +1,12 @@
 /** Reads the files that the conversion needs, converts, and reports its warnings and refusals. */
-import type { Conversion, Facts, ImageFact, Notice } from '../convert/conversion.js';
+import type { Conversion, Facts, Notice } from '../convert/conversion.js';
 import { convertProject } from '../convert/convert-project.js';
 import { neededFiles } from '../convert/needed-facts.js';
 import type { LoadedProject } from '../project.js';
 import { readFileFacts } from './file-facts.js';
 import { type Reporter, StackError } from './stack-error.js';
+
+type ImageFacts = Pick<Facts, 'images' | 'imageVolumes'>;
 
 const noticeText = ({ file, line, key, reason }: Notice): string => `${file}:${line}: ${key}: ${reason}`;
 
@@ -16,11 +18,11 @@ export async function convertStack(
   loaded: LoadedProject,
   known: Pick<Facts, 'namespace' | 'cluster'>,
   reporter: Reporter,
-): Promise<(images?: ReadonlyMap<string, ImageFact>) => Conversion> {
+): Promise<(images?: ImageFacts) => Conversion> {
   const facts = { ...known, files: await readFileFacts(neededFiles(loaded, known.cluster)) };
   const reported = new Set<string>();
-  const convert = (images?: ReadonlyMap<string, ImageFact>) => {
-    const conversion = convertProject(loaded, { ...facts, images });
+  const convert = (images?: ImageFacts) => {
+    const conversion = convertProject(loaded, { ...facts, ...images });
     for (const warning of conversion.warnings.map(noticeText)) {
       if (!reported.has(warning)) reporter.warn(warning);
       reported.add(warning);
@@ -30,5 +32,5 @@ export async function convertStack(
     throw new StackError(message, conversion.refusals.map(noticeText));
   };
   const withoutImages = convert();
-  return (images) => (images?.size ? convert(images) : withoutImages);
+  return (images) => (images ? convert(images) : withoutImages);
 }

@@ -5,27 +5,37 @@ import { buildImages, type BuildOptions, pushImages, imageNodeOf } from './build
 import { convertStack } from './convert-stack.js';
 import type { LoadedProject } from '../project.js';
 import type { Docker } from './docker-command.js';
-import { namespaceManager, type Plan, planDeployment, type ServicePlan } from './plan.js';
+import type { Doubt, Naming } from './other-projects.js';
+import type { Plan, ServicePlan } from './plan.js';
+import { isUnchanged } from './plan-step.js';
+import { preparePlan } from './prepare-plan.js';
 import { type PullPolicy, refreshImages } from './refresh-images.js';
 import { applyStep, Rollout, type RolloutContext, type RolloutResult } from './rollout.js';
 import { explainFailure } from './rollout-failure.js';
 import { ServiceObserver } from './service-observer.js';
-import { type Kind, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
+import { type Kind, namespaceManager, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { idOf, selectorOf, serviceOf } from './stack-objects.js';
-import { stampWorkloads } from './stamp-workloads.js';
 import { type Survey, surveyCluster } from './survey.js';
 import { WatchedObjects } from './watched-objects.js';
 
-export interface DeployOptions extends BuildOptions {
+export interface DeployOptions extends BuildOptions, Naming {
   /** The user chose the namespace. */
   readonly isExplicit: boolean;
   readonly node: string | undefined;
   readonly pull: PullPolicy | undefined;
   readonly forceRecreate: boolean;
+  readonly removeOrphans?: boolean;
   readonly detach: boolean;
   /** Counted from the first write, so builds are not limited. */
   readonly timeoutMs: number;
+}
+
+export interface DeployPorts {
+  readonly docker: Docker;
+  readonly reporter: Reporter;
+  /** Throws unless the deployment should go on. It may get the same doubts again. */
+  readonly resolveDoubts: (doubts: readonly Doubt[]) => Promise<void>;
 }
 
 export interface DeployedService {
@@ -46,7 +56,7 @@ export async function deployStack(
   api: StackApi,
   loaded: LoadedProject,
   options: DeployOptions,
-  ports: { docker: Docker; reporter: Reporter },
+  ports: DeployPorts,
 ): Promise<Deployed> {
   const { docker, reporter } = ports;
   const stack = loaded.project.name;
@@ -61,7 +71,7 @@ export async function deployStack(
     throw new Error('--pull always needs a node on this machine: set `pull_policy: always` and pass --force-recreate');
   const convert = await convertStack(loaded, { namespace: api.namespace, cluster }, reporter);
   const images = await buildImages(loaded, cluster, options, ports);
-  const conversion = convert(images);
+  const conversion = convert({ images });
 
   const listed = survey.tenancy === 'new' ? [] : ((await api.list('Pod', selectorOf(stack))).items as Pod[]);
   const pods = listed.filter(({ spec }) => spec.nodeName !== undefined && spec.nodeName === imageNodeOf(cluster));
@@ -70,16 +80,25 @@ export async function deployStack(
     ports,
   );
   if (options.forceRecreate) for (const { name } of conversion.services) recreated.add(name);
-  const live = new Map(survey.objects.map((object) => [idOf(object), object]));
-  const services = stampWorkloads(conversion.services, live, recreated, new Date().toISOString());
-  const plan = await planDeployment(api, loaded, { ...conversion, services }, survey);
+  const plan = await preparePlan(
+    {
+      api,
+      loaded,
+      options,
+      survey,
+      recreated,
+      pods: listed,
+      convert: (imageVolumes) => (imageVolumes ? convert({ images, imageVolumes }) : conversion),
+      pushImages: async () => (options.push ? pushImages(loaded, images, docker) : undefined),
+    },
+    ports,
+  );
   if (options.dryRun)
     return {
       plan,
       services: plan.services.map((one) => ({ name: one.name, change: changeOf(one, plan), addresses: [] })),
     };
 
-  if (options.push) await pushImages(loaded, images, docker);
   using watched = new WatchedObjects(api);
   await watchStack(watched, stack, plan, survey);
   const observer = new ServiceObserver(watched, loaded.project, docker);
@@ -145,6 +164,6 @@ function changeOf({ name, steps, workloadStep }: ServicePlan, { shared, pruned }
   const hadWorkload = prunedOwn.some(({ kind }) => WORKLOAD_KINDS.includes(kind as Kind));
   if (workloadStep.action === 'create' && !hadWorkload) return 'created';
   const own = [workloadStep, ...steps, ...shared.filter(({ object }) => serviceOf(object) === name)];
-  if (prunedOwn.length > 0 || own.some(({ action }) => action !== 'keep' && action !== 'rerun')) return 'updated';
+  if (prunedOwn.length > 0 || own.some((step) => !isUnchanged(step) && step.action !== 'rerun')) return 'updated';
   return workloadStep.action === 'rerun' ? 'restarted' : 'unchanged';
 }

@@ -15,6 +15,8 @@ export interface LocalImage {
   /** `sha256:…` */
   readonly id: string;
   readonly repoDigests: readonly string[];
+  /** Its VOLUME paths. */
+  readonly volumes?: readonly string[];
   /** The timing of its HEALTHCHECK, if it has one. */
   readonly healthcheck?: Service['healthcheck'];
 }
@@ -24,6 +26,7 @@ interface Inspected {
   readonly RepoDigests?: string[] | null;
   /** Durations are in nanoseconds. */
   readonly Config?: {
+    readonly Volumes?: object | null;
     readonly Healthcheck?: Partial<Record<'Interval' | 'Timeout' | 'StartPeriod' | 'Retries', number>>;
   };
 }
@@ -58,7 +61,7 @@ export const dockerCommand: Docker = {
       start_period: `${check.StartPeriod ?? 0}ns`,
       retries: check.Retries,
     };
-    return { id: Id, repoDigests: RepoDigests ?? [], healthcheck };
+    return { id: Id, repoDigests: RepoDigests ?? [], volumes: Object.keys(Config?.Volumes ?? {}), healthcheck };
   },
 };
 

@@ -5,14 +5,22 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
 import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
 import { hasCondition, isTerminating } from './stack-objects.js';
-import { JOB_HASH, templateOf } from './stamp-workloads.js';
+import { JOB_HASH, PROJECT_DIRECTORY, templateOf } from './stamp-workloads.js';
+import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 
 export interface Step {
   readonly object: Manifest;
-  /** `replace` deletes the live object first, and so does `rerun`, which is for an unchanged Job. */
-  readonly action: 'create' | 'update' | 'replace' | 'rerun' | 'keep';
+  /**
+   * `replace` deletes the live object first, and so does `rerun`, which is for an unchanged Job. `annotate` is an
+   * update of nothing but `RECORDS`.
+   */
+  readonly action: 'create' | 'update' | 'replace' | 'rerun' | 'annotate' | 'keep';
   readonly live: KubeObject | undefined;
 }
+
+const RECORDS = [stackAnnotations.imageVolumes, PROJECT_DIRECTORY];
+
+export const isUnchanged = ({ action }: Step): boolean => action === 'keep' || action === 'annotate';
 
 /** How the server rejects a change of a selector, of a Service's cluster IP, or of a strategy that has defaults. */
 const NEEDS_REPLACEMENT = /immutable|may not change|may not be specified when strategy/;
@@ -31,7 +39,8 @@ export async function planStep(
     await Promise.all([api.delete(live!, true), created]);
   }
   if (action !== 'keep' && ['Deployment', 'DaemonSet', 'Job'].includes(object.kind)) await tryPod(api, object, live);
-  return { object, action, live };
+  const hasNewRecords = RECORDS.some((key) => object.metadata.annotations?.[key] !== live?.metadata.annotations?.[key]);
+  return { object, action: action === 'keep' && hasNewRecords ? 'annotate' : action, live };
 }
 
 async function actionFor(
@@ -70,7 +79,9 @@ function actionForJob(object: Manifest, live: KubeObject, mustComplete: boolean)
 /** Without status and bookkeeping. Controllers add annotations at any time. */
 function contentOf(object: KubeObject): object {
   const { metadata, status: _, apiVersion: _version, ...content } = object;
-  const annotations = Object.entries(metadata.annotations ?? {}).filter(([key]) => !key.startsWith('deployment.kub'));
+  const annotations = Object.entries(metadata.annotations ?? {}).filter(
+    ([key]) => !key.startsWith('deployment.kub') && !RECORDS.includes(key),
+  );
   return { ...content, labels: metadata.labels, annotations: Object.fromEntries(annotations) };
 }
 

@@ -5,10 +5,11 @@ import { SHARED_NETWORK_PREFIX } from '../../schemas/stacks/stack-labels.js';
 import type { Conversion, ConvertedService, Manifest } from '../convert/conversion.js';
 import type { LoadedProject } from '../project.js';
 import { planStep, type Step } from './plan-step.js';
-import { CLAIM, type StackApi } from './stack-api.js';
+import { CLAIM, namespaceManager, type StackApi } from './stack-api.js';
 import { StackError } from './stack-error.js';
-import { belongsTo, idOf, isTerminating, serviceOf } from './stack-objects.js';
+import { belongsTo, idOf, isDeployedBy, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
 import type { Survey } from './survey.js';
+import { directoryOf, templateOf } from './stamp-workloads.js';
 
 export interface ServicePlan extends ConvertedService {
   /** For `objects`. */
@@ -27,6 +28,8 @@ export interface Plan {
   readonly unusedClaims: readonly KubeObject[];
   /** Deployed services of inactive profiles, which Compose leaves running too. */
   readonly inactive: readonly string[];
+  /** Deployed services that the file lacks, and that may be another project's. They are left running. */
+  readonly orphans: readonly string[];
 }
 
 /**
@@ -35,15 +38,13 @@ export interface Plan {
  */
 const STAND_IN = 'kube-public';
 
-/** Stacks that share a namespace each own their labels on it. */
-export const namespaceManager = (stack: string): string => `troupe-stack-${stack}`.slice(0, 128);
-
 /** Throws StackError with every refusal. */
 export async function planDeployment(
   api: StackApi,
   loaded: LoadedProject,
   conversion: Conversion,
   survey: Survey,
+  removeOrphans = false,
 ): Promise<Plan> {
   const stack = loaded.project.name;
   const live = new Map(survey.objects.map((object) => [idOf(object), object]));
@@ -68,8 +69,12 @@ export async function planDeployment(
     return planStep(target, object, existing, mustComplete).catch(onRejection(object));
   };
 
-  const leftovers = findLeftovers(loaded, conversion, survey);
-  const namespace = namespaceChange(conversion.namespace, survey, leftovers.inactive.length > 0);
+  const leftovers = findLeftovers(loaded, conversion, survey, removeOrphans);
+  const namespace = namespaceChange(
+    conversion.namespace,
+    survey,
+    leftovers.inactive.length + leftovers.orphans.length > 0,
+  );
   const [shared, services] = await Promise.all([
     Promise.all(conversion.shared.map((object) => plan(object))),
     Promise.all(
@@ -95,21 +100,40 @@ function explain({ status, message }: ServerError): string {
 }
 
 function findLeftovers(
-  { project, disabledServices }: LoadedProject,
+  { project, directory, disabledServices }: LoadedProject,
   { shared, services }: Conversion,
   survey: Survey,
-): Pick<Plan, 'pruned' | 'unusedClaims' | 'inactive'> {
-  const wanted = new Set([...shared, ...services.flatMap(({ objects, workload }) => [...objects, workload])].map(idOf));
-  const unwanted = survey.objects.filter((object) => belongsTo(project.name, object) && !wanted.has(idOf(object)));
+  removeOrphans: boolean,
+): Pick<Plan, 'pruned' | 'unusedClaims' | 'inactive' | 'orphans'> {
+  const objects = [...shared, ...services.flatMap((service) => [...service.objects, service.workload])];
+  const wanted = new Set([...objects.map(idOf), ...services.flatMap(({ workload }) => mountedIds(workload))]);
+  const deployed = survey.objects.filter((object) => isDeployedBy(project.name, object));
+  const unwanted = deployed.filter((object) => !wanted.has(idOf(object)));
   const inactive = disabledServices.filter((name) => unwanted.some((object) => serviceOf(object) === name));
-  // An inactive service may use any shared object.
+  const names = new Set([...Object.keys(project.services), ...disabledServices]);
+  const workloads = deployed.filter(isWorkload);
+  // Older releases recorded no directory. A service in common then suggests the same project.
+  const assumed = workloads.some((one) => !directoryOf(one) && names.has(serviceOf(one)!)) ? directory : undefined;
+  const orphans = workloads
+    .filter((one) => !removeOrphans && !names.has(serviceOf(one)!) && (directoryOf(one) ?? assumed) !== directory)
+    .map((one) => serviceOf(one)!);
+  const left = [...inactive, ...orphans];
+  // A service that is left running may use any shared object.
   const unused = unwanted.filter((object) => {
     const service = serviceOf(object);
-    return service === undefined ? inactive.length === 0 : !inactive.includes(service);
+    return service === undefined ? left.length === 0 : !left.includes(service);
   });
   const unusedClaims = unused.filter(({ kind }) => kind === CLAIM);
-  return { pruned: unused.filter(({ kind }) => kind !== CLAIM), unusedClaims, inactive };
+  return { pruned: unused.filter(({ kind }) => kind !== CLAIM), unusedClaims, inactive, orphans };
 }
+
+/** Includes what the stack once created, and the file now declares as external. */
+const mountedIds = (workload: Manifest): string[] =>
+  (templateOf(workload).spec?.volumes ?? []).flatMap(({ secret, configMap, persistentVolumeClaim: claim }) => {
+    if (secret) return `Secret/${secret.secretName}`;
+    if (configMap) return `ConfigMap/${configMap.name}`;
+    return claim ? `${CLAIM}/${claim.claimName}` : [];
+  });
 
 /** Another's namespace gets only the labels of shared networks. */
 function namespaceChange(

@@ -1,7 +1,6 @@
 /** `stack rm`: stops the services in reverse dependency order, and deletes the stack's objects. Idempotent. */
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
-import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import {
   CLAIM,
   ignoring,
@@ -11,11 +10,17 @@ import {
   type StackApi,
   WORKLOAD_KINDS,
 } from './stack-api.js';
-import type { Reporter } from './stack-error.js';
-import { belongsTo, idOf, selectorOf, serviceOf } from './stack-objects.js';
-import { DEPENDS_ON } from './stamp-workloads.js';
-import { untilDeleted } from './survey.js';
+import { type Reporter, StackError } from './stack-error.js';
+import { belongsTo, idOf, isDeployedBy, isWorkload, selectorOf, serviceOf } from './stack-objects.js';
+import { DEPENDS_ON, templateOf } from './stamp-workloads.js';
+import { readNodes, untilDeleted } from './survey.js';
 import { WatchedObjects } from './watched-objects.js';
+import type { Manifest } from '../convert/conversion.js';
+import { imageNodeOf } from './build-images.js';
+import type { Docker } from './docker-command.js';
+import { ImageVolumes } from './image-volumes.js';
+import { INSPECTION } from './inspect-on-node.js';
+import { claimData, discardData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
 
 export interface RemoveOptions {
   readonly volumes: boolean;
@@ -23,13 +28,22 @@ export interface RemoveOptions {
   readonly timeoutMs: number;
 }
 
+export interface RemovePorts {
+  readonly docker: Docker;
+  readonly reporter: Reporter;
+  /** Gets a description of each volume before any is deleted, also in a dry run. */
+  readonly announce: (volumes: readonly string[]) => void;
+}
+
 export interface Removal {
   readonly deleted: readonly KubeObject[];
-  readonly keptClaims: readonly KubeObject[];
+  readonly keptClaims: readonly (KubeObject | Manifest)[];
   /** What else keeps the stack's own namespace from being deleted, such as `Ingress/web`. */
   readonly foreign: readonly string[];
 }
 
+/** What controllers create for a stack's objects. */
+const DERIVED_KINDS = ['Pod', 'ReplicaSet', 'ControllerRevision', 'EndpointSlice'];
 /** What the cluster puts into every namespace. */
 const AUTOMATIC = /^(Event\/.*|ServiceAccount\/default|ConfigMap\/kube-root-ca\.crt)$/;
 
@@ -38,25 +52,81 @@ export async function removeStack(
   api: StackApi,
   stack: string,
   { volumes, dryRun, timeoutMs }: RemoveOptions,
-  reporter: Reporter,
+  { docker, reporter, announce }: RemovePorts,
 ): Promise<Removal | undefined> {
   const deadlineMs = performance.now() + timeoutMs;
-  const [namespace, labeled] = await Promise.all([
-    api.find('Namespace', api.namespace!).catch(ignoring(403)),
-    api.listAll(STACK_KINDS, selectorOf(stack)),
-  ]);
-  const objects = labeled.filter((object) => belongsTo(stack, object));
-  const ownNamespace = namespace && belongsTo(stack, namespace) ? namespace : undefined;
-  if (!ownNamespace && objects.length === 0) return undefined;
-  const keptClaims = volumes ? [] : objects.filter(({ kind }) => kind === CLAIM);
-  const deleted = objects.filter((object) => !keptClaims.includes(object));
+  const found = await findOwn(api, stack);
+  if (found.length === 0) return undefined;
+  const ownNamespace = found.find(({ kind }) => kind === 'Namespace');
+  const deleted = found.filter(({ kind }) => kind !== 'Namespace' && (volumes || kind !== CLAIM));
   await Promise.all(deleted.map((object) => api.delete(object, true)));
-  if (!dryRun) await deleteInOrder(api, stack, deleted, deadlineMs, reporter);
+
+  const workloads = found.filter(isWorkload);
+  const images = new ImageVolumes();
+  images.readRecords(workloads);
+  const pods = ((await api.list('Pod', selectorOf(stack)).catch(ignoring(403)))?.items ?? []) as Pod[];
+  const findUnknown = () => workloads.filter((workload) => !images.of(workload) && mayHaveRun(workload, pods));
+  if (findUnknown().length > 0 && imageNodeOf(await readNodes(api, undefined)))
+    await images.inspectLocally(findUnknown(), docker);
+  if (!dryRun) await images.inspectOnNodes(api, findUnknown(), deadlineMs, reporter);
+  const unknown = findUnknown().map((workload) => `any VOLUME of the image of service ${serviceOf(workload)}`);
+  const unclaimed = await findUnclaimedData(api, workloads, pods, images);
+  const claims = found.filter(({ kind }) => kind === CLAIM);
+  const added = unclaimed.flatMap((data) => data.claims).filter((claim) => !claims.map(idOf).includes(idOf(claim)));
+  const losses = unclaimed.flatMap(({ obstacle }) => obstacle ?? []);
+  if (volumes)
+    announce([...claims.map((claim) => describeClaim(claim, workloads)), ...unclaimed.map(describeData), ...unknown]);
+  else if (losses.length > 0)
+    throw new StackError(`cannot remove stack ${stack} and keep its data; nothing was changed`, losses);
+
+  if (!dryRun) {
+    // Also before a deletion, because the data of a claim can be brought back.
+    await claimData(api, unclaimed, deadlineMs);
+    if (volumes) {
+      await discardData(api, unclaimed);
+      for (const { metadata } of added) deleted.push(await api.request('GET', api.pathOf(CLAIM, metadata.name)));
+    }
+    await deleteInOrder(api, stack, deleted, deadlineMs, reporter);
+  }
+  const keptClaims = volumes ? [] : [...claims, ...added];
   if (!ownNamespace || keptClaims.length > 0) return { deleted, keptClaims, foreign: [] };
-  const foreign = await findForeign(api, stack, volumes);
+  // Nodes give data without a claim only to pods of the same Namespace object.
+  const foreign = [
+    ...(await findForeign(api, deleted)),
+    ...(volumes ? [] : [...unclaimed.map(describeData), ...unknown]),
+  ];
   if (foreign.length > 0) return { deleted, keptClaims, foreign };
   await (dryRun ? api.delete(ownNamespace, true) : untilDeleted(api, ownNamespace, deadlineMs));
   return { deleted: [...deleted, ownNamespace], keptClaims, foreign };
+}
+
+/** Includes the Namespace. Only the labels identify a stack whose converted manifests another tool has applied. */
+async function findOwn(api: StackApi, stack: string): Promise<KubeObject[]> {
+  const [namespace, objects] = await Promise.all([
+    api.find('Namespace', api.namespace!).catch(ignoring(403)),
+    api.listAll(STACK_KINDS, selectorOf(stack)),
+  ]);
+  const labeled = [...objects, ...(namespace ? [namespace] : [])].filter((object) => belongsTo(stack, object));
+  const deployed = labeled.filter((object) => isDeployedBy(stack, object));
+  const isConverted = deployed.length === 0 && labeled.includes(namespace!);
+  return labeled.filter((object) => isConverted || object === namespace || deployed.includes(object));
+}
+
+function mayHaveRun(workload: KubeObject, pods: readonly Pod[]): boolean {
+  const own = pods.filter((pod) => serviceOf(pod) === serviceOf(workload));
+  return own.length === 0 || own.some(({ status }) => status?.phase !== 'Pending');
+}
+
+const describeData = ({ service, paths }: UnclaimedData): string => `${paths.join(', ')} of service ${service}`;
+
+function describeClaim({ metadata: { name } }: KubeObject, workloads: readonly KubeObject[]): string {
+  const uses = workloads.flatMap((workload) => {
+    const { containers, volumes } = templateOf(workload).spec!;
+    const volume = volumes?.find(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === name);
+    const mounts = containers[0]!.volumeMounts?.filter((mount) => mount.name === volume?.name) ?? [];
+    return mounts.map(({ mountPath }) => `${mountPath} of service ${serviceOf(workload)}`);
+  });
+  return uses.length > 0 ? `${name} (${uses.join(', ')})` : name;
 }
 
 async function deleteInOrder(
@@ -93,7 +163,7 @@ async function deleteInOrder(
 }
 
 /** Lists what deleting the namespace would destroy besides the stack. A type that cannot be listed counts too. */
-async function findForeign(api: StackApi, stack: string, volumes: boolean): Promise<string[]> {
+async function findForeign(api: StackApi, deleted: readonly KubeObject[]): Promise<string[]> {
   const { all } = await ResourceTypes.of(api.client);
   const deletable = all.filter(
     ({ namespaced, verbs }) => namespaced && verbs.includes('list') && verbs.includes('delete'),
@@ -101,12 +171,13 @@ async function findForeign(api: StackApi, stack: string, volumes: boolean): Prom
   const types = new Map(
     deletable.filter(({ kind }) => kind !== 'Event').map((type) => [`${type.plural}.${type.group}`, type]),
   );
+  const own = new Set(deleted.map(idOf));
+  const isDerived = ({ kind, metadata }: KubeObject) =>
+    kind === 'Endpoints'
+      ? own.has(`Service/${metadata.name}`)
+      : DERIVED_KINDS.includes(kind) && Boolean(metadata.ownerReferences?.length ?? metadata.labels?.[INSPECTION]);
   const isForeign = (object: KubeObject) =>
-    object.kind === CLAIM
-      ? !(volumes && belongsTo(stack, object))
-      : object.metadata.labels?.[stackLabels.stack] !== toLabelValue(stack) &&
-        !object.metadata.ownerReferences?.length &&
-        !AUTOMATIC.test(idOf(object));
+    !own.has(idOf(object)) && !isDerived(object) && !AUTOMATIC.test(idOf(object));
   const found = [...types.values()].map(async (type) => {
     const list = await api.request<ObjectList>('GET', pathOf(type, api.namespace)).catch(ignoring(403, 404, 503));
     if (!list) return [`${type.plural}, which cannot be listed`];

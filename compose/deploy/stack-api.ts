@@ -23,6 +23,10 @@ const COLLECTIONS = {
 
 export type Kind = keyof typeof COLLECTIONS;
 
+export const FIELD_MANAGER = 'troupe-stack';
+/** Stacks that share a namespace each own their labels on it. */
+export const namespaceManager = (stack: string): string => `${FIELD_MANAGER}-${stack}`.slice(0, 128);
+
 export const CLAIM = 'PersistentVolumeClaim';
 export const WORKLOAD_KINDS: readonly Kind[] = ['Deployment', 'DaemonSet', 'Job'];
 /** Every namespaced kind that the conversion produces. */
@@ -90,7 +94,7 @@ export class StackApi {
   }
 
   /** Server-side apply into this namespace. The Compose file wins over changes by others. */
-  apply(object: Manifest, isDryRun = false, fieldManager = 'troupe-stack'): Promise<KubeObject> {
+  apply(object: Manifest, isDryRun = false, fieldManager = FIELD_MANAGER): Promise<KubeObject> {
     const { kind, metadata } = object;
     return this.request('PATCH', this.pathOf(kind, metadata.name), {
       query: { fieldManager, fieldValidation: 'Strict', force: 'true', dryRun: isDryRun ? 'All' : undefined },

@@ -3,6 +3,7 @@ import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { controllerOf, type KubeObject, type Pod } from '../../schemas/meta/object.js';
 import { stackAnnotations, stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import type { Manifest } from '../convert/conversion.js';
+import { FIELD_MANAGER, type Kind, namespaceManager, WORKLOAD_KINDS } from './stack-api.js';
 
 type Described = Manifest | KubeObject;
 
@@ -11,6 +12,15 @@ export const selectorOf = (stack: string) => ({ labelSelector: `${stackLabels.st
 /** Controllers copy the label to the objects that they create, which are theirs to delete. */
 export const belongsTo = (stack: string, object: KubeObject): boolean =>
   object.metadata.labels?.[stackLabels.stack] === toLabelValue(stack) && !object.metadata.ownerReferences?.length;
+
+/** Whether `deploy` has written the object. The label does not show that, because `kubectl expose` and users copy it. */
+export function isDeployedBy(stack: string, object: KubeObject): boolean {
+  const wanted = object.kind === 'Namespace' ? namespaceManager(stack) : FIELD_MANAGER;
+  const entries = (object.metadata.managedFields ?? []) as readonly { manager?: string }[];
+  return belongsTo(stack, object) && entries.some(({ manager }) => manager === wanted);
+}
+
+export const isWorkload = ({ kind }: Described): boolean => WORKLOAD_KINDS.includes(kind as Kind);
 
 /** Returns the name of the Compose service as the file spells it, or undefined for an object that services share. */
 export const serviceOf = ({ metadata }: Described): string | undefined =>

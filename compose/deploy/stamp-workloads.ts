@@ -15,6 +15,16 @@ const DEPENDENCIES_HASH = 'stack.troupe.dev/dependencies-hash';
 export const JOB_HASH = 'stack.troupe.dev/job-hash';
 /** On a workload: the services that it depends on, separated by commas. `rm` stops these later. */
 export const DEPENDS_ON = 'stack.troupe.dev/depends-on';
+/** On a workload: the project directory that it was deployed from. */
+export const PROJECT_DIRECTORY = 'stack.troupe.dev/project-directory';
+
+export const directoryOf = ({ metadata }: KubeObject): string | undefined => metadata.annotations?.[PROJECT_DIRECTORY];
+
+/** Adds annotations that restart nothing. Call it after `stampWorkloads`, which hashes Jobs. */
+export const withRecords = (service: ConvertedService, records: Record<string, string>): ConvertedService => ({
+  ...service,
+  workload: Object.entries(records).reduce((object, entry) => withAnnotation(object, ...entry), service.workload),
+});
 
 export const templateOf = (workload: Manifest | KubeObject): PodTemplateSpec =>
   (workload['spec'] as { template: PodTemplateSpec }).template;

@@ -85,7 +85,7 @@ function existingIn(objects: readonly KubeObject[]): ExistingObjects {
 }
 
 /** A user who may not list nodes gets a `nodeCount` of 0. */
-async function readNodes(api: StackApi, chosenNode: string | undefined): Promise<ClusterFacts> {
+export async function readNodes(api: StackApi, chosenNode: string | undefined): Promise<ClusterFacts> {
   const page: ObjectList | undefined = await api.list('Node', { limit: String(NODES_MAX) }).catch(ignoring(403));
   if (!page) return { nodeCount: 0, chosenNode };
   const machine = thisMachine();

@@ -45,6 +45,7 @@ import { StatusReporter } from './status-reporter.js';
 import { UpLink } from './up-link.js';
 import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
+import { recordVolumeOwner } from '../pod/inherited-volumes.js';
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;
@@ -124,7 +125,12 @@ export class NodeAgent {
     const saver = (this.#saver = new StateSaver(deps, desired));
     const recordsNodeEvents = this.#options.nodeEvents !== false;
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
-    const namespaceUids = new NamespaceUids((worker) => logs.podChanged(worker));
+    const namespaceUids = new NamespaceUids((worker) => {
+      logs.podChanged(worker);
+      recordVolumeOwner(services, worker.pod).catch((error: Error) =>
+        logger.warn({ pod: worker.key, error: error.message }, "failed to record the owner of a pod's volumes"),
+      );
+    });
     const logs: NodeLogs = (this.logs = new NodeLogs({ ...deps, namespaceUids, pods: () => pods.all() }));
     this.#shipping = new LogShipping({ ...deps, link, logs });
     const reporter = (this.#reporter = new StatusReporter({
@@ -136,7 +142,7 @@ export class NodeAgent {
       onLost: () => registration.lost(),
     }));
     this.claims = new NodeClaims({ ...deps, link });
-    const services = this.#servicesOf(config);
+    const services: PodServices = this.#servicesOf(config, namespaceUids);
     const lease = (this.#lease = new PodLease({
       ...deps,
       link,
@@ -309,7 +315,7 @@ export class NodeAgent {
     await Promise.all([this.#saver.stop(), this.#shipping.stop(), this.#history?.stop(), this.logs.stop()]);
   }
 
-  #servicesOf(config: ConfigCache): PodServices {
+  #servicesOf(config: ConfigCache, namespaceUids: NamespaceUids): PodServices {
     const { clusterDomain = 'cluster.local', clusterDns, apiService } = this.#options;
     return {
       ...this.#deps,
@@ -320,6 +326,12 @@ export class NodeAgent {
       clusterDns,
       apiService,
       machine: this.#machine,
+      workers: () => this.#pods.all(),
+      hasOrphans: () => this.#pods.hasOrphans,
+      namespaceUidOf: (uid) => {
+        const worker = this.#pods.get(uid);
+        return worker && namespaceUids.of(worker);
+      },
       allowsCachedImages: () => this.site.settings?.allowCachedImages === true,
       isInSite: () => this.#machine.isInSite,
       readPullSecret: (namespace, name) => config.pullSecret(namespace, name),

@@ -57,6 +57,10 @@ export class NodePods {
     return this.#workers.size;
   }
 
+  get hasOrphans(): boolean {
+    return this.#orphans.size > 0;
+  }
+
   all(): Iterable<PodWorker> {
     return this.#workers.values();
   }

@@ -8,6 +8,7 @@ import type { PodVolumes } from '../volumes/pod-volumes.js';
 import type { DesiredState } from './desired-state.js';
 import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import type { NodeStreams } from './node-streams.js';
+import { createClaimDirectory } from '../pod/inherited-volumes.js';
 
 interface RequestHandlers {
   readonly desired: DesiredState;
@@ -27,7 +28,7 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };
     case 'makeFolder':
-      return volumes.createDirectory(message as VolumeDirectory).catch(throwUnavailable);
+      return createClaimDirectory(volumes, message as VolumeDirectory, desired.pods).catch(throwUnavailable);
     case 'removeFolder':
       return volumes.removeDirectory(message as VolumeDirectory).catch(throwUnavailable);
     case 'preparedClaims':

@@ -15,6 +15,7 @@ import { release } from '../../schemas/release.js';
 import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { agentLimits } from '../agent-limits.js';
 import { type Pressure, pressureConditions, type ConditionTuple } from './pressure.js';
+import { KEEPS_VOLUMES_FEATURE } from '../../schemas/stacks/undeclared-volumes.js';
 
 export interface NodeOptions {
   readonly labels?: Readonly<Record<string, string>>;
@@ -141,7 +142,7 @@ export function nodeStatus(
       nowMs,
     ) as NonNullable<Node['status']>['conditions'],
     addresses: (options.addresses ?? []) as NonNullable<Node['status']>['addresses'],
-    declaredFeatures: isInSite ? [...DECLARED_FEATURES, PRE_PULL_FEATURE].sort() : DECLARED_FEATURES,
+    declaredFeatures: [...DECLARED_FEATURES, KEEPS_VOLUMES_FEATURE, ...(isInSite ? [PRE_PULL_FEATURE] : [])].sort(),
     daemonEndpoints: { kubeletEndpoint: { Port: options.agentPort ?? 0 } },
     nodeInfo: {
       machineID: options.machineId ?? '',

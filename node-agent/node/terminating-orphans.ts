@@ -5,9 +5,10 @@
 import type { Pod } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { ExistingPod } from './adoption.js';
-import { writableStorageOf, type PodFootprint, overlaps, parseFootprint } from '../pod/pod-footprint.js';
+import { type PodFootprint, parseFootprint } from '../pod/pod-footprint.js';
 import type { ResourceLedger } from './resource-ledger.js';
 import { runtimeLabels } from '../pod/runtime-labels.js';
+import { overlaps, writableStorageOf } from '../../schemas/kinds/pod/writable-storage.js';
 
 interface Orphan {
   /** `namespace/name` */

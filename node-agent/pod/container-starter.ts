@@ -26,6 +26,10 @@ import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 import { findUnappliedSettings } from './unapplied-settings.js';
 import { mountUndeclaredVolumes } from './undeclared-volumes.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
+import { volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
+import { waitForEarlierWriters } from './earlier-writers.js';
+import { inheritVolumes } from './inherited-volumes.js';
 
 export interface StartRequest {
   readonly pod: Pod;
@@ -52,10 +56,14 @@ export async function createContainer(services: PodServices, order: StartRequest
   const { pod, container, kind, attempt, sandbox } = order;
   const image = await ensureImage(services, pod, container, order.backOff, order.previous);
   await prepareImageVolumes(services, order);
-  if (!order.wanted()) return undefined;
+  const isNewInStack = !order.previous && kind !== 'ephemeral' && stackOf(pod) !== undefined;
   try {
+    if (isNewInStack) await waitForEarlierWriters(services, order, image);
+    if (!order.wanted()) return undefined;
     const environment = await environmentFor(services, order);
     const mounts = await buildMounts(services, order, environment);
+    if (isNewInStack && !(await inheritVolumes(services, order, volumePathsOf(image.volumes), mounts)))
+      return undefined;
     const options = optionsOf(pod, container);
     if (options.keepUndeclaredVolumes) mounts.push(...(await mountUndeclaredVolumes(services, order, image, mounts)));
     const granted = await allocateDevices(services, order);

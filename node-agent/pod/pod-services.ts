@@ -89,6 +89,12 @@ export interface PodServices {
   readonly random: Random;
   readonly logger: Logger;
   readonly machine: MachineFacts;
+  /** The workers of all pods on this node, in the order of their admission. */
+  workers(): Iterable<PodWorker>;
+  /** Whether pods that no worker manages are still being removed. */
+  hasOrphans(): boolean;
+  /** See `NamespaceUids`. */
+  namespaceUidOf(podUid: string): string | undefined;
   /** Applies the pod-level cgroup settings of this pod, and of all that have changed. Never rejects. */
   applyPodCgroups(podUid: string): Promise<void>;
   /** Records an Event. Never throws or blocks. */

@@ -12,6 +12,7 @@ import { graceSecondsOf } from './pod-facts.js';
 import { nextToStop } from './pod-plan.js';
 import type { PodSandbox } from './pod-sandbox.js';
 import type { PodServices } from './pod-services.js';
+import { recordVolumeOwner } from './inherited-volumes.js';
 
 export interface TerminatingPod {
   readonly uid: string;
@@ -102,6 +103,7 @@ export class PodTermination {
       await this.#removeContainers();
       await this.sandbox.remove();
       if (this.services.claims.isInUse) await this.#releaseClaims(); // A rejected pod may have had them before a reboot.
+      if (this.services.volumes.unclaimed) await recordVolumeOwner(this.services, this.host.pod);
       await this.services.volumes.remove(this.host.uid);
       this.host.onRemoved();
     });

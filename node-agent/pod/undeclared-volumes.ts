@@ -1,11 +1,13 @@
 /** Keeps the paths that an image declares with VOLUME for the life of the pod, instead of that of one container. */
-import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { UNDECLARED_VOLUME } from '../../schemas/stacks/container-options.js';
 import type { ImageInfo, Mount } from '../containers/container-runtime.js';
 import type { StartRequest } from './container-starter.js';
 import { ContainerConfigError } from './environment.js';
 import type { PodServices } from './pod-services.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
+import { lostVolumesMessage, volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
+import { directoryNameOf } from './inherited-volumes.js';
 
 /** Each path costs a copy and a mount. */
 const PATHS_MAX = 64;
@@ -18,14 +20,12 @@ export async function mountUndeclaredVolumes(
   mounts: readonly Mount[],
 ): Promise<Mount[]> {
   const { volumes, runtime } = services;
-  const taken = new Set(['/', ...mounts.map(({ containerPath }) => posix.resolve('/', containerPath))]);
-  const declared = new Set(image.volumes?.map((path) => posix.resolve('/', path)));
-  const paths = [...declared].filter((path) => !taken.has(path));
+  const taken = new Set(mounts.map(({ containerPath }) => posix.resolve('/', containerPath)));
+  const paths = volumePathsOf(image.volumes).filter((path) => !taken.has(path));
   if (paths.length > PATHS_MAX) throw new ContainerConfigError(`the image declares more than ${PATHS_MAX} volumes`);
   const added: Mount[] = [];
   for (const containerPath of paths) {
-    const name = `${container.name}-${createHash('sha256').update(containerPath).digest('hex').slice(0, 16)}`;
-    const hostPath = await volumes.createPodDirectory(pod.metadata.uid, name);
+    const hostPath = await volumes.createPodDirectory(pod.metadata.uid, directoryNameOf(container, containerPath));
     await volumes.fill(pod, containerPath, hostPath, (into) =>
       runtime.readImageDirectory(image.id, containerPath, `${pod.metadata.uid}_${container.name}`, into),
     );
@@ -36,7 +36,10 @@ export async function mountUndeclaredVolumes(
       ...(services.machine.hasSeLinux && { relabel: 'private' }),
     });
   }
-  const message = `the image's VOLUME ${paths.join(', ')} is lost when the pod is replaced; mount a volume there to keep it`;
+  const message =
+    stackOf(pod) === undefined
+      ? lostVolumesMessage(paths)
+      : `the image's VOLUME ${paths.join(', ')} has no claim, so only a replacement on the same node gets its data`;
   if (paths.length > 0 && !previous) services.event(pod, 'Warning', UNDECLARED_VOLUME, message, container.name);
   return added;
 }

@@ -9,6 +9,7 @@ import { applyFsGroup, type FsGroup } from '../volumes/fs-group.js';
 import { type HostPath, prepareHostPath } from '../volumes/host-path.js';
 import { isMounted, mountHugePages, mountTmpfs, unmountBelow } from '../volumes/mounts.js';
 import { mountNfs } from '../volumes/nfs.js';
+import type { MoveTask } from '../volumes/move-directory.js';
 
 export type RootTask =
   /** Applies an fsGroup recursively. */
@@ -30,6 +31,7 @@ export type RootTask =
   | { readonly kind: 'sub-path'; readonly volume: string; readonly subPath: string; readonly target: string }
   /** Copies an image's files into an empty volume. */
   | ({ readonly kind: 'fill' } & FillTask)
+  | ({ readonly kind: 'move' } & MoveTask)
   | { readonly kind: 'unmount'; readonly path: string }
   /** Unmounts everything in a directory, then deletes it. */
   | { readonly kind: 'remove'; readonly path: string }
@@ -62,6 +64,8 @@ export async function performRootTask(task: RootTask): Promise<void> {
       return bindSubPath(task);
     case 'fill':
       return (await import('../volumes/fill-volume.js')).fillVolume(task);
+    case 'move':
+      return (await import('../volumes/move-directory.js')).moveDirectory(task);
     case 'unmount':
       return unmountBelow(task.path);
     case 'remove':

@@ -20,6 +20,7 @@ import { type PodVolumes, type ReadArchive, VolumeError, type VolumeImage, type 
 import type { PublishedVolumes } from './published-volumes.js';
 import { ScratchVolumes } from './scratch-volumes.js';
 import { StoredVolumes } from './stored-volumes.js';
+import { UnclaimedVolumes, unclaimedVolumes } from './unclaimed-volumes.js';
 import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
@@ -48,6 +49,7 @@ export interface DiskVolumesOptions {
 const messageOf = (error: unknown) => (error as Error).message;
 
 export class DiskVolumes implements PodVolumes {
+  readonly unclaimed: UnclaimedVolumes;
   private readonly root: string;
   private readonly asRoot: RootWork;
   private readonly pods: PodDirectories;
@@ -65,6 +67,7 @@ export class DiskVolumes implements PodVolumes {
     const { asRoot, root } = this;
     const { allocatable, clock } = options;
     this.pods = new PodDirectories(root);
+    this.unclaimed = new UnclaimedVolumes(join(dirname(root), unclaimedVolumes), this.pods, asRoot);
     this.scratch = new ScratchVolumes(this.pods, allocatable, asRoot);
     this.written = new WrittenVolumes({
       directories: this.pods,
@@ -177,6 +180,7 @@ export class DiskVolumes implements PodVolumes {
     const path = this.pods.of(podUid);
     this.written.forget(podUid);
     await this.release(podUid);
+    await this.unclaimed.retain(podUid);
     await this.images
       .releasePod(join(path, 'volumes'), () => this.asRoot({ kind: 'remove', path }))
       .catch((error: unknown) => {

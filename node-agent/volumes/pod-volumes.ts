@@ -7,6 +7,7 @@ import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { CertificateState, ProjectionSource } from '../../schemas/messages/pod-certificates.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
+import type { UnclaimedVolumes } from './unclaimed-volumes.js';
 
 /** The API access that a pod's volumes need, provided by the agent. */
 export interface VolumeSources {
@@ -50,6 +51,8 @@ export class VolumeError extends Error {
 }
 
 export interface PodVolumes {
+  /** Absent on simulated nodes, whose containers write nothing. */
+  readonly unclaimed?: UnclaimedVolumes;
   /** Sets up all volumes of the pod. Returns volume name → host path. */
   prepare(pod: Pod, sources: VolumeSources): Promise<ReadonlyMap<string, string>>;
   /**
@@ -69,7 +72,7 @@ export interface PodVolumes {
    */
   writeFile(podUid: string, name: string, content: string, mode: number): Promise<string>;
   readFile(podUid: string, name: string, bytesMax: number): Promise<string>;
-  /** Creates a directory that is deleted with the pod, and returns its host path. */
+  /** Creates a directory that is deleted with the pod unless `unclaimed` retains it, and returns its host path. */
   createPodDirectory(podUid: string, name: string): Promise<string>;
   /**
    * Populates an image volume. `image` is called only if the volume is not populated yet. Throws VolumeError or the

@@ -21,7 +21,7 @@ export interface ContainerOptions {
   readonly startIntervalSeconds?: number;
   /** Makes the pod's DNS server answer at 127.0.0.11 too, as in Docker's networks. Not allowed with `hostNetwork`. */
   readonly dockerDns?: boolean;
-  /** Keeps the image's VOLUME paths at which nothing is mounted until the pod is deleted, and warns about them. */
+  /** Keeps the image's VOLUME paths at which nothing is mounted for the pod, or for its stack's service. */
   readonly keepUndeclaredVolumes?: boolean;
   /** Names of claim or emptyDir volumes that are filled, while empty, with the image's files at the mount path. */
   readonly fillVolumes?: readonly string[];

@@ -11,7 +11,14 @@ export const stackLabels = {
 export const stackAnnotations = {
   /** The Compose service's name as the file spells it, wherever `stackLabels.service` is set. */
   service: 'stack.troupe.dev/service',
+  /** On a workload: its image and that image's VOLUME paths, one on each line. */
+  imageVolumes: 'stack.troupe.dev/image-volumes',
+  /** On a pod, with its UID as the value: the node deletes its VOLUME paths that have no claim with the pod. */
+  discardVolumes: 'stack.troupe.dev/discard-volumes',
 } as const;
+
+export const stackOf = (object: { metadata?: { labels?: Readonly<Record<string, string>> } }): string | undefined =>
+  object.metadata?.labels?.[stackLabels.stack];
 
 /** The value of the labels that `networkLabel` and `sharedNetworkLabel` name. */
 export const MEMBER = 'true';

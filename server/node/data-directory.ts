@@ -25,13 +25,23 @@ import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { containerdDirectory, criDirectory } from './runtimes/runtime-directories.js';
 import { sinkCursorsFile } from './sink-cursors-file.js';
+import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-volumes.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
  */
 const markerFiles = ['run.json', 'admin.kubeconfig', 'cluster-id'];
 export const dashboardLoginsDirectory = 'dashboard-logins';
-const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsDirectory, ...dnsFiles];
+const ofAgent = [
+  'pods',
+  claimedVolumes,
+  unclaimedVolumes,
+  imageVolumes,
+  'agent.json',
+  pulledImagesFile,
+  logsDirectory,
+  ...dnsFiles,
+];
 const clusterFiles = [
   ...markerFiles,
   ...machineFiles,

@@ -9,13 +9,14 @@ export class StackCli {
   constructor(
     private readonly kubeconfig: string,
     private readonly directory = tmpdir(),
+    private readonly environment: Readonly<Record<string, string>> = {},
   ) {}
 
   /** `line` is split at spaces. `file` goes to standard input, as JSON unless it is a string. */
   start(line: string, file: object | string = ''): RunningCommand {
     const child = spawn(process.execPath, [troupeEntryPoint, 'stack', ...line.split(' ')], {
       cwd: this.directory,
-      env: { ...process.env, KUBECONFIG: this.kubeconfig, npm_lifecycle_event: undefined },
+      env: { ...process.env, ...this.environment, KUBECONFIG: this.kubeconfig, npm_lifecycle_event: undefined },
       timeout: deadlineFor(60_000),
     });
     return new RunningCommand(child, typeof file === 'string' ? file : JSON.stringify(file));

@@ -202,3 +202,36 @@ on('convert needs no cluster, and prints manifests that kubectl applies', async 
   );
   t.regex(stdout, /^kind: Job$/m);
 });
+
+on("deploy and rm spare objects that only have the stack's labels", async (t, { troupe }) => {
+  const stack = new StackCli(troupe.kubeconfig);
+  const k = troupe.kubectl.in('exposed');
+  const file = { services: { web: app() } };
+  await stack.deploy('exposed', file);
+  await k.ok('expose deployment web --name site --port 80');
+  t.deepEqual(changesIn(await stack.deploy('exposed', file)), { web: 'unchanged' });
+  for (let i = 0; i < 2; i++) t.regex((await stack.ok('rm -v exposed')).stdout, /^Kept namespace .*Service\/site/m);
+  t.deepEqual(idsOf(await listOf(k, KINDS)), ['Service/site']);
+});
+
+on(
+  'a project from another directory deletes no service and joins no writer, until --remove-orphans',
+  async (t, { troupe }) => {
+    const [first, second] = [new StackCli(troupe.kubeconfig), new StackCli(troupe.kubeconfig, troupe.dataDirectory)];
+    const writer = (name: string) => ({
+      services: { [name]: { ...app(), volumes: ['data:/data'] } },
+      volumes: { data: {} },
+    });
+    await first.deploy('docker', writer('blog'));
+    t.regex(await second.deploy('docker', { services: { wiki: app() } }), /from another project .*: blog$/m);
+    t.deepEqual(idsOf(await listOf(troupe.kubectl.in('docker'), 'deployments')), [
+      'Deployment/blog',
+      'Deployment/wiki',
+    ]);
+    t.regex(await second.fails('deploy -c - docker', writer('wiki')), /at the same time as service blog/);
+    t.deepEqual(changesIn(await second.deploy('--remove-orphans docker', writer('wiki'))), {
+      wiki: 'updated',
+      blog: 'removed',
+    });
+  },
+);

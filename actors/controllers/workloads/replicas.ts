@@ -3,10 +3,11 @@ import type { ControllerContext } from '../../../runtime/reconcile/controller.js
 import type { View } from '../../../runtime/views/view.js';
 import { controllerOf } from '../../../schemas/meta/object.js';
 import { podsToDelete } from './pod-deletion-rank.js';
-import { isActive, nextAvailableMs, type PodItem, podsView } from '../pod-view.js';
+import { isActive, isFinished, nextAvailableMs, type PodItem, podsView } from '../pod-view.js';
 import { rejectionBackoffMs } from './rejection-backoff.js';
 import { type ReplicaOwner, replicaStatus } from './replica-status.js';
 import type { Failure, WorkloadObservation, Step } from './workload.js';
+import { isSingleWriter, replacementTemplate } from './stack-replicas.js';
 
 /** Pods created or deleted per reconcile, so that a large owner's status is updated in between. */
 const BURST_MAX = 500;
@@ -44,11 +45,13 @@ export function decideReplicas(seen: WorkloadObservation<ReplicaOwner> & Related
   const active = pods.filter(isActive);
   const requeueAtMs = nextAvailableMs(active, owner.spec?.minReadySeconds, nowMs);
   if (owner.metadata.deletionTimestamp !== undefined) return { status, requeueAtMs };
-  const { replicas = 1, template = {} } = owner.spec ?? {};
+  const { replicas = 1 } = owner.spec ?? {};
   const missing = replicas - active.length;
+  if (missing > 0 && isSingleWriter(owner) && !pods.every(isFinished)) return { status, requeueAtMs };
   const waitMs = missing > 0 ? rejectionBackoffMs(pods, replicas, nowMs) : 0;
   if (waitMs > 0) return { status, requeueAtMs: nowMs + waitMs };
   const count = Math.min(Math.abs(missing), missing > 0 ? createsMax(active.length) : BURST_MAX);
+  const template = replacementTemplate(owner, missing === 1 ? pods : []);
   const steps: Step[] = [];
   if (missing > 0) steps.push({ create: Array.from({ length: count }, () => ({ template })) });
   if (missing < 0) steps.push({ remove: podsToDelete(active, related(owner), count, nowMs) });

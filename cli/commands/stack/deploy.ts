@@ -4,7 +4,7 @@ import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { addressesText } from './addresses-text.js';
-import { loadStack, type ProjectOptions } from './load.js';
+import { findUsualName, loadStack, type ProjectOptions } from './load.js';
 import {
   type ClusterOptions,
   print,
@@ -14,12 +14,16 @@ import {
   shortList,
   withApi,
 } from './stack-session.js';
+import type { Doubt } from '../../../compose/deploy/other-projects.js';
+import { confirm, isInteractive } from '../../../server/process/prompt.js';
 
 interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly detach: boolean;
   readonly timeout: number;
   readonly dryRun: boolean;
   readonly forceRecreate: boolean;
+  readonly removeOrphans?: boolean;
+  readonly yes: boolean;
   readonly build?: boolean;
   readonly push: boolean;
   readonly pull?: PullPolicy;
@@ -36,15 +40,36 @@ export const deploy = (name: string | undefined, flags: DeployFlags): Promise<vo
         `stack ${stack} has no services to deploy${loaded.disabledServices.length > 0 ? ': pass --profile' : ''}`,
       );
     const { node, pull, build = true, timeout: timeoutMs, namespace } = flags;
-    const options = { ...flags, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
+    const naming = {
+      isNamed: (name ?? flags.projectName ?? namespace) !== undefined,
+      usualName: await findUsualName(name, loaded, flags),
+    };
+    const ports = { docker: dockerCommand, reporter, resolveDoubts: doubtResolver(flags) };
+    const options = { ...flags, ...naming, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
     await withApi(stack, flags, async (api) => {
-      const deployed = await deployStack(api, loaded, options, { docker: dockerCommand, reporter });
+      const deployed = await deployStack(api, loaded, options, ports);
       printChanges(deployed, flags.dryRun);
       const where = `in namespace ${api.namespace}`;
       if (flags.dryRun) print(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
       else print(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
     });
   });
+
+function doubtResolver({ yes, dryRun }: DeployFlags): (doubts: readonly Doubt[]) => Promise<void> {
+  const shown = new Set<string>();
+  return async (doubts) => {
+    const texts = doubts.map(({ text }) => text).filter((text) => !shown.has(text));
+    for (const text of texts) {
+      shown.add(text);
+      reporter.warn(text);
+    }
+    if (yes) return;
+    if (isInteractive() && !dryRun) {
+      if (texts.length > 0 && !(await confirm('Deploy anyway?', false))) throw new Error('no service was changed');
+    } else if (doubts.some(({ needsConsent }) => needsConsent))
+      throw new Error('no service was changed, because two writers can corrupt data: pass --yes to run both');
+  };
+}
 
 function printChanges({ plan, services }: Deployed, isDryRun: boolean): void {
   const names = new Set(services.map(({ name }) => name));
@@ -63,6 +88,7 @@ function printChanges({ plan, services }: Deployed, isDryRun: boolean): void {
     [isDryRun ? 'Would delete' : 'Deleted']: plan.pruned.filter((object) => !serviceOf(object)).map(idOf),
     'Kept, although the file no longer uses them': plan.unusedClaims.map(idOf),
     'Left as they are, because their profiles are not enabled': plan.inactive,
+    'Left as they are, because they may be from another project (--remove-orphans deletes them)': plan.orphans,
   };
   for (const [title, items] of Object.entries(lists)) if (items.length > 0) print(`${title}: ${shortList(items)}`);
 }

@@ -36,6 +36,20 @@ export async function loadStack(name: string | undefined, options: ProjectOption
   return loaded;
 }
 
+/** Returns the project's own name if the argument is instead that of a service, as in `docker compose up SERVICE`. */
+export async function findUsualName(
+  name: string | undefined,
+  loaded: LoadedProject,
+  options: ProjectOptions,
+): Promise<string | undefined> {
+  const services = [...Object.keys(loaded.project.services), ...loaded.disabledServices];
+  // Standard input cannot be read twice.
+  if (name === undefined || options.projectName || !services.includes(name) || options.file?.includes('-'))
+    return undefined;
+  const usual = await load(undefined, options).catch(() => undefined);
+  return usual?.project.name === name ? undefined : usual?.project.name;
+}
+
 /** The name of the project in the user's directory. */
 export async function defaultStackName(): Promise<string> {
   const { project } = await load(undefined, {}).catch((error: Error) => {

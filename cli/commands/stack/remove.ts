@@ -12,6 +12,7 @@ import {
   shortList,
   withApi,
 } from './stack-session.js';
+import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 
 interface RemoveFlags extends ClusterOptions {
   readonly volumes: boolean;
@@ -22,7 +23,11 @@ interface RemoveFlags extends ClusterOptions {
 export const remove = (stack: string, flags: RemoveFlags): Promise<void> =>
   reportingFailure(() =>
     withApi(stack, flags, async (api) => {
-      const removal = await removeStack(api, stack, { ...flags, timeoutMs: flags.timeout }, reporter);
+      const announce = (volumes: readonly string[]) => {
+        for (const volume of volumes) print(`${flags.dryRun ? 'Would delete' : 'Deleting'} the data in ${volume}`);
+      };
+      const ports = { docker: dockerCommand, reporter, announce };
+      const removal = await removeStack(api, stack, { ...flags, timeoutMs: flags.timeout }, ports);
       if (!removal) throw await missingStack(api, stack);
       const { deleted, keptClaims, foreign } = removal;
       const namesOf = (wanted: string) =>

@@ -73,6 +73,11 @@ function addDeploy(stack: Command): void {
     .addOption(timeoutOption('--wait-timeout, --timeout <duration>', 'How long to wait for the services'))
     .option('--dry-run', 'Check the stack with the cluster and show what would change', false)
     .option('--force-recreate', 'Also restart the services that have not changed', false)
+    .option(
+      '--remove-orphans',
+      'Also delete services that the file lacks and that were deployed from another directory',
+    )
+    .option('-y, --yes', "Deploy even if this replaces another project's service, or shares its data", false)
     .option('--no-build', "Use the images of earlier builds, or else pull each service's `image`")
     .option('--push', 'Push built images to their registry, so that every node can run them', false)
     .addOption(
@@ -84,7 +89,7 @@ function addDeploy(stack: Command): void {
     )
     .option('--node <name>', 'Node that has the sources of the bind mounts (default: this machine)');
   // Compose's flags for what `deploy` always does.
-  for (const flag of ['--build', '--wait', '--remove-orphans']) deploy.addOption(new Option(flag).hideHelp());
+  for (const flag of ['--build', '--wait']) deploy.addOption(new Option(flag).hideHelp());
   withCluster(deploy, "Namespace to deploy into, which may exist (default: a new one with the stack's name)")
     .addHelpText('after', examples('stack deploy', ['', '-c compose.yaml -c compose.prod.yaml shop', '--dry-run shop']))
     .action(async (name, options) => (await import('./deploy.js')).deploy(name, options));

@@ -1,6 +1,6 @@
 /** What the stack commands share: the connection, and output that is safe for a terminal. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import { namespaceOf } from '../../../compose/convert/object-names.js';
+import { namespaceOf } from '../../../schemas/stacks/object-names.js';
 import { StackApi } from '../../../compose/deploy/stack-api.js';
 import { type Reporter, StackError } from '../../../compose/deploy/stack-error.js';
 import { type ContainerSummary, listContainers, listStacks } from '../../../compose/deploy/stack-status.js';

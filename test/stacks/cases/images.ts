@@ -21,7 +21,7 @@ export async function makeStackImages(docker: Docker): Promise<string[]> {
   const nginx = await findNginx();
   const { [nginx]: program, ...libraries } = contentOf(withLibraries([nginx]));
   await buildBusyboxImage(docker, 'troupe/stack-nginx-base:1', { files: { ...libraries, '/usr/bin/nginx': program! } });
-  const built = await Promise.all(readdirSync(dockerfiles).map((name) => build(docker, name)));
+  const built = await Promise.all(readdirSync(dockerfiles).map((name) => buildStackImage(docker, name)));
   return [...built, BLOG_BASE];
 }
 
@@ -34,7 +34,7 @@ async function findNginx(): Promise<string> {
   throw new Error(`cannot build the nginx image: ${server.kind === 'absent' ? server.reason : 'no /usr/sbin/nginx'}`);
 }
 
-async function build(docker: Docker, name: string): Promise<string> {
+export async function buildStackImage(docker: Docker, name: string): Promise<string> {
   const context = path.join(dockerfiles, name);
   const options = { t: `troupe/stack-${name}:1`, networkmode: 'none' };
   const output = await text(await docker.buildImage({ context, src: readdirSync(context) }, options));

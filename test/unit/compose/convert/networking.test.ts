@@ -1,5 +1,5 @@
 import test from 'ava';
-import { namespaceOf } from '../../../../compose/convert/object-names.js';
+import { namespaceOf } from '../../../../schemas/stacks/object-names.js';
 import { dns1035Label } from '../../../../schemas/meta/names.js';
 import { DNS_ALIASES } from '../../../../schemas/stacks/dns-aliases.js';
 import { networkLabel, sharedNetworkLabel } from '../../../../schemas/stacks/stack-labels.js';

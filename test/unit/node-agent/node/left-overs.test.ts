@@ -1,14 +1,10 @@
 /** Tests which new pods must wait for orphaned containers that are slow to exit. */
 import test from 'ava';
 import { sandboxSpec } from '../../../../node-agent/pod/container-spec.js';
-import {
-  writableStorageOf,
-  serializeFootprint,
-  overlaps,
-  parseFootprint,
-} from '../../../../node-agent/pod/pod-footprint.js';
+import { serializeFootprint, parseFootprint } from '../../../../node-agent/pod/pod-footprint.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
+import { overlaps, writableStorageOf } from '../../../../schemas/kinds/pod/writable-storage.js';
 
 const GHOST_ENDS_MS = 20_000;
 const image = 'app:1';

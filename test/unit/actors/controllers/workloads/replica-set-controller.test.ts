@@ -209,3 +209,32 @@ test('pod changes of a large ReplicaSet are batched, and a spec change is reconc
   await run();
   t.is(stage.get('replicasets.apps', 'default', 'web').status.readyReplicas, 1);
 });
+
+/** Returns the pods that replace the terminating pod of a stack's service. */
+async function replacementsInStack(readOnly: boolean) {
+  const { stage, run } = await start();
+  const template = {
+    metadata: { labels: { app: 'web', 'stack.troupe.dev/name': 'shop' } },
+    spec: {
+      containers: [{ name: 'c', image: 'x', volumeMounts: [{ name: 'v', mountPath: '/v', readOnly }] }],
+      volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'v' } }],
+    },
+  };
+  const ownerReferences = [
+    { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'uid-web', controller: true },
+  ];
+  stage.store.put('pods', aPod('old', { metadata: { ownerReferences, deletionTimestamp: '2026-01-01T00:00:00Z' } }));
+  stage.store.put('replicasets.apps', aReplicaSet(1, { template }));
+  await run();
+  return stage.list('pods').filter(({ metadata }) => metadata.name !== 'old');
+}
+
+test("a stack's only writer is not replaced while it terminates", async (t) => {
+  t.deepEqual(await replacementsInStack(false), []);
+});
+
+test("a stack's other pods are replaced at once, preferably on the same node", async (t) => {
+  const [{ spec }] = await replacementsInStack(true);
+  const [{ preference }] = spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution;
+  t.deepEqual(preference.matchFields[0].values, ['n1']);
+});

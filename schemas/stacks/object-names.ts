@@ -1,6 +1,6 @@
 /** Derives Kubernetes names from Compose names. Claims are found by these names, so the rules must not change. */
 import { createHash } from 'node:crypto';
-import { dns1035Label, dns1123Label } from '../../schemas/meta/names.js';
+import { dns1035Label, dns1123Label } from '../meta/names.js';
 
 /** Leaves room for a hash within the 63 characters of a DNS label. */
 const SLUG_LENGTH_MAX = 52;
@@ -19,6 +19,14 @@ const withHash = (slug: string, name: string): string => `${slug.slice(0, SLUG_L
 
 /** Returns a DNS label that depends on this name alone, so that no other name can ever take it over. */
 export const uniqueName = (name: string): string => (slugOf(name) === name ? name : withHash(slugOf(name), name));
+
+export const isAnonymousClaim = (claim: string): boolean => claim.startsWith('anonymous.');
+
+export const anonymousClaimPrefix = (service: string): string => `anonymous.${uniqueName(service)}.`;
+
+/** For an anonymous volume of the file, and for a VOLUME of the image. */
+export const anonymousClaimName = (service: string, path: string): string =>
+  anonymousClaimPrefix(service) + hashOf(path);
 
 /** The stacks `my_app` and `my-app` must not share their Services and Secrets. */
 export const namespaceOf = (stack: string): string => uniqueName(stack);

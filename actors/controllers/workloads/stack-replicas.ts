@@ -1,0 +1,28 @@
+/** How the replacement of a Compose stack's pod differs from that of other pods. Pure. */
+import { writableStorageOf } from '../../../schemas/kinds/pod/writable-storage.js';
+import type { PodTemplateSpec } from '../../../schemas/meta/object.js';
+import { stackAnnotations, stackOf } from '../../../schemas/stacks/stack-labels.js';
+import { isActive, type PodItem } from '../pod-view.js';
+import type { ReplicaOwner } from './replica-status.js';
+
+/** As in Compose, such a pod is replaced only once it has stopped, because another node may reach the same storage. */
+export function isSingleWriter({ metadata, spec: { replicas = 1, template = {} } = {} }: ReplicaOwner): boolean {
+  const { spec } = template;
+  if (replicas !== 1 || !spec || stackOf(template) === undefined) return false;
+  return writableStorageOf({ metadata, spec }).length > 0 || (spec.volumes ?? []).some(({ nfs }) => nfs);
+}
+
+/** Prefers the node of the replaced pod, which has the data of the image's VOLUME paths, unless it is known to have none. */
+export function replacementTemplate(owner: ReplicaOwner, pods: readonly PodItem[]): PodTemplateSpec {
+  const { template = {} } = owner.spec ?? {};
+  const { spec } = template;
+  if (!spec || stackOf(template) === undefined) return template;
+  const node = (pods.find((pod) => pod.terminating) ?? pods.findLast((pod) => !isActive(pod)))?.nodeName;
+  const hasNone = owner.metadata.annotations?.[stackAnnotations.imageVolumes] === spec.containers[0]?.image;
+  if (!node || hasNone) return template;
+  const { nodeAffinity: before } = spec.affinity ?? {};
+  const preference = { matchFields: [{ key: 'metadata.name', operator: 'In' as const, values: [node] }] };
+  const preferred = [...(before?.preferredDuringSchedulingIgnoredDuringExecution ?? []), { weight: 100, preference }];
+  const nodeAffinity = { ...before, preferredDuringSchedulingIgnoredDuringExecution: preferred };
+  return { ...template, spec: { ...spec, affinity: { ...spec.affinity, nodeAffinity } } };
+}

@@ -1,0 +1,77 @@
+/** Has a node pull an image and report its VOLUME paths, with a pod that runs nothing of the image. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { ServerError } from '../../client/cluster-client.js';
+import { conditionOf } from '../../schemas/meta/conditions.js';
+import type { Event, Pod, PodSpec } from '../../schemas/meta/object.js';
+import { containerOptionsAnnotation } from '../../schemas/stacks/container-options.js';
+import { hashOf } from '../../schemas/stacks/object-names.js';
+import { pathsInMessage } from '../../schemas/stacks/undeclared-volumes.js';
+import type { Manifest } from '../convert/conversion.js';
+import { ignoring, type StackApi } from './stack-api.js';
+
+/** The label of such pods. One that an interrupted command has left is used by the next. */
+export const INSPECTION = 'stack.troupe.dev/inspection';
+const POLL_MS = 100;
+/** For Events that follow a pod's status, and for the service account of a new namespace. */
+const GRACE_MS = 5_000;
+
+function inspectionPod(workload: string, { containers, affinity, securityContext }: PodSpec): Manifest {
+  const { name, image, imagePullPolicy, resources, securityContext: own } = containers[0]!;
+  const spec = {
+    containers: [{ name, image, imagePullPolicy, resources, securityContext: own, command: ['/proc/no-command'] }],
+    affinity: { nodeAffinity: affinity?.nodeAffinity },
+    securityContext,
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    terminationGracePeriodSeconds: 0,
+  };
+  const metadata = {
+    name: `inspect-${hashOf(JSON.stringify([workload, spec]), 16)}`,
+    labels: { [INSPECTION]: 'true' },
+    annotations: containerOptionsAnnotation({ [name]: { keepUndeclaredVolumes: true } }),
+  };
+  return { apiVersion: 'v1', kind: 'Pod', metadata, spec };
+}
+
+/** `spec` is the workload's. Returns the paths, or why they are unknown. */
+export async function inspectOnNode(
+  api: StackApi,
+  workload: string,
+  spec: PodSpec,
+  deadlineMs: number,
+): Promise<string[] | string> {
+  const pod = await create(api, inspectionPod(workload, spec));
+  if (typeof pod === 'string') return pod;
+  const listEvents = async () =>
+    (await api.list('Event', { fieldSelector: `involvedObject.uid=${pod.metadata.uid}` })).items as Event[];
+  try {
+    for (let endMs = deadlineMs; performance.now() < endMs; ) {
+      const events = await listEvents();
+      // The paths are reported before `Created`, but may be stored a moment later.
+      await pause(POLL_MS);
+      if (events.some(({ reason }) => reason === 'Created'))
+        return (await listEvents()).flatMap(({ message = '' }) => pathsInMessage(message));
+      const { status } = ((await api.find('Pod', pod.metadata.name)) ?? {}) as Partial<Pod>;
+      const { reason = '', message = reason } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
+      if (/Err|BackOff|Invalid/.test(reason)) return message;
+      const isStuck =
+        conditionOf(status?.conditions, 'PodScheduled')?.status === 'False' ||
+        events.some((event) => event.reason === 'FailedCreatePodSandBox');
+      if (isStuck || status?.phase !== 'Pending') endMs = Math.min(endMs, performance.now() + GRACE_MS);
+    }
+    return (await listEvents()).findLast(({ type }) => type === 'Warning')?.message ?? 'no node reported them';
+  } finally {
+    await api.delete(pod).catch(ignoring(403));
+  }
+}
+
+async function create(api: StackApi, pod: Manifest): Promise<Pod | string> {
+  for (const endMs = performance.now() + GRACE_MS; ; await pause(POLL_MS)) {
+    try {
+      return ((await api.find('Pod', pod.metadata.name)) ?? (await api.apply(pod))) as Pod;
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error;
+      if (!/service ?account .*not found/i.test(error.message) || performance.now() > endMs) return error.message;
+    }
+  }
+}

@@ -1,0 +1,114 @@
+/** Arrives at a plan that loses no data. It may inspect images and create claims, but changes no service. */
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { anonymousClaimName, anonymousClaimPrefix } from '../../schemas/stacks/object-names.js';
+import type { Conversion, Facts } from '../convert/conversion.js';
+import type { LoadedProject } from '../project.js';
+import { imageNodeOf } from './build-images.js';
+import type { DeployOptions, DeployPorts } from './deploy-stack.js';
+import { ImageVolumes } from './image-volumes.js';
+import { checkArgument, findDoubts, listOtherStacks, type Surroundings } from './other-projects.js';
+import { type Plan, planDeployment } from './plan.js';
+import { isUnchanged } from './plan-step.js';
+import { namespaceManager, STACK_KINDS, type StackApi } from './stack-api.js';
+import { StackError } from './stack-error.js';
+import { belongsTo, idOf, isWorkload, serviceOf } from './stack-objects.js';
+import { PROJECT_DIRECTORY, stampWorkloads, templateOf, withRecords } from './stamp-workloads.js';
+import type { Survey } from './survey.js';
+import { claimData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
+
+export interface PlanInput {
+  readonly api: StackApi;
+  readonly loaded: LoadedProject;
+  readonly options: DeployOptions;
+  readonly survey: Survey;
+  readonly pods: readonly Pod[];
+  /** The services to restart regardless of changes. */
+  readonly recreated: ReadonlySet<string>;
+  readonly convert: (imageVolumes?: Facts['imageVolumes']) => Conversion;
+  /** Called once the first plan is accepted, unless this is a dry run. */
+  readonly pushImages: () => Promise<void>;
+}
+
+/** Throws StackError for refusals. A dry run writes nothing. */
+export async function preparePlan(input: PlanInput, { docker, reporter, resolveDoubts }: DeployPorts): Promise<Plan> {
+  const { api, loaded, options, survey } = input;
+  const stack = loaded.project.name;
+  const own = survey.objects.filter((object) => isWorkload(object) && belongsTo(stack, object) && serviceOf(object));
+  const workloads = [...own, ...input.convert().services.map(({ workload }) => workload)];
+  const images = new ImageVolumes();
+  // A tag may name another image by now.
+  if (!options.forceRecreate) images.readRecords(own);
+  const [others] = await Promise.all([
+    listOtherStacks(api, stack),
+    imageNodeOf(survey.cluster) && images.inspectLocally(workloads, docker),
+  ]);
+  const around = { own, others, images, localNode: survey.cluster.localNode };
+  checkArgument(loaded, options, around);
+  const planChecked = async (objects: readonly KubeObject[]) => {
+    const unclaimed = await findUnclaimedData(api, own, input.pods, images);
+    const plan = await planWithVolumes({ ...input, survey: { ...survey, objects } }, around, unclaimed);
+    await resolveDoubts(findDoubts(loaded, plan, options, around));
+    return { plan, unclaimed };
+  };
+  let { plan, unclaimed } = await planChecked(survey.objects);
+  if (options.dryRun) return plan;
+
+  await input.pushImages();
+  const deadlineMs = performance.now() + options.timeoutMs;
+  if (workloads.some((workload) => !images.of(workload))) {
+    if (survey.tenancy === 'new') await api.apply(plan.namespace!, false, namespaceManager(stack));
+    await images.inspectOnNodes(api, workloads, deadlineMs, reporter);
+    ({ plan, unclaimed } = await planChecked(survey.objects));
+  }
+  checkUnknownImages(plan, images);
+  const movable = unclaimed.filter(({ claims }) => claims.length > 0);
+  if (movable.length === 0) return plan;
+  for (const { service, paths } of movable) reporter.progress(`${service}: moving ${paths.join(', ')} into a volume`);
+  await claimData(api, movable, deadlineMs);
+  return (await planChecked(await api.listAll(STACK_KINDS))).plan;
+}
+
+/** A service whose data cannot be moved gets no claims, and must stay as it is. */
+async function planWithVolumes(
+  { api, loaded, options, survey, recreated, convert }: PlanInput,
+  { own, images }: Surroundings,
+  unclaimed: readonly UnclaimedData[],
+): Promise<Plan> {
+  const stranded = unclaimed.filter(({ obstacle }) => obstacle);
+  const paths = convert().services.map(({ name, workload }) => {
+    const known = stranded.some(({ service }) => service === name) ? undefined : images.of(workload);
+    return [name, known ?? own.filter((one) => serviceOf(one) === name).flatMap(claimedPathsOf)] as const;
+  });
+  const conversion = convert(new Map(paths));
+  const live = new Map(survey.objects.map((object) => [idOf(object), object]));
+  const services = stampWorkloads(conversion.services, live, recreated, new Date().toISOString()).map((service) =>
+    withRecords(service, { [PROJECT_DIRECTORY]: loaded.directory, ...images.recordOf(service.workload) }),
+  );
+  const plan = await planDeployment(api, loaded, { ...conversion, services }, survey, options.removeOrphans);
+  const changed = [
+    ...plan.pruned.filter(isWorkload).map(serviceOf),
+    ...plan.services.filter(({ workloadStep }) => !isUnchanged(workloadStep)).map(({ name }) => name),
+  ];
+  const losses = stranded.filter(({ service }) => changed.includes(service)).map(({ obstacle }) => obstacle!);
+  if (losses.length > 0)
+    throw new StackError(`cannot update stack ${loaded.project.name}; nothing was changed`, losses);
+  return plan;
+}
+
+/** A service must not start empty beside a claim that may have its data. */
+function checkUnknownImages({ services, unusedClaims }: Plan, images: ImageVolumes): void {
+  for (const { name } of services.filter(({ workload }) => !images.of(workload))) {
+    const claim = unusedClaims.find(({ metadata }) => metadata.name.startsWith(anonymousClaimPrefix(name)));
+    if (claim)
+      throw new Error(
+        `cannot find where service ${name} mounts ${idOf(claim)}, so nothing was changed: correct its image, or list the path under its volumes`,
+      );
+  }
+}
+
+function claimedPathsOf(workload: KubeObject): string[] {
+  const { containers, volumes = [] } = templateOf(workload).spec!;
+  const claims = volumes.map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName);
+  const paths = (containers[0]!.volumeMounts ?? []).map(({ mountPath }) => mountPath);
+  return paths.filter((path) => claims.includes(anonymousClaimName(serviceOf(workload)!, path)));
+}

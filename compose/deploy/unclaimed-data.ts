@@ -1,0 +1,106 @@
+/** Finds the data that deployed services have in VOLUME paths without a claim, and has their nodes move it into claims. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { builtInStorageClass } from '../../schemas/kinds/storage/directory-volumes.js';
+import { SELECTED_NODE } from '../../schemas/kinds/storage/volume-annotations.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import { anonymousClaimName } from '../../schemas/stacks/object-names.js';
+import { labelsOfStack, stackAnnotations, stackOf } from '../../schemas/stacks/stack-labels.js';
+import { KEEPS_VOLUMES_FEATURE } from '../../schemas/stacks/undeclared-volumes.js';
+import type { Manifest } from '../convert/conversion.js';
+import { claimSpecOf } from '../convert/volumes.js';
+import type { ImageVolumes } from './image-volumes.js';
+import { CLAIM, ignoring, type StackApi } from './stack-api.js';
+import { serviceOf } from './stack-objects.js';
+import { templateOf } from './stamp-workloads.js';
+
+export interface UnclaimedData {
+  readonly service: string;
+  readonly paths: readonly string[];
+  readonly pods: readonly Pod[];
+  /** None for several replicas, whose data stays on their nodes, or if there is an obstacle. */
+  readonly claims: readonly Manifest[];
+  /** Why the data would be lost with the pod, and what to do. */
+  readonly obstacle: string | undefined;
+}
+
+const POLL_MS = 100;
+
+/** `pods` are the stack's. Writes nothing. */
+export async function findUnclaimedData(
+  api: StackApi,
+  workloads: readonly KubeObject[],
+  allPods: readonly Pod[],
+  images: ImageVolumes,
+): Promise<UnclaimedData[]> {
+  const found = workloads.map(async (workload): Promise<UnclaimedData[]> => {
+    const service = serviceOf(workload)!;
+    const { volumeMounts = [] } = templateOf(workload).spec!.containers[0]!;
+    const paths = images.of(workload)?.filter((path) => !volumeMounts.some(({ mountPath }) => mountPath === path));
+    const pods = allPods.filter(
+      (pod) => serviceOf(pod) === service && pod.spec.nodeName && !isTerminalPhase(pod.status?.phase),
+    );
+    const isSingle = workload.kind !== 'DaemonSet' && (workload['spec'].replicas ?? workload['spec'].parallelism) <= 1;
+    if (!paths?.length || (workload.kind === 'Job' && pods.length === 0)) return [];
+    const node = pods[0]?.spec.nodeName;
+    const cause = isSingle && node ? await findObstacle(api, workload, node) : undefined;
+    const obstacle = cause && `service ${service} would lose its data in ${paths.join(', ')}, because ${cause}`;
+    const claims = isSingle && !obstacle ? paths.map((path) => claimFor(workload, path, node)) : [];
+    return [{ service, paths, pods, claims, obstacle }];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function findObstacle(
+  api: StackApi,
+  { kind, metadata }: KubeObject,
+  nodeName: string,
+): Promise<string | undefined> {
+  if (kind === 'Job')
+    return `its Job has no claim for it: export the data, then run \`kubectl delete job -n ${api.namespace} ${metadata.name}\``;
+  const node = await api.find('Node', nodeName).catch(ignoring(403));
+  const isOlder = node && !node['status']?.declaredFeatures?.includes(KEEPS_VOLUMES_FEATURE);
+  return isOlder ? `node ${nodeName} runs an older Troupe: upgrade the node first` : undefined;
+}
+
+/** Only a built-in volume can take over a directory, whichever class is the default. */
+function claimFor(workload: KubeObject, path: string, node: string | undefined): Manifest {
+  const metadata = {
+    name: anonymousClaimName(serviceOf(workload)!, path),
+    labels: labelsOfStack(stackOf(workload)!),
+    annotations: node ? { [SELECTED_NODE]: node } : undefined,
+  };
+  return { apiVersion: 'v1', kind: CLAIM, metadata, spec: claimSpecOf(builtInStorageClass(false).metadata.name) };
+}
+
+/** Returns once the data of all pods is in its claims. The pods keep running. Idempotent. */
+export async function claimData(api: StackApi, data: readonly UnclaimedData[], deadlineMs: number): Promise<void> {
+  const moves = data.flatMap(({ service, pods, claims }) =>
+    claims.map(async (claim) => {
+      const { name } = claim.metadata;
+      if (!(await api.find(CLAIM, name))) await api.apply(claim);
+      while (pods.length > 0 && (await api.find(CLAIM, name))?.['status']?.phase !== 'Bound') {
+        if (performance.now() > deadlineMs)
+          throw new Error(
+            `cannot move the data of service ${service} into a volume, so no service was changed: see \`kubectl describe pvc -n ${api.namespace} ${name}\``,
+          );
+        await pause(POLL_MS);
+      }
+    }),
+  );
+  await Promise.all(moves);
+}
+
+/** Makes the nodes delete the data with the pods. */
+export async function discardData(api: StackApi, data: readonly UnclaimedData[]): Promise<void> {
+  const pods = data.flatMap((one) => one.pods);
+  const patches = pods.map(({ metadata: { name, uid } }) =>
+    api
+      .request('PATCH', api.pathOf('Pod', name), {
+        body: { metadata: { annotations: { [stackAnnotations.discardVolumes]: uid } } },
+        contentType: 'application/merge-patch+json',
+      })
+      .catch(ignoring(403, 404)),
+  );
+  await Promise.all(patches);
+}

@@ -1,0 +1,15 @@
+/** What nodes and the stack commands share about the paths that an image declares with VOLUME. */
+import { posix } from 'node:path';
+
+/** Declared by a node that keeps such paths beyond a stack's pod, and moves them into claims. */
+export const KEEPS_VOLUMES_FEATURE = 'TroupeStackVolumes';
+
+export const volumePathsOf = (declared: readonly string[] = []): string[] =>
+  [...new Set(declared.map((path) => posix.resolve('/', path)))].filter((path) => path !== '/');
+
+/** The stack commands parse this Event, also from older nodes, so it must not change. */
+export const lostVolumesMessage = (paths: readonly string[]): string =>
+  `the image's VOLUME ${paths.join(', ')} is lost when the pod is replaced; mount a volume there to keep it`;
+
+export const pathsInMessage = (message: string): string[] =>
+  /^the image's VOLUME (.*) is lost when the pod is replaced;/.exec(message)?.[1]!.split(/, (?=\/)/) ?? [];

@@ -1,0 +1,112 @@
+/**
+ * A real PostgreSQL in a stack keeps every committed row. `npm run check:stack-upgrade` adds stacks that a release has
+ * deployed: TROUPE_TEST_RELEASE is its commit, or its built checkout.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import Docker from 'dockerode';
+import { makeServerImages, whyNoServers } from '../conformance/charts/server-images.js';
+import { buildOf } from '../harness/checkout.js';
+import { until } from '../harness/kubectl-session.js';
+import { findSkipReason } from '../harness/on-cluster.js';
+import { StackCli } from '../harness/stack-cli.js';
+import { runTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
+import { buildStackImage } from '../stacks/cases/images.js';
+
+const why = (await findSkipReason({ runtime: 'docker' })) ?? whyNoServers();
+const release = process.env['TROUPE_TEST_RELEASE'];
+const ROWS_PER_STEP = 1_000;
+
+function check(title: string, reason: string | undefined, body: (t: ExecutionContext) => Promise<void>): void {
+  if (reason) return test.skip(`${title} (skipped: ${reason})`, body);
+  test.serial(title, async (t) => {
+    await makeServerImages(new Docker());
+    await buildStackImage(new Docker(), 'postgres');
+    await body(t);
+  });
+}
+
+/** A project whose database has its files in the image's VOLUME, unless `volumes` mounts something there. */
+function aDatabase(t: ExecutionContext, troupe: TroupeProcess, name: string, volumes: readonly string[]) {
+  const directory = path.join(troupe.dataDirectory, 'projects', name);
+  const [stack, k] = [new StackCli(troupe.kubeconfig, directory), troupe.kubectl.in(name)];
+  const setVariable = (VERSION: string) => {
+    const environment = { POSTGRES_PASSWORD: 'secret', POSTGRES_DB: 'shop', VERSION };
+    const healthcheck = { test: 'pg_isready -h 127.0.0.1', interval: '1s', retries: 120 };
+    const db = { image: 'troupe/stack-postgres:1', restart: 'always', environment, healthcheck, volumes };
+    writeFileSync(path.join(directory, 'compose.yaml'), JSON.stringify({ services: { db }, volumes: { data: {} } }));
+  };
+  mkdirSync(directory, { recursive: true });
+  setVariable('1');
+  const steps = {
+    async changeVariable() {
+      setVariable('2');
+      t.regex((await stack.ok('up')).stdout, /^db +updated/m);
+    },
+    async deletePod() {
+      await k.ok('delete pods --all');
+      await until(
+        () => k.ok('get pods'),
+        (pods) => pods.includes('1/1'),
+        60_000,
+      );
+    },
+    async upService() {
+      t.regex(await stack.fails('up -d db'), /db is a service, but the argument names a stack/);
+    },
+    async removeAndDeploy() {
+      t.regex((await stack.ok(`rm ${name}`)).stdout, /^Kept volumes: /m);
+      await stack.ok('up');
+    },
+  };
+  let rows = 0;
+  const commitRows = async (after: string) => {
+    const sql = `create table if not exists orders (id int);
+      insert into orders select generate_series(1, ${ROWS_PER_STEP}); select count(*) from orders`;
+    const count = await k.ok(['exec', 'deployment/db', '--', 'psql', '-Atqc', sql, 'shop']);
+    rows += ROWS_PER_STEP;
+    t.is(Number(count), rows, `${name} after ${after}`);
+  };
+  const survive = async (...names: (keyof typeof steps)[]) => {
+    for (const step of names) {
+      await steps[step]();
+      await commitRows(step);
+    }
+  };
+  return { directory, stack, commitRows, survive };
+}
+
+check('PostgreSQL keeps every committed row through the everyday commands', why, async (t) => {
+  const shop = aDatabase(t, await startTroupe(t, { runtime: 'docker' }), 'shop', ['data:/var/lib/postgresql']);
+  await shop.stack.ok('up');
+  await shop.commitRows('the first deployment');
+  await shop.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy');
+});
+
+check(
+  'so does one that a release deployed, whichever command comes first',
+  why ?? (release ? undefined : 'run check:stack-upgrade'),
+  async (t) => {
+    const program = [path.join(buildOf(release!, t.log), 'build', 'bundle', 'main.js')];
+    const old = await startTroupe(t, { runtime: 'docker', as: { program } });
+    const bare = aDatabase(t, old, 'bare', []);
+    const parent = aDatabase(t, old, 'parent', ['data:/var/lib/postgresql']);
+    const named = aDatabase(t, old, 'named', ['data:/var/lib/postgresql/data']);
+    for (const { directory, commitRows } of [bare, parent, named]) {
+      await runTroupe(['stack', 'up', '-f', path.join(directory, 'compose.yaml')], {
+        program,
+        env: { KUBECONFIG: old.kubeconfig },
+      });
+      await commitRows('the first deployment');
+    }
+    for (const line of ['up --force-recreate', 'rm bare'])
+      t.regex(await bare.stack.fails(line), /upgrade the node first/);
+    await old.stop();
+    await startTroupe(t, { runtime: 'docker', data: old.dataDirectory });
+    t.regex((await named.stack.ok('up')).stdout, /^db +unchanged/m);
+    await bare.survive('upService', 'deletePod', 'removeAndDeploy', 'changeVariable');
+    await parent.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy');
+    await named.survive('deletePod', 'changeVariable', 'upService', 'removeAndDeploy');
+  },
+);
