@@ -6,7 +6,7 @@ import { convertStack } from './convert-stack.js';
 import type { LoadedProject } from '../project.js';
 import type { Docker } from './docker-command.js';
 import type { Doubt, Naming } from './other-projects.js';
-import type { Plan, ServicePlan } from './plan.js';
+import { mountedIds, type Plan, type ServicePlan } from './plan.js';
 import { isUnchanged } from './plan-step.js';
 import { preparePlan } from './prepare-plan.js';
 import { type PullPolicy, refreshImages } from './refresh-images.js';
@@ -15,9 +15,10 @@ import { explainFailure } from './rollout-failure.js';
 import { ServiceObserver } from './service-observer.js';
 import { type Kind, namespaceManager, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
-import { idOf, selectorOf, serviceOf } from './stack-objects.js';
+import { idOf, isDeployedBy, isExternal, selectorOf, serviceOf } from './stack-objects.js';
 import { type Survey, surveyCluster } from './survey.js';
 import { WatchedObjects } from './watched-objects.js';
+import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 
 export interface DeployOptions extends BuildOptions, Naming {
   /** The user chose the namespace. */
@@ -99,12 +100,24 @@ export async function deployStack(
       services: plan.services.map((one) => ({ name: one.name, change: changeOf(one, plan), addresses: [] })),
     };
 
+  await markExternal(api, stack, plan, survey);
   using watched = new WatchedObjects(api);
   await watchStack(watched, stack, plan, survey);
   const observer = new ServiceObserver(watched, loaded.project, docker);
   const deadlineMs = performance.now() + options.timeoutMs;
   const result = await carryOut(stack, plan, { api, watched, observer, reporter, deadlineMs, detach: options.detach });
   return { plan, services: plan.services.map((service) => summarize(service, plan, result, watched)) };
+}
+
+/** Records which of the stack's objects the file now only refers to. */
+async function markExternal(api: StackApi, stack: string, { shared, services }: Plan, survey: Survey): Promise<void> {
+  const mounted = new Set(services.flatMap(({ workload }) => mountedIds(workload)));
+  const defined = new Set([...shared, ...services.flatMap(({ steps }) => steps)].map(({ object }) => idOf(object)));
+  for (const object of survey.objects.filter((one) => mounted.has(idOf(one)) && isDeployedBy(stack, one))) {
+    const isDefined = defined.has(idOf(object));
+    if (isDefined === isExternal(object))
+      await api.annotate(object, stackAnnotations.external, isDefined ? null : 'true');
+  }
 }
 
 /** Watches only the kinds that this deployment waits for. */

@@ -7,7 +7,7 @@ import type { LoadedProject } from '../project.js';
 import { planStep, type Step } from './plan-step.js';
 import { CLAIM, namespaceManager, type StackApi } from './stack-api.js';
 import { StackError } from './stack-error.js';
-import { belongsTo, idOf, isDeployedBy, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
+import { belongsTo, idOf, isDeployedBy, isExternal, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
 import type { Survey } from './survey.js';
 import { directoryOf, templateOf } from './stamp-workloads.js';
 
@@ -108,7 +108,7 @@ function findLeftovers(
   const objects = [...shared, ...services.flatMap((service) => [...service.objects, service.workload])];
   const wanted = new Set([...objects.map(idOf), ...services.flatMap(({ workload }) => mountedIds(workload))]);
   const deployed = survey.objects.filter((object) => isDeployedBy(project.name, object));
-  const unwanted = deployed.filter((object) => !wanted.has(idOf(object)));
+  const unwanted = deployed.filter((object) => !wanted.has(idOf(object)) && !isExternal(object));
   const inactive = disabledServices.filter((name) => unwanted.some((object) => serviceOf(object) === name));
   const names = new Set([...Object.keys(project.services), ...disabledServices]);
   const workloads = deployed.filter(isWorkload);
@@ -128,7 +128,7 @@ function findLeftovers(
 }
 
 /** Includes what the stack once created, and the file now declares as external. */
-const mountedIds = (workload: Manifest): string[] =>
+export const mountedIds = (workload: Manifest): string[] =>
   (templateOf(workload).spec?.volumes ?? []).flatMap(({ secret, configMap, persistentVolumeClaim: claim }) => {
     if (secret) return `Secret/${secret.secretName}`;
     if (configMap) return `ConfigMap/${configMap.name}`;

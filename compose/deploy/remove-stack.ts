@@ -11,7 +11,7 @@ import {
   WORKLOAD_KINDS,
 } from './stack-api.js';
 import { type Reporter, StackError } from './stack-error.js';
-import { belongsTo, idOf, isDeployedBy, isWorkload, selectorOf, serviceOf } from './stack-objects.js';
+import { belongsTo, idOf, isDeployedBy, isExternal, isWorkload, selectorOf, serviceOf } from './stack-objects.js';
 import { DEPENDS_ON, templateOf } from './stamp-workloads.js';
 import { readNodes, untilDeleted } from './survey.js';
 import { WatchedObjects } from './watched-objects.js';
@@ -106,7 +106,9 @@ async function findOwn(api: StackApi, stack: string): Promise<KubeObject[]> {
     api.find('Namespace', api.namespace!).catch(ignoring(403)),
     api.listAll(STACK_KINDS, selectorOf(stack)),
   ]);
-  const labeled = [...objects, ...(namespace ? [namespace] : [])].filter((object) => belongsTo(stack, object));
+  const labeled = [...objects, ...(namespace ? [namespace] : [])].filter(
+    (object) => belongsTo(stack, object) && !isExternal(object),
+  );
   const deployed = labeled.filter((object) => isDeployedBy(stack, object));
   const isConverted = deployed.length === 0 && labeled.includes(namespace!);
   return labeled.filter((object) => isConverted || object === namespace || deployed.includes(object));

@@ -103,6 +103,14 @@ export class StackApi {
     });
   }
 
+  /** Sets one annotation, or removes it if `value` is null. */
+  annotate({ kind, metadata }: KubeObject, key: string, value: string | null): Promise<KubeObject> {
+    return this.request('PATCH', this.pathOf(kind, metadata.name), {
+      body: { metadata: { annotations: { [key]: value } } },
+      contentType: 'application/merge-patch+json',
+    });
+  }
+
   /** A dry run of creating the object under a generated name. */
   tryCreate(object: Manifest): Promise<KubeObject> {
     const { name, namespace: _, ...metadata } = object.metadata;

@@ -20,6 +20,9 @@ export function isDeployedBy(stack: string, object: KubeObject): boolean {
   return belongsTo(stack, object) && entries.some(({ manager }) => manager === wanted);
 }
 
+export const isExternal = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.[stackAnnotations.external] !== undefined;
+
 export const isWorkload = ({ kind }: Described): boolean => WORKLOAD_KINDS.includes(kind as Kind);
 
 /** Returns the name of the Compose service as the file spells it, or undefined for an object that services share. */

@@ -94,13 +94,8 @@ export async function claimData(api: StackApi, data: readonly UnclaimedData[], d
 /** Makes the nodes delete the data with the pods. */
 export async function discardData(api: StackApi, data: readonly UnclaimedData[]): Promise<void> {
   const pods = data.flatMap((one) => one.pods);
-  const patches = pods.map(({ metadata: { name, uid } }) =>
-    api
-      .request('PATCH', api.pathOf('Pod', name), {
-        body: { metadata: { annotations: { [stackAnnotations.discardVolumes]: uid } } },
-        contentType: 'application/merge-patch+json',
-      })
-      .catch(ignoring(403, 404)),
+  const patches = pods.map((pod) =>
+    api.annotate(pod, stackAnnotations.discardVolumes, pod.metadata.uid).catch(ignoring(403, 404)),
   );
   await Promise.all(patches);
 }

@@ -13,6 +13,8 @@ export const stackAnnotations = {
   service: 'stack.troupe.dev/service',
   /** On a workload: its image and that image's VOLUME paths, one on each line. */
   imageVolumes: 'stack.troupe.dev/image-volumes',
+  /** On an object that the stack created and that its file now declares as external. The stack never deletes it. */
+  external: 'stack.troupe.dev/external',
   /** On a pod, with its UID as the value: the node deletes its VOLUME paths that have no claim with the pod. */
   discardVolumes: 'stack.troupe.dev/discard-volumes',
 } as const;

@@ -55,6 +55,18 @@ function aDatabase(t: ExecutionContext, troupe: TroupeProcess, name: string, vol
     async upService() {
       t.regex(await stack.fails('up -d db'), /db is a service, but the argument names a stack/);
     },
+    async deleteClaimsAndUndelete() {
+      const claims = (await k.ok('get pvc -o jsonpath={.items[*].metadata.name}')).split(' ');
+      const volume = (...args: string[]) => runTroupe(['volume', ...args], { env: { KUBECONFIG: troupe.kubeconfig } });
+      await k.ok('scale deployment db --replicas 0');
+      await k.ok('delete pvc --all');
+      await until(
+        () => volume('list', '--deleted', '-n', name),
+        ({ stdout }) => claims.every((claim) => stdout.includes(claim)),
+      );
+      for (const claim of claims) await volume('undelete', `${name}/${claim}`);
+      await stack.ok('up');
+    },
     async removeAndDeploy() {
       t.regex((await stack.ok(`rm ${name}`)).stdout, /^Kept volumes: /m);
       await stack.ok('up');
@@ -81,7 +93,7 @@ check('PostgreSQL keeps every committed row through the everyday commands', why,
   const shop = aDatabase(t, await startTroupe(t, { runtime: 'docker' }), 'shop', ['data:/var/lib/postgresql']);
   await shop.stack.ok('up');
   await shop.commitRows('the first deployment');
-  await shop.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy');
+  await shop.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
 });
 
 check(
@@ -106,7 +118,7 @@ check(
     await startTroupe(t, { runtime: 'docker', data: old.dataDirectory });
     t.regex((await named.stack.ok('up')).stdout, /^db +unchanged/m);
     await bare.survive('upService', 'deletePod', 'removeAndDeploy', 'changeVariable');
-    await parent.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy');
-    await named.survive('deletePod', 'changeVariable', 'upService', 'removeAndDeploy');
+    await parent.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
+    await named.survive('deletePod', 'changeVariable', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
   },
 );

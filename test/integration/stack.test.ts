@@ -235,3 +235,12 @@ on(
     });
   },
 );
+
+on('rm --volumes spares a volume that the stack created and that has become external', async (t, { troupe }) => {
+  const stack = new StackCli(troupe.kubeconfig);
+  const services = { db: { ...app(), volumes: ['data:/data'] } };
+  for (const external of [false, true])
+    await stack.deploy('lent', { services, volumes: { data: { name: 'orders', external } } });
+  await stack.ok('rm -v lent');
+  t.deepEqual(idsOf(await listOf(troupe.kubectl.in('lent'), KINDS)), ['PersistentVolumeClaim/orders']);
+});
