@@ -10,6 +10,7 @@ import { requireTrash } from '../volumes/trash-queries.js';
 import type { DesiredState } from './desired-state.js';
 import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import type { NodeStreams } from './node-streams.js';
+import { createClaimDirectory } from '../pod/inherited-volumes.js';
 
 interface RequestHandlers {
   readonly desired: DesiredState;
@@ -29,7 +30,7 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };
     case 'makeFolder':
-      return volumes.createDirectory(message as VolumeDirectory).catch(throwUnavailable);
+      return createClaimDirectory(volumes, message as VolumeDirectory, desired.pods).catch(throwUnavailable);
     case 'removeFolder':
     case 'trashFolder':
       return deleteDirectory(volumes, message as DeletedClaim).catch(throwUnavailable);
