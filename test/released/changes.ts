@@ -79,7 +79,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     change:
       /^(Cluster)?Role(Binding)? (kube-system\/)?system:controller:(default-storage-class-controller|folder-provisioner|site-placement-controller|bootstrap-signer:token-cleaner|cronjob-controller|ingress-controller|gateway-controller|member-link|federation-controller|log-sink-controller|helm-controller|alert-receiver-controller) created$/,
   },
-  { by: 'a node says which features it has', change: /^Node \S+ status\.declaredFeatures$/ },
+  { by: 'a node says which features it has', change: /^Node \S+ status\.declaredFeatures(\.\d)?$/ },
   {
     by: 'what access rules would refuse is told before they act',
     change: /^ConfigMap kube-system\/troupe-access-report(-\S+)? created$/,
