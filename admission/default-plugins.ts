@@ -23,8 +23,9 @@ import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
+import { federatedDeletion } from './plugins/federated-deletion.js';
 import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
-import { allocationWriters, federatedDeletion } from './plugins/federated-workloads.js';
+import { allocationWriters } from './plugins/federated-workloads.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
@@ -33,6 +34,7 @@ import { namespaceLifecycle } from './plugins/namespace-lifecycle.js';
 import { nodeDeclaredFeatureValidator } from './plugins/node-declared-feature-validator.js';
 import { nodeRestriction } from './plugins/node-restriction.js';
 import { persistentVolumeClaimResize } from './plugins/persistent-volume-claim-resize.js';
+import { placementMetadata } from './plugins/placement-metadata.js';
 import { placementRules } from './plugins/placement-rules.js';
 import { podResizeValidator } from './plugins/pod-resize-validator.js';
 import { podSecurity } from './plugins/pod-security.js';
@@ -88,7 +90,8 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     namespaceLifecycle,
     federatedNamespaces(authorizer),
     federatedPods(lookup),
-    federatedDeletion(lookup),
+    federatedDeletion(lookup, kinds),
+    placementMetadata(lookup),
     allocationWriters(authorizer),
     placementRules({ lookup, kinds, authorizer }),
     enforced(limitRanger(caches)),

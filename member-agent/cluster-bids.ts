@@ -9,6 +9,7 @@ import { type MemberCapacity, sumCapacity } from '../schemas/federation/member-c
 import { resourcesOfClass } from '../schemas/kinds/devices/claims-of-pod.js';
 import type { ResourceQuota } from '../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject, Node, ObjectKey, Pod } from '../schemas/meta/object.js';
+import { removalOf } from '../schemas/federation/work.js';
 import type { MemberApi } from './member-api.js';
 import { isRejection, messageOf } from './work-status.js';
 
@@ -38,7 +39,8 @@ export class ClusterBids {
       this.#quotas(),
       this.#deviceResources(call),
     ]);
-    const exists = found !== undefined;
+    // A stopped StatefulSet may run in another member by now.
+    const exists = found !== undefined && removalOf(found) !== 'Stop';
     if (rejection !== undefined) return { fits: 0, reason: rejection, exists };
     const state = { nodes: [...nodes.values()], pods: [...pods.values()], quotas: [...quotas.values()] };
     return { ...this.#bidder.bid(call, { ...state, deviceResources }), exists };

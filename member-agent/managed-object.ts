@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../runtime/process/clock.js';
 import { backOffMs } from '../schemas/back-off.js';
 import { StatusError } from '../schemas/errors.js';
-import { MANAGED_LABEL, type Manifest, REPLICAS_PATH, WORK_ANNOTATION } from '../schemas/federation/work.js';
+import { deletesClaims, withRetainedClaims } from '../schemas/federation/claim-retention.js';
+import { MANAGED_LABEL, type Manifest, removalOf, REPLICAS_PATH, WORK_ANNOTATION } from '../schemas/federation/work.js';
 import { valueAtPath, withValueAtPath } from '../schemas/kinds/custom-scale.js';
 import type { WorkItem } from '../schemas/messages/member-link.js';
 import type { KubeObject } from '../schemas/meta/object.js';
@@ -87,16 +88,41 @@ export class ManagedObject {
     }
   }
 
-  /** The object is gone if the outcome is empty. Never rejects. */
-  async delete(found: KubeObject | undefined): Promise<ObjectOutcome> {
+  /** The object is gone, or stopped, if the outcome is empty. Never rejects. */
+  async delete(manifest: Manifest, found: KubeObject | undefined): Promise<ObjectOutcome> {
     const waitMs = this.#uncertainUntilMs - this.deps.clock.monotonic();
     if (!found || !this.#owns(found)) return waitMs > 0 ? { againMs: waitMs } : {};
     try {
+      const isStopping = removalOf(manifest) === 'Stop' && deletesClaims(found, 'whenDeleted');
+      if (isStopping && !found.metadata.deletionTimestamp) return await this.#stop(manifest, found, waitMs);
       if (!found.metadata.deletionTimestamp) await this.deps.api.delete(found, found.metadata.uid);
       return { object: found, againMs: REPAIR_MAX_MS };
     } catch (error) {
       return { object: found, error: error as Error };
     }
+  }
+
+  /** Makes the object the member's own, so that no later Work changes it without adopting it. Never rejects. */
+  async release(manifest: Manifest, found: KubeObject | undefined, spec: WorkItem['spec']): Promise<ObjectOutcome> {
+    if (!found || !this.#owns(found) || found.metadata.deletionTimestamp) return {};
+    const kept = this.#marked(manifest, found, { ...spec, memberOwnsReplicas: true });
+    const { labels, annotations } = manifest.metadata;
+    try {
+      await this.deps.api.apply({ ...kept, metadata: { ...kept.metadata, labels, annotations } });
+      this.#applied = undefined;
+      return {};
+    } catch (error) {
+      return { object: found, error: error as Error };
+    }
+  }
+
+  /** Uses the member's spec, because the member may have rejected the manifest's. */
+  async #stop(manifest: Manifest, found: KubeObject, waitMs: number): Promise<ObjectOutcome> {
+    const stopped = withRetainedClaims({ ...manifest, spec: found['spec'] }, 0);
+    const object = await this.deps.api.apply(this.#marked(stopped, found, {}));
+    const { observedGeneration, replicas } = object['status'] ?? {};
+    const isDone = observedGeneration === object.metadata.generation && !replicas && waitMs <= 0;
+    return isDone ? {} : { object, againMs: REPAIR_MAX_MS };
   }
 
   /** The UID covers an object whose annotation was removed. */
@@ -122,7 +148,7 @@ export class ManagedObject {
     return backOffMs(this.#repairs, REPAIR_FIRST_MS, REPAIR_MAX_MS) - sinceMs;
   }
 
-  #marked(manifest: Manifest, found: KubeObject | undefined, spec: WorkItem['spec']): Manifest {
+  #marked(manifest: Manifest, found: KubeObject | undefined, spec: Partial<WorkItem['spec']>): Manifest {
     const { memberOwnsReplicas, replicasPath = REPLICAS_PATH } = spec;
     const { labels, annotations } = manifest.metadata;
     const metadata = {
@@ -132,7 +158,7 @@ export class ManagedObject {
       annotations: { ...annotations, [WORK_ANNOTATION]: this.work },
     };
     const replicas = memberOwnsReplicas ? valueAtPath(found, replicasPath) : undefined;
-    if (!found || replicas === undefined) return { ...manifest, metadata };
+    if (!found || replicas === undefined || removalOf(found) === 'Stop') return { ...manifest, metadata };
     // Leaving the field out would reset it while the agent is its only owner.
     const { resourceVersion } = found.metadata;
     return withValueAtPath({ ...manifest, metadata: { ...metadata, resourceVersion } }, replicasPath, replicas);

@@ -6,7 +6,7 @@ import { WorkQueue } from '../runtime/reconcile/work-queue.js';
 import { backOffMs } from '../schemas/back-off.js';
 import { StatusError } from '../schemas/errors.js';
 import { AGENT_NAMESPACE } from '../schemas/federation/membership.js';
-import { type Manifest, type MemberObject, WITHHELD } from '../schemas/federation/work.js';
+import { type Manifest, type MemberObject, removalOf, WITHHELD } from '../schemas/federation/work.js';
 import { parseExactly } from '../schemas/json/slow-json.js';
 import type { WorkItem } from '../schemas/messages/member-link.js';
 import { deepEqual } from '../schemas/meta/deep-equal.js';
@@ -165,7 +165,7 @@ export class WorkApplier {
     { spec, uid }: WorkItem,
     state: WorkState,
   ): Promise<ObjectOutcome> {
-    if (spec.tombstone === 'Orphan') return {};
+    if (spec.tombstone === 'Orphan' && removalOf(manifest) !== 'Release') return {};
     if (isAgentsOwn(manifest))
       return { error: new StatusError(403, 'Forbidden', "the agent's own namespace is off limits") };
     const { api, clock, signal } = this.deps;
@@ -175,7 +175,8 @@ export class WorkApplier {
     if (!(await this.#watches.watch(manifest))) this.#queue.addAfter(name, POLL_MS);
     const found = await api.get(manifest);
     signal.throwIfAborted();
-    if (spec.tombstone === 'Delete') return managed.delete(found);
+    if (spec.tombstone === 'Orphan') return managed.release(manifest, found, spec);
+    if (spec.tombstone === 'Delete') return managed.delete(manifest, found);
     if (this.deps.isWithheld(name, uid) && (!found || found.metadata.deletionTimestamp))
       return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
     if (spec.runOnce && state.saved?.ran && (!found || found.metadata.deletionTimestamp)) return {};

@@ -16,7 +16,7 @@ export const MEMBER_KEY_ANNOTATION = 'troupe.dev/member-key';
 /** Set by an operator to `status.heldAt`, to let a restored hub overwrite what the member runs. */
 export const ACCEPT_RESTORE_ANNOTATION = 'troupe.dev/accept-restore';
 /** Set to `true` by an operator who has made sure that the member's workloads have stopped. */
-const FENCED_ANNOTATION = 'troupe.dev/fenced';
+export const FENCED_ANNOTATION = 'troupe.dev/fenced';
 
 /** The reason of `ControlPlaneHealthy` for a member that was in contact until the hub's store was restarted or restored. */
 export const SILENT_SINCE_RESTART = 'AgentSilentSinceRestart';

@@ -9,6 +9,8 @@ export const PERMITTED_CLUSTERS_ANNOTATION = 'troupe.dev/permitted-clusters';
 export const HUB_ONLY_ANNOTATION = 'troupe.dev/hub-only';
 /** With the value `true`, an object takes over the one of the same name that a member already has. */
 export const ADOPT_ANNOTATION = 'troupe.dev/adopt';
+/** With the value `true`, the hub stops managing an object, and the members keep theirs as their own. */
+export const RELEASE_ANNOTATION = 'troupe.dev/release';
 /** On a workload, unless the value is `false`: something in each member scales it, such as KEDA. */
 export const MEMBER_SCALED_ANNOTATION = 'troupe.dev/member-scaled';
 
@@ -18,3 +20,6 @@ export const isFederated = (metadata: { readonly labels?: Labels | undefined } |
 /** The workloads of such a namespace run once in each selected site. Its pods and other objects are the hub's own. */
 export const isForSites = (metadata: { readonly labels?: Labels | undefined } | undefined): boolean =>
   metadata?.labels?.[FEDERATED_LABEL] === 'sites';
+
+export const isReleased = (metadata: { readonly annotations?: Labels | undefined }): boolean =>
+  metadata.annotations?.[RELEASE_ANNOTATION] === 'true';

@@ -3,7 +3,7 @@ import { scalePathsOf } from '../kinds/custom-scale.js';
 import type { KindDefinition } from '../kinds/kind.js';
 import type { KubeObject } from '../meta/object.js';
 import { CLUSTER_PROFILE_TYPE, MULTICLUSTER_GROUP } from './cluster-profile.js';
-import { HUB_ONLY_ANNOTATION } from './federated-namespace.js';
+import { HUB_ONLY_ANNOTATION, isReleased } from './federated-namespace.js';
 import { REPLICAS_PATH, WORK_TYPE } from './work.js';
 
 /** `divisible` workloads have interchangeable replicas. `whole` ones must never run in two members. */
@@ -46,10 +46,10 @@ export const isPropagatedType = (type: string): boolean => !LOCAL_TYPES.includes
 /** Helm's release records, and the hub's own credentials. */
 const LOCAL_SECRET_TYPES = ['helm.sh/release.v1', 'kubernetes.io/service-account-token'];
 
-/** False for objects that a controller or Helm generates at the hub, and for those that are being deleted. */
+/** False for objects that a controller or Helm generates at the hub, and for those that are released or being deleted. */
 export function isPropagatedObject(type: string, object: KubeObject): boolean {
   const { name, labels, annotations, ownerReferences, deletionTimestamp } = object.metadata;
-  if (deletionTimestamp) return false;
+  if (deletionTimestamp || isReleased(object.metadata)) return false;
   // A misspelled value must not send an object away.
   const hubOnly = annotations?.[HUB_ONLY_ANNOTATION];
   if (hubOnly !== undefined && hubOnly !== 'false') return false;

@@ -26,11 +26,17 @@ export const COPIED_TYPES: readonly string[] = [
   'horizontalpodautoscalers.autoscaling',
 ];
 
+/** A Deployment can run by itself only if its ReplicaSets have the label too, which they get from its template. */
+function belongsToSite(type: string, { metadata, spec }: KubeObject): boolean {
+  if (metadata.labels?.[SITE_LABEL] === undefined) return false;
+  return type !== 'deployments.apps' || spec.template.metadata?.labels?.[SITE_LABEL] !== undefined;
+}
+
 /** Whether the object is only a template, which its usual controller must leave alone. `type` is a copied type. */
-export function runsAsCopies(type: string, { metadata }: KubeObject): boolean {
-  const { labels, annotations } = metadata;
-  if (labels?.[SITE_LABEL] !== undefined || annotations?.[HUB_ONLY_ANNOTATION] === 'true') return false;
-  const owner = controllerOf({ metadata })?.kind;
+export function runsAsCopies(type: string, object: KubeObject): boolean {
+  const { annotations } = object.metadata;
+  if (belongsToSite(type, object) || annotations?.[HUB_ONLY_ANNOTATION] === 'true') return false;
+  const owner = controllerOf(object)?.kind;
   if (type === CLAIM_TYPE) return owner !== 'Pod' && owner !== 'StatefulSet';
   return owner !== 'CronJob' || annotations?.['cronjob.kubernetes.io/instantiate'] === 'manual';
 }

@@ -10,6 +10,13 @@ export const WORK_TYPE = `works.${MULTICLUSTER_GROUP}`;
 export const MANAGED_LABEL = 'troupe.dev/federated-object';
 /** Names the Work that manages an object in a member. */
 export const WORK_ANNOTATION = 'troupe.dev/work';
+/**
+ * On the manifest of a tombstone. With `Orphan`, the value `Release` removes the agent's marks from the object. With
+ * `Delete`, the value `Stop` scales a StatefulSet to zero instead, if its claims would be deleted with it.
+ */
+export const REMOVAL_ANNOTATION = 'troupe.dev/removal';
+
+export const removalOf = ({ metadata }: Manifest): string | undefined => metadata.annotations?.[REMOVAL_ANNOTATION];
 
 export const WITHHELD = 'Withheld';
 export const REPLICAS_PATH = '.spec.replicas';

@@ -19,6 +19,7 @@ import { helmMutations } from './helm/helm-mutations.js';
 import { deviceMutations } from './devices/device-mutations.js';
 import { shareMutations } from './shares/share-mutations.js';
 import { federationMutations } from './federation/federation-mutations.js';
+import { mistakeMutations } from './mistakes/mistake-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: SimulationKind;
@@ -43,4 +44,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...shareMutations.map((mutation) => ({ ...mutation, by: 'shares' as const })),
   ...federationMutations.map((mutation) => ({ ...mutation, by: 'federation' as const })),
   ...copyMutations.map((mutation) => ({ ...mutation, by: 'copies' as const })),
+  ...mistakeMutations.map((mutation) => ({ ...mutation, by: 'mistakes' as const })),
 ];

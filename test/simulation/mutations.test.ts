@@ -36,6 +36,7 @@ for (const kind of sized({
     'shares',
     'federation',
     'copies',
+    'mistakes',
   ],
 })) {
   const candidates = allMutations.filter(({ by }) => by === kind);

@@ -27,6 +27,7 @@ interface Options {
   readonly shares?: true;
   readonly federation?: true;
   readonly copies?: true;
+  readonly mistakes?: true;
 }
 
 function wholeNumber(text: string): number {
@@ -53,6 +54,7 @@ const values = new Command('npm run simulate --')
   .option('--shares', 'Simulate fair shares, gang reservations and ScoringPolicies on three hosts')
   .option('--federation', 'Simulate a hub and its members under crashes, partitions and a restore from an old backup')
   .option('--copies', 'Simulate a Placement whose sites lose their links before and during rollouts')
+  .option('--mistakes', 'Simulate an operator who relabels, mistypes, deletes and recreates, leaves and rejoins')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
   .option('--about <text>', 'Print the trace lines that contain this text, even if the seed passes')
   .option('--stop', 'Stop at the first failure')
@@ -90,6 +92,7 @@ const kind: SimulationKind =
       'shares',
       'federation',
       'copies',
+      'mistakes',
     ] as const
   ).find((flag) => values[flag]) ?? 'clusters';
 const first = values.seed ?? values.from;

@@ -10,6 +10,7 @@ import { runHelmSimulation } from './helm/run-helm-simulation.js';
 import { runDeviceSimulation } from './devices/run-device-simulation.js';
 import { runShareSimulation } from './shares/run-share-simulation.js';
 import { runFederationSimulation } from './federation/run-federation-simulation.js';
+import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -36,6 +37,7 @@ export interface SeedReport {
  * - `shares`: three complete control planes with fair shares, gang reservations and ScoringPolicies.
  * - `federation`: a single-process hub, and the agents of modelled members.
  * - `copies`: a single-process cluster with a Placement for three sites.
+ * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
  */
 export type SimulationKind =
   | 'clusters'
@@ -49,7 +51,8 @@ export type SimulationKind =
   | 'devices'
   | 'shares'
   | 'federation'
-  | 'copies';
+  | 'copies'
+  | 'mistakes';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -64,6 +67,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   shares: runShareSimulation,
   federation: runFederationSimulation,
   copies: runCopiesSimulation,
+  mistakes: runMistakeSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

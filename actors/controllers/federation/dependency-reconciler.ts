@@ -16,8 +16,8 @@ import {
 } from './object-plan.js';
 import { idOf } from './objects/object-id.js';
 import { isMemberScaled, type Source } from './objects/sources.js';
-import type { WorkItem } from './objects/work-view.js';
-import type { Target } from './objects/work-writes.js';
+import { wasAutoscaled, type WorkItem } from './objects/work-view.js';
+import { isIrreplaceable, type Target } from './objects/work-writes.js';
 import { listNames } from './problems.js';
 import { objectStatusOf } from './status/object-status.js';
 import { writeStatus } from './status/write-status.js';
@@ -91,19 +91,24 @@ export class DependencyReconciler {
     };
   }
 
-  #targetsOf({ source, scope, renderer }: ObjectState, isSent: (member: string) => boolean): Map<string, Target> {
-    const memberOwnsReplicas =
+  #targetsOf({ source, scope, renderer, works }: ObjectState, isSent: (member: string) => boolean): Map<string, Target> {
+    const isAutoscaled =
       isMemberScaled(source) || this.views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
     const targets = new Map<string, Target>();
     for (const [name, member] of scope.members)
-      if (isSent(name)) targets.set(name, { rendered: renderFor(renderer, member), memberOwnsReplicas });
+    {
+      if (!isSent(name)) continue;
+      const [rendered, work] = [renderFor(renderer, member), works.get(name)];
+      targets.set(name, { rendered, memberOwnsReplicas: isAutoscaled || wasAutoscaled(work, rendered?.replicas) });
+    }
     return targets;
   }
 
-  /** A member that is no longer selected keeps what its remaining workloads may need, and the data of its claims. */
-  #isKept({ source, scope }: ObjectState, { member, namespace }: WorkItem): boolean {
+  /** A member that is no longer selected keeps what its remaining workloads may need, its data, and what was its own. */
+  #isKept({ source, scope }: ObjectState, work: WorkItem): boolean {
+    const { member, namespace } = work;
     if (!source.namespace) return source.type === 'namespaces' && scope.members.size === 0;
-    if (scope.members.size === 0 || source.type === 'persistentvolumeclaims') return true;
+    if (scope.members.size === 0 || isIrreplaceable(work)) return true;
     return this.views.has('works', 'workloads', `${member}/${namespace}`);
   }
 }

@@ -30,6 +30,7 @@ import { ObjectReporter } from './status/object-reporter.js';
 import { PlacementReports } from './status/placement-reports.js';
 import { writeStatus } from './status/write-status.js';
 import { Triggers } from './triggers.js';
+import { removalCauseOf, reportWithdrawn } from './withdrawal.js';
 import { WorkloadReconciler } from './workload-reconciler.js';
 
 export class Hub {
@@ -100,6 +101,11 @@ export class Hub {
     const allWorks = this.#views.by('works', 'source', id).filter(({ member }) => this.#views.member(member));
     if (!source || (namespace && !(await this.#isFederated(namespace)))) return this.#retire(id, allWorks, client);
     const scope = scopeOf(source, this.#views, this.deps.kinds.stored);
+    if (source.isWithdrawn) {
+      await this.#retire(id, allWorks, client, source);
+      await reportWithdrawn({ source, scope, allWorks }, { views: this.#views, clock: this.context.clock, client });
+      return done;
+    }
     const own = allWorks.filter((work) => work.sourceUid === source.object.metadata.uid && !work.isTombstone);
     const works = new Map(own.map((work) => [work.member, work]));
     const state: ObjectState = { source, scope, renderer: this.#rendererOf(source, scope), works, allWorks };
@@ -135,12 +141,12 @@ export class Hub {
     });
   }
 
-  async #retire(id: string, works: readonly WorkItem[], client: ResourceClient): Promise<Outcome> {
+  async #retire(id: string, works: readonly WorkItem[], client: ResourceClient, source?: Source): Promise<Outcome> {
     for (const known of [this.#renderers, this.#sizes]) known.delete(id);
     this.#workloads.forget(id);
     this.#dependencies.forget(id);
     this.#reporter.forget(id);
-    await inBatches(works, async (work) => removalWrite(work, 'deleted')?.(client));
+    await inBatches(works, async (work) => removalWrite(work, removalCauseOf(source, work))?.(client));
     return done;
   }
 

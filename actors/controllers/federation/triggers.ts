@@ -194,13 +194,13 @@ export class Triggers {
 
   #workChanged({ before, after }: Change<WorkItem>): void {
     const { views, context, kinds } = this.deps;
-    const { id, member, namespace, isWorkload } = (after ?? before)!;
+    const { id, member, namespace, isWorkload, isOperated } = (after ?? before)!;
     this.#enqueueBatched(id);
     if (before?.memberOwnsReplicas !== after?.memberOwnsReplicas) {
       const { type, key } = addressOf(id);
       this.#enqueueAutoscalers(kinds.byType(type)?.kind, key);
     }
-    if (after || !isWorkload || views.has('works', 'workloads', `${member}/${namespace}`)) return;
+    if (after || !(isWorkload || isOperated) || views.has('works', 'workloads', `${member}/${namespace}`)) return;
     for (const work of views.by('works', 'dependencies', `${member}/${namespace}`)) context.enqueue(work.id, BATCH_MS);
   }
 

@@ -23,6 +23,7 @@ import { type ObjectResult, type ObjectState, renderFor, workWritesOf } from './
 import { Renderer } from './objects/renderer.js';
 import { desiredOf, type Source } from './objects/sources.js';
 import { deleteWork } from './objects/work-writes.js';
+import { deselectionProblems, RemovalPace } from './removal-pace.js';
 import { reportWorkload } from './report-workload.js';
 import { rolloutStepOf, targetsOf } from './workload-targets.js';
 
@@ -35,6 +36,7 @@ interface Dependencies extends Pick<FederationPorts, 'storeGenerationOf'> {
 
 export class WorkloadReconciler {
   readonly #memories = new Map<string, WorkloadMemory>();
+  readonly #paces = new WeakMap<WorkloadMemory, { readonly pace: RemovalPace; readonly generation?: number }>();
   readonly #approved = new WeakMap<object, Renderer>();
   readonly #reservations: Reservations;
 
@@ -115,12 +117,26 @@ export class WorkloadReconciler {
     if (mode === 'Whole') for (const name of targets.keys()) if (!mayRun(workload, name)) targets.delete(name);
     reservations.hold(state, decision.shares, targets);
     const isKept = awaitsReplacement(workload, assignment);
+    const leaving = mode === 'Duplicate' ? [...works.keys()].filter((name) => !targets.has(name)) : [];
+    const held = this.#hold(workload, leaving, isKept);
     await inBatches(
-      workWritesOf(state, targets, () => isKept),
+      workWritesOf(state, targets, ({ member }) => isKept || held.has(member)),
       (write) => write(client),
     );
-    const problems = [...(step?.problems ?? []), ...decision.problems];
+    const problems = [...(step?.problems ?? []), ...decision.problems, ...deselectionProblems(held)];
     return reportWorkload(state, assignment, { ...report, problems, stage: step?.stage });
+  }
+
+  /** The deselected members that keep their duplicates for now, although the replacements are ready. */
+  #hold({ memory, selected, placement }: WorkloadState, leaving: readonly string[], isKept: boolean): Set<string> {
+    const { generation } = placement.metadata;
+    if (leaving.length === 0 || !this.#paces.has(memory))
+      this.#paces.set(memory, { pace: new RemovalPace(this.deps.clock), generation });
+    const { pace, generation: earlier } = this.#paces.get(memory)!;
+    const removals = isKept ? [] : leaving.map((name) => ({ name, isDelayed: generation === earlier }));
+    const { held, recheckMs } = pace.hold(removals, selected.size, placement.spec.rollout);
+    memory.recheckAfter(recheckMs);
+    return held;
   }
 
   /** The first version is approved at once, because no member has an earlier one to keep. */

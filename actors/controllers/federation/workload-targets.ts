@@ -5,7 +5,8 @@ import type { Assignment } from './allocation/assignment.js';
 import { sizeOf } from './allocation/shares.js';
 import type { Member } from './members.js';
 import { type ObjectState, renderFor } from './object-plan.js';
-import type { Renderer } from './objects/renderer.js';
+import { type Rendered, type Renderer, RETAINING, retaining } from './objects/renderer.js';
+import { wasAutoscaled, type WorkItem } from './objects/work-view.js';
 import type { Target } from './objects/work-writes.js';
 import { quote } from './problems.js';
 import { type Candidate, nextRolloutStep, type RolloutStep } from './rollout-stages.js';
@@ -40,7 +41,7 @@ export function rolloutStepOf(
 
 /** Without `staged`, all members get the current version. */
 export function targetsOf(
-  { scope, renderer, works }: ObjectState,
+  { source, scope, renderer, works }: ObjectState,
   { mode, shares, members, isAutoscaled }: Assignment,
   staged?: { readonly approved: Renderer; readonly step: RolloutStep },
 ): Map<string, Target> {
@@ -53,12 +54,31 @@ export function targetsOf(
   };
   return new Map(
     members.map((member) => {
-      const share = shares.get(member.name);
-      const replicas = mode === 'Divide' ? sizeOf(share) : renderFor(renderer, member)?.replicas;
+      const [share, work, current] = [shares.get(member.name), works.get(member.name), renderFor(renderer, member)];
+      const replicas = mode === 'Divide' ? sizeOf(share) : current?.replicas;
       // A member that is no longer selected receives no new version while its replicas move.
       const rendered = scope.members.has(member.name) ? versionFor(member) : undefined;
-      const memberOwnsReplicas = isAutoscaled && replicas !== 0;
-      return [member.name, { rendered, replicas, memberOwnsReplicas, isSingleton: mode === 'Whole' }];
+      const memberOwnsReplicas = (isAutoscaled && replicas !== 0) || (mode !== 'Divide' && wasAutoscaled(work, replicas));
+      const target = { rendered, replicas, memberOwnsReplicas, isSingleton: mode === 'Whole' };
+      return [member.name, source.type === 'statefulsets.apps' ? sparingClaims(target, work, current) : target];
     }),
   );
+}
+
+/**
+ * An override scales a StatefulSet only once `whenScaled: Delete` is suspended, and the policy returns only when no
+ * surplus pod is left. Without a Work, a member that has rejoined may have any number of pods.
+ */
+function sparingClaims(target: Target, work: WorkItem | undefined, current: Rendered | undefined): Target {
+  const { rendered, replicas, memberOwnsReplicas } = target;
+  const isOverridden = current?.revision.endsWith(RETAINING) === true;
+  const retained = { ...target, rendered: rendered && retaining(rendered) };
+  if (work && !work.revision.endsWith(RETAINING)) {
+    if (!isOverridden) return target;
+    return rendered ? retained : { rendered, replicas: work.replicas, memberOwnsReplicas: work.memberOwnsReplicas };
+  }
+  const { isObserved, replicas: pods } = progressOf('statefulsets.apps', work, work?.revision);
+  const specified = work?.object?.replicas ?? 0;
+  const hasSettled = isObserved && pods <= specified && (memberOwnsReplicas || specified === replicas);
+  return hasSettled && !isOverridden ? target : retained;
 }

@@ -4,7 +4,7 @@
  */
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../../schemas/kinds/storage/storage-admission.js';
-import type { KubeObject, ObjectKey, Pod, OwnershipInfo } from '../../../schemas/meta/object.js';
+import { keyOf, type KubeObject, type ObjectKey, type Pod, type OwnershipInfo } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
@@ -93,10 +93,26 @@ abstract class ProtectionController implements Controller {
   }
 }
 
+interface ClaimCopy {
+  readonly key: ObjectKey;
+  readonly original: ObjectKey;
+}
+
+/** In a namespace for sites, pods mount the copies of a claim, which are deleted with it. */
+const copiesView: ViewSpec<ClaimCopy> = {
+  type: CLAIMS,
+  project({ metadata: { namespace, ownerReferences } }, key) {
+    const owner = ownerReferences?.find(({ controller, kind }) => controller && kind === 'PersistentVolumeClaim');
+    return owner && { key, original: keyOf(namespace, owner.name) };
+  },
+  indexes: { original: ({ original }) => [original] },
+};
+
 export class ClaimProtectionController extends ProtectionController {
   readonly name = 'pvc-protection-controller';
   readonly home = podsHome;
   #users!: View<ClaimUser>;
+  #copies!: View<ClaimCopy>;
 
   constructor() {
     super(CLAIMS, CLAIM_PROTECTION);
@@ -104,12 +120,14 @@ export class ClaimProtectionController extends ProtectionController {
 
   protected async follow(context: ControllerContext): Promise<void> {
     this.#users = await context.views.of(usersView);
-    context.watch(this.#users, ({ claims }) => claims);
+    this.#copies = await context.views.of(copiesView);
+    context.watch(this.#users, ({ claims }) => [...claims, ...claims.flatMap((key) => this.#copies.get(key)?.original ?? [])]);
+    context.watch(this.#copies, ({ original }) => [original]);
   }
 
   protected async isUsed(key: ObjectKey): Promise<boolean> {
     await this.#users.fresh();
-    return !this.#users.by('claim', key).next().done;
+    return [{ key }, ...this.#copies.by('original', key)].some((one) => !this.#users.by('claim', one.key).next().done);
   }
 }
 

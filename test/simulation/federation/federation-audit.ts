@@ -30,6 +30,8 @@ export class FederationAudit {
   isOverruled = false;
   /** The members that an operator has ever deselected, and the kinds that a change of the Placement recalls. */
   readonly mayLoseObjects = new Set<string>();
+  /** False if the story's namespace is an ordinary one, or one for sites. */
+  isForMembers = true;
   readonly #members: SimMember[] = [];
   readonly #fenced = new Set<string>();
   readonly #deletedAtHub = new Set<string>();
@@ -41,7 +43,7 @@ export class FederationAudit {
   constructor(private readonly hub: SimHub) {
     hub.onCommit.push((type, object, before) => {
       if (before && (!object || object.metadata.deletionTimestamp)) this.#deletedAtHub.add(idOf(before));
-      if (!object) return;
+      if (!object || !this.isForMembers) return;
       if (type === WORK_TYPE) this.#checkWork(object as Work);
       // Admission rejects the pods, so a controller that tries to create them leaves only an Event.
       if (type === 'pods' || (type === 'events' && object['reason'] === 'FailedCreate'))

@@ -27,7 +27,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['an agent follows a restored hub', 'member-agent/accepted-works.js', '!this.#areEquivalent(changes)', 'false'],
   ['replicas leave before they are won', DIVISION, '=> views.member(name))', '=> !isLeaving(name))'],
   ['a surplus is removed before its replacement runs', DIVISION, 'this.#availableIn(name) >= replicas', 'true'],
-  ['a duplicate is removed before its replacement runs', WORKLOADS, '() => isKept', '() => false'],
+  ['a duplicate is removed before its replacement runs', WORKLOADS, '=> isKept ||', '=>'],
   [
     'a ConfigMap is removed before its workload',
     `${HUB}dependency-reconciler.js`,

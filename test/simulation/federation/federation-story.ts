@@ -22,11 +22,11 @@ import { FederationAudit, INCARNATION, isRolledOut } from './federation-audit.js
 import { type HubBackup, SimHub } from './sim-hub.js';
 import { NAMESPACE, SimMember } from './sim-member.js';
 
-const PROFILES = `/apis/${MULTICLUSTER_VERSION}/namespaces/${FEDERATION_NAMESPACE}/clusterprofiles`;
+export const PROFILES = `/apis/${MULTICLUSTER_VERSION}/namespaces/${FEDERATION_NAMESPACE}/clusterprofiles`;
 const PATIENCE_MS = 240_000;
 const RETRIES_MAX = 1_000;
 
-const KINDS = {
+export const KINDS = {
   Deployment: ['apps/v1', 'deployments.apps'],
   StatefulSet: ['apps/v1', 'statefulsets.apps'],
   Job: ['batch/v1', 'jobs.batch'],
@@ -39,9 +39,9 @@ const KINDS = {
   Placement: ['troupe.dev/v1', 'placements.troupe.dev'],
 } as const;
 
-type Kind = keyof typeof KINDS;
+export type Kind = keyof typeof KINDS;
 
-const pathOf = (kind: Kind, [version, type] = KINDS[kind]) =>
+export const pathOf = (kind: Kind, [version, type] = KINDS[kind]) =>
   `/${version === 'v1' ? 'api' : 'apis'}/${version}/namespaces/${NAMESPACE}/${type.split('.')[0]}`;
 
 const containersOf = (image: string, cpu: boolean) => [
@@ -71,12 +71,16 @@ export class FederationStory {
     return sleep(this.world.nature.clock, ms);
   }
 
-  async start(): Promise<void> {
-    for (const definition of [...multiclusterDefinitions, ...placementDefinitions])
+  async define(definitions: readonly KubeObject[]): Promise<void> {
+    for (const definition of definitions)
       await this.request('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
         ...definition,
         metadata: { name: definition.metadata.name, annotations: definition.metadata.annotations },
       });
+  }
+
+  async start(): Promise<void> {
+    await this.define([...multiclusterDefinitions, ...placementDefinitions]);
     await this.request('POST', '/api/v1/namespaces', { metadata: { name: FEDERATION_NAMESPACE } });
     await this.request('POST', '/api/v1/namespaces', {
       metadata: { name: NAMESPACE, labels: { 'troupe.dev/federated': 'true' } },

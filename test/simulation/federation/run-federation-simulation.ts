@@ -27,18 +27,21 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
 /** The scripted cases repeat, with other timing, after this many seeds. */
 const CYCLE = 100;
 
-export async function runFederationSimulation(seed: number): Promise<SeedReport> {
+export function runFederationSimulation(seed: number): Promise<SeedReport> {
+  const [rule, run] = scriptedCases[(seed - 1) % CYCLE] ?? ['random faults', randomFaults];
+  return runStory(seed, (story) => {
+    story.count(rule);
+    return story.start().then(() => run(story, rule));
+  });
+}
+
+export async function runStory(seed: number, run: (story: FederationStory) => Promise<unknown>): Promise<SeedReport> {
   const world = new World(seed);
   const story = new FederationStory(world);
-  const [rule, run] = scriptedCases[(seed - 1) % CYCLE] ?? ['random faults', randomFaults];
   const fail = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
   let isOver = false;
   process.on('unhandledRejection', fail);
-  story.count(rule);
-  story
-    .start()
-    .then(() => run(story, rule))
-    .then(() => (isOver = true), fail);
+  run(story).then(() => (isOver = true), fail);
   await world.run(() => isOver);
   process.off('unhandledRejection', fail);
   if (!world.failure && !isOver) world.broken('the simulation makes progress', 'nothing is left to do');

@@ -34,7 +34,7 @@ export class SiteMachine {
   /** `rate` is the speed of the machine's monotonic clock. */
   constructor(
     readonly name: string,
-    private readonly cluster: Cluster,
+    private readonly cluster: Pick<Cluster, 'world' | 'busOf'>,
     private readonly shape: { readonly cpuCores: number; readonly rate: number },
   ) {
     const { clock } = cluster.world.life(`machine ${name}`);

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { StatusError } from '../../../../schemas/errors.js';
 import type { ApprovedVersion } from '../../../../schemas/federation/allocation.js';
 import { applyOverride } from '../../../../schemas/federation/apply-override.js';
+import { deletesClaims, withRetainedClaims } from '../../../../schemas/federation/claim-retention.js';
 import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
 import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
@@ -36,6 +37,15 @@ function renderedOf(manifest: Manifest, replicasPath: string): Rendered {
   };
 }
 
+/** Ends the revision of a StatefulSet whose `whenScaled: Delete` is suspended. */
+export const RETAINING = '-retaining';
+
+/** The version that keeps its claims when it is scaled down. Most do anyway, and are returned as they are. */
+export const retaining = (rendered: Rendered): Rendered =>
+  deletesClaims(rendered.manifest, 'whenScaled')
+    ? { ...rendered, manifest: withRetainedClaims(rendered.manifest), revision: rendered.revision + RETAINING }
+    : rendered;
+
 export class Renderer {
   /** By the indexes of the overrides that apply. */
   readonly #variants = new Map<string, Rendered | RenderFailure>();
@@ -57,6 +67,8 @@ export class Renderer {
         indexes.reduce((next, index) => applyOverride(this.kind, next, overrides[index]!), manifest),
         replicasPathOf(this.kind),
       );
+      // These replicas depend on labels, and a changed label must not delete claims.
+      if (variant.replicas !== replicasIn(manifest)) variant = retaining(variant);
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
       variant = { error: error.message };

@@ -21,6 +21,8 @@ export interface Source extends ObjectAddress {
   readonly object: KubeObject;
   /** Before overrides. */
   readonly manifest: Manifest;
+  /** It is not one to send. */
+  readonly isWithdrawn?: boolean;
 }
 
 /** The replicas that a workload specifies at the hub. A custom resource may leave them to its operator's default. */
@@ -39,7 +41,7 @@ export class Sources {
     this.#cached.delete(id);
   }
 
-  /** Undefined only if the object's actor has confirmed that it is gone, or is not one to send. Errors are thrown. */
+  /** Undefined only if the object's actor has confirmed that it is gone, or is an ordinary Namespace. Errors are thrown. */
   async read(id: string, client: ResourceClient): Promise<Source | undefined> {
     const reading = this.#cached.get(id) ?? this.#read(id, client);
     this.#cached.set(id, reading);
@@ -47,7 +49,7 @@ export class Sources {
     try {
       return (source = await reading);
     } finally {
-      if (!source) this.#cached.delete(id);
+      if (!source || source.isWithdrawn) this.#cached.delete(id);
     }
   }
 
@@ -60,8 +62,9 @@ export class Sources {
       throw new ServiceUnavailableError(`${type} is not served yet`);
     }
     const stored = await client.read(type, key);
-    if (!stored || !isPropagatedObject(type, stored.object)) return undefined;
+    if (!stored) return undefined;
     if (type === 'namespaces' && !isFederated(stored.object.metadata)) return undefined;
-    return { ...address, id, kind, object: stored.object, manifest: memberManifestOf(type, stored) };
+    const isWithdrawn = !isPropagatedObject(type, stored.object);
+    return { ...address, id, kind, object: stored.object, manifest: memberManifestOf(type, stored), isWithdrawn };
   }
 }

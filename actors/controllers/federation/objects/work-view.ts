@@ -15,7 +15,7 @@ import { type ObjectKey, splitKey } from '../../../../schemas/meta/object.js';
 import { idOf } from './object-id.js';
 
 /** `spec.source` of a Work. `revision` is a hash of the manifest without its replicas. */
-export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> & Pick<WorkItem, 'countPaths'>;
+export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> & Pick<WorkItem, 'countPaths' | 'mayBeAdopted'>;
 
 export interface WorkItem {
   readonly key: ObjectKey;
@@ -31,6 +31,10 @@ export interface WorkItem {
   readonly revision: string;
   readonly replicas: number | undefined;
   readonly memberOwnsReplicas: boolean;
+  /** The Work adopts or once did, so Troupe may not have created the member's object. */
+  readonly mayBeAdopted?: boolean;
+  /** A custom resource other than a workload. An operator may run a database for it, and delete that with it. */
+  readonly isOperated?: boolean;
   readonly isSingleton?: boolean;
   /** The member will not create this singleton, because the Work is from before a restore of the hub. */
   readonly isWithheld?: boolean;
@@ -48,10 +52,17 @@ export interface WorkItem {
   readonly unschedulable: number;
 }
 
+/** The types of all groups with a domain but Kubernetes' own, and the snapshots of volumes. */
+const OPERATED_TYPE = /\..+\..+(?<!\.k8s\.io|\.multicluster\.x-k8s\.io)$|snapshot\.storage\.k8s\.io$/;
+
 export function replicasIn(manifest: Manifest | undefined, path = REPLICAS_PATH): number | undefined {
   const replicas = valueAtPath(manifest, path);
   return typeof replicas === 'number' ? replicas : undefined;
 }
+
+/** As in Kubernetes, the count of a deleted autoscaler stays until the workload specifies other `replicas`. */
+export const wasAutoscaled = (work: WorkItem | undefined, replicas: number | undefined): boolean =>
+  work?.memberOwnsReplicas === true && work.replicas === (replicas ?? work.replicas);
 
 function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
   const { metadata, spec, status } = work;
@@ -72,6 +83,8 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
     revision: source.revision,
     replicas: replicasIn(spec.workload?.manifests?.[0], spec.replicasPath),
     memberOwnsReplicas: spec.memberOwnsReplicas === true,
+    mayBeAdopted: spec.adopt === true || source.mayBeAdopted === true,
+    isOperated: !source.countPaths && OPERATED_TYPE.test(source.type),
     isSingleton: spec.singleton === true,
     isWithheld: !isTombstone && applied?.reason === WITHHELD,
     isTombstone,
@@ -91,7 +104,7 @@ export const worksView: ViewSpec<WorkItem> = {
   indexes: {
     source: ({ id }) => [id],
     member: ({ member }) => [member],
-    workloads: ({ member, namespace, isWorkload }) => (isWorkload ? [`${member}/${namespace}`] : []),
+    workloads: ({ member, namespace, isWorkload, isOperated }) => (isWorkload || isOperated ? [`${member}/${namespace}`] : []),
     dependencies: ({ member, namespace, isWorkload }) => (isWorkload ? [] : [`${member}/${namespace}`]),
   },
 };

@@ -4,7 +4,7 @@ import { workNameOf } from '../../../../schemas/federation/allocation.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../../schemas/federation/cluster-profile.js';
 import { ADOPT_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
-import { REPLICAS_PATH, WORK_TYPE, type WorkSpec } from '../../../../schemas/federation/work.js';
+import { REMOVAL_ANNOTATION, REPLICAS_PATH, type Work, WORK_TYPE, type WorkSpec } from '../../../../schemas/federation/work.js';
 import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { countPathsOf } from './custom-workload.js';
@@ -30,7 +30,7 @@ function isShared(id: string): boolean {
   return type === 'namespaces' || (type === 'serviceaccounts' && name === 'default');
 }
 
-function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, target: Target): WorkSpec {
+function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, target: Target, work?: WorkItem): WorkSpec {
   const { manifest, revision } = rendered;
   const { replicas, memberOwnsReplicas } = target;
   const [replicasPath, countPaths] = [replicasPathOf(kind), countPathsOf(kind)];
@@ -38,7 +38,7 @@ function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, tar
   const isAdopting = isShared(id) || manifest.metadata.annotations?.[ADOPT_ANNOTATION] === 'true';
   return {
     workload: { manifests: [replicas === undefined ? manifest : withValueAtPath(manifest, replicasPath, replicas)] },
-    source,
+    source: { ...source, ...(!isAdopting && work?.mayBeAdopted && { mayBeAdopted: true }) },
     ...(replicasPath !== REPLICAS_PATH && { replicasPath }),
     ...(isAdopting && { adopt: true }),
     ...(memberOwnsReplicas && { memberOwnsReplicas }),
@@ -81,7 +81,7 @@ export function targetWrite(
     !deepEqual(work.countPaths, countPathsOf(source.kind)) ||
     (work.replicas === undefined && replicas !== undefined);
   if (rendered && (work.isTombstone || work.revision !== rendered.revision || isReshaped))
-    return patchWork(work, { '/spec': specOf(source, rendered, target) });
+    return patchWork(work, { '/spec': specOf(source, rendered, target, work) });
   if (work.isTombstone || (replicas === work.replicas && memberOwnsReplicas === work.memberOwnsReplicas))
     return undefined;
   const pointer = `/spec/workload/manifests/0${replicasPathOf(source.kind).replaceAll('.', '/')}`;
@@ -91,17 +91,39 @@ export function targetWrite(
   });
 }
 
+/** Whether the hub could not bring the member's object back, so that only its deletion at the hub may delete it. */
+export const isIrreplaceable = ({ id, isOperated, mayBeAdopted }: WorkItem): boolean =>
+  addressOf(id).type === 'persistentvolumeclaims' || Boolean(isOperated) || (Boolean(mayBeAdopted) && !isShared(id));
+
+/** A `withdrawn` object still exists at the hub, but is no longer one to send. */
+export type RemovalCause = 'deleted' | 'deselected' | 'withdrawn' | 'released';
+
 /**
  * The next step of a Work's removal, if any. A cluster-scoped object is deleted only with the hub's, and a CRD never,
  * because that would delete the member's own custom resources.
  */
-export function removalWrite(work: WorkItem, cause: 'deleted' | 'deselected'): WorkWrite | undefined {
+export function removalWrite(work: WorkItem, cause: RemovalCause): WorkWrite | undefined {
   if (work.isDeleted) return deleteWork(work);
   if (work.isTombstone) return undefined;
-  const isDefinition = work.id.startsWith('customresourcedefinitions.');
-  const isLeft = isShared(work.id) || isDefinition || (cause === 'deselected' && work.namespace === '');
-  return patchWork(work, { '/spec/tombstone': isLeft ? 'Orphan' : 'Delete' });
+  if (cause === 'released') return annotatedTombstone(work, 'Orphan', 'Release');
+  const [isDefinition, isRequested] = [work.id.startsWith('customresourcedefinitions.'), cause === 'deleted'];
+  const isSpared = work.namespace === '' || (cause === 'withdrawn' && isIrreplaceable(work));
+  if (isShared(work.id) || isDefinition || (isSpared && !isRequested))
+    return patchWork(work, { '/spec/tombstone': 'Orphan' });
+  if (!isRequested && addressOf(work.id).type === 'statefulsets.apps') return annotatedTombstone(work, 'Delete', 'Stop');
+  return patchWork(work, { '/spec/tombstone': 'Delete' });
 }
+
+const annotatedTombstone =
+  ({ key, uid }: WorkItem, tombstone: 'Delete' | 'Orphan', removal: 'Stop' | 'Release'): WorkWrite =>
+  (client) =>
+    client.update<Work>(WORK_TYPE, key, uid, (work) => {
+      const manifests = work.spec.workload.manifests.map(({ metadata, ...rest }) => ({
+        ...rest,
+        metadata: { ...metadata, annotations: { ...metadata.annotations, [REMOVAL_ANNOTATION]: removal } },
+      }));
+      return { ...work, spec: { ...work.spec, tombstone, workload: { manifests } } };
+    });
 
 /** Removes only the hub's record. The member keeps its object. */
 export const deleteWork =

@@ -7,15 +7,21 @@ import { keyOf } from '../../../../schemas/meta/object.js';
 import { AUTOSCALER_TYPE } from '../hub-views.js';
 import type { Member } from '../members.js';
 import { deliveryProblems, type ObjectResult, renderFor } from '../object-plan.js';
+import { problemOf } from '../problems.js';
 import { objectStatusOf } from '../status/object-status.js';
 import { writeStatus } from '../status/write-status.js';
 import { asWorks, type CopyState, writeCopies } from './copy-plan.js';
 import type { Copy } from './copy-view.js';
 
+const KEEP_DATA = 'to keep the data, delete it again with --cascade=orphan, and then apply it';
 const RUN_ONCE = `if that is intended, annotate the autoscaler with ${HUB_ONLY_ANNOTATION}=true`;
 
 export async function copyDependency(state: CopyState, client: ResourceClient): Promise<ObjectResult> {
   const { source, scope, renderer, copies, views } = state;
+  if (source.object.metadata.deletionTimestamp) {
+    const describe = (names: string) => `it is being deleted, with its data in ${names} once no pod uses that; ${KEEP_DATA}`;
+    return { problems: problemOf('ClaimTerminating', [...copies.keys()], describe), progress: undefined };
+  }
   const scaled = scaledSitesOf(state);
   // A copy that has lost its override is still updated, because running pods may use it.
   const needsCopy = ({ name, labels }: Member) =>

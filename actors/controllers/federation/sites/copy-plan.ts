@@ -1,11 +1,10 @@
 /** What the reconciles of all copied types share: the copies in the form of Works, and the writes that follow. */
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { targetsObject } from '../../../../schemas/federation/apply-override.js';
-import type { Placement } from '../../../../schemas/federation/placement.js';
 import { CLAIM_TYPE } from '../../../../schemas/federation/site-copies.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
-import { matchesSelector, selectorText } from '../../../../schemas/meta/label-selector.js';
+import { matchesSelector } from '../../../../schemas/meta/label-selector.js';
 import { keyOf } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { inBatches } from '../../in-batches.js';
@@ -14,9 +13,10 @@ import type { Member } from '../members.js';
 import type { ObjectState } from '../object-plan.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
+import type { RemovalPace } from '../removal-pace.js';
 import type { Scope } from '../scope.js';
 import type { Copy } from './copy-view.js';
-import { type CopyTarget, type CopyWriter, deleteCopy } from './copy-writer.js';
+import { type CopyTarget, type CopyWriter, deleteCopy, stopCopy } from './copy-writer.js';
 import { type HasCopy, podSpecOf } from './site-copy.js';
 import type { SiteViews } from './site-views.js';
 
@@ -24,6 +24,7 @@ export interface CopyState extends Pick<ObjectState, 'source' | 'scope' | 'rende
   /** By site. */
   readonly copies: ReadonlyMap<string, Copy>;
   readonly writer: CopyWriter;
+  readonly pace: RemovalPace;
   /** See `CopyWriter.plan`. */
   readonly epoch: number;
   readonly views: SiteViews;
@@ -54,8 +55,8 @@ export function asWorks(state: CopyState, adjust: (work: WorkItem) => WorkItem =
       sourceUid: source.object.metadata.uid,
       isWorkload: false,
       revision: (rejected ?? copy)!.revision,
-      replicas: copy?.object.replicas,
-      memberOwnsReplicas: false,
+      replicas: copy?.scaledFrom ?? copy?.object.replicas,
+      memberOwnsReplicas: copy?.scaledFrom !== undefined,
       isTombstone: false,
       isDeleted: false,
       isApplied: !rejected && !copy!.isTerminating,
@@ -71,7 +72,7 @@ export function asWorks(state: CopyState, adjust: (work: WorkItem) => WorkItem =
 /** An object that does not exist yet is expected to be an original, so that no pod starts with the wrong one. */
 export function hasCopyIn({ source, views, kinds }: CopyState, { name: site, labels }: Member): HasCopy {
   return (type, name) => {
-    if (views.copied.get(type)!.get(keyOf(source.namespace, name))?.isOriginal === false) return false;
+    if (views.copied.get(type)!.get(keyOf(source.namespace, name))?.isShared) return false;
     return (
       type === CLAIM_TYPE ||
       views
@@ -85,13 +86,11 @@ export function hasCopyIn({ source, views, kinds }: CopyState, { name: site, lab
 
 /**
  * Only a user's change removes a copy: the site is no longer selected, or has neither a Site nor nodes. Without a
- * Placement, all sites keep what they have. So they do if its selector has changed to match nothing, as after a typo.
+ * Placement, all sites keep what they have. So they do if it selects no site, as after a typo.
  */
-export function isDeselected({ scope, views }: CopyState, { site, selector }: Copy): boolean {
-  const member = views.member(site);
-  if (!member) return !views.hasNodes(site);
-  const isDeliberate = (one: Placement) => views.selectedBy(one).size > 0 || selectorText(one.spec.sites!) === selector;
-  return !scope.members.has(site) && scope.placements.some(isDeliberate);
+export function isDeselected({ scope, views }: CopyState, { site }: Copy): boolean {
+  if (!views.member(site)) return !views.hasNodes(site);
+  return !scope.members.has(site) && scope.members.size > 0;
 }
 
 /** Returns the delay after which the object must be reconciled again, or Infinity. */
@@ -109,8 +108,13 @@ export async function writeCopies(
   return writer.retryMs;
 }
 
-export const removeCopies = ({ type }: Pick<Source, 'type'>, copies: readonly Copy[], client: ResourceClient) =>
+/** An object that the original does not own is a user's, however much it looks like a copy. */
+export const isRemovable = ({ object }: Pick<Source, 'object'>, copy: Copy): boolean =>
+  copy.originalUid === object.metadata.uid && !copy.isTerminating && !copy.isAtRest;
+
+/** For the copies of an original that still exists, so it deletes no data. */
+export const removeCopies = (source: Pick<Source, 'type' | 'object'>, copies: readonly Copy[], client: ResourceClient) =>
   inBatches(
-    copies.filter(({ isTerminating }) => !isTerminating),
-    (copy) => deleteCopy(client, type, copy),
+    copies.filter((copy) => isRemovable(source, copy)),
+    (copy) => (copy.hasClaims ? stopCopy : deleteCopy)(client, source.type, copy),
   );

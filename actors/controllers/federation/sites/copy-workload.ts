@@ -9,22 +9,23 @@ import type { Assignment } from '../allocation/assignment.js';
 import { WorkloadMemory } from '../allocation/workload-memory.js';
 import type { Member } from '../members.js';
 import { deliveryProblems, type ObjectResult, type ObjectState, renderFor } from '../object-plan.js';
-import { Renderer } from '../objects/renderer.js';
+import { Renderer, RETAINING, retaining } from '../objects/renderer.js';
 import { isMemberScaled } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
 import type { Target } from '../objects/work-writes.js';
+import { deselectionProblems } from '../removal-pace.js';
 import { reportWorkload } from '../report-workload.js';
 import { conditionIn } from '../status/member-progress.js';
 import { writeStatus } from '../status/write-status.js';
 import { rolloutStepOf, targetsOf } from '../workload-targets.js';
 import { cronJobStatusOf, jobStatusOf } from './batch-status.js';
-import { asWorks, type CopyState, hasCopyIn, isDeselected, writeCopies } from './copy-plan.js';
+import { asWorks, type CopyState, hasCopyIn, isDeselected, isRemovable, writeCopies } from './copy-plan.js';
 import type { CopyTarget } from './copy-writer.js';
 
 const approvedRenderers = new WeakMap<object, Renderer>();
 
 export async function copyWorkload(state: CopyState, client: ResourceClient, clock: Clock): Promise<ObjectResult> {
-  const { source, scope, renderer, copies, views } = state;
+  const { source, scope, renderer, views } = state;
   const memory = new WorkloadMemory(clock);
   const isAutoscaled =
     isMemberScaled(source) || views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
@@ -33,7 +34,7 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   const describe = () =>
     asWorks(state, (work) => ({
       ...work,
-      memberOwnsReplicas: isAutoscaled,
+      memberOwnsReplicas: isAutoscaled || work.memberOwnsReplicas,
       ...(isExcused(state, work, memory, clock.now()) && { object: undefined }),
     }));
   const [placement] = scope.placements;
@@ -62,15 +63,31 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
   const targets = members
     .filter(({ isActive }) => isActive)
     .map((member) => copyTargetOf(state, member, wanted.get(member.name)!, latest));
-  const removed = [...copies.values()].filter((copy) => isDeselected(state, copy));
+  const { removed, problems } = removalsOf(state, memory);
   memory.recheckAfter(await writeCopies(state, targets, removed, client));
   const after = describe();
   // A rejection changes no view, but may halt the rollout.
   if (after.allWorks.some(({ member, rejection }) => rejection !== before.works.get(member)?.rejection))
     memory.recheckAfter(0);
-  if (source.type.endsWith('.batch')) return { ...(await reportBatch(after, client)), recheckMs: memory.recheckMs };
-  const report = { views, memory, clock, client, problems: step?.problems ?? [], stage: step?.stage };
+  if (source.type.endsWith('.batch')) {
+    const result = await reportBatch(after, client);
+    return { ...result, problems: [...problems, ...result.problems], recheckMs: memory.recheckMs };
+  }
+  const report = { views, memory, clock, client, problems: [...(step?.problems ?? []), ...problems], stage: step?.stage };
   return reportWorkload(after, assignment, report);
+}
+
+function removalsOf(state: CopyState, memory: WorkloadMemory) {
+  const { source, scope, copies, pace } = state;
+  const { sites = {}, rollout } = scope.placements[0]?.spec ?? {};
+  const leaving = [...copies.values()].filter((copy) => isDeselected(state, copy) && isRemovable(source, copy));
+  const removals = leaving.map(({ site, selector }) => ({ name: site, isDelayed: selector === selectorText(sites) }));
+  const { held, recheckMs } = pace.hold(removals, scope.members.size, rollout);
+  memory.recheckAfter(recheckMs);
+  return {
+    removed: leaving.filter(({ site }) => !held.has(site)),
+    problems: deselectionProblems(held),
+  };
 }
 
 /**
@@ -97,10 +114,12 @@ function copyTargetOf(state: CopyState, member: Member, target: Target, latest: 
   const [copy, approved] = [state.copies.get(member.name), latest && renderFor(latest, member)];
   // Only a site that has an abandoned version keeps it until its turn. One that has missed an approval catches up.
   const isAbandoned = copy && copy.revision !== approved?.revision && copy.approvedRevision === approved?.revision;
+  const caughtUp = approved && copy?.revision.endsWith(RETAINING) ? retaining(approved) : approved;
   return {
     site: member.name,
-    rendered: target.rendered ?? (isAbandoned ? undefined : approved),
+    rendered: target.rendered ?? (isAbandoned ? undefined : caughtUp),
     replicas: (target.memberOwnsReplicas && copy?.object.replicas) || target.replicas,
+    scaledFrom: target.memberOwnsReplicas ? (target.replicas ?? copy?.scaledFrom) : undefined,
     approvedRevision: approved?.revision,
     selector: selectorText(state.scope.placements[0]!.spec.sites!),
     hasCopy: hasCopyIn(state, member),

@@ -3,9 +3,10 @@ import type { Clock } from '../../../../runtime/process/clock.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { backOffMs } from '../../../../schemas/back-off.js';
 import { StatusError } from '../../../../schemas/errors.js';
+import { withRetainedClaims } from '../../../../schemas/federation/claim-retention.js';
 import { controllerRef, type KubeObject } from '../../../../schemas/meta/object.js';
 import { isAlreadyExists, isNamespaceTerminating, unlessGone } from '../../write-errors.js';
-import type { Rendered } from '../objects/renderer.js';
+import { type Rendered, RETAINING } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
 import {
   APPROVED_ANNOTATION,
@@ -13,6 +14,7 @@ import {
   copyOf,
   fingerprintOf,
   REVISION_ANNOTATION,
+  SCALED_FROM_ANNOTATION,
   SELECTOR_ANNOTATION,
 } from './copy-view.js';
 import { findCopyError, type HasCopy, siteCopyOf, updatedCopyOf } from './site-copy.js';
@@ -27,6 +29,7 @@ export interface CopyTarget {
   /** Without it, an existing copy keeps its version and only scales. */
   readonly rendered: Rendered | undefined;
   readonly replicas?: number | undefined;
+  readonly scaledFrom?: number | undefined;
   readonly approvedRevision?: string | undefined;
   readonly selector?: string;
   readonly hasCopy: HasCopy;
@@ -70,8 +73,8 @@ export class CopyWriter {
    * The write throws ConflictError if the copy has changed meanwhile.
    */
   plan(source: Source, target: CopyTarget, copy: Copy | undefined, epoch: number) {
-    const { site, rendered, replicas, selector = '' } = target;
-    const isScaled = replicas === undefined || replicas === copy?.object.replicas;
+    const { site, rendered, replicas, scaledFrom, selector = '' } = target;
+    const isScaled = replicas === undefined || (replicas === copy?.object.replicas && scaledFrom === copy.scaledFrom);
     const revision = rendered?.revision ?? copy?.revision;
     const inputs = [revision, replicas, epoch].join();
     const last = this.#attempts.get(site);
@@ -89,7 +92,7 @@ export class CopyWriter {
       try {
         const wanted = rendered && wantedCopyOf(source, target, rendered);
         const isEqual = isCurrent && wanted && fingerprintOf(source.type, wanted) === copy.fingerprint;
-        const fingerprint = isEqual ? copy.fingerprint : await writeCopy(client, source.type, copy, wanted, replicas);
+        const fingerprint = isEqual ? copy.fingerprint : await writeCopy(client, source.type, copy, wanted, target);
         this.#attempts.set(site, { inputs, revision, fingerprint });
       } catch (error) {
         const isRejected = error instanceof StatusError && (REJECTIONS.includes(error.code) || isAlreadyExists(error));
@@ -133,9 +136,10 @@ async function writeCopy(
   type: string,
   copy: Copy | undefined,
   wanted: KubeObject | undefined,
-  replicas: number | undefined,
+  { replicas, scaledFrom }: CopyTarget,
 ): Promise<string> {
-  if (!copy) return fingerprintOf(type, (await client.create(type, wanted!)).stored.object);
+  const marked = (object: KubeObject) => annotated(object, SCALED_FROM_ANNOTATION, scaledFrom?.toString());
+  if (!copy) return fingerprintOf(type, (await client.create(type, marked(wanted!))).stored.object);
   const existing = (await client.read(type, copy.key))?.object;
   const now = existing && copyOf(type, existing);
   if (now?.uid !== copy.uid || now.revision !== copy.revision || now.object.replicas !== copy.object.replicas)
@@ -143,9 +147,20 @@ async function writeCopy(
   const next = wanted
     ? updatedCopyOf(type, existing!, wanted)
     : { ...existing!, spec: { ...existing!['spec'], replicas } };
-  return fingerprintOf(type, (await client.replace(type, next)).stored.object);
+  return fingerprintOf(type, (await client.replace(type, marked(next))).stored.object);
 }
 
 /** Also deletes the copy's pods, which a Job or a ReplicationController would leave by default. */
 export const deleteCopy = (client: ResourceClient, type: string, { key, uid }: Copy): Promise<boolean> =>
   unlessGone(client.delete(type, key, { preconditions: { uid }, propagationPolicy: 'Background' }));
+
+/** Scales a StatefulSet's copy to zero, because deleting it could delete its claims. */
+export const stopCopy = (client: ResourceClient, type: string, { key, uid }: Copy): Promise<boolean> =>
+  unlessGone(
+    client.update(type, key, uid, (set) => annotated(withRetainedClaims(set, 0), REVISION_ANNOTATION, `stopped${RETAINING}`)),
+  );
+
+function annotated(object: KubeObject, name: string, value: string | undefined): KubeObject {
+  const { [name]: _, ...others } = object.metadata.annotations ?? {};
+  return { ...object, metadata: { ...object.metadata, annotations: { ...others, ...(value && { [name]: value }) } } };
+}

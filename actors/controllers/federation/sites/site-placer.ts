@@ -3,10 +3,10 @@ import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { again, type ControllerContext, done, type Outcome } from '../../../../runtime/reconcile/controller.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { PLACEMENT_TYPE } from '../../../../schemas/federation/placement.js';
-import { CLAIM_TYPE, COPIED_WORKLOAD_TYPES, copyNameOf } from '../../../../schemas/federation/site-copies.js';
+import { CLAIM_TYPE, COPIED_WORKLOAD_TYPES } from '../../../../schemas/federation/site-copies.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
-import { keyOf, type KubeObject, type ObjectKey } from '../../../../schemas/meta/object.js';
+import type { KubeObject, ObjectKey } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
 import { isNamespaceTerminating, isRoutine, messageOf } from '../../write-errors.js';
 import { memberManifestOf } from '../objects/member-manifest.js';
@@ -14,13 +14,14 @@ import { addressOf } from '../objects/object-id.js';
 import { Renderer } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
 import { quote } from '../problems.js';
+import { RemovalPace } from '../removal-pace.js';
 import { scopeOf } from '../scope.js';
 import { ObjectReporter } from '../status/object-reporter.js';
 import { PlacementReports } from '../status/placement-reports.js';
 import { writeStatus } from '../status/write-status.js';
 import { copyDependency } from './copy-dependency.js';
 import { asWorks, type CopyState, removeCopies, withinNodeSelector } from './copy-plan.js';
-import { type Copy, isOriginal } from './copy-view.js';
+import { type Copy, hasCopies, isOriginal } from './copy-view.js';
 import { copyWorkload } from './copy-workload.js';
 import { CopyWriter } from './copy-writer.js';
 import { SiteTriggers } from './site-triggers.js';
@@ -31,7 +32,7 @@ export class SitePlacer {
   readonly #triggers: SiteTriggers;
   readonly #reports = new PlacementReports();
   readonly #reporter: ObjectReporter;
-  readonly #originals = new Map<string, { readonly renderer: Renderer; readonly writer: CopyWriter }>();
+  readonly #originals = new Map<string, Pick<CopyState, 'renderer' | 'writer' | 'pace'>>();
   #opening: { readonly kinds: readonly KindDefinition[]; readonly opened: Promise<void> } | undefined;
 
   constructor(
@@ -69,7 +70,9 @@ export class SitePlacer {
     }
     if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
     const stored = await client.read(type, key);
-    if (!stored || !isOriginal(type, stored.object) || !this.#views.isForSites(address.namespace))
+    // A deleted claim remains while its copies are in use, which is reported.
+    const isPlaced = type === CLAIM_TYPE ? hasCopies : isOriginal;
+    if (!stored || !isPlaced(type, stored.object) || !this.#views.isForSites(address.namespace))
       return this.#retire(id, stored?.object, client);
     const [kind, manifest] = [this.kinds.byType(type)!, memberManifestOf(type, stored)];
     const state = this.#stateOf({ ...address, id, kind, object: stored.object, manifest });
@@ -87,20 +90,20 @@ export class SitePlacer {
   }
 
   #stateOf(source: Source): CopyState {
-    const [views, kinds, { id, type, key, namespace, name, kind, manifest }] = [this.#views, this.kinds.stored, source];
+    const [views, kinds, { id, type, key, namespace, kind, manifest }] = [this.#views, this.kinds.stored, source];
     const scope = withinNodeSelector(scopeOf(source, views, kinds), manifest);
     const [known, version] = [this.#originals.get(id), { manifest, overrides: scope.overrides }];
     const renderer = known && deepEqual(known.renderer.version, version) ? known.renderer : new Renderer(kind, version);
     const writer = known?.writer ?? new CopyWriter(this.context.clock);
-    this.#originals.set(id, { renderer, writer });
-    // An object that a user has cloned from a copy has its annotations, but another name.
-    const own = views.copiesOf(type, key).filter((copy) => copy.key === keyOf(namespace, copyNameOf(name, copy.site)));
+    const pace = known?.pace ?? new RemovalPace(this.context.clock);
+    this.#originals.set(id, { renderer, writer, pace });
+    const own = views.copiesOf(type, key);
     // The garbage collector is about to delete the copies of an earlier object of this name.
     const isStale = ({ originalUid = source.object.metadata.uid }: Copy) => originalUid !== source.object.metadata.uid;
     const copies = new Map(
       own.map((copy) => [copy.site, isStale(copy) ? { ...copy, isTerminating: true, object: {} } : copy]),
     );
-    return { source, scope, renderer, copies, writer, views, kinds, epoch: this.#triggers.epochOf(namespace!) };
+    return { source, scope, renderer, copies, writer, pace, views, kinds, epoch: this.#triggers.epochOf(namespace!) };
   }
 
   /** The garbage collector deletes the copies of a deleted object, unless the user has orphaned them. */
@@ -109,8 +112,7 @@ export class SitePlacer {
     this.#originals.delete(id);
     this.#reporter.forget(id);
     if (!object || object.metadata.deletionTimestamp || type === CLAIM_TYPE) return done;
-    const copies = this.#views.copiesOf(type, key).filter(({ originalUid }) => originalUid === object.metadata.uid);
-    await removeCopies({ type }, copies, client);
+    await removeCopies({ type, object }, this.#views.copiesOf(type, key), client);
     return done;
   }
 

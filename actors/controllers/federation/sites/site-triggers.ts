@@ -139,17 +139,18 @@ export class SiteTriggers {
     const { context, views } = this;
     const { namespace, copy = before?.copy } = (after ?? before)!;
     if (!views.isForSites(namespace)) return;
-    if (before?.isOriginal || after?.isOriginal) context.enqueue(idOf(type, key));
+    if (before?.isShared === false || after?.isShared === false) context.enqueue(idOf(type, key));
     if (copy) {
       this.#enqueueBatched(idOf(type, copy.originalKey));
-      if (!after && !views.runsWorkloads(namespace, copy.site)) this.#enqueueBatched(idOf('namespaces', namespace));
+      const hasStopped = !after || (copy.isAtRest && !before?.copy?.isAtRest);
+      if (hasStopped && !views.runsWorkloads(namespace, copy.site)) this.#enqueueBatched(idOf('namespaces', namespace));
       const target = `${this.kinds.byType(type)!.kind}/${copy.originalKey}`;
       for (const autoscaler of before && after ? [] : views.by('autoscalers', 'target', target))
         this.#enqueueBatched(idOf(AUTOSCALER_TYPE, autoscaler.key));
     }
     // Pods refer to the copy of a missing object, and to the object itself if it turns out to be shared.
     const isReferenced = CONFIG_TYPES.includes(type) || type === CLAIM_TYPE;
-    if (isReferenced && !copy && (before?.isOriginal === false) !== (after?.isOriginal === false))
+    if (isReferenced && !copy && Boolean(before?.isShared) !== Boolean(after?.isShared))
       this.#selectionChanged(namespace);
   }
 }

@@ -80,7 +80,8 @@ function countFields(type: string, counts: Counts, desired: number, owner: Reado
 /** The result is final. After a move, the counters and the start time continue, because a Job's cannot go back. */
 function jobStatusOf(job: Job, reported: Readonly<Status> | undefined): Status {
   const before = job.status ?? {};
-  if (!reported || finishOf(job)) return { ...before };
+  if (finishOf(job)) return { ...before };
+  if (!reported) return { ...before, ...(before.active && { active: undefined, ready: 0 }) };
   const { uncountedTerminatedPods: _, ...status } = reported;
   const isResumed = conditionOf(before.conditions, 'Suspended')?.status === 'True' || job.spec.suspend;
   const startTime = isResumed ? status['startTime'] : (before.startTime ?? status['startTime']);

@@ -1,0 +1,17 @@
+/** Keeps a StatefulSet's retention policy from deleting claims when no user has deleted or scaled it. Pure. */
+import type { StatefulSet } from '../meta/object.js';
+import type { Manifest } from './work.js';
+
+const specOf = (set: Manifest) => set['spec'] as StatefulSet['spec'] | undefined;
+
+export const hasClaimTemplates = (object: Manifest): boolean =>
+  object.kind === 'StatefulSet' && Boolean(specOf(object)?.volumeClaimTemplates?.length);
+
+export const deletesClaims = (object: Manifest, when: 'whenDeleted' | 'whenScaled'): boolean =>
+  hasClaimTemplates(object) && specOf(object)!.persistentVolumeClaimRetentionPolicy?.[when] === 'Delete';
+
+/** The StatefulSet with `whenScaled: Retain`, and optionally with another number of replicas. */
+export function withRetainedClaims<T extends Manifest>(set: T, replicas = specOf(set)!.replicas): T {
+  const policy = { ...specOf(set)!.persistentVolumeClaimRetentionPolicy, whenScaled: 'Retain' };
+  return { ...set, spec: { ...specOf(set), replicas, persistentVolumeClaimRetentionPolicy: policy } };
+}

@@ -1,0 +1,42 @@
+/** Each removes one protection against an operator's mistakes. The simulation of mistakes must detect each. */
+import type { Mutation } from '../mutations.js';
+
+const HUB = 'actors/controllers/federation/';
+const PLAN = `${HUB}sites/copy-plan.js`;
+const COPIES = `${HUB}sites/copy-view.js`;
+const WRITES = `${HUB}objects/work-writes.js`;
+const METADATA = 'admission/plugins/placement-metadata.js';
+const DELETION = 'admission/plugins/federated-deletion.js';
+
+const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
+  ['an original accepts a site label', METADATA, '[SITE_LABEL, COPY_OF_ANNOTATION,', '[COPY_OF_ANNOTATION,'],
+  ['hub-only changes on a claim for sites', METADATA, 'if (isCorrection ||', 'if (true ||'],
+  ['a misspelled annotation is accepted', METADATA, '!BOOLEANS.includes(value)', 'false'],
+  ['a stored site label empties the sites', 'schemas/federation/site-copies.js', 'return type !==', 'return true !=='],
+  ['a stored misspelling empties the sites', COPIES, 'COPIED_WORKLOAD_TYPES.includes(type)', 'false'],
+  ["a deselected site's StatefulSet is deleted", PLAN, 'copy.hasClaims ?', 'false ?'],
+  ["a deselected site's finished Job is deleted", COPIES, 'Boolean(finishOf(object))', 'false'],
+  ['a Placement that selects no site empties all', PLAN, 'scope.members.size > 0', 'scope.placements.length > 0'],
+  ['a changed label removes at once', `${HUB}removal-pace.js`, 'isDelayed ? STEP_MS', 'false ? STEP_MS'],
+  ['removals ignore maxUnavailable', `${HUB}removal-pace.js`, 'names.size < room', 'true'],
+  ['a claim goes while its copies are in use', 'actors/controllers/storage/storage-protection-controller.js', 'one.key', 'key'],
+  ['pods leave the copies of a terminating claim', COPIES, 'isShared: !hasCopies(', 'isShared: !isOriginal('],
+  ['a deleted autoscaler resets the replicas', `${HUB}workload-targets.js`, 'wasAutoscaled(work, replicas)', 'false'],
+  ["an override's replicas delete claims", `${HUB}objects/renderer.js`, 'variant = retaining(variant)', 'void 0'],
+  ['whenScaled returns while surplus pods run', `${HUB}workload-targets.js`, 'hasSettled && !isOverridden', '!isOverridden'],
+  ['an orphaned object is deleted in members', DELETION, 'hasData || members.length > 0 ||', ''],
+  ['a deletion overtakes a release', DELETION, 'if (members.length > 0)', 'if (false)'],
+  ['a released object is taken over again', 'member-agent/work-applier.js', 'managed.release(manifest, found, spec)', '{}'],
+  ["hub-only deletes a member's data", WRITES, '&& isIrreplaceable(work)', '&& false'],
+  ['an adopted object is pruned', WRITES, 'Boolean(mayBeAdopted)', 'false'],
+  ['a custom resource is pruned', WRITES, 'Boolean(isOperated)', 'false'],
+  ["a fence deletes a StatefulSet's claims", 'member-agent/managed-object.js', 'if (isStopping &&', 'if (false &&'],
+  ['a withdrawn workload keeps its status', `${HUB}withdrawal.js`, '|| hasOtherWriter', '|| true'],
+];
+
+export const mistakeMutations: readonly Mutation[] = rules.map(([name, module, find, replace]) => ({
+  name: `mistakes: ${name}`,
+  module,
+  find,
+  replace,
+}));
