@@ -3,7 +3,12 @@ import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { AdmissionPlugin, AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import { ForbiddenError } from '../../schemas/errors.js';
-import { isFederated, isForSites, isReleased, RELEASE_ANNOTATION } from '../../schemas/federation/federated-namespace.js';
+import {
+  isFederated,
+  isForSites,
+  isReleased,
+  RELEASE_ANNOTATION,
+} from '../../schemas/federation/federated-namespace.js';
 import { deletesClaims } from '../../schemas/federation/claim-retention.js';
 import { memberOfNamespace } from '../../schemas/federation/cluster-profile.js';
 import { CLAIM_TYPE, COPIED_WORKLOAD_TYPES } from '../../schemas/federation/site-copies.js';
@@ -37,7 +42,8 @@ export const federatedDeletion = (lookup: ObjectLookup, kinds: KindCatalog): Adm
     if (!object) return;
     const [{ type, group, plural }, { metadata }] = [definition, object];
     const isOrphaning = options.propagationPolicy === 'Orphan';
-    const hasData = type === CLAIM_TYPE || deletesClaims(object, 'whenDeleted') || (type === 'namespaces' && isFederated(metadata));
+    const hasData =
+      type === CLAIM_TYPE || deletesClaims(object, 'whenDeleted') || (type === 'namespaces' && isFederated(metadata));
     if (!isOrphaning && !hasData && !isReleased(metadata)) return;
     const home = metadata.namespace ? await lookup.find('namespaces', metadata.namespace) : undefined;
     if (isForSites(home) && hasData && !isOrphaning) {

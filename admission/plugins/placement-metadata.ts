@@ -11,7 +11,13 @@ import {
   MEMBER_SCALED_ANNOTATION,
   RELEASE_ANNOTATION,
 } from '../../schemas/federation/federated-namespace.js';
-import { CLAIM_TYPE, COPIED_TYPES, COPIED_WORKLOAD_TYPES, COPY_OF_ANNOTATION, runsAsCopies } from '../../schemas/federation/site-copies.js';
+import {
+  CLAIM_TYPE,
+  COPIED_TYPES,
+  COPIED_WORKLOAD_TYPES,
+  COPY_OF_ANNOTATION,
+  runsAsCopies,
+} from '../../schemas/federation/site-copies.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { forbidden, invalid, notSupported } from '../../schemas/meta/field-errors.js';
 import { controllerOf, type KubeObject } from '../../schemas/meta/object.js';
@@ -33,7 +39,8 @@ interface Change {
 }
 
 /** Leaves out the most frequently written types, on which none of these names has an effect. */
-export const isPlaceable = ({ type }: KindDefinition): boolean => !['pods', 'events', 'leases.coordination.k8s.io'].includes(type);
+export const isPlaceable = ({ type }: KindDefinition): boolean =>
+  !['pods', 'events', 'leases.coordination.k8s.io'].includes(type);
 
 export const copiesOf = async (lookup: ObjectLookup, type: string, { metadata }: KubeObject): Promise<KubeObject[]> =>
   (await lookup.all(type, metadata.namespace)).filter((one) => controllerOf(one)?.uid === metadata.uid);
@@ -42,7 +49,13 @@ const changesOf = ({ object, oldObject }: AdmissionRequest): Change[] =>
   FIELDS.flatMap((field) => {
     const [old = {}, now = {}] = [oldObject?.metadata[field], object!.metadata[field]];
     const changed = NAMES.filter((name) => old[name] !== now[name]);
-    return changed.map((name) => ({ field, name, path: `metadata.${field}[${name}]`, before: old[name], value: now[name] }));
+    return changed.map((name) => ({
+      field,
+      name,
+      path: `metadata.${field}[${name}]`,
+      before: old[name],
+      value: now[name],
+    }));
   });
 
 const isMisplaced = ({ field, name }: Change): boolean => LABELS.includes(name) !== (field === 'labels');
@@ -52,27 +65,43 @@ function findValueError({ definition: { type }, object }: AdmissionRequest, chan
   if (value === undefined) return undefined;
   if (isMisplaced(change)) return forbidden(path, `must be ${field === 'labels' ? 'an annotation' : 'a label'}`);
   if (SWITCHES.includes(name) && !BOOLEANS.includes(value)) return notSupported(path, value, BOOLEANS);
-  if (name === SITE_LABEL && /[A-Z_]/.test(value)) return invalid(path, value, 'must be the name of a Site, which has no capitals or underscores');
-  if (name === FENCED_ANNOTATION && type !== CLUSTER_PROFILE_TYPE) return forbidden(path, 'applies only to a ClusterProfile');
+  if (name === SITE_LABEL && /[A-Z_]/.test(value))
+    return invalid(path, value, 'must be the name of a Site, which has no capitals or underscores');
+  if (name === FENCED_ANNOTATION && type !== CLUSTER_PROFILE_TYPE)
+    return forbidden(path, 'applies only to a ClusterProfile');
   const isRenamed = name === NAME_LABEL && type === CLUSTER_PROFILE_TYPE && value !== object!.metadata.name;
   return isRenamed ? invalid(path, value, "must be the member's name") : undefined;
 }
 
 /** In a namespace for sites, an object stays an original, a copy or a single object, because each has its own pods and volumes. */
-async function findRoleError(lookup: ObjectLookup, request: AdmissionRequest, change: Change): Promise<FieldError | undefined> {
+async function findRoleError(
+  lookup: ObjectLookup,
+  request: AdmissionRequest,
+  change: Change,
+): Promise<FieldError | undefined> {
   const [{ type, kind }, object, old] = [request.definition, request.object!, request.oldObject];
   const { name, path, before, value } = change;
   if (isMisplaced(change) || ![SITE_LABEL, COPY_OF_ANNOTATION, HUB_ONLY_ANNOTATION].includes(name)) return undefined;
-  if (old?.metadata.annotations?.[COPY_OF_ANNOTATION] && old.metadata.labels?.[SITE_LABEL] && controllerOf(old)?.kind === kind)
+  if (
+    old?.metadata.annotations?.[COPY_OF_ANNOTATION] &&
+    old.metadata.labels?.[SITE_LABEL] &&
+    controllerOf(old)?.kind === kind
+  )
     return forbidden(path, "may not change on a site's copy");
   if (type !== CLAIM_TYPE && !COPIED_WORKLOAD_TYPES.includes(type)) return undefined;
   if (name === SITE_LABEL && value !== undefined && runsAsCopies(type, old ?? object))
-    return forbidden(path, "marks the copies of an object; to run a workload in one site, put it in the pods' nodeSelector");
+    return forbidden(
+      path,
+      "marks the copies of an object; to run a workload in one site, put it in the pods' nodeSelector",
+    );
   if (!old || runsAsCopies(type, old) === runsAsCopies(type, object)) return undefined;
   // What an earlier version has accepted can be undone.
   const isCorrection = name === SITE_LABEL ? type !== CLAIM_TYPE : !BOOLEANS.includes(before ?? 'false');
   if (isCorrection || (runsAsCopies(type, object) && (await copiesOf(lookup, type, old)).length > 0)) return undefined;
-  return forbidden(path, 'is fixed at creation in a namespace for sites, because the sites would lose their pods or volumes');
+  return forbidden(
+    path,
+    'is fixed at creation in a namespace for sites, because the sites would lose their pods or volumes',
+  );
 }
 
 export const placementMetadata = (lookup: ObjectLookup): AdmissionPlugin => ({

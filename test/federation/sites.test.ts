@@ -133,14 +133,14 @@ test('a site that is offline keeps its pods, is skipped by a rollout, and catche
   await untilPlaced('web', ['a web:2', 'b web:2', 'c web:2', 'c web:2']);
 });
 
-test('a copy that is changed or deleted is restored, and a site that is deselected keeps only its claim', async (t) => {
+test('a copy that is changed or deleted is restored, and a site that is deselected keeps only its claim and its finished Job', async (t) => {
   await Promise.all([kubectl.ok('scale deployment/web--a --replicas 3'), kubectl.ok('delete deployment/web--b')]);
   await kubectl.apply(
     placement({ sites: { matchExpressions: [{ key: 'ring', operator: 'In', values: ['0', '1'] }] } }),
   );
   await untilPlaced('web', ['a web:2', 'b web:2']);
   const left = () => kubectl.ok('get deployments,statefulsets,hpa,jobs,pvc -l troupe.dev/site=c -o name');
-  t.truthy(await until(left, (names) => names === 'persistentvolumeclaim/data--c\n'));
+  t.truthy(await until(left, (names) => names === 'job.batch/setup--c\npersistentvolumeclaim/data--c\n'));
 });
 
 test("the namespace's Pod Security level and quota apply to the copies", async (t) => {
@@ -167,7 +167,7 @@ test('a Placement is rejected if it has settings that do not apply to sites', as
   t.regex(await rejection(placement(), kubectl.in('default')), /troupe\.dev\/federated=sites/);
 });
 
-test('a selector that matches nothing removes nothing, but the last site can leave by its label', async (t) => {
+test('a selector that matches nothing removes nothing, and the last site is emptied only by deleting its copies', async (t) => {
   await kubectl.apply(workload('Deployment', 'local', { nodeSelector: { 'troupe.dev/site': 'a' } }));
   await untilPlaced('local', ['a local:1']);
   await kubectl.apply(placement({ sites: { matchLabels: { rign: '0' } } }));
@@ -176,10 +176,29 @@ test('a selector that matches nothing removes nothing, but the last site can lea
   await kubectl.apply(placement({ sites: { matchLabels: { ring: '0' } } }));
   await untilPlaced('web', ['a web:2']);
   await kubectl.ok('label site a ring-');
+  await kubectl.ok('wait placement/default --for=jsonpath={.status.conditions[0].reason}=NoClusters');
+  t.deepEqual(await placed('web'), ['a web:2']);
+  await kubectl.ok('delete deployments,statefulsets,daemonsets -l troupe.dev/site=a');
   await untilPlaced('web', []);
   await kubectl.ok('wait configmap/settings--a --for=delete');
   await kubectl.ok('label site a ring=0');
   await untilPlaced('web', ['a web:2']);
+});
+
+test('a deleted claim names the sites with its data, waits for their pods, and can be taken back', async (t) => {
+  await untilPlaced('db', ['a db:1']);
+  const volumes = () => kubectl.ok('get pvc -l troupe.dev/site -o jsonpath={.items[*].spec.volumeName}');
+  const [before, { spec }] = [await volumes(), await kubectl.get('pvc data')];
+  t.regex(await kubectl.fails('delete pvc data --dry-run=server --warnings-as-errors'), /in these sites: a, b, c/);
+  await kubectl.ok('delete pvc data --wait=false');
+  await until(
+    () => kubectl.ok('get placement default -o jsonpath={.status.pending[*].reason}'),
+    (reasons) => reasons.includes('ClaimTerminating'),
+  );
+  await kubectl.ok('delete pvc data --cascade=orphan');
+  await kubectl.apply(core('PersistentVolumeClaim', 'data', spec));
+  await kubectl.ok('wait pvc/data --for=jsonpath={.status.phase}=Bound');
+  t.is(await volumes(), before);
 });
 
 test('deleting the originals deletes their copies and pods', async (t) => {

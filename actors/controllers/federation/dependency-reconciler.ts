@@ -91,12 +91,14 @@ export class DependencyReconciler {
     };
   }
 
-  #targetsOf({ source, scope, renderer, works }: ObjectState, isSent: (member: string) => boolean): Map<string, Target> {
+  #targetsOf(
+    { source, scope, renderer, works }: ObjectState,
+    isSent: (member: string) => boolean,
+  ): Map<string, Target> {
     const isAutoscaled =
       isMemberScaled(source) || this.views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
     const targets = new Map<string, Target>();
-    for (const [name, member] of scope.members)
-    {
+    for (const [name, member] of scope.members) {
       if (!isSent(name)) continue;
       const [rendered, work] = [renderFor(renderer, member), works.get(name)];
       targets.set(name, { rendered, memberOwnsReplicas: isAutoscaled || wasAutoscaled(work, rendered?.replicas) });

@@ -58,7 +58,8 @@ export function targetsOf(
       const replicas = mode === 'Divide' ? sizeOf(share) : current?.replicas;
       // A member that is no longer selected receives no new version while its replicas move.
       const rendered = scope.members.has(member.name) ? versionFor(member) : undefined;
-      const memberOwnsReplicas = (isAutoscaled && replicas !== 0) || (mode !== 'Divide' && wasAutoscaled(work, replicas));
+      const memberOwnsReplicas =
+        (isAutoscaled && replicas !== 0) || (mode !== 'Divide' && wasAutoscaled(work, replicas));
       const target = { rendered, replicas, memberOwnsReplicas, isSingleton: mode === 'Whole' };
       return [member.name, source.type === 'statefulsets.apps' ? sparingClaims(target, work, current) : target];
     }),

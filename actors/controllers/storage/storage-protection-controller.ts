@@ -121,7 +121,10 @@ export class ClaimProtectionController extends ProtectionController {
   protected async follow(context: ControllerContext): Promise<void> {
     this.#users = await context.views.of(usersView);
     this.#copies = await context.views.of(copiesView);
-    context.watch(this.#users, ({ claims }) => [...claims, ...claims.flatMap((key) => this.#copies.get(key)?.original ?? [])]);
+    context.watch(this.#users, ({ claims }) => [
+      ...claims,
+      ...claims.flatMap((key) => this.#copies.get(key)?.original ?? []),
+    ]);
     context.watch(this.#copies, ({ original }) => [original]);
   }
 

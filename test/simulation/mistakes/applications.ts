@@ -38,7 +38,9 @@ export const files: Application = {
   workload: 'Deployment',
   async apply(story) {
     await story.create('PersistentVolumeClaim', APP, { spec: CLAIM });
-    await story.run('Deployment', APP, 1, false, { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: APP } }] });
+    await story.run('Deployment', APP, 1, false, {
+      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: APP } }],
+    });
   },
 };
 
@@ -53,7 +55,8 @@ export const migration: Application = {
 export const adopted: Application = {
   kind: 'ConfigMap',
   async prepare(story) {
-    for (const { api } of story.members) api.put({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: NAMESPACE, name: APP } });
+    for (const { api } of story.members)
+      api.put({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: NAMESPACE, name: APP } });
     await story.create('ConfigMap', APP, { metadata: { name: APP, annotations: { 'troupe.dev/adopt': 'true' } } });
   },
   apply: (story) => story.create('ConfigMap', APP, {}),

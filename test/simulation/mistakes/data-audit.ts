@@ -19,12 +19,14 @@ export class DataAudit {
     for (const member of story.members)
       member.onChange.push((object, before) => {
         const { kind, metadata } = (object ?? before)!;
-        const isData = kind === 'ConfigMap' ? before || !metadata.labels : ['PersistentVolumeClaim', 'Pool'].includes(kind);
+        const isData =
+          kind === 'ConfigMap' ? before || !metadata.labels : ['PersistentVolumeClaim', 'Pool'].includes(kind);
         if (isData && metadata.namespace === NAMESPACE) this.#checkData(member.name, object, before);
       });
     if (story.members.length > 0) return;
     story.hub.onCommit.push((type, object, before) => {
-      if (type === 'persistentvolumeclaims' || type === 'persistentvolumes') this.#checkData('the cluster', object, before);
+      if (type === 'persistentvolumeclaims' || type === 'persistentvolumes')
+        this.#checkData('the cluster', object, before);
       if (type === 'persistentvolumeclaims' && object) this.#checkCopy(object, before);
       if (type === 'jobs.batch' && object) this.#checkJob(object, before);
       if (type === 'pods' && object) this.#checkMount(object);
@@ -56,7 +58,8 @@ export class DataAudit {
   }
 
   #checkCopy({ metadata }: KubeObject, before: KubeObject | undefined): void {
-    if (!metadata.deletionTimestamp || before?.metadata.deletionTimestamp || !metadata.name.startsWith(`${APP}--`)) return;
+    if (!metadata.deletionTimestamp || before?.metadata.deletionTimestamp || !metadata.name.startsWith(`${APP}--`))
+      return;
     if (this.story.hub.all('pods').some((pod) => claimOf(pod) === metadata.name))
       this.story.world.broken('a claim outlasts the pods that use its copies', metadata.name);
   }

@@ -125,7 +125,9 @@ async function deleteUsedClaim(o: Operator): Promise<void> {
 /** The object that is created afterwards must not take over the released one. */
 async function release(o: Operator): Promise<void> {
   const { story, app } = o;
-  const works = story.hub.all('works.multicluster.x-k8s.io').filter(({ spec }) => spec.source.type === KINDS[app.kind][1]);
+  const works = story.hub
+    .all('works.multicluster.x-k8s.io')
+    .filter(({ spec }) => spec.source.type === KINDS[app.kind][1]);
   o.audit.release(works.map(({ metadata }) => metadata.namespace!.replace('troupe-member-', '')));
   await o.mark('annotations', 'troupe.dev/release', 'true');
   await story.remove(app.kind, APP);

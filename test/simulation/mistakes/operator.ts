@@ -49,7 +49,11 @@ export class Operator {
 
   place(): Promise<void> {
     const { kind } = this.topology;
-    const large = { [kind]: { matchLabels: { size: 'large' } }, target: { kind: 'StatefulSet' }, patch: { spec: { replicas: 2 } } };
+    const large = {
+      [kind]: { matchLabels: { size: 'large' } },
+      target: { kind: 'StatefulSet' },
+      patch: { spec: { replicas: 2 } },
+    };
     const rollout = this.app.kind === 'Deployment' || this.story.random.chance(0.5) ? { maxUnavailable: 1 } : undefined;
     return this.story.place({ [kind]: { matchLabels: { env: 'prod' } }, overrides: [large], rollout });
   }
@@ -70,11 +74,17 @@ export class Operator {
   /** Waits until no removal is announced any more, and then compares the status with the pods. */
   async settle(): Promise<void> {
     const [{ story }, { workload = this.app.kind }] = [this, this.app];
-    const isRemoving = () => JSON.stringify(story.get('Placement', 'default') ?? {}).includes('"Deselected"') ||
+    const isRemoving = () =>
+      JSON.stringify(story.get('Placement', 'default') ?? {}).includes('"Deselected"') ||
       story.condition(workload, APP, 'Propagated')?.message?.includes('about to stop');
-    for (await this.pause(); isRemoving(); await this.pause()) await story.until('a removal finishes', () => !isRemoving());
+    for (await this.pause(); isRemoving(); await this.pause())
+      await story.until('a removal finishes', () => !isRemoving());
     const counted = () => story.get(workload, APP)?.['status']?.readyReplicas ?? 0;
-    await story.until('a status counts only pods that exist', () => counted() <= Math.max(...this.running()), MOMENT_MS);
+    await story.until(
+      'a status counts only pods that exist',
+      () => counted() <= Math.max(...this.running()),
+      MOMENT_MS,
+    );
   }
 
   /** Expects that no location has fewer pods after `act`. */
@@ -82,7 +92,9 @@ export class Operator {
     const before = this.running();
     await act();
     await this.settle();
-    const lost = this.running().flatMap((count, index) => (count < before[index]! ? [this.topology.locations[index]] : []));
+    const lost = this.running().flatMap((count, index) =>
+      count < before[index]! ? [this.topology.locations[index]] : [],
+    );
     this.story.expect('no pods vanish without a request', lost, []);
   }
 }

@@ -30,7 +30,11 @@ export const runMistakeSimulation = (seed: number): Promise<SeedReport> =>
   runStory(seed, async (story) => {
     const [kind, apps] = SETUPS.at((seed - 1) % SETUPS.length)!;
     const app = story.random.pick(apps);
-    const operator = new Operator(story, await (kind === 'clusters' ? startMembers(story) : startNodes(story, kind)), app);
+    const operator = new Operator(
+      story,
+      await (kind === 'clusters' ? startMembers(story) : startNodes(story, kind)),
+      app,
+    );
     story.count(`${app.kind} in ${kind}`);
     await app.prepare?.(story);
     await app.apply(story);

@@ -39,7 +39,13 @@ export async function startNodes(story: FederationStory, kind: 'sites' | 'plain'
   }
   const labels = isPlain ? {} : { 'troupe.dev/federated': 'sites' };
   await story.request('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE, labels } });
-  return { kind, locations, path, record, podsIn: (name) => hub.all('pods').filter(({ spec }) => spec.nodeName === name) };
+  return {
+    kind,
+    locations,
+    path,
+    record,
+    podsIn: (name) => hub.all('pods').filter(({ spec }) => spec.nodeName === name),
+  };
 }
 
 export async function startMembers(story: FederationStory): Promise<Topology> {

@@ -104,6 +104,50 @@ test('a federated workload cannot be deleted without its pods', async (t) => {
   );
 });
 
+const CLAIM = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+
+test('a federated claim can be orphaned only after its release', async (t) => {
+  const { api } = await aHub(t);
+  const claims = '/api/v1/namespaces/shop/persistentvolumeclaims';
+  const orphan = () => api.ok('DELETE', `${claims}/data`, { propagationPolicy: 'Orphan' });
+  await api.ok('POST', claims, { metadata: { name: 'data' }, spec: CLAIM });
+  await t.throwsAsync(orphan(), { message: /troupe.dev\/release=true/ });
+  await api.ok('PATCH', `${claims}/data`, { metadata: { annotations: { 'troupe.dev/release': 'true' } } }, MERGE);
+  t.truthy((await orphan()).metadata.deletionTimestamp);
+});
+
+test('a wrong label or annotation of sites and federations is refused with its path', async (t) => {
+  const { api } = await aHub(t);
+  await api.ok('POST', '/api/v1/namespaces', {
+    metadata: { name: 'till', labels: { 'troupe.dev/federated': 'sites' } },
+  });
+  const pathIn = (namespace: string) => `/apis/apps/v1/namespaces/${namespace}/deployments`;
+  const web = { metadata: { name: 'web' }, spec: { selector: { matchLabels: { app: 'web' } }, template } };
+  for (const namespace of ['shop', 'till', 'default']) await api.ok('POST', pathIn(namespace), web);
+  const cases = [
+    ['till', 'labels', 'site', 'a', 422],
+    ['till', 'annotations', 'hub-only', 'true', 422],
+    ['till', 'annotations', 'release', 'true', 422],
+    ['shop', 'annotations', 'hub-only', 'yes', 422],
+    ['shop', 'annotations', 'adopt', 'True', 422],
+    ['shop', 'annotations', 'member-scaled', 'no', 422],
+    ['shop', 'annotations', 'fenced', 'true', 422],
+    ['shop', 'labels', 'release', 'true', 422],
+    ['default', 'labels', 'shared', 'yes', 422],
+    ['default', 'labels', 'site', 'Shop_1', 422],
+    ['default', 'annotations', 'site', 'a', 422],
+    ['default', 'labels', 'site', 'a', 200],
+    ['default', 'annotations', 'adopt', 'True', 200],
+    ['shop', 'annotations', 'hub-only', 'true', 200],
+  ] as const;
+  for (const [namespace, field, name, value, code] of cases) {
+    const metadata = { [field]: { [`troupe.dev/${name}`]: value } };
+    const { status, body } = await api.request('PATCH', `${pathIn(namespace)}/web?dryRun=All`, { metadata }, MERGE);
+    const path = code === 422 ? `metadata.${field}[troupe.dev/${name}]` : undefined;
+    t.deepEqual([status, body.details?.causes?.[0]?.field], [code, path], `${name}=${value} in ${namespace}`);
+  }
+});
+
 test('a CRD can name a pod template only with a simple path and a scale subresource', async (t) => {
   const { api } = await aHub(t);
   const define = async (path: string, subresources: object) => {

@@ -15,7 +15,8 @@ import { type ObjectKey, splitKey } from '../../../../schemas/meta/object.js';
 import { idOf } from './object-id.js';
 
 /** `spec.source` of a Work. `revision` is a hash of the manifest without its replicas. */
-export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> & Pick<WorkItem, 'countPaths' | 'mayBeAdopted'>;
+export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> &
+  Pick<WorkItem, 'countPaths' | 'mayBeAdopted'>;
 
 export interface WorkItem {
   readonly key: ObjectKey;
@@ -104,7 +105,8 @@ export const worksView: ViewSpec<WorkItem> = {
   indexes: {
     source: ({ id }) => [id],
     member: ({ member }) => [member],
-    workloads: ({ member, namespace, isWorkload, isOperated }) => (isWorkload || isOperated ? [`${member}/${namespace}`] : []),
+    workloads: ({ member, namespace, isWorkload, isOperated }) =>
+      isWorkload || isOperated ? [`${member}/${namespace}`] : [],
     dependencies: ({ member, namespace, isWorkload }) => (isWorkload ? [] : [`${member}/${namespace}`]),
   },
 };

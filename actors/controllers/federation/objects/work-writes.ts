@@ -4,7 +4,13 @@ import { workNameOf } from '../../../../schemas/federation/allocation.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../../schemas/federation/cluster-profile.js';
 import { ADOPT_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
-import { REMOVAL_ANNOTATION, REPLICAS_PATH, type Work, WORK_TYPE, type WorkSpec } from '../../../../schemas/federation/work.js';
+import {
+  REMOVAL_ANNOTATION,
+  REPLICAS_PATH,
+  type Work,
+  WORK_TYPE,
+  type WorkSpec,
+} from '../../../../schemas/federation/work.js';
 import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { countPathsOf } from './custom-workload.js';
@@ -30,7 +36,12 @@ function isShared(id: string): boolean {
   return type === 'namespaces' || (type === 'serviceaccounts' && name === 'default');
 }
 
-function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, target: Target, work?: WorkItem): WorkSpec {
+function specOf(
+  { id, type, key, kind, object }: Source,
+  rendered: Rendered,
+  target: Target,
+  work?: WorkItem,
+): WorkSpec {
   const { manifest, revision } = rendered;
   const { replicas, memberOwnsReplicas } = target;
   const [replicasPath, countPaths] = [replicasPathOf(kind), countPathsOf(kind)];
@@ -110,7 +121,8 @@ export function removalWrite(work: WorkItem, cause: RemovalCause): WorkWrite | u
   const isSpared = work.namespace === '' || (cause === 'withdrawn' && isIrreplaceable(work));
   if (isShared(work.id) || isDefinition || (isSpared && !isRequested))
     return patchWork(work, { '/spec/tombstone': 'Orphan' });
-  if (!isRequested && addressOf(work.id).type === 'statefulsets.apps') return annotatedTombstone(work, 'Delete', 'Stop');
+  if (!isRequested && addressOf(work.id).type === 'statefulsets.apps')
+    return annotatedTombstone(work, 'Delete', 'Stop');
   return patchWork(work, { '/spec/tombstone': 'Delete' });
 }
 

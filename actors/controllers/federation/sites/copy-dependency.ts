@@ -19,7 +19,8 @@ const RUN_ONCE = `if that is intended, annotate the autoscaler with ${HUB_ONLY_A
 export async function copyDependency(state: CopyState, client: ResourceClient): Promise<ObjectResult> {
   const { source, scope, renderer, copies, views } = state;
   if (source.object.metadata.deletionTimestamp) {
-    const describe = (names: string) => `it is being deleted, with its data in ${names} once no pod uses that; ${KEEP_DATA}`;
+    const describe = (names: string) =>
+      `it is being deleted, with its data in ${names} once no pod uses that; ${KEEP_DATA}`;
     return { problems: problemOf('ClaimTerminating', [...copies.keys()], describe), progress: undefined };
   }
   const scaled = scaledSitesOf(state);

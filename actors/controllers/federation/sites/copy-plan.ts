@@ -113,7 +113,11 @@ export const isRemovable = ({ object }: Pick<Source, 'object'>, copy: Copy): boo
   copy.originalUid === object.metadata.uid && !copy.isTerminating && !copy.isAtRest;
 
 /** For the copies of an original that still exists, so it deletes no data. */
-export const removeCopies = (source: Pick<Source, 'type' | 'object'>, copies: readonly Copy[], client: ResourceClient) =>
+export const removeCopies = (
+  source: Pick<Source, 'type' | 'object'>,
+  copies: readonly Copy[],
+  client: ResourceClient,
+) =>
   inBatches(
     copies.filter((copy) => isRemovable(source, copy)),
     (copy) => (copy.hasClaims ? stopCopy : deleteCopy)(client, source.type, copy),

@@ -3,7 +3,13 @@ import { createHash } from 'node:crypto';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { hasClaimTemplates } from '../../../../schemas/federation/claim-retention.js';
 import { isPropagatedObject } from '../../../../schemas/federation/propagated-types.js';
-import { CLAIM_TYPE, COPIED_WORKLOAD_TYPES, COPY_OF_ANNOTATION, copyNameOf, runsAsCopies } from '../../../../schemas/federation/site-copies.js';
+import {
+  CLAIM_TYPE,
+  COPIED_WORKLOAD_TYPES,
+  COPY_OF_ANNOTATION,
+  copyNameOf,
+  runsAsCopies,
+} from '../../../../schemas/federation/site-copies.js';
 import type { Manifest, MemberObject } from '../../../../schemas/federation/work.js';
 import { controllerOf, type Job, keyOf, type KubeObject, type ObjectKey } from '../../../../schemas/meta/object.js';
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';

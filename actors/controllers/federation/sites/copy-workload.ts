@@ -73,7 +73,14 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
     const result = await reportBatch(after, client);
     return { ...result, problems: [...problems, ...result.problems], recheckMs: memory.recheckMs };
   }
-  const report = { views, memory, clock, client, problems: [...(step?.problems ?? []), ...problems], stage: step?.stage };
+  const report = {
+    views,
+    memory,
+    clock,
+    client,
+    problems: [...(step?.problems ?? []), ...problems],
+    stage: step?.stage,
+  };
   return reportWorkload(after, assignment, report);
 }
 

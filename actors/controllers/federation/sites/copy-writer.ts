@@ -157,7 +157,9 @@ export const deleteCopy = (client: ResourceClient, type: string, { key, uid }: C
 /** Scales a StatefulSet's copy to zero, because deleting it could delete its claims. */
 export const stopCopy = (client: ResourceClient, type: string, { key, uid }: Copy): Promise<boolean> =>
   unlessGone(
-    client.update(type, key, uid, (set) => annotated(withRetainedClaims(set, 0), REVISION_ANNOTATION, `stopped${RETAINING}`)),
+    client.update(type, key, uid, (set) =>
+      annotated(withRetainedClaims(set, 0), REVISION_ANNOTATION, `stopped${RETAINING}`),
+    ),
   );
 
 function annotated(object: KubeObject, name: string, value: string | undefined): KubeObject {
