@@ -4,7 +4,14 @@ import type { Clock } from '../runtime/process/clock.js';
 import { backOffMs } from '../schemas/back-off.js';
 import { StatusError } from '../schemas/errors.js';
 import { deletesClaims, withRetainedClaims } from '../schemas/federation/claim-retention.js';
-import { MANAGED_LABEL, type Manifest, removalOf, REPLICAS_PATH, WORK_ANNOTATION } from '../schemas/federation/work.js';
+import {
+  ADOPTED_ANNOTATION,
+  MANAGED_LABEL,
+  type Manifest,
+  removalOf,
+  REPLICAS_PATH,
+  WORK_ANNOTATION,
+} from '../schemas/federation/work.js';
 import { valueAtPath, withValueAtPath } from '../schemas/kinds/custom-scale.js';
 import type { WorkItem } from '../schemas/messages/member-link.js';
 import type { KubeObject } from '../schemas/meta/object.js';
@@ -34,6 +41,8 @@ export interface ObjectOutcome {
 
 export const ownerOf = (object: KubeObject | undefined): string | undefined =>
   object?.metadata.annotations?.[WORK_ANNOTATION];
+
+const isAdopted = ({ metadata }: KubeObject): boolean => metadata.annotations?.[ADOPTED_ANNOTATION] === 'true';
 
 /** Covers everything that a manifest can set. */
 function fingerprintOf(object: KubeObject): string {
@@ -88,10 +97,11 @@ export class ManagedObject {
     }
   }
 
-  /** The object is gone, or stopped, if the outcome is empty. Never rejects. */
+  /** The object is gone, stopped or spared if the outcome is empty. Never rejects. */
   async delete(manifest: Manifest, found: KubeObject | undefined): Promise<ObjectOutcome> {
     const waitMs = this.#uncertainUntilMs - this.deps.clock.monotonic();
     if (!found || !this.#owns(found)) return waitMs > 0 ? { againMs: waitMs } : {};
+    if (removalOf(manifest) === 'Prune' && isAdopted(found)) return {};
     try {
       const isStopping = removalOf(manifest) === 'Stop' && deletesClaims(found, 'whenDeleted');
       if (isStopping && !found.metadata.deletionTimestamp) return await this.#stop(manifest, found, waitMs);
@@ -151,11 +161,12 @@ export class ManagedObject {
   #marked(manifest: Manifest, found: KubeObject | undefined, spec: Partial<WorkItem['spec']>): Manifest {
     const { memberOwnsReplicas, replicasPath = REPLICAS_PATH } = spec;
     const { labels, annotations } = manifest.metadata;
+    const adoption = found && (isAdopted(found) || !this.#owns(found)) && { [ADOPTED_ANNOTATION]: 'true' };
     const metadata = {
       ...manifest.metadata,
       ...(found && { uid: found.metadata.uid }),
       labels: { ...labels, [MANAGED_LABEL]: 'true' },
-      annotations: { ...annotations, [WORK_ANNOTATION]: this.work },
+      annotations: { ...annotations, [WORK_ANNOTATION]: this.work, ...adoption },
     };
     const replicas = memberOwnsReplicas ? valueAtPath(found, replicasPath) : undefined;
     if (!found || replicas === undefined || removalOf(found) === 'Stop') return { ...manifest, metadata };

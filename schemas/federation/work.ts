@@ -10,9 +10,12 @@ export const WORK_TYPE = `works.${MULTICLUSTER_GROUP}`;
 export const MANAGED_LABEL = 'troupe.dev/federated-object';
 /** Names the Work that manages an object in a member. */
 export const WORK_ANNOTATION = 'troupe.dev/work';
+/** Marks an object that the member had before a Work took it over. The value is `true`. */
+export const ADOPTED_ANNOTATION = 'troupe.dev/adopted';
 /**
  * On the manifest of a tombstone. With `Orphan`, the value `Release` removes the agent's marks from the object. With
- * `Delete`, the value `Stop` scales a StatefulSet to zero instead, if its claims would be deleted with it.
+ * `Delete`, the value `Stop` scales a StatefulSet to zero instead, if its claims would be deleted with it, and the
+ * value `Prune` leaves an adopted object.
  */
 export const REMOVAL_ANNOTATION = 'troupe.dev/removal';
 

@@ -43,7 +43,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     '{}',
   ],
   ["hub-only deletes a member's data", WRITES, '&& isIrreplaceable(work)', '&& false'],
-  ['an adopted object is pruned', WRITES, 'Boolean(mayBeAdopted)', 'false'],
+  ['an adopted object is pruned', 'member-agent/managed-object.js', '&& isAdopted(found))', '&& false)'],
   ['a custom resource is pruned', WRITES, 'Boolean(isOperated)', 'false'],
   ["a fence deletes a StatefulSet's claims", 'member-agent/managed-object.js', 'if (isStopping &&', 'if (false &&'],
   ['a withdrawn workload keeps its status', `${HUB}withdrawal.js`, '|| hasOtherWriter', '|| true'],

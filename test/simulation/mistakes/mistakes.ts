@@ -2,7 +2,7 @@
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { KINDS } from '../federation/federation-story.js';
 import { NAMESPACE } from '../federation/sim-member.js';
-import { APP, database, files, migration, web } from './applications.js';
+import { adopted, APP, database, files, migration, web } from './applications.js';
 import type { Operator } from './operator.js';
 import { LABELS } from './topology.js';
 
@@ -46,6 +46,7 @@ export const mistakes: readonly Mistake[] = [
   ['orphaned', (o) => inMembers(o) || o.app === web || o.app === database, orphan],
   ['claim deleted in use', (o) => inSites(o) && o.app === files, deleteUsedClaim],
   ['released', (o) => inMembers(o) && o.app.kind !== o.app.workload, release],
+  ['adoption forgotten', (o) => o.app === adopted, (o) => o.mark('annotations', 'troupe.dev/adopt', null)],
   ['fenced', (o) => inMembers(o) && o.app === database, fence],
   ['control plane crash', (o) => o.app !== migration, crash],
 ];

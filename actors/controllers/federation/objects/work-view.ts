@@ -15,8 +15,7 @@ import { type ObjectKey, splitKey } from '../../../../schemas/meta/object.js';
 import { idOf } from './object-id.js';
 
 /** `spec.source` of a Work. `revision` is a hash of the manifest without its replicas. */
-export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> &
-  Pick<WorkItem, 'countPaths' | 'mayBeAdopted'>;
+export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> & Pick<WorkItem, 'countPaths'>;
 
 export interface WorkItem {
   readonly key: ObjectKey;
@@ -32,7 +31,7 @@ export interface WorkItem {
   readonly revision: string;
   readonly replicas: number | undefined;
   readonly memberOwnsReplicas: boolean;
-  /** The Work adopts or once did, so Troupe may not have created the member's object. */
+  /** The Work adopts, so Troupe may not have created the member's object. */
   readonly mayBeAdopted?: boolean;
   /** A custom resource other than a workload. An operator may run a database for it, and delete that with it. */
   readonly isOperated?: boolean;
@@ -84,7 +83,7 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
     revision: source.revision,
     replicas: replicasIn(spec.workload?.manifests?.[0], spec.replicasPath),
     memberOwnsReplicas: spec.memberOwnsReplicas === true,
-    mayBeAdopted: spec.adopt === true || source.mayBeAdopted === true,
+    mayBeAdopted: spec.adopt === true,
     isOperated: !source.countPaths && OPERATED_TYPE.test(source.type),
     isSingleton: spec.singleton === true,
     isWithheld: !isTombstone && applied?.reason === WITHHELD,

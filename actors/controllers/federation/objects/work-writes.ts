@@ -13,6 +13,7 @@ import {
 } from '../../../../schemas/federation/work.js';
 import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
+import { AUTOSCALER_TYPE } from '../hub-views.js';
 import { countPathsOf } from './custom-workload.js';
 import { addressOf } from './object-id.js';
 import type { Rendered } from './renderer.js';
@@ -36,12 +37,7 @@ function isShared(id: string): boolean {
   return type === 'namespaces' || (type === 'serviceaccounts' && name === 'default');
 }
 
-function specOf(
-  { id, type, key, kind, object }: Source,
-  rendered: Rendered,
-  target: Target,
-  work?: WorkItem,
-): WorkSpec {
+function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, target: Target): WorkSpec {
   const { manifest, revision } = rendered;
   const { replicas, memberOwnsReplicas } = target;
   const [replicasPath, countPaths] = [replicasPathOf(kind), countPathsOf(kind)];
@@ -49,7 +45,7 @@ function specOf(
   const isAdopting = isShared(id) || manifest.metadata.annotations?.[ADOPT_ANNOTATION] === 'true';
   return {
     workload: { manifests: [replicas === undefined ? manifest : withValueAtPath(manifest, replicasPath, replicas)] },
-    source: { ...source, ...(!isAdopting && work?.mayBeAdopted && { mayBeAdopted: true }) },
+    source,
     ...(replicasPath !== REPLICAS_PATH && { replicasPath }),
     ...(isAdopting && { adopt: true }),
     ...(memberOwnsReplicas && { memberOwnsReplicas }),
@@ -92,7 +88,7 @@ export function targetWrite(
     !deepEqual(work.countPaths, countPathsOf(source.kind)) ||
     (work.replicas === undefined && replicas !== undefined);
   if (rendered && (work.isTombstone || work.revision !== rendered.revision || isReshaped))
-    return patchWork(work, { '/spec': specOf(source, rendered, target, work) });
+    return patchWork(work, { '/spec': specOf(source, rendered, target) });
   if (work.isTombstone || (replicas === work.replicas && memberOwnsReplicas === work.memberOwnsReplicas))
     return undefined;
   const pointer = `/spec/workload/manifests/0${replicasPathOf(source.kind).replaceAll('.', '/')}`;
@@ -121,13 +117,17 @@ export function removalWrite(work: WorkItem, cause: RemovalCause): WorkWrite | u
   const isSpared = work.namespace === '' || (cause === 'withdrawn' && isIrreplaceable(work));
   if (isShared(work.id) || isDefinition || (isSpared && !isRequested))
     return patchWork(work, { '/spec/tombstone': 'Orphan' });
-  if (!isRequested && addressOf(work.id).type === 'statefulsets.apps')
-    return annotatedTombstone(work, 'Delete', 'Stop');
-  return patchWork(work, { '/spec/tombstone': 'Delete' });
+  const { type } = addressOf(work.id);
+  if (!isRequested && type === 'statefulsets.apps') return annotatedTombstone(work, 'Delete', 'Stop');
+  // What moves elsewhere must not keep running here.
+  const isMoving = cause === 'deselected' && (work.isWorkload || type === AUTOSCALER_TYPE);
+  return isRequested || isMoving
+    ? patchWork(work, { '/spec/tombstone': 'Delete' })
+    : annotatedTombstone(work, 'Delete', 'Prune');
 }
 
 const annotatedTombstone =
-  ({ key, uid }: WorkItem, tombstone: 'Delete' | 'Orphan', removal: 'Stop' | 'Release'): WorkWrite =>
+  ({ key, uid }: WorkItem, tombstone: 'Delete' | 'Orphan', removal: 'Stop' | 'Prune' | 'Release'): WorkWrite =>
   (client) =>
     client.update<Work>(WORK_TYPE, key, uid, (work) => {
       const manifests = work.spec.workload.manifests.map(({ metadata, ...rest }) => ({
