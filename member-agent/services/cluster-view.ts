@@ -1,6 +1,7 @@
 /** What multi-cluster Services read in the member. A member that has no exports or imports watches only one CRD. */
 import { coveringRanges } from '../../node-agent/network/covering-ranges.js';
 import {
+  derivedNameOf,
   IMPORT_LABEL,
   SERVICE_EXPORT_TYPE,
   SERVICES_VERSION,
@@ -40,7 +41,12 @@ const definition: Selection = {
   fieldSelector: `metadata.name=${SERVICE_EXPORT_TYPE}`,
 };
 
-export const isImported = ({ metadata }: KubeObject): boolean => metadata.labels?.[IMPORT_LABEL] !== undefined;
+/** Whether the agent has created the object. The label alone may be on a user's clone, which must not be pruned. */
+export function isImported({ kind, metadata: { name, labels } }: KubeObject): boolean {
+  const service = labels?.[IMPORT_LABEL];
+  if (service === undefined) return false;
+  return kind === kinds.import.kind ? name === service : name.split('.')[0] === derivedNameOf(service);
+}
 
 /** The key of the import that an object was created for, or else of its own Service. */
 export const serviceKeyOf = ({ kind, metadata: { namespace, name, labels = {} } }: Manifest): ObjectKey =>

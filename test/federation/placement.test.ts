@@ -193,3 +193,36 @@ test('helm uninstall removes the chart from the members, although it deletes the
       '',
     );
 });
+
+test("a member keeps a StatefulSet's volume through hub-only, and its pod through a release", async (t) => {
+  const [atHub, inMember] = [hub.kubectl.in('till'), eu.kubectl.in('till')];
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  await atHub.apply(
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'till', labels: { 'troupe.dev/federated': 'true' } } },
+    { ...placement, spec: { clusters: { matchLabels: { region: 'eu' } } } },
+    workload('StatefulSet', 'db', {
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' },
+      volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
+    }),
+  );
+  const identityOf = (name: string) =>
+    inMember.ok(`get ${name} -o jsonpath={.metadata.uid}{.metadata.deletionTimestamp}`);
+  await atHub.ok('rollout status statefulset/db');
+  const data = await identityOf('pvc/data-db-0');
+  t.regex(await atHub.fails('delete statefulset/db --dry-run=server --warnings-as-errors'), /in these members: eu/);
+
+  await atHub.ok('annotate statefulset/db troupe.dev/hub-only=true');
+  await inMember.ok('wait pod/db-0 --for=delete');
+  await atHub.ok('wait statefulset/db --for=jsonpath={.status.replicas}=0');
+  await atHub.ok('annotate statefulset/db troupe.dev/hub-only-');
+  await atHub.ok('rollout status statefulset/db');
+  const pod = await identityOf('pod/db-0');
+
+  await atHub.ok('annotate statefulset/db troupe.dev/release=true');
+  await until(
+    () => inMember.ok('get statefulsets -l troupe.dev/federated-object -o name'),
+    (names) => names === '',
+  );
+  await atHub.ok('delete statefulset/db');
+  t.deepEqual([await identityOf('pvc/data-db-0'), await identityOf('pod/db-0')], [data, pod]);
+});

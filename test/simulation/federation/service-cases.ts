@@ -46,6 +46,8 @@ export const serviceCases: Readonly<Record<string, Case>> = {
       'idle members and changing endpoints cost the hub no commit',
       () => s.hub.commits === commits,
     );
+    const derived = c.find('Service', 'web-clusterset')!;
+    c.member.api.put({ ...derived, metadata: { ...derived.metadata, name: 'clone' } });
     // cilium#37231: the last export is deleted.
     for (const one of [a, b]) one.unexport('web');
     await s.until(rule, () =>
@@ -53,6 +55,7 @@ export const serviceCases: Readonly<Record<string, Case>> = {
         (one) => !one.find('ServiceImport', 'web') && !one.find('Service', 'web-clusterset') && !one.inUse('web'),
       ),
     );
+    await s.holdsFor(5_000, 'the agent prunes only what it has created', () => c.find('Service', 'clone'));
   },
 
   async 'imports outlast a hub outage and a restore'(s, rule) {
