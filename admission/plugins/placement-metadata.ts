@@ -96,8 +96,9 @@ async function findRoleError(
     );
   if (!old || runsAsCopies(type, old) === runsAsCopies(type, object)) return undefined;
   // What an earlier version has accepted can be undone.
-  const isCorrection = name === SITE_LABEL ? type !== CLAIM_TYPE : !BOOLEANS.includes(before ?? 'false');
-  if (isCorrection || (runsAsCopies(type, object) && (await copiesOf(lookup, type, old)).length > 0)) return undefined;
+  const hasCopies = (await copiesOf(lookup, type, old)).length > 0;
+  const isCorrection = name === SITE_LABEL ? type !== CLAIM_TYPE : !hasCopies && !BOOLEANS.includes(before ?? 'false');
+  if (isCorrection || (hasCopies && runsAsCopies(type, object))) return undefined;
   return forbidden(
     path,
     'is fixed at creation in a namespace for sites, because the sites would lose their pods or volumes',

@@ -46,6 +46,12 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['an adopted object is pruned', 'member-agent/managed-object.js', '&& isAdopted(found))', '&& false)'],
   ['a custom resource is pruned', WRITES, 'Boolean(isOperated)', 'false'],
   ["a fence deletes a StatefulSet's claims", 'member-agent/managed-object.js', 'if (isStopping &&', 'if (false &&'],
+  [
+    'a StatefulSet starts again beside a rejoined member',
+    `${HUB}allocation/place-whole.js`,
+    '&& selected.has(owner) &&',
+    '&& views.member(owner) &&',
+  ],
   ['a withdrawn workload keeps its status', `${HUB}withdrawal.js`, '|| hasOtherWriter', '|| true'],
 ];
 

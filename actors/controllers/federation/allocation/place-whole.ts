@@ -71,8 +71,9 @@ export async function placeWhole(state: WorkloadState, history: StoreHistory): P
   const { source, shares, views, selected, works, memory } = state;
   const [owner] = shares.keys();
   if (hasFinished(source, works.get(owner ?? ''))) return { shares, problems: [] };
-  // A restored hub may have lost that the owner once had the Work, and that it has moved on since.
-  if (owner !== undefined && history.isFromEarlierGeneration && views.member(owner) && !works.has(owner))
+  // A restored hub may have lost that the owner once had the Work, and that it has moved on since. A deselected
+  // owner could not report in a bid that it still runs the workload, as one does that has left and rejoined.
+  if (owner !== undefined && history.isFromEarlierGeneration && selected.has(owner) && !works.has(owner))
     return placeWhole({ ...state, shares: new Map() }, history);
   if (owner !== undefined && !views.member(owner)?.isFenced && !mayLeave(state, owner)) {
     memory.resetBackOff();
