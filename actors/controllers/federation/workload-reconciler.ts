@@ -22,7 +22,7 @@ import type { Member } from './members.js';
 import { type ObjectResult, type ObjectState, renderFor, workWritesOf } from './object-plan.js';
 import { Renderer } from './objects/renderer.js';
 import { desiredOf, type Source } from './objects/sources.js';
-import { deleteWork } from './objects/work-writes.js';
+import { deleteWork, stopWrite } from './objects/work-writes.js';
 import { deselectionProblems, RemovalPace } from './removal-pace.js';
 import { reportWorkload } from './report-workload.js';
 import { rolloutStepOf, targetsOf } from './workload-targets.js';
@@ -99,6 +99,10 @@ export class WorkloadReconciler {
     const hasMoved = owner !== undefined && decision.shares !== shares;
     // At once, while the claims' records are still those that the decision has seen.
     if (owner) await recordClaimHomes(client, workload, owner, hasMoved);
+    // A member that has left and rejoined may still run the workload without a Work.
+    for (const name of hasMoved ? shares.keys() : [])
+      if (views.member(name)?.isFenced && !state.allWorks.some(({ member }) => member === name))
+        await stopWrite(source, name)(client);
     const assignment = assignmentOf(workload, mode, decision);
     const recorded = allocation?.spec.failures ?? [];
     const step = approved && rolloutStepOf(state, assignment, { approved, policy, recorded });

@@ -52,6 +52,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     '&& selected.has(owner) &&',
     '&& views.member(owner) &&',
   ],
+  ['a fence misses a rejoined member', `${HUB}workload-reconciler.js`, 'stopWrite(source, name)(client)', '0'],
   ['a withdrawn workload keeps its status', `${HUB}withdrawal.js`, '|| hasOtherWriter', '|| true'],
 ];
 

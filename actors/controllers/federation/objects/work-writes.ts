@@ -54,6 +54,12 @@ function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, tar
   };
 }
 
+function createWork({ type, key }: Source, member: string, spec: WorkSpec): WorkWrite {
+  const metadata = { name: workNameOf(type, key), namespace: workNamespaceOf(member) };
+  const draft = { apiVersion: MULTICLUSTER_VERSION, kind: 'Work', metadata, spec };
+  return (client) => client.create(WORK_TYPE, draft, { isBrief: true });
+}
+
 /** Conditional on the UID only, because the member link writes the status at any time. */
 const patchWork =
   ({ key, uid }: WorkItem, values: Readonly<Record<string, unknown>>): WorkWrite =>
@@ -76,11 +82,7 @@ export function targetWrite(
   work: WorkItem | undefined,
 ): WorkWrite | undefined {
   const { rendered, memberOwnsReplicas } = target;
-  if (rendered && !work) {
-    const metadata = { name: workNameOf(source.type, source.key), namespace: workNamespaceOf(member) };
-    const draft = { apiVersion: MULTICLUSTER_VERSION, kind: 'Work', metadata, spec: specOf(source, rendered, target) };
-    return (client) => client.create(WORK_TYPE, draft, { isBrief: true });
-  }
+  if (rendered && !work) return createWork(source, member, specOf(source, rendered, target));
   if (!work) return undefined;
   const replicas = target.replicas ?? rendered?.replicas ?? work.replicas;
   const isReshaped =
@@ -112,30 +114,42 @@ export type RemovalCause = 'deleted' | 'deselected' | 'withdrawn' | 'released';
 export function removalWrite(work: WorkItem, cause: RemovalCause): WorkWrite | undefined {
   if (work.isDeleted) return deleteWork(work);
   if (work.isTombstone) return undefined;
-  if (cause === 'released') return annotatedTombstone(work, 'Orphan', 'Release');
+  if (cause === 'released') return annotatedTombstone(work, 'Release');
   const [isDefinition, isRequested] = [work.id.startsWith('customresourcedefinitions.'), cause === 'deleted'];
   const isSpared = work.namespace === '' || (cause === 'withdrawn' && isIrreplaceable(work));
   if (isShared(work.id) || isDefinition || (isSpared && !isRequested))
     return patchWork(work, { '/spec/tombstone': 'Orphan' });
   const { type } = addressOf(work.id);
-  if (!isRequested && type === 'statefulsets.apps') return annotatedTombstone(work, 'Delete', 'Stop');
+  if (!isRequested && type === 'statefulsets.apps') return annotatedTombstone(work, 'Stop');
   // What moves elsewhere must not keep running here.
   const isMoving = cause === 'deselected' && (work.isWorkload || type === AUTOSCALER_TYPE);
-  return isRequested || isMoving
-    ? patchWork(work, { '/spec/tombstone': 'Delete' })
-    : annotatedTombstone(work, 'Delete', 'Prune');
+  return isRequested || isMoving ? patchWork(work, { '/spec/tombstone': 'Delete' }) : annotatedTombstone(work, 'Prune');
+}
+
+type Removal = 'Stop' | 'Prune' | 'Release';
+
+function tombstoneOf(spec: WorkSpec, removal: Removal): WorkSpec {
+  const manifests = spec.workload.manifests.map(({ metadata, ...rest }) => ({
+    ...rest,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, [REMOVAL_ANNOTATION]: removal } },
+  }));
+  return { ...spec, tombstone: removal === 'Release' ? 'Orphan' : 'Delete', workload: { manifests } };
 }
 
 const annotatedTombstone =
-  ({ key, uid }: WorkItem, tombstone: 'Delete' | 'Orphan', removal: 'Stop' | 'Prune' | 'Release'): WorkWrite =>
+  ({ key, uid }: WorkItem, removal: Removal): WorkWrite =>
   (client) =>
-    client.update<Work>(WORK_TYPE, key, uid, (work) => {
-      const manifests = work.spec.workload.manifests.map(({ metadata, ...rest }) => ({
-        ...rest,
-        metadata: { ...metadata, annotations: { ...metadata.annotations, [REMOVAL_ANNOTATION]: removal } },
-      }));
-      return { ...work, spec: { ...work.spec, tombstone, workload: { manifests } } };
-    });
+    client.update<Work>(WORK_TYPE, key, uid, (work) => ({ ...work, spec: tombstoneOf(work.spec, removal) }));
+
+/** Stops a workload in a member that has no Work for it. */
+export function stopWrite(source: Source, member: string): WorkWrite {
+  const rendered = { manifest: source.manifest, revision: '' };
+  return createWork(
+    source,
+    member,
+    tombstoneOf(specOf(source, rendered, { rendered, memberOwnsReplicas: false }), 'Stop'),
+  );
+}
 
 /** Removes only the hub's record. The member keeps its object. */
 export const deleteWork =
