@@ -1,5 +1,6 @@
 /** Applies the rules to the caches. It does nothing between searches, and parses only objects that have changed. */
 import type { Bus } from '../../bus/bus.js';
+import { StatusError } from '../../schemas/errors.js';
 import { keyOf, type Pod } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
@@ -7,7 +8,7 @@ import type { KindCatalog } from '../kinds/kind-catalog.js';
 import { type Clock, sleep } from '../process/clock.js';
 import type { CacheEntry, ResourceCaches } from '../views/resource-cache.js';
 import { ClaimUsages } from './claim-usages.js';
-import { argumentsOf, type Finding } from './finding.js';
+import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
 import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
@@ -49,13 +50,13 @@ export class ProblemFinder {
     for (const rule of rules) {
       for (const entry of await scope.list(rule.type)) {
         if (rule.concerns?.(entry) === false || lostNodes.has(nodeOf(entry))) continue;
-        const findings = this.#findings.get(entry) ?? (await this.#evaluate(rule, entry));
+        const cached = this.#findings.get(entry);
+        const own = cached === NONE ? undefined : await this.#report(scope, rule, entry, nowMs);
         if (this.#podsWithClaims.has(entry)) mounting.push(entry);
-        if (findings.length === 0) continue;
+        if (!own || this.#findings.get(entry) === NONE) continue;
         const { deletionTimestamp } = entry.ties;
         if (rule.type === 'pods' && deletionTimestamp && parseTime(deletionTimestamp) >= nowMs)
           terminating.add(ownerKeyOf(await scope.ownerOf('Pod', entry)));
-        const own = await reportsOf(scope, entry, findings, nowMs);
         if (own[0]?.finding.reason === 'NodeNotReady') lostNodes.add(entry.name);
         reports.push(...own);
       }
@@ -65,6 +66,31 @@ export class ProblemFinder {
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );
     return { problems: groupFindings(lasting), forbidden: [...scope.forbidden] };
+  }
+
+  /** An object that a rule cannot handle becomes a problem itself, so that it hides no other. */
+  async #report(scope: ProblemScope, rule: Rule, entry: CacheEntry, nowMs: number): Promise<Report[]> {
+    try {
+      const reports = await reportsOf(
+        scope,
+        entry,
+        this.#findings.get(entry) ?? (await this.#evaluate(rule, entry)),
+        nowMs,
+      );
+      if (reports.some(({ finding }) => !Number.isFinite(finding.sinceMs)))
+        throw new RangeError('it has an invalid time');
+      return reports;
+    } catch (error) {
+      if (error instanceof StatusError) throw error;
+      const cause = `The object cannot be checked: ${sentence((error as Error).message)}`;
+      const finding: Finding = {
+        reason: 'CheckFailed',
+        sinceMs: timeOr(entry.object),
+        cause,
+        advice: 'Look for a malformed value in it.',
+      };
+      return reportsOf(scope, entry, [finding], nowMs);
+    }
   }
 
   async #evaluate(rule: Rule, entry: CacheEntry): Promise<readonly Finding[]> {

@@ -39,6 +39,7 @@ export const problemReasons = {
   LogSinkFailing: ['LogSinkFailing', 'warning'],
   LogSinkLagging: ['LogSinkLagging', 'warning'],
   AlertReceiverFailing: ['AlertReceiverFailing', 'warning'],
+  CheckFailed: ['CheckFailed', 'warning'],
 } as const satisfies Record<string, readonly [string, Severity]>;
 
 export type ProblemReason = keyof typeof problemReasons;

@@ -1,4 +1,6 @@
 /** Who sees which problems, on simulated nodes. `check:problems` covers real containers and the usage history. */
+import { X509Certificate } from 'node:crypto';
+import { rootCertificates } from 'node:tls';
 import test from 'ava';
 import type { ProblemList } from '../../schemas/problems/problem.js';
 import { until } from '../harness/kubectl-session.js';
@@ -71,4 +73,23 @@ test('a user sees only the problems of namespaces that they may read, and as pla
     /^Pod bob in namespace bank\n {2}PodFailed .*\n {4}Cause: The pod failed: broken.* No problems found\.\n/,
   );
   t.false(failure.stdout.includes('\u001b'));
+
+  // A certificate whose month is 13 is a problem of its own, and hides no other.
+  const der = new X509Certificate(rootCertificates[0]!).raw.toString('latin1');
+  const data = { 'tls.crt': btoa(der.replace(/\d\d(?=\d{8}Z)/g, '13')), 'tls.key': '' };
+  await send('POST', '/api/v1/namespaces/shop/secrets', {
+    metadata: { name: 'site' },
+    type: 'kubernetes.io/tls',
+    data,
+  });
+  const { problems }: ProblemList = (
+    await until(
+      () => api('GET', PROBLEMS),
+      ({ body }) => body.problems.length === 3,
+    )
+  ).body;
+  t.deepEqual(
+    problems.map(({ owner, reason }) => `${owner.name} ${reason}`),
+    ['bob PodFailed', 'eve PodFailed', 'site CheckFailed'],
+  );
 });

@@ -41,6 +41,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   LogSinkLagging: 'Log sink lagging',
   AlertReceiverFailing: 'Alert receiver failing',
   HelmChartFailed: 'Helm release failing',
+  CheckFailed: 'Cannot be checked',
   ManifestFailed: 'Manifest file not applied',
 };
 
