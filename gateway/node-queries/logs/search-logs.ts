@@ -32,7 +32,7 @@ export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
   const slots = slotsByGateway.get(deps) ?? createSlots();
   slotsByGateway.set(deps, slots);
   const kinds = follow ? [slots.searching, slots.following] : [slots.searching];
-  for (const kind of kinds) kind.check(attributes.user.name);
+  for (const kind of kinds) kind.check(attributes.user);
 
   const run = async (sink: ResponseSink) => {
     const closed = new AbortController();
@@ -40,7 +40,7 @@ export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
     closed.signal.addEventListener('abort', () => timer.cancel());
     // Slots are taken only now, because a response is not run if its client has left.
     const take = (kind: SearchSlots) => {
-      const free = kind.take(attributes.user.name);
+      const free = kind.take(attributes.user);
       closed.signal.addEventListener('abort', free);
       return free;
     };

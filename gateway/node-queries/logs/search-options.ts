@@ -23,7 +23,8 @@ const SELECTORS = {
   events: ['namespace', 'pod', 'owner'],
   system: ['container'],
 } as const;
-const ALWAYS = ['source', 'node', 'timeoutSeconds'];
+/** kubectl adds `timeout` for --request-timeout, which it enforces itself. */
+const ALWAYS = ['source', 'node', 'timeoutSeconds', 'timeout'];
 const OF_SEARCHES = ['sinceSeconds', 'sinceTime', 'untilTime', 'pattern', 'stream', 'tail', 'follow'];
 const PODS_MAX = 500;
 /** The end of the year 9999, after which times would no longer compare as strings. */

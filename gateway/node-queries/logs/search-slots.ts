@@ -3,6 +3,12 @@
  * seats in priority and fairness.
  */
 import { TooManyRequestsError } from '../../../schemas/errors.js';
+import type { User } from '../../access/user.js';
+
+const SYSTEM_ACCOUNTS = 'system:serviceaccount:kube-system:';
+
+/** The service accounts of a namespace count as one user, because a team can create any number of them. */
+const partyOf = ({ name }: User): string => /^system:serviceaccount:[^:]+:/.exec(name)?.[0] ?? name;
 
 export class SearchSlots {
   readonly #byUser = new Map<string, number>();
@@ -15,18 +21,20 @@ export class SearchSlots {
   ) {}
 
   /** Throws TooManyRequestsError. */
-  check(user: string): void {
-    if (this.#taken >= this.totalMax || (this.#byUser.get(user) ?? 0) >= this.perUserMax)
+  check(user: User): void {
+    const party = partyOf(user);
+    const reserve = party === SYSTEM_ACCOUNTS || user.groups.includes('system:masters') ? this.perUserMax : 0;
+    if (this.#taken >= this.totalMax + reserve || (this.#byUser.get(party) ?? 0) >= this.perUserMax)
       throw new TooManyRequestsError(`too many ${this.subject} are running, please try again later`);
   }
 
   /** Returns a function that frees the slot, which is idempotent. Throws TooManyRequestsError. */
-  take(user: string): () => void {
+  take(user: User): () => void {
     this.check(user);
-    this.#count(user, 1);
+    this.#count(partyOf(user), 1);
     let isFree = false;
     return () => {
-      if (!isFree) this.#count(user, -1);
+      if (!isFree) this.#count(partyOf(user), -1);
       isFree = true;
     };
   }

@@ -51,10 +51,10 @@ export async function serveLive<Access>(call: QueryCall, query: LiveQuery<Access
   const value = await query.prepare(access);
   const slots = slotsByGateway.get(deps) ?? new SearchSlots(2_048, 256, 'windows');
   slotsByGateway.set(deps, slots);
-  slots.check(attributes.user.name);
+  slots.check(attributes.user);
   const closed = new AbortController();
   const open = (onChange: () => void): NextLine => {
-    closed.signal.addEventListener('abort', slots.take(attributes.user.name));
+    closed.signal.addEventListener('abort', slots.take(attributes.user));
     return value.open(onChange, closed.signal);
   };
   if (!call.query.boolean('watch')) {
