@@ -67,3 +67,16 @@ test('only listed fields are copied, also below a value of an unexpected type', 
   const value = { a: [{ name: 1, value: 2 }], ab: 3, b: 'text', c: { d: 4 } };
   t.is(JSON.stringify(pickFields(value, ['a.name', 'b.name', 'c'])), '{"a":[{"name":1}],"c":{"d":4}}');
 });
+
+test("a probe's output and an expanded command are omitted by the reason beside them", (t) => {
+  const items = [
+    { reason: 'Unhealthy', message: 'Readiness probe failed: first\nhunter2' },
+    { reason: 'Failed', message: 'Error: exec: "server hunter2": executable file not found' },
+    { state: { waiting: { reason: 'PostStartHookError', message: 'Exec lifecycle hook ([a\nhunter2]) failed' } } },
+    { reason: 'CrashLoop', cause: 'Container app cannot start: hunter2', event: 'Liveness probe failed: \nhunter2' },
+    { reason: 'Failed', message: 'Error: secret "db" not found' },
+  ];
+  const text = renderContent({ kind: 'list', items }, new KnownSecrets());
+  t.notRegex(text, /hunter2/);
+  t.regex(text, /Readiness probe failed.*Container app cannot start.*db\\" not found/s);
+});
