@@ -10,6 +10,7 @@ import {
   clusterFiles,
   deletionOrder,
   isDataDirectory,
+  isShared,
   isClusterFile,
   assertWritable,
 } from '../node/data-directory.js';
@@ -57,6 +58,10 @@ export async function takeDown(
   const claims = purge ? claimsWithVolumes(dataDirectory) : [];
   if (claims.length > 0)
     progress.print(`The data directory holds the volumes of these PersistentVolumeClaims: ${claims.join(', ')}.`);
+  if (purge && isShared(dataDirectory))
+    progress.print(
+      `These entries of ${shown} are deleted, with all that is in them: ${readdirSync(dataDirectory).filter(isClusterFile).join(', ')}.`,
+    );
   const container = readContainerRecord(dataDirectory);
   if (purge && container)
     progress.print("The node's Docker volume holds the cluster's persistent volumes, if it has any.");

@@ -60,6 +60,7 @@ export const clusterFiles = [
   ingressProxyDirectory,
   dashboardLoginsDirectory,
   'store',
+  'helm-runs',
   logArchiveDirectory,
   historyDirectory,
   containerdDirectory,
@@ -67,8 +68,12 @@ export const clusterFiles = [
   ...ofAgent,
 ];
 
+const OWN_LOG =
+  /^(troupe|up|demo|host|gateway|node|keeper|events|audit|edge-access|dockerd|containerd)(-[\dT.-]{23})?\.log(\.\d)?$/;
+
+/** Includes rotated logs, and the temporary files of atomic writes. */
 export const isClusterFile = (name: string): boolean =>
-  clusterFiles.includes(name) || /.\.(log(\.\d)?|new|next)$/.test(name);
+  OWN_LOG.test(name) || clusterFiles.includes(name.replace(/(\.\d{1,10})?\.new$/, '').replace(/\.next$/, ''));
 
 /**
  * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error
@@ -99,7 +104,7 @@ export function hideFromGit(directory: string): void {
 }
 
 /** Whether the user keeps files there too, as with `--data .`. */
-const isShared = (directory: string): boolean =>
+export const isShared = (directory: string): boolean =>
   path.basename(directory) !== '.troupe' &&
   (path.resolve(directory) === process.cwd() || !readdirSync(directory).every(isClusterFile));
 
