@@ -10,9 +10,10 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { AuthorizationMode } from '../auth/authorization.js';
 import type { MachineChoice } from './resolve-machine-options.js';
 import type { MachineOptions } from './machine.js';
+import type { LogArchiveFlags } from '../flags/log-archive-flags.js';
 import type { CriRuntimeName, RuntimeName } from '../flags/runtime-name.js';
 
-export interface PersistedMachine extends PersistedApi {
+export interface PersistedMachine extends PersistedSettings {
   /** Absent if simulated nodes were only a fallback, so that a later start can switch to Docker. */
   readonly runtime?: RuntimeName;
   readonly nodes?: number;
@@ -26,8 +27,11 @@ export interface PersistedMachine extends PersistedApi {
   readonly externalNetwork?: ExternalNetworkChoice | undefined;
 }
 
-/** The API settings of the last start. Absent for a standalone agent, and in clusters of older versions. */
-export interface PersistedApi {
+/**
+ * The settings of the last start. Absent for a standalone agent, and in clusters of older versions. The log archive's
+ * limits are among them so that omitting a flag deletes no logs.
+ */
+export interface PersistedSettings extends LogArchiveFlags {
   readonly apiHost?: string;
   readonly apiPort?: number;
   readonly dashboardPort?: number | undefined;
@@ -61,9 +65,9 @@ export function isRuntimeChanged(machine: RuntimeChoice, dataDirectory: string):
 }
 
 /** Call this once the cluster is running, so that a failed start changes nothing. */
-export function persistMachine(dataDirectory: string, machine: MachineOptions, api: PersistedApi = {}): void {
+export function persistMachine(dataDirectory: string, machine: MachineOptions, settings: PersistedSettings = {}): void {
   const file = path.join(dataDirectory, machineFile);
-  const persisted: PersistedMachine = { ...toPersisted(machine, readPersistedMachine(dataDirectory)), ...api };
+  const persisted: PersistedMachine = { ...toPersisted(machine, readPersistedMachine(dataDirectory)), ...settings };
   writeFileAtomicSync(file, `${JSON.stringify(persisted)}\n`, 0o644);
   const copy = path.join(dataDirectory, shapesCopy);
   if (machine.runtime === 'simulated' && machine.shapesFile && path.resolve(machine.shapesFile) !== copy)

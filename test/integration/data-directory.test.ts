@@ -328,3 +328,11 @@ check(
     t.false(existsSync(own));
   },
 );
+
+check("a start without the log archive's flags keeps the limits of the last start", async (t) => {
+  const first = await startTroupe(t, { flags: ['--log-retention', '90d', '--log-archive-size', '2Gi'] });
+  await first.stop();
+  const { dataDirectory } = await startTroupe(t, { data: first.dataDirectory, flags: ['--log-archive-size', '3Gi'] });
+  const { flags } = JSON.parse(readFileSync(path.join(dataDirectory, 'run.json'), 'utf8'));
+  t.like(flags, { '--log-retention': '90d', '--log-archive-size': '3Gi' });
+});

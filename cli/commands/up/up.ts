@@ -121,8 +121,13 @@ async function startInForeground(
   progress: Progress,
 ): Promise<void> {
   const persisted = readPersistedMachine(dataDirectory);
-  const options = { ...given, authorizationMode: given.authorizationMode ?? persisted?.authorizationMode };
-  const { authorizationMode, api } = options;
+  const remembered = {
+    authorizationMode: given.authorizationMode ?? persisted?.authorizationMode,
+    logArchiveSize: given.logArchiveSize ?? persisted?.logArchiveSize,
+    logRetention: given.logRetention ?? persisted?.logRetention,
+  };
+  const options = { ...given, ...remembered };
+  const { api } = options;
   const resolved = await resolveMachineOptions(options, dataDirectory, progress);
   const machine = await locateNode(resolved, options, dataDirectory, progress);
   if (machine.runtime !== 'simulated') assertNotRunningCopy(dataDirectory);
@@ -151,7 +156,7 @@ async function startInForeground(
     apiHost: api?.host ?? defaultHost,
     apiPort: cluster.port,
     dashboardPort,
-    authorizationMode,
+    ...remembered,
   });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
   const stopManifests = applyManifests(cluster, dataDirectory, options.bus !== undefined, progress);
