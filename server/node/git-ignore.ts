@@ -5,7 +5,7 @@ import { claimedVolumes } from '../../node-agent/volumes/volume-directories.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 
-export const GIT_IGNORE = '.gitignore';
+const GIT_IGNORE = '.gitignore';
 const HEADER = '# Created by Troupe, which keeps keys and volumes here.\n';
 /** What `ignoreInGit` writes, without any line of the user's. */
 const isOwn = (text: string, names: readonly string[]): boolean => text === textOf() || text === textOf(names);
