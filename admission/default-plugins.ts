@@ -25,6 +25,7 @@ import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
 import { allocationWriters, federatedDeletion } from './plugins/federated-workloads.js';
+import { helmDataProtection } from './plugins/helm-data-protection.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
@@ -95,6 +96,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     certificateRequester,
     helmRollbackRequester,
     helmChartPermissions(authorizer),
+    helmDataProtection,
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,

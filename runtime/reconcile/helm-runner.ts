@@ -51,6 +51,8 @@ export interface ApiCall {
 
 /** All methods throw HelmError. */
 export interface HelmSession {
+  /** The objects with data that Helm would have deleted so far. Only `uninstall` deletes such objects. */
+  readonly keptObjects: readonly string[];
   /** Returns the response's body, whatever its status code. */
   request(call: ApiCall): Promise<{ readonly code: number; readonly body: KubeObject }>;
   loadChart(request: ChartRequest): Promise<LoadedChart>;

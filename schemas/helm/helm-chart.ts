@@ -57,10 +57,11 @@ export interface HelmChartStatus {
   readonly conditions?: readonly HelmCondition[];
   /** The release's deployed revision. */
   readonly revision?: number | undefined;
-  /** These three describe the last successful installation or upgrade. */
+  /** These four describe the last successful installation or upgrade. */
   readonly chartVersion?: string | undefined;
   readonly chartDigest?: string | undefined;
   readonly appliedInputs?: string | undefined;
+  readonly keptObjects?: readonly string[] | undefined;
   /** These four describe the consecutive failures since then. */
   readonly failures?: number | undefined;
   readonly failedInputs?: string | undefined;

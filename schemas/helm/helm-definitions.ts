@@ -1,5 +1,6 @@
 /** The CRDs of helm.troupe.dev, which are installed on first use. */
 import type { CustomResourceDefinition, PrinterColumn } from '../custom/definition.js';
+import { withSchemaRevision } from '../custom/schema-revision.js';
 import { HELM_GROUP } from './helm-chart.js';
 import { helmChartRules, helmChartSpecSchema, releaseName } from './helm-chart-schema.js';
 
@@ -77,6 +78,7 @@ const helmChart = definitionOf(
     chartVersion: text('The version of the chart that was last installed.'),
     chartDigest: text('The SHA-256 of the chart archive that was last installed.'),
     appliedInputs: text('A hash of the spec and the Secrets that were last installed.'),
+    keptObjects: { ...strings, description: 'The objects with data that the last upgrade kept instead of deleting.' },
     failures: count('The number of consecutive failed attempts.'),
     failedInputs: text('A hash of the spec and the Secrets with which the last attempt failed.'),
     lastError: text('The error of the last failed attempt.'),
@@ -118,4 +120,4 @@ const helmRollback = definitionOf(
   },
 );
 
-export const helmDefinitions: readonly CustomResourceDefinition[] = [helmChart, helmRollback];
+export const helmDefinitions: readonly CustomResourceDefinition[] = [withSchemaRevision(1, helmChart), helmRollback];

@@ -13,6 +13,8 @@ export interface HelmInvocation {
   /** The reason of the HelmError if Helm reports a failure. */
   readonly reason: string;
   readonly signal: AbortSignal;
+  /** Gets the end of the error output when Helm has exited. */
+  readonly onLog?: (log: string) => void;
 }
 
 /** A template can allocate without bounds. The largest public charts need about a third of this. */
@@ -73,6 +75,7 @@ export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
     child.on('close', (code, killedBy) => {
       clearInterval(memoryTimer);
       clearTimeout(deadline);
+      invocation.onLog?.(errors);
       if (failure) reject(failure);
       else if (killedBy) reject(new HelmError('Interrupted', `helm ${args[0]} was killed by ${killedBy}`));
       else if (code === 0) resolve(Buffer.concat(output));

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { parseDurationMs } from '../../schemas/go/duration.js';
+import { HELM_KEEPS_DATA, keptObjectsIn } from '../../schemas/helm/kept-objects.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { findHelm } from './find-helm.js';
 import { HelmWorkspace, toFlags } from './helm-workspace.js';
@@ -65,13 +66,18 @@ export async function openHelmSession(
   await mkdir(parent, { recursive: true, mode: 0o700 }).catch(failLocally);
   const directory = await mkdtemp(path.join(parent, 'run-')).catch(failLocally);
   const workspace = new HelmWorkspace({ executable: found.path, directory, signal });
+  const keeper = { ...delegation.user, extra: { ...delegation.user.extra, [HELM_KEEPS_DATA]: ['true'] } };
+  const keptObjects: string[] = [];
+  const onLog = (log: string) => void keptObjects.push(...keptObjectsIn(log));
   const change: ChangeRelease = async (verb, { namespace, name }, { timeout = '5m', flags, args = [] }) => {
-    const KUBECONFIG = await workspace.write('kubeconfig', kubeconfigOf(access)).catch(failLocally);
+    const token = verb === 'uninstall' ? access.token : options.tokens.delegate({ ...delegation, user: keeper });
+    const KUBECONFIG = await workspace.write('kubeconfig', kubeconfigOf({ ...access, token })).catch(failLocally);
     const deadlineMs = STARTUP_MS + TIMEOUTS_PER_COMMAND * (parseDurationMs(timeout) ?? 0);
     const line = [verb, ...toFlags({ namespace, timeout }), ...flags, '--', name, ...args];
-    await workspace.run(line, { environment: { KUBECONFIG }, reason: FAILED[verb], deadlineMs });
+    await workspace.run(line, { environment: { KUBECONFIG }, reason: FAILED[verb], deadlineMs, onLog });
   };
   return {
+    keptObjects,
     request: (call) => send(access, call, signal).catch(failToConnect),
     loadChart: (chart) => loadChart(workspace, chart, change).catch(failLocally),
     // Pruning the history could delete the revision that a repeated attempt needs.

@@ -342,3 +342,50 @@ inNamespace("a chart reads none of the host's files or variables, and cannot exh
   ])
     await t.throwsAsync(ns.install('path', spec), { message: /is invalid/ });
 });
+
+inNamespace(
+  'upgrades and rollbacks keep claims, volumes, namespaces and CRDs, and an uninstallation deletes them',
+  async (t, ns) => {
+    const [size, storage] = [{ storage: '1Mi' }, { accessModes: ['ReadWriteOnce'], storageClassName: 'none' }];
+    const object = (kind: string, spec: object) => ({ apiVersion: 'v1', kind, metadata: { name: 'data' }, spec });
+    const objects = {
+      [ns.path('persistentvolumeclaims/data')]: object('PersistentVolumeClaim', {
+        ...storage,
+        resources: { requests: size },
+      }),
+      '/api/v1/persistentvolumes/data': object('PersistentVolume', {
+        ...storage,
+        capacity: size,
+        hostPath: { path: '/missing' },
+      }),
+      '/api/v1/namespaces/data': object('Namespace', {}),
+      [`${CRDS}/tables.example.com`]: definition('tables'),
+    };
+    const documents = Object.values(objects).map((one) => `\n---\n${JSON.stringify(one)}\n`);
+    const template = `{{ if .Values.enabled }}${configMapTemplate('extra')}${documents.join('')}{{ end }}`;
+    const liveUids = async () =>
+      (await Promise.all(Object.keys(objects).map((path) => ns.api('GET', path)))).flatMap(({ status, body }) =>
+        status === 200 && !body.metadata.deletionTimestamp ? body.metadata.uid : [],
+      );
+    const source = content({ ...plain, 'templates/data.yaml': template });
+    const chart = await ns.install('app', {
+      ...source,
+      values: { enabled: true },
+      wait: false,
+      deletionPolicy: 'Uninstall',
+    });
+    await ns.reaches(chart, 'Deployed');
+    const [uids, named] = [await liveUids(), /kept with their data: .*PersistentVolumeClaim team-\d+\/data/];
+    t.regex((await ns.reaches(await ns.change('app', { values: { enabled: null } }), 'Deployed')).message, named);
+    t.is((await ns.get(chart)).status.keptObjects.length, 4);
+    t.is(await ns.valueOf('app-extra'), undefined);
+    await ns.reaches(await ns.rollBack('app', 1), 'RolledBack');
+    t.regex((await ns.reaches(await ns.rollBack('app', 2), 'RolledBack')).message, named);
+    t.notRegex((await ns.reaches(await ns.change('app', { values: { enabled: true } }), 'Deployed')).message, named);
+    t.deepEqual(await liveUids(), uids);
+    await ns.send('DELETE', ns.path(chart));
+    await waitFor(async () => !(await ns.get(chart)));
+    t.deepEqual(await liveUids(), []);
+  },
+  'cluster-admin',
+);

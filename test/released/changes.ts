@@ -109,6 +109,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     change: /^HelmChart shop\/shop status\.(failures|nextAttemptTime)$/,
   },
   {
+    by: 'a HelmChart has a new field for the objects that an upgrade kept',
+    change:
+      /^CustomResourceDefinition helmcharts\.helm\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.keptObjects)$/,
+  },
+  {
     by: 'a sink that is down falls behind',
     change: /^LogSink central status\.(lagSeconds|pendingBytes|conditions\.0\.\w+)$/,
   },

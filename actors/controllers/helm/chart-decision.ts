@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { backOffMs } from '../../../schemas/back-off.js';
 import type { HelmChart, HelmChartStatus, HelmCondition } from '../../../schemas/helm/helm-chart.js';
+import { keptNote } from '../../../schemas/helm/kept-objects.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { isPending, type Revision } from './release-history.js';
@@ -116,7 +117,9 @@ export function decideChart(chart: HelmChart, { inputs, revisions, rival, awaite
   const revision = deployed?.number ?? status.revision;
   if (status.appliedInputs === inputs && (deployed || (revisions[0] && isPending(revisions[0])))) {
     const note =
-      deployed?.isOurs === false ? ' It was not created from this spec, and stays until the spec changes.' : '';
+      deployed?.isOurs === false
+        ? ' It was not created from this spec, and stays until the spec changes.'
+        : keptNote(status.keptObjects);
     return report(['True', 'Deployed', `Revision ${revision} is deployed.${note}`], { revision, ...noFailures });
   }
   const ready = conditionOf(status.conditions, 'Ready');

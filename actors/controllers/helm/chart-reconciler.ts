@@ -4,6 +4,7 @@ import { HelmError } from '../../../runtime/reconcile/helm-runner.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type HelmChart, releaseOfChart } from '../../../schemas/helm/helm-chart.js';
+import { keptNote } from '../../../schemas/helm/kept-objects.js';
 import { keyOf, keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import {
   type ChartFacts,
@@ -108,10 +109,11 @@ export class ChartReconciler {
         await delegate(chart, client),
         (session) => deployChart(session, chart, clock, beforeChange),
       );
-      const message = `Revision ${result.revision} is deployed.`;
+      const message = `Revision ${result.revision} is deployed.${keptNote(result.keptObjects)}`;
       const fields = { ...result, appliedInputs: inputs, ...noFailures };
       await writeStatus(current, statusWith(current, ['True', 'Deployed', message], clock.now(), fields), client);
       if (isSchemaSkipped) events.record(chart, 'Warning', 'SchemaSkipped', SCHEMA_SKIPPED);
+      if (result.keptObjects) events.record(chart, 'Warning', 'DataKept', keptNote(result.keptObjects).trim());
       events.record(chart, 'Normal', 'Deployed', message);
       return done;
     } catch (error) {

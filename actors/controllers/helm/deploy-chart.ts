@@ -12,6 +12,7 @@ export interface Deployed {
   readonly chartVersion: string | undefined;
   readonly chartDigest: string;
   readonly isSchemaSkipped: boolean;
+  readonly keptObjects: readonly string[] | undefined;
 }
 
 /** Helm's default for upgrades. `helm install` keeps all revisions, so the controller deletes the failed ones. */
@@ -48,7 +49,14 @@ export async function deployChart(
   const [result] = await history.list();
   if (result?.status !== 'deployed') throw new HelmError('Interrupted', 'Helm did not record the release as deployed');
   const chartVersion = (await history.read(result)).chart?.metadata?.version;
-  return { revision: result.number, chartVersion, chartDigest: loaded.digest, isSchemaSkipped: loaded.isSchemaSkipped };
+  const keptObjects = session.keptObjects.length > 0 ? session.keptObjects : undefined;
+  return {
+    revision: result.number,
+    chartVersion,
+    chartDigest: loaded.digest,
+    isSchemaSkipped: loaded.isSchemaSkipped,
+    keptObjects,
+  };
 }
 
 const lockedError = ({ number, status }: Revision) =>

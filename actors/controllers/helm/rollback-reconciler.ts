@@ -4,6 +4,7 @@ import { type Delegation, HelmError, type HelmSession } from '../../../runtime/r
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { HELM_ROLLBACK_TYPE, type HelmRollback, type HelmRollbackStatus } from '../../../schemas/helm/helm-rollback.js';
+import { keptNote } from '../../../schemas/helm/kept-objects.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { keyOfObject } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
@@ -61,17 +62,22 @@ export class RollbackReconciler {
       const delegation = delegate(rollback);
       const attempt = <T>(work: (session: HelmSession) => Promise<T>) =>
         this.locks.attempt(client, release, delegation, work);
-      const revision = await attempt((session) => rollBack(session, rollback, release, report)).catch(
-        async (error: unknown) => {
-          // Helm leaves the revision pending if a hook fails, which would block every later upgrade.
-          if (error instanceof HelmError && ['RollbackFailed', 'LimitExceeded'].includes(error.reason))
-            await attempt((session) => unlock(new ReleaseHistory(session, release)));
-          throw error;
+      const run = async (session: HelmSession) => ({
+        revision: await rollBack(session, rollback, release, report),
+        note: keptNote(session.keptObjects),
+      });
+      const { revision, note } = await attempt(run).catch(async (error: unknown) => {
+        // Helm leaves the revision pending if a hook fails, which would block every later upgrade.
+        if (error instanceof HelmError && ['RollbackFailed', 'LimitExceeded'].includes(error.reason))
+          await attempt((session) => unlock(new ReleaseHistory(session, release)));
+        throw error;
+      });
+      await report(
+        ['True', 'RolledBack', `Revision ${rollback.spec.revision} is restored as revision ${revision}.${note}`],
+        {
+          revision,
         },
       );
-      await report(['True', 'RolledBack', `Revision ${rollback.spec.revision} is restored as revision ${revision}.`], {
-        revision,
-      });
     } catch (error) {
       if (!(error instanceof HelmError)) throw error;
       const isFinal = error.reason !== 'Interrupted';

@@ -56,6 +56,7 @@ export class SimHelm {
     const deploy = (verb: string, value: string, revision: number) =>
       parent.whileAlive(this.#run(request, verb, () => ({ value, labels: { [HELM_ATTEMPT]: String(revision) } }), ''));
     return {
+      keptObjects: [],
       request: (call) => parent.whileAlive(request(call)),
       loadChart: async ({ spec }) => ({
         digest: 'sha256:0',
