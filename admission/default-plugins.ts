@@ -26,6 +26,7 @@ import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
 import { allocationWriters, federatedDeletion } from './plugins/federated-workloads.js';
 import { helmDataProtection } from './plugins/helm-data-protection.js';
+import { helmRecordWriters } from './plugins/helm-record-writers.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
@@ -97,6 +98,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     helmRollbackRequester,
     helmChartPermissions(authorizer),
     helmDataProtection,
+    helmRecordWriters,
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,

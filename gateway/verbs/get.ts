@@ -2,6 +2,7 @@
 import { NotFoundError } from '../../schemas/errors.js';
 import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
 import { retryWhileUnavailable } from '../../runtime/views/retry-while-unavailable.js';
+import { checkHelmRecords, readsHelmRecords } from '../access/helm-records.js';
 import type { ApiResponse } from '../api-request.js';
 import { encodeResponse } from '../encode.js';
 import { type Negotiated, negotiate, type Shape } from '../negotiation.js';
@@ -54,9 +55,15 @@ export function shapeEntry(
   return Buffer.from(`${head}${row}]}`);
 }
 
+async function readHelmRecord(call: ResourceCall): Promise<CacheEntry> {
+  const entry = await readEntry(call);
+  await checkHelmRecords(call, [entry]);
+  return entry;
+}
+
 export function get(call: ResourceCall): ApiResponse | Promise<ApiResponse> {
   const negotiated = negotiate(call.request, call.query.get('pretty'), OBJECT_SHAPES);
   const answer = (entry: CacheEntry) => encodeResponse(200, shapeEntry(call, entry, negotiated), negotiated);
-  const found = readEntry(call);
+  const found = readsHelmRecords(call) ? readHelmRecord(call) : readEntry(call);
   return found instanceof Promise ? found.then(answer) : answer(found);
 }

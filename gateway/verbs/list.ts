@@ -3,6 +3,7 @@ import { BadRequestError, GoneError } from '../../schemas/errors.js';
 import { api as limits } from '../../schemas/limits.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { CacheEntry, Page, PageQuery, ResourceCache } from '../../runtime/views/resource-cache.js';
+import { checkHelmRecords, readsHelmRecords } from '../access/helm-records.js';
 import type { ApiResponse } from '../api-request.js';
 import { listResponse } from '../lists/list-response.js';
 import { negotiate, type Shape } from '../negotiation.js';
@@ -106,5 +107,6 @@ export async function list(call: ResourceCall): Promise<ApiResponse> {
   const options = listOptionsOf(call);
   const listed = await pageOf(await cacheOf(call), options);
   const { entries } = listed.page;
+  if (readsHelmRecords(call)) await checkHelmRecords(call, entries);
   return listResponse(call, entries, listMetadata(listed, options), negotiated);
 }

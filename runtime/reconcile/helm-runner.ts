@@ -29,11 +29,16 @@ export interface ChartRequest {
   readonly dockerConfig?: string | undefined;
 }
 
+export interface ChartDefinition {
+  readonly name: string;
+  readonly json: Uint8Array;
+}
+
 export interface LoadedChart {
   /** `sha256:HEX`. */
   readonly digest: string;
   /** The CRDs in the `crds` directories of the chart and its enabled subcharts. */
-  readonly definitions: readonly KubeObject[];
+  readonly definitions: readonly ChartDefinition[];
   /** Whether values are not validated, because a schema could make Helm read another file or URL. */
   readonly isSchemaSkipped: boolean;
   /** `revision` is the number that the new revision is expected to get. */
@@ -41,8 +46,9 @@ export interface LoadedChart {
 }
 
 export interface ApiCall {
-  readonly method: 'GET' | 'PUT' | 'PATCH' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
+  /** Bytes are sent as they are. */
   readonly body?: object;
   /** Both default to JSON. */
   readonly contentType?: string;

@@ -2,10 +2,13 @@
 import { spawn } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { HelmError } from '../../runtime/reconcile/helm-runner.js';
+import { UNTRUSTED } from '../../schemas/helm/record-writers.js';
 
 export interface HelmInvocation {
   readonly executable: string;
   readonly args: readonly string[];
+  /** Names the process in errors, if it is not Helm. */
+  readonly title?: string;
   /** Helm's working directory and home, which contains only the session's files. */
   readonly directory: string;
   readonly environment?: Readonly<Record<string, string | undefined>>;
@@ -29,7 +32,7 @@ const API_LOST =
 
 /** Returns the standard output. Throws HelmError. */
 export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
-  const { executable, args, directory, environment, deadlineMs, signal } = invocation;
+  const { executable, args, directory, environment, deadlineMs, signal, title = `helm ${args[0]}` } = invocation;
   // The PATH has no programs, so Helm finds no credential helper.
   const env = {
     ...environment,
@@ -51,7 +54,7 @@ export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
     let [outputBytes, errors] = [0, ''];
     let failure: HelmError | undefined;
     const exceed = (limit: string) => {
-      failure ??= new HelmError('LimitExceeded', `helm ${args[0]} was stopped because it ${limit}`);
+      failure ??= new HelmError('LimitExceeded', `${title} was stopped because it ${limit}`);
       child.kill('SIGKILL');
     };
     const checkMemory = async () => {
@@ -77,7 +80,7 @@ export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
       clearTimeout(deadline);
       invocation.onLog?.(errors);
       if (failure) reject(failure);
-      else if (killedBy) reject(new HelmError('Interrupted', `helm ${args[0]} was killed by ${killedBy}`));
+      else if (killedBy) reject(new HelmError('Interrupted', `${title} was killed by ${killedBy}`));
       else if (code === 0) resolve(Buffer.concat(output));
       else reject(errorOf(invocation, errors.replaceAll(`${directory}/`, ''), Buffer.concat(output)));
     });
@@ -90,5 +93,5 @@ function errorOf({ args, reason, environment }: HelmInvocation, errors: string, 
   const message =
     (cause ?? /^Error: (.*)/ms.exec(errors)?.[1] ?? errors).replace(/\s+/g, ' ').trim() || `helm ${args[0]} failed`;
   const isApiLost = environment?.['KUBECONFIG'] && API_LOST.test(message) && !message.includes('webhook');
-  return new HelmError(isApiLost ? 'Interrupted' : reason, message);
+  return new HelmError(isApiLost ? 'Interrupted' : message.includes(UNTRUSTED) ? 'ReleaseUntrusted' : reason, message);
 }

@@ -22,7 +22,7 @@ export class HelmWorkspace {
   /** Throws HelmError. */
   run(
     args: readonly string[],
-    options: Pick<HelmInvocation, 'reason' | 'deadlineMs' | 'environment' | 'onLog'>,
+    options: Pick<HelmInvocation, 'reason' | 'deadlineMs'> & Partial<HelmInvocation>,
   ): Promise<Buffer> {
     return runHelmProcess({ ...this.base, args, ...options });
   }

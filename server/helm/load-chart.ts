@@ -1,13 +1,16 @@
 /** Prepares a chart and its values in a workspace, and builds the commands that install and upgrade it. */
 import { createHash } from 'node:crypto';
-import { type ChartRequest, HelmError, type LoadedChart } from '../../runtime/reconcile/helm-runner.js';
-import { readDocuments } from '../../schemas/encoding/yaml/read-documents.js';
+import {
+  type ChartDefinition,
+  type ChartRequest,
+  HelmError,
+  type LoadedChart,
+} from '../../runtime/reconcile/helm-runner.js';
 import { HELM_ATTEMPT } from '../../schemas/helm/helm-attempt.js';
 import type { ReleaseName } from '../../schemas/helm/helm-chart.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
 import { fetchChart } from './fetch-chart.js';
 import { type HelmWorkspace, toFlags } from './helm-workspace.js';
-import { areSchemasSelfContained } from './self-contained-schemas.js';
+import { definitionsIn, LOCAL, mayValidateValues } from './inspect-chart.js';
 
 /** Runs a command that changes a release. `args` follow the release's name. */
 export type ChangeRelease = (
@@ -19,8 +22,6 @@ export type ChangeRelease = (
     readonly args?: readonly string[];
   },
 ) => Promise<void>;
-
-const LOCAL = { reason: 'ChartInvalid', deadlineMs: 120_000 };
 
 /** Throws HelmError. */
 export async function loadChart(
@@ -34,7 +35,7 @@ export async function loadChart(
   if (spec.digest && spec.digest !== digest)
     throw new HelmError('DigestMismatch', `the chart's digest is ${digest}, but spec.digest is ${spec.digest}`);
   const file = await workspace.write('chart.tgz', archive);
-  const isSchemaSkipped = !(await areSchemasSelfContained(archive));
+  const isSchemaSkipped = !(await mayValidateValues(workspace, file));
   const rendering = toFlags({ 'skip-schema-validation': isSchemaSkipped });
   for (const [index, text] of request.values.entries()) {
     const name = ['valuesContent', 'values'][index] ?? `valuesSecrets-${index - 1}`;
@@ -66,23 +67,13 @@ async function readDefinitions(
   { namespace, name }: ReleaseName,
   file: string,
   rendering: readonly string[],
-): Promise<KubeObject[]> {
-  const all = definitionsIn(await workspace.run(['show', 'crds', '--', file], LOCAL));
+): Promise<ChartDefinition[]> {
+  const all = await definitionsIn(workspace, await workspace.run(['show', 'crds', '--', file], LOCAL));
   if (all.length === 0) return all;
   const flags = [...rendering, ...toFlags({ namespace, 'include-crds': true })];
   const enabled = await workspace
     .run(['template', ...flags, '--', name, file], LOCAL)
-    .then(definitionsIn)
+    .then((yaml) => definitionsIn(workspace, yaml))
     .catch(() => all);
-  return all.filter(({ metadata }) => enabled.some((other) => other.metadata.name === metadata.name));
-}
-
-function definitionsIn(yaml: Buffer): KubeObject[] {
-  try {
-    return readDocuments(yaml)
-      .map(({ value }) => value as KubeObject)
-      .filter(({ kind, metadata }) => kind === 'CustomResourceDefinition' && typeof metadata?.name === 'string');
-  } catch (error) {
-    throw new HelmError(LOCAL.reason, `cannot read the chart's CRDs: ${(error as Error).message}`);
-  }
+  return all.filter((one) => enabled.some((other) => other.name === one.name));
 }

@@ -2,7 +2,6 @@
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { request } from 'node:https';
 import path from 'node:path';
-import { json } from 'node:stream/consumers';
 import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { parseDurationMs } from '../../schemas/go/duration.js';
 import { HELM_KEEPS_DATA, keptObjectsIn } from '../../schemas/helm/kept-objects.js';
@@ -26,6 +25,8 @@ interface ApiAccess {
 }
 
 const REQUEST_MS = 60_000;
+/** More than any object. Only a list of very many records is longer. */
+const RESPONSE_MIB_MAX = 16;
 /** Helm applies its timeout to each hook and to the resources, so the whole command gets a multiple of it. */
 const TIMEOUTS_PER_COMMAND = 4;
 const STARTUP_MS = 120_000;
@@ -117,9 +118,23 @@ function send(
   const signal = AbortSignal.any([stopping, AbortSignal.timeout(REQUEST_MS)]);
   return new Promise((resolve, reject) => {
     request(url + call.path, { method, headers, ca: caPem, signal, agent: false }, (response) => {
-      json(response).then((parsed) => resolve({ code: response.statusCode!, body: parsed as KubeObject }), reject);
+      readJson(response).then((parsed) => resolve({ code: response.statusCode!, body: parsed as KubeObject }), reject);
     })
       .on('error', reject)
-      .end(body && JSON.stringify(body));
+      .end(body instanceof Uint8Array ? body : body && JSON.stringify(body));
   });
+}
+
+async function readJson(response: AsyncIterable<Buffer>): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response) {
+    if ((bytes += chunk.length) > RESPONSE_MIB_MAX * 2 ** 20)
+      throw new HelmError(
+        'ReleaseUnreadable',
+        `the list of revisions exceeds ${RESPONSE_MIB_MAX} MiB; delete old ones`,
+      );
+    chunks.push(chunk);
+  }
+  return JSON.parse(Buffer.concat(chunks).toString());
 }

@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import test, { type ExecutionContext } from 'ava';
 import { waitFor } from '../harness/deadlines.js';
 import { chartArchive, configMapTemplate, helmChartOf, helmRollbackOf } from '../harness/helm-charts.js';
@@ -386,6 +387,70 @@ inNamespace(
     await ns.send('DELETE', ns.path(chart));
     await waitFor(async () => !(await ns.get(chart)));
     t.deepEqual(await liveUids(), []);
+  },
+  'cluster-admin',
+);
+
+inNamespace(
+  "a weaker user's record gets nobody's permissions in an upgrade, a rollback or an uninstallation",
+  async (t, ns) => {
+    const team = await HelmNamespace.create(troupe!.kubeconfig, 'weaker');
+    await team.bind('jane', 'edit');
+    await ns.send('POST', ns.path('configmaps'), { metadata: { name: 'marker' }, data: { value: 'kept' } });
+    const chart = await ns.install('app', {
+      ...content(plain),
+      targetNamespace: team.name,
+      deletionPolicy: 'Uninstall',
+    });
+    await ns.reaches(chart, 'Deployed');
+    const secret = await team.get('secrets/sh.helm.release.v1.app.v1');
+    const record = JSON.parse(gunzipSync(Buffer.from(atob(secret.data.release), 'base64')).toString());
+    record.manifest += `\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: marker, namespace: ${ns.name}}\ndata: {value: lost}\n`;
+    const data = { release: btoa(gzipSync(JSON.stringify(record)).toString('base64')) };
+    await team.send('PUT', team.path(`secrets/${secret.metadata.name}`), { ...secret, data }, as('jane'));
+    t.regex(
+      (await ns.reaches(await ns.change('app', { values: { a: 1 } }), 'ReleaseUntrusted')).message,
+      /"jane" wrote/,
+    );
+    const neighbour = { 'templates/a.yaml': 'apiVersion: v1\nkind: Secret\nmetadata: {name: neighbour}' };
+    await ns.reaches(await ns.install('neighbour', { ...content(neighbour), targetNamespace: team.name }), 'Deployed');
+    t.regex((await team.reaches(await team.rollBack('app', 1), 'RollbackFailed')).message, /User "jane" cannot/);
+    await ns.send('DELETE', ns.path(chart));
+    await waitFor(async () => (await ns.get(chart)).status.failedInputs === 'uninstall');
+    await ns.reaches(chart, 'ReleaseUntrusted');
+    t.is(await ns.valueOf('marker'), 'kept');
+    await team.send('DELETE', team.path('secrets?labelSelector=owner=helm,name=app'));
+    await waitFor(async () => !(await ns.get(chart)));
+  },
+  'cluster-admin',
+);
+
+inNamespace(
+  "a weaker user's release is rolled back as that user, and adopted once its records are accepted",
+  async (t, ns) => {
+    const team = await HelmNamespace.create(troupe!.kubeconfig, 'adopted');
+    const rules = [{ apiGroups: ['helm.troupe.dev'], resources: ['helmrollbacks'], verbs: ['create'] }];
+    await ns.send('POST', '/apis/rbac.authorization.k8s.io/v1/clusterroles', {
+      metadata: { name: 'rollbacks' },
+      rules,
+    });
+    await Promise.all([team.bind('jane', 'edit'), team.bind('owner', 'admin'), team.bind('owner', 'rollbacks')]);
+    const file = path.join(troupe!.dataDirectory, 'app.tgz');
+    writeFileSync(file, chartArchive(plain));
+    const helm = (...args: string[]) =>
+      promisify(execFile)(helmPath!, [...args, '-n', team.name, '--kubeconfig', troupe!.kubeconfig]);
+    await helm('install', 'app', file, '--kube-as-user', 'jane');
+    await team.reaches(await team.rollBack('app', 1, as('owner')), 'ReleaseUntrusted');
+    t.regex((await team.reaches(await team.rollBack('app', 1), 'RolledBack')).message, /ran as "jane"/);
+    const chart = await ns.install('app', { ...content(plain), targetNamespace: team.name });
+    await ns.reaches(chart, 'ReleaseUntrusted');
+    await troupe!.kubectl.ok(
+      `annotate secrets -n ${team.name} -l owner=helm,name=app --overwrite helm.troupe.dev/writers=accept`,
+    );
+    await ns.reaches(chart, 'Deployed');
+    await helm('rollback', 'app', '1');
+    await ns.reaches(await ns.change('app', { values: { a: 1 } }), 'Deployed');
+    t.is(await team.valueOf('app-map'), '{"a":1}');
   },
   'cluster-admin',
 );

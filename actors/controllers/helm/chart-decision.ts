@@ -26,7 +26,7 @@ export type ChartDecision =
 const RETRY_FIRST_MS = 2_000;
 const RETRY_MAX_MS = 300_000;
 /** These failures create no revision, and their fix changes nothing that the controller watches. */
-const CHEAP = ['HelmNotFound', 'ServiceAccountNotFound', 'Forbidden', 'ReleaseLocked'];
+const CHEAP = ['HelmNotFound', 'ServiceAccountNotFound', 'Forbidden', 'ReleaseLocked', 'ReleaseUntrusted'];
 const CHEAP_RETRY_MAX_MS = 20_000;
 /** An interruption is retried as quickly, unless it keeps happening. */
 const QUICK_INTERRUPTIONS_MAX = 10;

@@ -18,8 +18,9 @@ import {
 } from './chart-decision.js';
 import { delegate, hasFinalizer, setFinalizer, writeStatus } from './chart-requests.js';
 import { deployChart } from './deploy-chart.js';
-import { newestFirst } from './release-history.js';
-import { QUEUED_MS, type ReleaseLocks } from './release-locks.js';
+import { type HelmSlots, type Purpose, QUEUED_MS } from './helm-slots.js';
+import { newestFirst, ReleaseHistory } from './release-history.js';
+import type { ReleaseLocks } from './release-locks.js';
 import { type SecretFacts, secretsView } from './secrets-view.js';
 
 /** Returns the keys of the HelmCharts that an index of their view has under a value. */
@@ -29,12 +30,16 @@ export type FindCharts = (index: 'release' | 'secret', value: ObjectKey) => Obje
 const UNINSTALL = 'uninstall';
 const SCHEMA_SKIPPED = "The values were not validated, because the chart's schema may refer to another file or a URL.";
 
+const purposeOf = ({ metadata }: HelmChart): Purpose =>
+  metadata.namespace === 'kube-system' ? 'clusterChart' : 'chart';
+
 export class ChartReconciler {
   #secrets: View<SecretFacts> | undefined;
 
   constructor(
     private readonly context: ControllerContext,
     private readonly locks: ReleaseLocks,
+    private readonly slots: HelmSlots,
     private readonly findCharts: FindCharts,
   ) {}
 
@@ -51,7 +56,9 @@ export class ChartReconciler {
       await writeStatus(chart, decision.status, client);
       return decision.againMs ? again(decision.againMs) : done;
     }
-    const running = this.locks.tryAlone(releaseOfChart(chart), 'chart', () => this.#deploy(chart, facts, client));
+    const running = this.slots.tryAlone(releaseOfChart(chart), purposeOf(chart), () =>
+      this.#deploy(chart, facts, client),
+    );
     if (running) return running;
     if (chart.status?.failedInputs !== facts.inputs)
       await writeStatus(
@@ -146,9 +153,16 @@ export class ChartReconciler {
     const release = releaseOfChart(chart);
     const uninstall = async (): Promise<Outcome> => {
       try {
-        await this.locks.attempt(client, release, await delegate(chart, client), (session) =>
-          session.uninstall(release, chart.spec),
-        );
+        await this.locks.attempt(client, release, await delegate(chart, client), async (session) => {
+          await session.uninstall(release, chart.spec);
+          // Helm skips a record that it cannot read, and then reports success.
+          const [left] = await new ReleaseHistory(session, release).list();
+          if (left)
+            throw new HelmError(
+              'UninstallFailed',
+              `Helm left the Secret ${left.secretName}; delete it if it is damaged`,
+            );
+        });
       } catch (error) {
         // Deleting a namespace also deletes the service account. Waiting for it would block the deletion forever.
         if (!(error instanceof HelmError) || error.reason !== 'ServiceAccountNotFound')
@@ -162,6 +176,6 @@ export class ChartReconciler {
       }
       return setFinalizer(chart, false, client);
     };
-    return this.locks.tryAlone(release, 'chart', uninstall) ?? again(QUEUED_MS);
+    return this.slots.tryAlone(release, purposeOf(chart), uninstall) ?? again(QUEUED_MS);
   }
 }

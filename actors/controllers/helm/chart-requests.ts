@@ -8,6 +8,11 @@ import { hashOf } from './chart-decision.js';
 
 const FINALIZER = `${HELM_GROUP}/uninstall`;
 
+export const serviceAccountUser = (namespace: string, name: string): Delegation['user'] => ({
+  name: `system:serviceaccount:${namespace}:${name}`,
+  groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`],
+});
+
 /** Throws HelmError if the service account does not exist. */
 export async function delegate(
   { metadata: { namespace }, spec }: HelmChart,
@@ -16,8 +21,7 @@ export async function delegate(
   const key = keyOf(namespace, spec.serviceAccountName);
   const uid = (await client.read('serviceaccounts', key))?.object.metadata.uid;
   if (!uid) throw new HelmError('ServiceAccountNotFound', `the service account ${key} does not exist`);
-  const groups = ['system:serviceaccounts', `system:serviceaccounts:${namespace}`];
-  const user = { name: `system:serviceaccount:${namespace}:${spec.serviceAccountName}`, uid, groups };
+  const user = { ...serviceAccountUser(namespace!, spec.serviceAccountName), uid };
   return { user, boundTo: [{ type: 'serviceaccounts', key, uid }] };
 }
 

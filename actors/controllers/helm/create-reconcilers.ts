@@ -2,6 +2,7 @@
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { OpenHelmSession } from '../../../runtime/reconcile/helm-runner.js';
 import { ChartReconciler, type FindCharts } from './chart-reconciler.js';
+import { HelmSlots } from './helm-slots.js';
 import { type LockDependencies, ReleaseLocks } from './release-locks.js';
 import { RollbackReconciler } from './rollback-reconciler.js';
 
@@ -18,5 +19,9 @@ export function createReconcilers(
 ): Reconcilers {
   const openSession: LockDependencies['openSession'] = (delegation) => deps.openSession(delegation, stopping);
   const locks = new ReleaseLocks({ ...deps, openSession, clock: context.clock });
-  return { charts: new ChartReconciler(context, locks, findCharts), rollbacks: new RollbackReconciler(context, locks) };
+  const slots = new HelmSlots(context.clock);
+  return {
+    charts: new ChartReconciler(context, locks, slots, findCharts),
+    rollbacks: new RollbackReconciler(context, locks, slots),
+  };
 }

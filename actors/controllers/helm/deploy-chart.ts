@@ -1,10 +1,15 @@
 /** One attempt to install or upgrade a release. Every request is made as the HelmChart's service account. */
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
-import { type ChartRequest, HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import {
+  type ChartDefinition,
+  type ChartRequest,
+  HelmError,
+  type HelmSession,
+} from '../../../runtime/reconcile/helm-runner.js';
 import { decodeText } from '../../../schemas/encoding/yaml/decode-text.js';
 import { type HelmChart, releaseOfChart } from '../../../schemas/helm/helm-chart.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
-import type { Condition, KubeObject } from '../../../schemas/meta/object.js';
+import type { Condition } from '../../../schemas/meta/object.js';
 import { callApi, isPending, ReleaseHistory, type Revision, secretPath } from './release-history.js';
 
 export interface Deployed {
@@ -20,6 +25,8 @@ const HISTORY_MAX = 10;
 /** A minute in all, as Helm waits. */
 const ESTABLISHED_CHECKS_MAX = 240;
 const ESTABLISHED_INTERVAL_MS = 250;
+/** A spec can name one large key hundreds of times. The values must fit the release's Secret of 1 MB when compressed. */
+const SECRETS_MIB_MAX = 16;
 
 /** The caller holds the release's lock. `beforeChange` is awaited before Helm changes the release. Throws HelmError. */
 export async function deployChart(
@@ -69,6 +76,7 @@ const lockedError = ({ number, status }: Revision) =>
 
 async function readInputs(session: HelmSession, chart: HelmChart): Promise<ChartRequest> {
   const { metadata, spec } = chart;
+  let bytesLeft = SECRETS_MIB_MAX * 2 ** 20;
   const read = async (name: string, keys: readonly string[]): Promise<string[]> => {
     const secret = await callApi(
       session,
@@ -78,7 +86,17 @@ async function readInputs(session: HelmSession, chart: HelmChart): Promise<Chart
     const { data = {} } = secret as { data?: Record<string, string> };
     return keys.map((key) => {
       if (!Object.hasOwn(data, key)) throw new HelmError('SecretNotFound', `the Secret ${name} has no key ${key}`);
-      return decodeText(Buffer.from(data[key] ?? '', 'base64'));
+      const bytes = Buffer.from(data[key] ?? '', 'base64');
+      if ((bytesLeft -= bytes.length) < 0)
+        throw new HelmError('ChartInvalid', `the keys of valuesSecrets have more than ${SECRETS_MIB_MAX} MiB in all`);
+      try {
+        return decodeText(bytes);
+      } catch (error) {
+        throw new HelmError(
+          'ChartInvalid',
+          `cannot read the key ${key} of the Secret ${name}: ${(error as Error).message}`,
+        );
+      }
     });
   };
   const values = [spec.valuesContent ?? '', JSON.stringify(spec.values ?? {})];
@@ -92,19 +110,27 @@ async function readInputs(session: HelmSession, chart: HelmChart): Promise<Chart
 }
 
 /** Helm never updates the contents of `crds`. Nothing here deletes a CRD. */
-async function applyDefinitions(session: HelmSession, definitions: readonly KubeObject[], clock: Clock): Promise<void> {
-  const pathOf = ({ metadata }: KubeObject) =>
-    `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${encodeURIComponent(metadata.name)}`;
-  for (const body of definitions) {
-    const path = `${pathOf(body)}?fieldManager=helm&force=true`;
-    await callApi(session, { method: 'PATCH', path, body, contentType: 'application/apply-patch+yaml' }, 'CRDFailed');
+async function applyDefinitions(
+  session: HelmSession,
+  definitions: readonly ChartDefinition[],
+  clock: Clock,
+): Promise<void> {
+  const pathOf = ({ name }: ChartDefinition) =>
+    `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${encodeURIComponent(name)}`;
+  for (const definition of definitions) {
+    const path = `${pathOf(definition)}?fieldManager=helm&force=true`;
+    await callApi(
+      session,
+      { method: 'PATCH', path, body: definition.json, contentType: 'application/apply-patch+yaml' },
+      'CRDFailed',
+    );
   }
   for (const definition of definitions) {
     for (let checks = 1; ; checks++) {
       const { status } = await callApi(session, { method: 'GET', path: pathOf(definition) }, 'CRDFailed');
       if (conditionOf<Condition>(status?.conditions, 'Established')?.status === 'True') break;
       if (checks >= ESTABLISHED_CHECKS_MAX)
-        throw new HelmError('CRDFailed', `the CRD ${definition.metadata.name} is not established; see its conditions`);
+        throw new HelmError('CRDFailed', `the CRD ${definition.name} is not established; see its conditions`);
       await sleep(clock, ESTABLISHED_INTERVAL_MS);
     }
   }

@@ -3,6 +3,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { type ApiCall, HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
 import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
 import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
+import { parseBoundedJson } from '../../../schemas/helm/parse-bounded-json.js';
+import { UNTRUSTED } from '../../../schemas/helm/record-writers.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
 export interface Revision {
@@ -21,7 +23,10 @@ interface ReleaseRecord {
 
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
 /** A Secret holds 1 MB, and manifests compress about tenfold. */
-const RECORD_BYTES_MAX = 64 * 1024 * 1024;
+const RECORD_BYTES_MAX = 32 * 1024 * 1024;
+/** More objects than fit a Secret. */
+const DOCUMENTS_MAX = 100_000;
+const VERSION_LENGTH_MAX = 256;
 
 export const revisionOf = ({ metadata: { name, labels = {} } }: KubeObject): Revision => ({
   secretName: name,
@@ -39,18 +44,23 @@ export const secretPath = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/secrets/${encodeURIComponent(name)}`;
 
 /** Returns the body of a successful response. Otherwise throws HelmError with the server's message. */
-export async function callApi(session: HelmSession, call: ApiCall, reason: string): Promise<KubeObject> {
+export async function callApi(
+  session: Pick<HelmSession, 'request'>,
+  call: ApiCall,
+  reason: string,
+): Promise<KubeObject> {
   const { code, body } = await session.request(call);
   if (code < 300) return body;
   const isTransient = code === 401 || code === 429 || code >= 500;
   const { message = `status ${code}` } = body as { message?: string };
+  if (code === 403 && message.includes(UNTRUSTED)) throw new HelmError('ReleaseUntrusted', message);
   throw new HelmError(isTransient ? 'Interrupted' : code === 403 ? 'Forbidden' : reason, message);
 }
 
 /** All methods throw HelmError. */
 export class ReleaseHistory {
   constructor(
-    private readonly session: HelmSession,
+    private readonly session: Pick<HelmSession, 'request'>,
     private readonly release: ReleaseName,
   ) {}
 
@@ -96,7 +106,7 @@ export class ReleaseHistory {
 }
 
 function mergeManifests(records: readonly ReleaseRecord[]): string {
-  const documents = new Set(records.flatMap(({ manifest = '' }) => manifest.split(/^---\n/m)));
+  const documents = new Set(records.flatMap(({ manifest = '' }) => manifest.split(/^---\n/m, DOCUMENTS_MAX)));
   return Array.from(documents, (document) => document && `---\n${document}`).join('');
 }
 
@@ -104,8 +114,14 @@ function decode(secret: KubeObject): ReleaseRecord {
   try {
     const encoded = Buffer.from((secret as { data?: { release?: string } }).data?.release ?? '', 'base64').toString();
     const json = gunzipSync(Buffer.from(encoded, 'base64'), { maxOutputLength: RECORD_BYTES_MAX }).toString();
-    return { ...(JSON.parse(json) as ReleaseRecord) };
-  } catch {
-    throw new HelmError('ReleaseUnreadable', `the Secret ${secret.metadata.name} is not a valid Helm release`);
+    const record = parseBoundedJson(json) as ReleaseRecord;
+    const { manifest = '', info = {}, chart } = record;
+    const version = chart?.metadata?.version ?? '';
+    if (typeof record !== 'object' || typeof info !== 'object' || typeof manifest !== 'string') throw new TypeError();
+    if (typeof version !== 'string' || version.length > VERSION_LENGTH_MAX) throw new TypeError();
+    return record;
+  } catch (error) {
+    const cause = error instanceof RangeError ? `is too large (${error.message})` : 'is not a valid Helm release';
+    throw new HelmError('ReleaseUnreadable', `the Secret ${secret.metadata.name} ${cause}; delete it`);
   }
 }

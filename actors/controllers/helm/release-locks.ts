@@ -28,25 +28,11 @@ const NAMESPACE = 'kube-system';
 const CLOSED_MS = 24 * 3_600_000;
 /** After these, Helm has not seen the response to each of its requests. */
 const UNFINISHED = ['Interrupted', 'LimitExceeded'];
-/** Each Helm needs 50 to 300 MB. Rollbacks are urgent, so they do not queue behind other releases' upgrades. */
-const HELMS_MAX = { chart: 4, rollback: 6 };
-/** How often an object that waits for its turn is reconciled. */
-export const QUEUED_MS = 1_000;
 
 const idOf = ({ namespace, name }: ReleaseName): string => keyOf(namespace, name);
 
 export class ReleaseLocks {
-  /** The releases on which this process works. */
-  readonly #busy = new Set<string>();
-
   constructor(private readonly deps: LockDependencies) {}
-
-  /** Runs `work` unless this process works on the release already, or runs too many Helms. */
-  tryAlone<T>(release: ReleaseName, purpose: keyof typeof HELMS_MAX, work: () => Promise<T>): Promise<T> | undefined {
-    if (this.#busy.has(idOf(release)) || this.#busy.size >= HELMS_MAX[purpose]) return undefined;
-    this.#busy.add(idOf(release));
-    return work().finally(() => this.#busy.delete(idOf(release)));
-  }
 
   /** Fences any earlier attempt, in whichever process it runs, then runs `work`. Throws HelmError or StatusError. */
   async attempt<T>(

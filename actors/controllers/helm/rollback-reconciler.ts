@@ -5,12 +5,16 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { HELM_ROLLBACK_TYPE, type HelmRollback, type HelmRollbackStatus } from '../../../schemas/helm/helm-rollback.js';
 import { keptNote } from '../../../schemas/helm/kept-objects.js';
+import { distinctWriters, parseWriters, type Writer, WRITERS_MAX } from '../../../schemas/helm/record-writers.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
-import { keyOfObject } from '../../../schemas/meta/object.js';
+import { keyOf, keyOfObject } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { withReady } from './chart-decision.js';
+import { type HelmSlots, QUEUED_MS } from './helm-slots.js';
 import { isPending, ReleaseHistory } from './release-history.js';
-import { QUEUED_MS, type ReleaseLocks } from './release-locks.js';
+import type { ReleaseLocks } from './release-locks.js';
+import { type AttemptAs, chooseRollbackUser } from './rollback-user.js';
+import { secretsView } from './secrets-view.js';
 
 const KEPT_MS = 24 * 3_600_000;
 /** Each attempt adds a revision, and Helm's errors do not always show whether a failure is permanent. */
@@ -26,6 +30,7 @@ export class RollbackReconciler {
   constructor(
     private readonly context: ControllerContext,
     private readonly locks: ReleaseLocks,
+    private readonly slots: HelmSlots,
   ) {}
 
   async reconcile(rollback: HelmRollback, client: ResourceClient): Promise<Outcome> {
@@ -48,20 +53,29 @@ export class RollbackReconciler {
         ...(ready[0] !== 'Unknown' && { completionTime: formatTime(clock.now()) }),
       }));
     const release = { namespace: metadata.namespace!, name: spec.releaseName };
-    const running = this.locks.tryAlone(release, 'rollback', () => this.#run(rollback, release, client, report));
+    const running = this.slots.tryAlone(release, 'rollback', () => this.#run(rollback, release, client, report));
     if (running) return running;
     if (conditionOf(status?.conditions, 'Ready')?.reason !== 'Queued')
       await report(['Unknown', 'Queued', 'Waiting for another Helm to finish.']);
     return again(QUEUED_MS);
   }
 
+  async #writersOf({ namespace, name }: ReleaseName): Promise<Writer[]> {
+    const records = (await this.context.views.of(secretsView)).by('release', keyOf(namespace, name));
+    const texts = [...new Set(Array.from(records, ({ writers }) => writers))].slice(0, WRITERS_MAX);
+    return distinctWriters(texts.flatMap((text) => parseWriters(text))).slice(0, WRITERS_MAX);
+  }
+
   async #run(rollback: HelmRollback, release: ReleaseName, client: ResourceClient, report: Report): Promise<Outcome> {
     const { clock } = this.context;
     const { uid } = rollback.metadata;
+    let ranAs = '';
     try {
-      const delegation = delegate(rollback);
-      const attempt = <T>(work: (session: HelmSession) => Promise<T>) =>
-        this.locks.attempt(client, release, delegation, work);
+      const requester = requesterOf(rollback);
+      const attemptAs: AttemptAs = (user, work) => this.locks.attempt(client, release, { user, boundTo: [] }, work);
+      const user = await chooseRollbackUser(attemptAs, release, requester, await this.#writersOf(release));
+      if (user !== requester) ranAs = ` Helm ran as ${JSON.stringify(user.name)}, who wrote the release's records.`;
+      const attempt = <T>(work: (session: HelmSession) => Promise<T>) => attemptAs(user, work);
       const run = async (session: HelmSession) => ({
         revision: await rollBack(session, rollback, release, report),
         note: keptNote(session.keptObjects),
@@ -73,7 +87,11 @@ export class RollbackReconciler {
         throw error;
       });
       await report(
-        ['True', 'RolledBack', `Revision ${rollback.spec.revision} is restored as revision ${revision}.${note}`],
+        [
+          'True',
+          'RolledBack',
+          `Revision ${rollback.spec.revision} is restored as revision ${revision}.${ranAs}${note}`,
+        ],
         {
           revision,
         },
@@ -81,7 +99,7 @@ export class RollbackReconciler {
     } catch (error) {
       if (!(error instanceof HelmError)) throw error;
       const isFinal = error.reason !== 'Interrupted';
-      await report([isFinal ? 'False' : 'Unknown', error.reason, error.message]);
+      await report([isFinal ? 'False' : 'Unknown', error.reason, error.message + ranAs]);
       if (isFinal) return done;
       this.#notBeforeMs.set(uid, clock.monotonic() + RETRY_MS);
       clock.after(RETRY_MS, () => this.#notBeforeMs.delete(uid));
@@ -91,10 +109,10 @@ export class RollbackReconciler {
   }
 }
 
-function delegate({ spec: { requester } }: HelmRollback): Delegation {
+function requesterOf({ spec: { requester } }: HelmRollback): Delegation['user'] {
   if (!requester?.username) throw new HelmError('Forbidden', 'the HelmRollback has no requester; create it again');
   const { username: name, uid, groups, extra } = requester;
-  return { user: { name, uid, groups, extra }, boundTo: [] };
+  return { name, uid, groups, extra };
 }
 
 async function unlock(history: ReleaseHistory): Promise<void> {

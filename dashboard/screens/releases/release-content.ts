@@ -22,6 +22,7 @@ export interface Change {
 /** Longer texts would freeze the tab while they are formatted, parsed or laid out. */
 const TEXT_LENGTH_MAX = 1_000_000;
 const HEAD_LENGTH_MAX = 20_000;
+const FIELDS_MAX = 500;
 const OBJECTS_MAX = 2_000;
 
 const tooLarge = (): ApiError =>
@@ -41,11 +42,16 @@ export function valuesText(values: unknown): string {
   }
 }
 
-/** Parses only the fields that identify the object, because a CRD can have megabytes. */
-function identify(document: string): ManifestObject | undefined {
-  const head = document.split(/^(?=[^\s#])/m).filter((field) => /^(apiVersion|kind|metadata):/.test(field));
+/** Only the fields that identify the object are parsed, because a CRD can have megabytes. */
+function headOf(document: string): string {
+  const fields = document
+    .split(/^(?=[^\s#])/m, FIELDS_MAX)
+    .filter((field) => /^(apiVersion|kind|metadata):/.test(field));
+  return (fields.join('') || document).slice(0, HEAD_LENGTH_MAX);
+}
+
+function identify(text: string): ManifestObject | undefined {
   try {
-    const text = (head.join('') || document).slice(0, HEAD_LENGTH_MAX);
     const { apiVersion, kind, metadata } = parse(text, { schema: 'failsafe', uniqueKeys: false, logLevel: 'silent' });
     const { name, namespace } = metadata;
     if (![apiVersion, kind, name].every((field) => typeof field === 'string')) return undefined;
@@ -58,7 +64,12 @@ function identify(document: string): ManifestObject | undefined {
 function documentsOf(manifest: string): { object: ManifestObject | undefined; text: string }[] {
   const documents = manifest.split(/^---[ \t]*$/m, OBJECTS_MAX + 2).filter((text) => text.trim() !== '');
   if (documents.length > OBJECTS_MAX) throw tooLarge();
-  return documents.map((text) => ({ object: identify(text), text: `${text.replace(/^\n/, '').trimEnd()}\n` }));
+  const heads = documents.map(headOf);
+  boundedText(heads.join(''));
+  return documents.map((text, at) => ({
+    object: identify(heads[at]!),
+    text: `${text.replace(/^\n/, '').trimEnd()}\n`,
+  }));
 }
 
 export const objectsOf = ({ manifest }: ReleasePayload): ManifestObject[] =>

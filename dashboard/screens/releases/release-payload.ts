@@ -1,4 +1,5 @@
 /** Downloads and decodes what Helm stores for a revision: JSON, compressed with gzip, in base64 twice. */
+import { parseBoundedJson } from '../../../schemas/helm/parse-bounded-json.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ApiError } from '../../api/api-error.js';
 import { request } from '../../api/request.js';
@@ -57,7 +58,7 @@ export function loadPayload({ secret }: ReleaseRevision, signal: AbortSignal): P
 async function decode(base64: string): Promise<ReleasePayload> {
   const bytes = Uint8Array.from(atob(atob(base64)), (character) => character.charCodeAt(0));
   const isCompressed = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  const release: unknown = JSON.parse(isCompressed ? await gunzip(bytes) : new TextDecoder().decode(bytes));
+  const release = parseBoundedJson(isCompressed ? await gunzip(bytes) : new TextDecoder().decode(bytes));
   const at = (...path: string[]) =>
     path.reduce<unknown>((value, key) => (value as Record<string, unknown> | null | undefined)?.[key], release);
   const text = (...path: string[]) => (typeof at(...path) === 'string' ? (at(...path) as string) : '');

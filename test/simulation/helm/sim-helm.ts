@@ -98,7 +98,7 @@ export class SimHelm {
         release: gzipSync(JSON.stringify({ ...record, info: { ...record.info, status } })).toString('base64'),
       };
       const path = `${PATH}/secrets${method === 'PUT' ? `/${name}` : ''}`;
-      return send({ method: method as 'PUT', path, body: { metadata: { name, labels }, stringData } });
+      return send({ method, path, body: { metadata: { name, labels }, stringData } });
     };
     const list = await send({ method: 'GET', path: `${PATH}/secrets?labelSelector=owner=helm` });
     const all = (list as unknown as { items: KubeObject[] }).items.map(recordOf).sort((a, b) => b.version - a.version);
