@@ -20,10 +20,12 @@ import { type PodVolumes, type ReadArchive, VolumeError, type VolumeImage, type 
 import type { PublishedVolumes } from './published-volumes.js';
 import { ScratchVolumes } from './scratch-volumes.js';
 import { StoredVolumes } from './stored-volumes.js';
+import { UnclaimedVolumes, unclaimedVolumes } from './unclaimed-volumes.js';
 import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
+import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
 import { WrittenVolumes } from './written-volumes.js';
 
@@ -48,6 +50,8 @@ export interface DiskVolumesOptions {
 const messageOf = (error: unknown) => (error as Error).message;
 
 export class DiskVolumes implements PodVolumes {
+  readonly unclaimed: UnclaimedVolumes;
+  readonly trash: LazyTrash;
   private readonly root: string;
   private readonly asRoot: RootWork;
   private readonly pods: PodDirectories;
@@ -65,6 +69,7 @@ export class DiskVolumes implements PodVolumes {
     const { asRoot, root } = this;
     const { allocatable, clock } = options;
     this.pods = new PodDirectories(root);
+    this.unclaimed = new UnclaimedVolumes(join(dirname(root), unclaimedVolumes), this.pods, asRoot);
     this.scratch = new ScratchVolumes(this.pods, allocatable, asRoot);
     this.written = new WrittenVolumes({
       directories: this.pods,
@@ -74,6 +79,7 @@ export class DiskVolumes implements PodVolumes {
       isRoot: !options.isRootless,
     });
     this.directories = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
+    this.trash = new LazyTrash(join(dirname(this.root), claimedVolumes), this.asRoot, clock);
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);
     this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);
@@ -177,6 +183,7 @@ export class DiskVolumes implements PodVolumes {
     const path = this.pods.of(podUid);
     this.written.forget(podUid);
     await this.release(podUid);
+    await this.unclaimed.retain(podUid);
     await this.images
       .releasePod(join(path, 'volumes'), () => this.asRoot({ kind: 'remove', path }))
       .catch((error: unknown) => {
