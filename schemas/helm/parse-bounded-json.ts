@@ -1,6 +1,6 @@
 /** Parses JSON that was unpacked from users' data. Its cost depends on the number of values more than on its length. */
 
-/** Costs up to about 30 MB. Manifests and templates are single strings, so large releases have a tenth of this. */
+/** Manifests and templates are single strings, so large releases have a few thousand. */
 const VALUES_MAX = 250_000;
 /** Far below what overflows the stack when the value is serialized again. */
 const DEPTH_MAX = 500;

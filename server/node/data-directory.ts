@@ -58,6 +58,7 @@ const clusterFiles = [
   ingressProxyDirectory,
   dashboardLoginsDirectory,
   'store',
+  'helm-runs',
   logArchiveDirectory,
   historyDirectory,
   containerdDirectory,

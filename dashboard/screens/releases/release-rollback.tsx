@@ -102,7 +102,7 @@ function RollbackDialog(props: { opened: Release; initial: ReleaseRevision; onCl
         <Notice tone="warning">Revision {current.number} is pending. Roll back only if Helm no longer runs.</Notice>
       )}
       <Notice>
-        Helm runs with your permissions, and records the rollback as a new revision. It does not restore data in
+        Helm runs with at most your permissions, and records the rollback as a new revision. It does not restore data in
         volumes.
         {release.helmChart && ' The HelmChart keeps the result until its spec or its values change.'}
       </Notice>
