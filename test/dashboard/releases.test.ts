@@ -202,7 +202,7 @@ on('a HelmChart that has installed nothing is listed in its target namespace, wi
   await page.getByText('No revisions yet').waitFor();
 });
 
-on('a rollback skips failed revisions, warns of a deleted claim, and reports its failure', async (t, cluster) => {
+on('a rollback skips failed revisions, warns of a dropped claim, and reports its failure', async (t, cluster) => {
   await cluster.apply(aReleaseSecret('shop', 'web', 12, { status: 'failed', claim: 'cache' }));
   const tab = await cluster.admin();
   const { page } = tab;
@@ -210,7 +210,7 @@ on('a rollback skips failed revisions, warns of a deleted claim, and reports its
   await page.getByRole('heading', { name: 'Revision 12' }).waitFor();
   await press(tab, button(page, 'Roll back'));
   const dialog = page.getByRole('dialog', { name: 'Roll back web?' });
-  await dialog.getByText('This can delete data').waitFor();
+  await dialog.getByText('Data leaves the release').waitFor();
   t.regex(await dialog.innerText(), /helm -n shop rollback web 9$/m);
   t.notRegex(await page.content(), /-password/);
   t.deepEqual(await tab.accessibilityViolations(), []);

@@ -126,7 +126,9 @@ export function RollbackNotice({ release }: { release: Release }): ReactElement 
   const [newest] = release.revisions;
   if (ready?.status === 'True')
     return newest?.number === status.revision ? (
-      <Notice tone="ok" title={`Rolled back to revision ${spec.revision}`} />
+      <Notice tone="ok" title={`Rolled back to revision ${spec.revision}`}>
+        {message}
+      </Notice>
     ) : null;
   if (newest && status.completionTime && newest.secret.creationTimestamp! > status.completionTime) return null;
   return (

@@ -42,8 +42,8 @@ export function RevisionDiff({ from, to, isRevealed, isPlanned }: RevisionDiffPr
   return (
     <Stack gap={isRevealed ? 4 : 2}>
       {isPlanned && removedData.length > 0 && (
-        <Notice tone="warning" title="This can delete data">
-          Helm deletes these objects, unless their resource policy is <code>keep</code>:{' '}
+        <Notice tone="warning" title="Data leaves the release">
+          This rollback keeps these objects, but your own <code>helm rollback</code> can delete them:{' '}
           <Text>{removedData.slice(0, CHANGES_MAX).join(', ')}</Text>.
         </Notice>
       )}
