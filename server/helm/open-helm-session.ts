@@ -2,9 +2,9 @@
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { request } from 'node:https';
 import path from 'node:path';
-import { json } from 'node:stream/consumers';
 import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { parseDurationMs } from '../../schemas/go/duration.js';
+import { HELM_KEEPS_DATA, keptObjectsIn } from '../../schemas/helm/kept-objects.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { findHelm } from './find-helm.js';
 import { HelmWorkspace, toFlags } from './helm-workspace.js';
@@ -25,6 +25,8 @@ interface ApiAccess {
 }
 
 const REQUEST_MS = 60_000;
+/** More than any object. Only a list of very many records is longer. */
+const RESPONSE_MIB_MAX = 16;
 /** Helm applies its timeout to each hook and to the resources, so the whole command gets a multiple of it. */
 const TIMEOUTS_PER_COMMAND = 4;
 const STARTUP_MS = 120_000;
@@ -65,13 +67,18 @@ export async function openHelmSession(
   await mkdir(parent, { recursive: true, mode: 0o700 }).catch(failLocally);
   const directory = await mkdtemp(path.join(parent, 'run-')).catch(failLocally);
   const workspace = new HelmWorkspace({ executable: found.path, directory, signal });
+  const keeper = { ...delegation.user, extra: { ...delegation.user.extra, [HELM_KEEPS_DATA]: ['true'] } };
+  const keptObjects: string[] = [];
+  const onLog = (log: string) => void keptObjects.push(...keptObjectsIn(log));
   const change: ChangeRelease = async (verb, { namespace, name }, { timeout = '5m', flags, args = [] }) => {
-    const KUBECONFIG = await workspace.write('kubeconfig', kubeconfigOf(access)).catch(failLocally);
+    const token = verb === 'uninstall' ? access.token : options.tokens.delegate({ ...delegation, user: keeper });
+    const KUBECONFIG = await workspace.write('kubeconfig', kubeconfigOf({ ...access, token })).catch(failLocally);
     const deadlineMs = STARTUP_MS + TIMEOUTS_PER_COMMAND * (parseDurationMs(timeout) ?? 0);
     const line = [verb, ...toFlags({ namespace, timeout }), ...flags, '--', name, ...args];
-    await workspace.run(line, { environment: { KUBECONFIG }, reason: FAILED[verb], deadlineMs });
+    await workspace.run(line, { environment: { KUBECONFIG }, reason: FAILED[verb], deadlineMs, onLog });
   };
   return {
+    keptObjects,
     request: (call) => send(access, call, signal).catch(failToConnect),
     loadChart: (chart) => loadChart(workspace, chart, change).catch(failLocally),
     // Pruning the history could delete the revision that a repeated attempt needs.
@@ -111,9 +118,23 @@ function send(
   const signal = AbortSignal.any([stopping, AbortSignal.timeout(REQUEST_MS)]);
   return new Promise((resolve, reject) => {
     request(url + call.path, { method, headers, ca: caPem, signal, agent: false }, (response) => {
-      json(response).then((parsed) => resolve({ code: response.statusCode!, body: parsed as KubeObject }), reject);
+      readJson(response).then((parsed) => resolve({ code: response.statusCode!, body: parsed as KubeObject }), reject);
     })
       .on('error', reject)
-      .end(body && JSON.stringify(body));
+      .end(body instanceof Uint8Array ? body : body && JSON.stringify(body));
   });
+}
+
+async function readJson(response: AsyncIterable<Buffer>): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response) {
+    if ((bytes += chunk.length) > RESPONSE_MIB_MAX * 2 ** 20)
+      throw new HelmError(
+        'ReleaseUnreadable',
+        `the list of revisions exceeds ${RESPONSE_MIB_MAX} MiB; delete old ones`,
+      );
+    chunks.push(chunk);
+  }
+  return JSON.parse(Buffer.concat(chunks).toString());
 }

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { backOffMs } from '../../../schemas/back-off.js';
 import type { HelmChart, HelmChartStatus, HelmCondition } from '../../../schemas/helm/helm-chart.js';
+import { keptNote } from '../../../schemas/helm/kept-objects.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { isPending, type Revision } from './release-history.js';
@@ -25,7 +26,7 @@ export type ChartDecision =
 const RETRY_FIRST_MS = 2_000;
 const RETRY_MAX_MS = 300_000;
 /** These failures create no revision, and their fix changes nothing that the controller watches. */
-const CHEAP = ['HelmNotFound', 'ServiceAccountNotFound', 'Forbidden', 'ReleaseLocked'];
+const CHEAP = ['HelmNotFound', 'ServiceAccountNotFound', 'Forbidden', 'ReleaseLocked', 'ReleaseUntrusted'];
 const CHEAP_RETRY_MAX_MS = 20_000;
 /** An interruption is retried as quickly, unless it keeps happening. */
 const QUICK_INTERRUPTIONS_MAX = 10;
@@ -116,7 +117,9 @@ export function decideChart(chart: HelmChart, { inputs, revisions, rival, awaite
   const revision = deployed?.number ?? status.revision;
   if (status.appliedInputs === inputs && (deployed || (revisions[0] && isPending(revisions[0])))) {
     const note =
-      deployed?.isOurs === false ? ' It was not created from this spec, and stays until the spec changes.' : '';
+      deployed?.isOurs === false
+        ? ' It was not created from this spec, and stays until the spec changes.'
+        : keptNote(status.keptObjects);
     return report(['True', 'Deployed', `Revision ${revision} is deployed.${note}`], { revision, ...noFailures });
   }
   const ready = conditionOf(status.conditions, 'Ready');

@@ -56,6 +56,7 @@ export class SimHelm {
     const deploy = (verb: string, value: string, revision: number) =>
       parent.whileAlive(this.#run(request, verb, () => ({ value, labels: { [HELM_ATTEMPT]: String(revision) } }), ''));
     return {
+      keptObjects: [],
       request: (call) => parent.whileAlive(request(call)),
       loadChart: async ({ spec }) => ({
         digest: 'sha256:0',
@@ -97,7 +98,7 @@ export class SimHelm {
         release: gzipSync(JSON.stringify({ ...record, info: { ...record.info, status } })).toString('base64'),
       };
       const path = `${PATH}/secrets${method === 'PUT' ? `/${name}` : ''}`;
-      return send({ method: method as 'PUT', path, body: { metadata: { name, labels }, stringData } });
+      return send({ method, path, body: { metadata: { name, labels }, stringData } });
     };
     const list = await send({ method: 'GET', path: `${PATH}/secrets?labelSelector=owner=helm` });
     const all = (list as unknown as { items: KubeObject[] }).items.map(recordOf).sort((a, b) => b.version - a.version);
