@@ -56,8 +56,8 @@ export class ReleaseMachine {
   /** Lists all objects from inside the machine's network. */
   async objects(): Promise<Map<string, StoredObject>> {
     const program = `
-      import { allObjects } from '${import.meta.resolve('./all-objects.js')}';
-      import { rawApi } from '${import.meta.resolve('../harness/raw-api.js')}';
+      const { allObjects } = await import('${import.meta.resolve('./all-objects.js')}');
+      const { rawApi } = await import('${import.meta.resolve('../harness/raw-api.js')}');
       console.log(JSON.stringify([...(await allObjects(rawApi(process.argv[1], { verifyServer: false })))]));`;
     const printed = await this.run(process.execPath, '--eval', program, this.environment['KUBECONFIG']!);
     return new Map<string, StoredObject>(JSON.parse(printed));
