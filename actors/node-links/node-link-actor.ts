@@ -43,6 +43,7 @@ import type { StorageReads } from './storage-reads.js';
 import type { RegistrationAdmission } from './registration-admission.js';
 import { ReportOrder } from './report-order.js';
 import { VolumeObjects } from './volume-objects.js';
+import { parseTime } from '../../schemas/meta/time.js';
 
 export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLinkDependencies {
   readonly heartbeats: Heartbeats;
@@ -259,6 +260,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   async resourceClaims(message: Message<'resourceClaims'>): Promise<Reply<'resourceClaims'>> {
     await this.#reads.ownPod(message.namespace, message.pod);
     return this.self.directory.ref<AuctioneerProtocol>('auctioneer', 'main').podClaims(message, POD_CLAIMS_MS);
+  }
+
+  async findNamespace({ namespace }: Message<'findNamespace'>) {
+    const metadata = (await this.self.client.read('namespaces', namespace))?.object.metadata;
+    return metadata && { uid: metadata.uid, createdMs: parseTime(metadata.creationTimestamp) };
   }
 
   async removeSlices({ driver }: Message<'removeSlices'>): Promise<void> {

@@ -16,6 +16,8 @@ import { aboutObject, checkBound } from './agent-bounds.js';
 import type { PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
+import { recordDataNode } from './record-data-node.js';
 
 /** Shorter than the agent's timeout for a report. */
 const TAKE_BACK_MS = 8_000;
@@ -77,13 +79,15 @@ export class PodReports {
     return cache.get(name)?.uid;
   }
 
-  async #write({ namespace, name, uid, status }: PodReport, isNewest: () => boolean): Promise<void> {
+  async #write({ namespace, name, uid, status, hasUnclaimedVolumes }: PodReport, isNewest: () => boolean): Promise<void> {
     const key = keyOf(namespace, name);
     let isUnbound = false;
+    let stored: Pod | undefined;
     const write = () =>
       this.self.client.updateStatus<Pod>('pods', key, uid, (pod) => {
         if (this.#stopped)
           throw new ServiceUnavailableError(`the node link of ${this.self.name} has moved to another host`);
+        stored = pod;
         isUnbound = !pod.spec.nodeName;
         checkBound(pod.spec.nodeName, this.self.name, name);
         return isNewest() ? mergePodStatus(pod, status) : undefined;
@@ -96,6 +100,8 @@ export class PodReports {
       await this.#restoreLostBind(key, uid);
       await write();
     });
+    if (stored && stackOf(stored) !== undefined && status.phase === 'Running')
+      await recordDataNode(this.self.client, stored, hasUnclaimedVolumes === true);
   }
 
   /**

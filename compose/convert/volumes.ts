@@ -9,7 +9,7 @@ import { convertLabels, entryOf, manifestOf, type Metadata, projectScopeOf, type
 import { planTmpfs } from './tmpfs.js';
 
 /** The default StorageClass does not enforce it. */
-const DEFAULT_SIZE = '1Gi';
+export const DEFAULT_SIZE = '1Gi';
 
 export const claimSpecOf = (storageClassName: string | undefined, storage = DEFAULT_SIZE): object => ({
   accessModes: ['ReadWriteOnce'],

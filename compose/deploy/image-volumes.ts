@@ -15,10 +15,16 @@ const imageOf = (workload: Workload): string => templateOf(workload).spec!.conta
 
 export class ImageVolumes {
   readonly #byImage = new Map<string, readonly string[]>();
+  readonly #failed = new Set<string>();
 
   /** Undefined if the workload's image could not be inspected. */
   of(workload: Workload): readonly string[] | undefined {
     return this.#byImage.get(imageOf(workload));
+  }
+
+  /** Whether not even a node could inspect the image. */
+  hasFailed(workload: Workload): boolean {
+    return this.#failed.has(imageOf(workload));
   }
 
   /** The annotation that saves later commands the inspection. */
@@ -54,8 +60,9 @@ export class ImageVolumes {
     const inspections = [...unknown].map(async ([image, workload]) => {
       reporter.progress(`inspecting ${image} on a node`);
       const result = await inspectOnNode(api, workload.metadata.name, templateOf(workload).spec!, deadlineMs);
-      if (typeof result === 'string') reporter.warn(`cannot find the VOLUME paths of ${image}: ${result}`);
-      else this.#byImage.set(image, result);
+      if (typeof result !== 'string') return void this.#byImage.set(image, result);
+      this.#failed.add(image);
+      reporter.warn(`cannot find the VOLUME paths of ${image}: ${result}`);
     });
     await Promise.all(inspections);
   }

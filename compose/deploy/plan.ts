@@ -36,7 +36,7 @@ export interface Plan {
  * The server rejects a dry run in a namespace that does not exist. This one always exists and, like a new one, has no
  * quotas or role bindings for users.
  */
-const STAND_IN = 'kube-public';
+export const STAND_IN = 'kube-public';
 
 /** Throws StackError with every refusal. */
 export async function planDeployment(

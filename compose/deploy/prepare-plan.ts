@@ -7,14 +7,16 @@ import { imageNodeOf } from './build-images.js';
 import type { DeployOptions, DeployPorts } from './deploy-stack.js';
 import { ImageVolumes } from './image-volumes.js';
 import { checkArgument, findDoubts, listOtherStacks, type Surroundings } from './other-projects.js';
-import { type Plan, planDeployment } from './plan.js';
+import { mountedIds, type Plan, planDeployment, STAND_IN } from './plan.js';
 import { isUnchanged } from './plan-step.js';
-import { namespaceManager, STACK_KINDS, type StackApi } from './stack-api.js';
+import { CLAIM, namespaceManager, STACK_KINDS, type StackApi } from './stack-api.js';
 import { StackError } from './stack-error.js';
 import { belongsTo, idOf, isWorkload, serviceOf } from './stack-objects.js';
-import { PROJECT_DIRECTORY, stampWorkloads, templateOf, withRecords } from './stamp-workloads.js';
+import { PROJECT_DIRECTORY, stampWorkloads, withRecords } from './stamp-workloads.js';
 import type { Survey } from './survey.js';
 import { claimData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
+import { type ClaimSupport, findClaimSupport, isDistributed } from './claim-support.js';
+import { claimsByPath, findLeftData } from './left-data.js';
 
 export interface PlanInput {
   readonly api: StackApi;
@@ -45,9 +47,14 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
   const around = { own, others, images, localNode: survey.cluster.localNode };
   checkArgument(loaded, options, around);
   const planChecked = async (objects: readonly KubeObject[]) => {
-    const unclaimed = await findUnclaimedData(api, own, input.pods, images);
-    const plan = await planWithVolumes({ ...input, survey: { ...survey, objects } }, around, unclaimed);
-    await resolveDoubts(findDoubts(loaded, plan, options, around));
+    let support: Promise<ClaimSupport> | undefined;
+    const current = { ...input, survey: { ...survey, objects } };
+    const findSupport = () => (support ??= findSupportFor(current, images));
+    const unclaimed = await findUnclaimedData(api, own, input.pods, images, findSupport);
+    const plan = await planWithVolumes(current, around, unclaimed, findSupport);
+    // Otherwise the question comes after the move, when its advice can be followed.
+    const planned = options.dryRun ? unclaimed.flatMap(({ claims }) => claims) : [];
+    await resolveDoubts([...findDoubts(loaded, plan, options, around), ...findLeftData(plan, around, unclaimed, planned)]);
     return { plan, unclaimed };
   };
   let { plan, unclaimed } = await planChecked(survey.objects);
@@ -55,7 +62,7 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
 
   await input.pushImages();
   const deadlineMs = performance.now() + options.timeoutMs;
-  if (workloads.some((workload) => !images.of(workload))) {
+  if (!isDistributed(survey.namespace) && workloads.some((workload) => !images.of(workload))) {
     if (survey.tenancy === 'new') await api.apply(plan.namespace!, false, namespaceManager(stack));
     await images.inspectOnNodes(api, workloads, deadlineMs, reporter);
     ({ plan, unclaimed } = await planChecked(survey.objects));
@@ -68,19 +75,33 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
   return (await planChecked(await api.listAll(STACK_KINDS))).plan;
 }
 
+function findSupportFor({ api, survey, convert }: PlanInput, images: ImageVolumes): Promise<ClaimSupport> {
+  const { services } = convert(new Map(convert().services.map(({ name, workload }) => [name, images.of(workload) ?? []])));
+  const mounted = new Set(services.flatMap(({ workload }) => mountedIds(workload)).filter((id) => id.startsWith(CLAIM)));
+  const { size } = mounted.difference(new Set(survey.objects.map(idOf)));
+  return findClaimSupport(survey.tenancy === 'new' ? api.in(STAND_IN) : api, survey.namespace, size);
+}
+
 /** A service whose data cannot be moved gets no claims, and must stay as it is. */
 async function planWithVolumes(
   { api, loaded, options, survey, recreated, convert }: PlanInput,
   { own, images }: Surroundings,
   unclaimed: readonly UnclaimedData[],
+  findSupport: () => Promise<ClaimSupport>,
 ): Promise<Plan> {
   const stranded = unclaimed.filter(({ obstacle }) => obstacle);
-  const paths = convert().services.map(({ name, workload }) => {
-    const known = stranded.some(({ service }) => service === name) ? undefined : images.of(workload);
-    return [name, known ?? own.filter((one) => serviceOf(one) === name).flatMap(claimedPathsOf)] as const;
-  });
-  const conversion = convert(new Map(paths));
   const live = new Map(survey.objects.map((object) => [idOf(object), object]));
+  const paths = convert().services.map(async ({ name, workload }) => {
+    const data = unclaimed.find(({ service }) => service === name);
+    const known = data?.obstacle ? undefined : images.of(workload);
+    if (!known) return [name, own.filter((one) => serviceOf(one) === name).flatMap(claimedPathsOf)] as const;
+    const needed = known.filter((path) => !claimsByPath(workload).has(path));
+    const claimed = needed.filter((path) => live.has(`${CLAIM}/${anonymousClaimName(name, path)}`));
+    if (claimed.length === needed.length) return [name, needed] as const;
+    const { canCreate, canMove } = await findSupport();
+    return [name, canCreate && (canMove || !data) ? needed : claimed] as const;
+  });
+  const conversion = convert(new Map(await Promise.all(paths)));
   const services = stampWorkloads(conversion.services, live, recreated, new Date().toISOString()).map((service) =>
     withRecords(service, { [PROJECT_DIRECTORY]: loaded.directory, ...images.recordOf(service.workload) }),
   );
@@ -106,9 +127,5 @@ function checkUnknownImages({ services, unusedClaims }: Plan, images: ImageVolum
   }
 }
 
-function claimedPathsOf(workload: KubeObject): string[] {
-  const { containers, volumes = [] } = templateOf(workload).spec!;
-  const claims = volumes.map(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName);
-  const paths = (containers[0]!.volumeMounts ?? []).map(({ mountPath }) => mountPath);
-  return paths.filter((path) => claims.includes(anonymousClaimName(serviceOf(workload)!, path)));
-}
+const claimedPathsOf = (workload: KubeObject): string[] =>
+  [...claimsByPath(workload)].flatMap(([path, claim]) => (claim === anonymousClaimName(serviceOf(workload)!, path) ? path : []));

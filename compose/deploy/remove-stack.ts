@@ -21,6 +21,7 @@ import type { Docker } from './docker-command.js';
 import { ImageVolumes } from './image-volumes.js';
 import { INSPECTION } from './inspect-on-node.js';
 import { claimData, discardData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
+import { findClaimSupport, isDistributed } from './claim-support.js';
 
 export interface RemoveOptions {
   readonly volumes: boolean;
@@ -55,7 +56,8 @@ export async function removeStack(
   { docker, reporter, announce }: RemovePorts,
 ): Promise<Removal | undefined> {
   const deadlineMs = performance.now() + timeoutMs;
-  const found = await findOwn(api, stack);
+  const namespace = await api.find('Namespace', api.namespace!).catch(ignoring(403));
+  const found = await findOwn(api, stack, namespace);
   if (found.length === 0) return undefined;
   const ownNamespace = found.find(({ kind }) => kind === 'Namespace');
   const deleted = found.filter(({ kind }) => kind !== 'Namespace' && (volumes || kind !== CLAIM));
@@ -68,14 +70,15 @@ export async function removeStack(
   const findUnknown = () => workloads.filter((workload) => !images.of(workload) && mayHaveRun(workload, pods));
   if (findUnknown().length > 0 && imageNodeOf(await readNodes(api, undefined)))
     await images.inspectLocally(findUnknown(), docker);
-  if (!dryRun) await images.inspectOnNodes(api, findUnknown(), deadlineMs, reporter);
+  if (!dryRun && !isDistributed(namespace)) await images.inspectOnNodes(api, findUnknown(), deadlineMs, reporter);
   const unknown = findUnknown().map((workload) => `any VOLUME of the image of service ${serviceOf(workload)}`);
-  const unclaimed = await findUnclaimedData(api, workloads, pods, images);
+  const count = workloads.flatMap((workload) => images.of(workload) ?? []).length;
+  const unclaimed = await findUnclaimedData(api, workloads, pods, images, () => findClaimSupport(api, namespace, count));
   const claims = found.filter(({ kind }) => kind === CLAIM);
   const added = unclaimed.flatMap((data) => data.claims).filter((claim) => !claims.map(idOf).includes(idOf(claim)));
   const losses = unclaimed.flatMap(({ obstacle }) => obstacle ?? []);
   if (volumes)
-    announce([...claims.map((claim) => describeClaim(claim, workloads)), ...unclaimed.map(describeData), ...unknown]);
+    announce([...claims.map((claim) => describeClaim(claim, workloads)), ...unclaimed.filter(({ paths }) => paths.length > 0).map(describeData), ...unknown]);
   else if (losses.length > 0)
     throw new StackError(`cannot remove stack ${stack} and keep its data; nothing was changed`, losses);
 
@@ -101,11 +104,8 @@ export async function removeStack(
 }
 
 /** Includes the Namespace. Only the labels identify a stack whose converted manifests another tool has applied. */
-async function findOwn(api: StackApi, stack: string): Promise<KubeObject[]> {
-  const [namespace, objects] = await Promise.all([
-    api.find('Namespace', api.namespace!).catch(ignoring(403)),
-    api.listAll(STACK_KINDS, selectorOf(stack)),
-  ]);
+async function findOwn(api: StackApi, stack: string, namespace: KubeObject | undefined): Promise<KubeObject[]> {
+  const objects = await api.listAll(STACK_KINDS, selectorOf(stack));
   const labeled = [...objects, ...(namespace ? [namespace] : [])].filter(
     (object) => belongsTo(stack, object) && !isExternal(object),
   );

@@ -14,6 +14,8 @@ const COLLECTIONS = {
   Secret: ['/api/v1', 'secrets'],
   ConfigMap: ['/api/v1', 'configmaps'],
   PersistentVolumeClaim: ['/api/v1', 'persistentvolumeclaims'],
+  ResourceQuota: ['/api/v1', 'resourcequotas'],
+  StorageClass: ['/apis/storage.k8s.io/v1', 'storageclasses'],
   Deployment: ['/apis/apps/v1', 'deployments'],
   ReplicaSet: ['/apis/apps/v1', 'replicasets'],
   DaemonSet: ['/apis/apps/v1', 'daemonsets'],

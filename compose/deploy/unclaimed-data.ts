@@ -10,15 +10,17 @@ import { KEEPS_VOLUMES_FEATURE } from '../../schemas/stacks/undeclared-volumes.j
 import type { Manifest } from '../convert/conversion.js';
 import { claimSpecOf } from '../convert/volumes.js';
 import type { ImageVolumes } from './image-volumes.js';
-import { CLAIM, ignoring, type StackApi } from './stack-api.js';
+import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
 import { serviceOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
+import { DELETED_VOLUMES_PATH, type DeletedVolumeList } from '../../schemas/messages/deleted-volumes.js';
+import type { ClaimSupport } from './claim-support.js';
 
 export interface UnclaimedData {
   readonly service: string;
   readonly paths: readonly string[];
   readonly pods: readonly Pod[];
-  /** None for several replicas, whose data stays on their nodes, or if there is an obstacle. */
+  /** None if the data stays on its nodes, as for several replicas, or if there is an obstacle. */
   readonly claims: readonly Manifest[];
   /** Why the data would be lost with the pod, and what to do. */
   readonly obstacle: string | undefined;
@@ -32,35 +34,44 @@ export async function findUnclaimedData(
   workloads: readonly KubeObject[],
   allPods: readonly Pod[],
   images: ImageVolumes,
+  findSupport: () => Promise<ClaimSupport>,
 ): Promise<UnclaimedData[]> {
   const found = workloads.map(async (workload): Promise<UnclaimedData[]> => {
     const service = serviceOf(workload)!;
     const { volumeMounts = [] } = templateOf(workload).spec!.containers[0]!;
-    const paths = images.of(workload)?.filter((path) => !volumeMounts.some(({ mountPath }) => mountPath === path));
+    const paths = (images.of(workload) ?? []).filter((path) => !volumeMounts.some(({ mountPath }) => mountPath === path));
     const pods = allPods.filter(
       (pod) => serviceOf(pod) === service && pod.spec.nodeName && !isTerminalPhase(pod.status?.phase),
     );
     const isSingle = workload.kind !== 'DaemonSet' && (workload['spec'].replicas ?? workload['spec'].parallelism) <= 1;
-    if (!paths?.length || (workload.kind === 'Job' && pods.length === 0)) return [];
-    const node = pods[0]?.spec.nodeName;
-    const cause = isSingle && node ? await findObstacle(api, workload, node) : undefined;
-    const obstacle = cause && `service ${service} would lose its data in ${paths.join(', ')}, because ${cause}`;
-    const claims = isSingle && !obstacle ? paths.map((path) => claimFor(workload, path, node)) : [];
+    const isUnknown = images.hasFailed(workload) && pods.some(({ status }) => status?.phase === 'Running');
+    if (paths.length === 0 && !isUnknown) return [];
+    const nodes = [...new Set(pods.map(({ spec }) => spec.nodeName!))];
+    const cause = (await Promise.all(nodes.map((name) => findObstacle(api, name)))).find(Boolean);
+    if (isUnknown && !cause) return [];
+    const where = paths.join(', ') || 'any VOLUME of its image';
+    const obstacle = cause && `service ${service} would lose its data in ${where}, because ${cause}`;
+    const isMoved = isSingle && !obstacle && (await findSupport()).canMove;
+    const node = nodes[0] ?? allPods.findLast((pod) => serviceOf(pod) === service)?.spec.nodeName;
+    const claims = isMoved ? paths.map((path) => claimFor(workload, path, node)) : [];
     return [{ service, paths, pods, claims, obstacle }];
   });
   return (await Promise.all(found)).flat();
 }
 
-async function findObstacle(
-  api: StackApi,
-  { kind, metadata }: KubeObject,
-  nodeName: string,
-): Promise<string | undefined> {
-  if (kind === 'Job')
-    return `its Job has no claim for it: export the data, then run \`kubectl delete job -n ${api.namespace} ${metadata.name}\``;
-  const node = await api.find('Node', nodeName).catch(ignoring(403));
-  const isOlder = node && !node['status']?.declaredFeatures?.includes(KEEPS_VOLUMES_FEATURE);
-  return isOlder ? `node ${nodeName} runs an older Troupe: upgrade the node first` : undefined;
+async function findObstacle(api: StackApi, nodeName: string): Promise<string | undefined> {
+  try {
+    const node = await api.find('Node', nodeName);
+    const isOlder = node && !node['status']?.declaredFeatures?.includes(KEEPS_VOLUMES_FEATURE);
+    return isOlder ? `node ${nodeName} runs an older Troupe: upgrade the node first` : undefined;
+  } catch (error) {
+    if (!hasCode(error, 403)) throw error;
+  }
+  // The users of a namespace may send this query, and only a node that keeps volumes answers it.
+  const query = { namespace: api.namespace, node: nodeName };
+  const list = await api.request<DeletedVolumeList>('GET', DELETED_VOLUMES_PATH, { query }).catch(ignoring(403, 404));
+  if (list?.failures.length === 0) return undefined;
+  return `node ${nodeName} is unreachable or runs an older Troupe: ask an administrator to check it`;
 }
 
 /** Only a built-in volume can take over a directory, whichever class is the default. */

@@ -22,6 +22,7 @@ import { fillRedis } from './fill-redis.js';
 import { findMigrationProblems } from './migration-rules.js';
 import { createMigrationRewrite } from './migration-rewrite.js';
 import { type OldCluster, type OldClusterInfo, withOldCluster } from './old-cluster.js';
+import { copyUnclaimedData } from '../../server/node/unclaimed-data.js';
 
 const run = promisify(execFile);
 /**
@@ -84,6 +85,7 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
       await progress.step('Copying volumes', () =>
         run('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesDirectory]),
       );
+    await copyUnclaimedData(directory, path.dirname(volumesDirectory));
     const rewrite = createMigrationRewrite({ nodes, volumesDirectory, volumes });
     const count = await progress.step('Copying the store', () => fillRedis(redis, old.store, rewrite));
     await run('chown', ['-R', `${serviceUsers.redis}:`, redis.directory]);

@@ -222,6 +222,12 @@ export interface ContainerState {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export interface AnonymousVolume {
+  readonly path: string;
+  /** Returns its content as a tar archive. */
+  readonly read: () => Promise<Readable>;
+}
+
 export interface ContainerUsage {
   readonly usage: Usage;
   readonly network: readonly NetworkTraffic[];
@@ -352,6 +358,8 @@ export interface ContainerRuntime {
    */
   stopContainer(id: string, graceSeconds: number): Promise<void>;
   removeContainer(id: string): Promise<void>;
+  /** The volumes that the runtime created for the image, and deletes with the container. */
+  listAnonymousVolumes?(id: string): Promise<readonly AnonymousVolume[]>;
 
   image(reference: string): Promise<ImageInfo | undefined>;
   /** Has no total timeout. `silenceMs` overrides how long the pull may report no progress. */

@@ -52,6 +52,7 @@ import type { HostPorts } from './host-ports.js';
 import { type LoginSources, readLogins } from './node-logins.js';
 import type { PodInterfaces } from './pod-interfaces.js';
 import type { RootWork } from '../root-work/root-tasks.js';
+import { listAnonymousVolumes } from './docker/anonymous-volumes.js';
 
 export interface DockerRuntimeOptions extends LoginSources {
   readonly docker: Docker | DockerAddress;
@@ -320,6 +321,10 @@ export class DockerRuntime implements ContainerRuntime {
 
   readImageDirectory(id: string, directory: string, reader: string, into: (archive: Readable) => Promise<void>) {
     return readDirectory(this.engine, this.owner, id, directory, reader, into);
+  }
+
+  listAnonymousVolumes(id: string) {
+    return listAnonymousVolumes(this.engine, id);
   }
 
   listImages() {

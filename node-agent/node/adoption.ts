@@ -7,6 +7,7 @@ import { SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
+import { saveEngineVolumes } from '../volumes/engine-volumes.js';
 
 export interface ExistingPod {
   readonly sandboxes: Sandbox[];
@@ -122,7 +123,7 @@ export class Adoption {
     for (const [uid, found] of orphans) watcher.begin(uid, found);
     try {
       await Promise.all(orphans.map(([uid, found]) => this.#remove(uid, found).finally(() => watcher.finish(uid))));
-      for (const uid of await this.volumes.list()) if (!isWanted(uid)) await this.volumes.remove(uid);
+      for (const uid of await this.volumes.list()) if (!isWanted(uid) && !this.#removing.has(uid)) await this.volumes.remove(uid);
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'failed to remove an orphaned pod');
     }
@@ -132,6 +133,7 @@ export class Adoption {
     this.logger.info({ uid, containers: containers.length }, 'removing orphaned pod');
     this.#removing.add(uid);
     await Promise.all(containers.map(({ id }) => this.runtime.stopContainer(id, ORPHAN_GRACE_SECONDS)));
+    if (this.volumes.unclaimed?.hasOwner(uid)) await saveEngineVolumes(this.runtime, this.volumes, containers);
     await Promise.all(containers.map(({ id }) => this.runtime.removeContainer(id)));
     for (const { id } of sandboxes) {
       await this.runtime.stopSandbox(id);

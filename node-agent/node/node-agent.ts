@@ -47,9 +47,11 @@ import { UpLink } from './up-link.js';
 import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { recordVolumeOwner } from '../pod/inherited-volumes.js';
+import type { Pod } from '../../schemas/meta/object.js';
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;
+  readonly #services: PodServices;
   readonly #options: NodeAgentOptions;
   /** Cluster-wide state that the agent subscribes to. */
   readonly feeds: FeedSubscriptions;
@@ -128,9 +130,7 @@ export class NodeAgent {
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
     const namespaceUids = new NamespaceUids((worker) => {
       logs.podChanged(worker);
-      recordVolumeOwner(services, worker.pod).catch((error: Error) =>
-        logger.warn({ pod: worker.key, error: error.message }, "failed to record the owner of a pod's volumes"),
-      );
+      void this.#recordVolumeOwner(worker.pod);
     });
     const logs: NodeLogs = (this.logs = new NodeLogs({ ...deps, namespaceUids, pods: () => pods.all() }));
     this.#shipping = new LogShipping({ ...deps, link, logs });
@@ -139,11 +139,12 @@ export class NodeAgent {
       turn,
       logger,
       namespaceUids,
+      unclaimed: deps.volumes.unclaimed,
       report: (message) => this.#sync.report(message),
       onLost: () => registration.lost(),
     }));
     this.claims = new NodeClaims({ ...deps, link });
-    const services: PodServices = this.#servicesOf(config, namespaceUids);
+    const services = (this.#services = this.#servicesOf(config, namespaceUids));
     const lease = (this.#lease = new PodLease({
       ...deps,
       link,
@@ -207,6 +208,7 @@ export class NodeAgent {
       machine,
       shrinkLogs,
       trash: deps.volumes.trash,
+      reconcileUnclaimed: () => deps.volumes.unclaimed?.reconcile(services.findNamespace),
       pods: () => pods.all(),
       event: events.recordNodeEvent.bind(events),
     };
@@ -289,6 +291,8 @@ export class NodeAgent {
     await this.#lease.start();
     const saved = await dataStore.load();
     if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
+    // Earlier releases recorded no owners, and these pods may have been deleted since.
+    if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
     await this.#runtime.connect();
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
@@ -318,6 +322,12 @@ export class NodeAgent {
     await Promise.all([this.#saver.stop(), this.#shipping.stop(), this.#history?.stop(), this.logs.stop()]);
   }
 
+  #recordVolumeOwner(pod: Pod): Promise<void> {
+    return recordVolumeOwner(this.#services, pod).catch(({ message }: Error) =>
+      this.#deps.logger.warn({ uid: pod.metadata.uid, error: message }, "failed to record the owner of a pod's volumes"),
+    );
+  }
+
   #servicesOf(config: ConfigCache, namespaceUids: NamespaceUids): PodServices {
     const { clusterDomain = 'cluster.local', clusterDns, apiService } = this.#options;
     return {
@@ -330,6 +340,7 @@ export class NodeAgent {
       apiService,
       machine: this.#machine,
       workers: () => this.#pods.all(),
+      findNamespace: (namespace) => this.#link.ask('findNamespace', { namespace }),
       hasOrphans: () => this.#pods.hasOrphans,
       namespaceUidOf: (uid) => {
         const worker = this.#pods.get(uid);

@@ -49,6 +49,8 @@ export class NodePods {
   readonly #orphans = new TerminatingOrphans(this.#ledger);
   /** UIDs of pods that are waiting for resources, either to start or to be resized. */
   readonly #waiting = new SparseSet<string>();
+  /** Runs of `removeOrphans` in progress. They also cover orphans that have only files left. */
+  #removals = 0;
   #stopped = false;
 
   constructor(private readonly deps: NodePodsDependencies) {}
@@ -58,7 +60,7 @@ export class NodePods {
   }
 
   get hasOrphans(): boolean {
-    return this.#orphans.size > 0;
+    return this.#orphans.size > 0 || this.#removals > 0;
   }
 
   all(): Iterable<PodWorker> {
@@ -107,6 +109,8 @@ export class NodePods {
       begin: (uid, found) => this.#orphans.begin(uid, found),
       finish,
     });
+    this.#removals++;
+    void removal.then(() => this.#removals--);
     void removal.then(() => this.#admitWaiting()); // There may have been no orphans.
     void removal.then(() => this.#releaseOrphanedClaims());
     if (this.deps.config.isPersistent) this.#forgetConfig();

@@ -6,7 +6,7 @@ import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { DeletedClaim } from '../../schemas/messages/deleted-volumes.js';
 import type { NodeClaims } from '../claims/node-claims.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
-import { requireTrash } from '../volumes/trash-queries.js';
+import { trashWith } from '../volumes/trash-queries.js';
 import type { DesiredState } from './desired-state.js';
 import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import type { NodeStreams } from './node-streams.js';
@@ -35,7 +35,7 @@ export async function handleNodeRequest({ method, message }: Ask, answerers: Req
     case 'trashFolder':
       return deleteDirectory(volumes, message as DeletedClaim).catch(throwUnavailable);
     case 'undeleteFolder':
-      return requireTrash(volumes)
+      return trashWith(volumes, message as DeletedClaim)
         .then((trash) => trash.undelete(message as DeletedClaim))
         .catch(throwUnavailable);
     case 'preparedClaims':

@@ -13,6 +13,8 @@ import { SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import type { NamespaceUids } from './namespace-uids.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
+import type { UnclaimedVolumes } from '../volumes/unclaimed-volumes.js';
 
 export interface StatusReporterOptions {
   readonly clock: Clock;
@@ -20,6 +22,7 @@ export interface StatusReporterOptions {
   readonly logger: Logger;
   report(message: Parameters<NodeUpProtocol['report']>[0]): Promise<{ outcomes: ReportOutcome[] }>;
   readonly namespaceUids?: NamespaceUids;
+  readonly unclaimed?: UnclaimedVolumes | undefined;
   /** Called when a request has failed. The reports are retried after `resume`. */
   onLost(error: Error): void;
 }
@@ -118,9 +121,11 @@ export class StatusReporter {
         continue;
       }
       const { namespace = '', name, uid } = actor.pod.metadata;
-      const { namespaceUids } = this.options;
+      const { namespaceUids, unclaimed } = this.options;
       const isUnknown = namespaceUids !== undefined && namespaceUids.of(actor) === undefined;
-      batch.push({ actor, report: { namespace, name, uid, status, ...(isUnknown && { wantsNamespaceUid: true }) } });
+      const report: PodReport = { namespace, name, uid, status, ...(isUnknown && { wantsNamespaceUid: true }) };
+      if (stackOf(actor.pod) !== undefined && unclaimed?.isUsedBy(uid)) report.hasUnclaimedVolumes = true;
+      batch.push({ actor, report });
     }
     return batch;
   }

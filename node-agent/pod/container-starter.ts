@@ -65,7 +65,8 @@ export async function createContainer(services: PodServices, order: StartRequest
     if (isNewInStack && !(await inheritVolumes(services, order, volumePathsOf(image.volumes), mounts)))
       return undefined;
     const options = optionsOf(pod, container);
-    if (options.keepUndeclaredVolumes) mounts.push(...(await mountUndeclaredVolumes(services, order, image, mounts)));
+    // A stack's Jobs lack the option, and adding it would run them again.
+    if (options.keepUndeclaredVolumes ?? (kind === 'main' && stackOf(pod) !== undefined)) mounts.push(...(await mountUndeclaredVolumes(services, order, image, mounts)));
     const granted = await allocateDevices(services, order);
     const spec = containerSpec(pod, container, {
       kind,

@@ -1,32 +1,33 @@
 /** Passes the data in an image's VOLUME paths from a stack's pod to the service's next pod, or to a new claim. */
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
-import type { Container, Pod } from '../../schemas/meta/object.js';
+import type { Pod } from '../../schemas/meta/object.js';
 import { anonymousClaimName, anonymousClaimPrefix, hashOf } from '../../schemas/stacks/object-names.js';
 import { stackAnnotations, stackOf } from '../../schemas/stacks/stack-labels.js';
 import type { Mount } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
-import type { VolumeOwner } from '../volumes/unclaimed-volumes.js';
+import { directoryNameOf, formatOwner, isProvisional, type RetainedVolume, type VolumeOwner } from '../volumes/unclaimed-names.js';
 import type { StartRequest } from './container-starter.js';
 import { isSameService, waitWhile } from './earlier-writers.js';
 import type { PodServices } from './pod-services.js';
-
-/** Running pods have directories of this name, so it must not change. */
-export const directoryNameOf = ({ name }: Container, path: string): string => `${name}-${hashOf(path, 16)}`;
+import { parseTime } from '../../schemas/meta/time.js';
 
 const serviceOf = ({ metadata }: Pod): string => metadata.annotations?.[stackAnnotations.service] ?? '';
 
-const ownerOf = (pod: Pod, namespaceUid: string): VolumeOwner => ({
+const ownerOf = (services: PodServices, pod: Pod): VolumeOwner => ({
   namespace: pod.metadata.namespace!,
-  scope: hashOf(`${namespaceUid}/${stackOf(pod)}`, 32),
+  scope: services.namespaceUidOf(pod.metadata.uid) ?? String(parseTime(pod.metadata.creationTimestamp)),
+  stackHash: hashOf(stackOf(pod)!, 16),
 });
 
-/** Decides whether the directories outlive the pod. Does nothing until the UID of its namespace is known. */
+/** Decides whether the directories outlive the pod. */
 export async function recordVolumeOwner(services: PodServices, pod: Pod): Promise<void> {
   const { uid, annotations } = pod.metadata;
-  const namespaceUid = services.namespaceUidOf(uid);
-  if (stackOf(pod) === undefined || namespaceUid === undefined) return;
+  const { unclaimed } = services.volumes;
+  if (!unclaimed || stackOf(pod) === undefined) return;
+  const owner = ownerOf(services, pod);
   const isDiscarded = annotations?.[stackAnnotations.discardVolumes] === uid;
-  await services.volumes.unclaimed?.setOwner(uid, isDiscarded ? undefined : ownerOf(pod, namespaceUid));
+  await unclaimed.setOwner(uid, isDiscarded ? undefined : owner);
+  if (isDiscarded) await unclaimed.discard((volume) => formatOwner(volume) === formatOwner(owner));
 }
 
 /** `paths` are the image's. Returns false if the container is no longer wanted. */
@@ -40,24 +41,23 @@ export async function inheritVolumes(
   const { uid, namespace = '' } = pod.metadata;
   const { unclaimed } = services.volumes;
   if (!unclaimed || paths.length === 0) return true;
-  const stopped = [...services.workers()].filter((other) => other.stopped && isSameService(pod, other.pod));
-  // Shortly after the agent's start, their owner is not recorded yet.
-  const isPending = () =>
-    stopped.some(
-      (other) => other.reportable && other.pod.metadata.deletionTimestamp && !services.namespaceUidOf(other.uid),
-    );
-  await waitWhile(services, order, () => (isPending() ? 'the control plane' : undefined));
-  for (const other of stopped) await unclaimed.retain(other.uid);
+  const findStopped = () => [...services.workers()].filter((other) => other.stopped && isSameService(pod, other.pod));
+  const isCleaningUp = () => findStopped().some((other) => !other.reportable || other.pod.metadata.deletionTimestamp);
+  await waitWhile(services, order, () => (isCleaningUp() ? 'an earlier pod to be removed' : undefined));
+  if (!order.wanted()) return false;
+  for (const other of findStopped()) await unclaimed.retain(other.uid);
   for (const path of paths) {
     const name = directoryNameOf(container, path);
     const mount = mounts.find(({ containerPath }) => containerPath === path);
     const claim = anonymousClaimName(serviceOf(pod), path);
     const hasClaim = pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim);
-    if ((mount && !hasClaim) || !unclaimed.has(namespace, name)) continue;
+    const isCandidate = (volume: RetainedVolume) => volume.namespace === namespace && volume.name === name;
+    if ((mount && !hasClaim) || !unclaimed.retained().some(isCandidate)) continue;
     await waitWhile(services, order, () => (services.namespaceUidOf(uid) ? undefined : 'the control plane'));
     if (!order.wanted()) return false;
     await recordVolumeOwner(services, pod);
-    await unclaimed.inherit(ownerOf(pod, services.namespaceUidOf(uid)!), name, uid, mount?.hostPath);
+    await unclaimed.reconcile(services.findNamespace, (volume) => isCandidate(volume) && isProvisional(volume));
+    await unclaimed.inherit(ownerOf(services, pod), name, uid, mount?.hostPath);
   }
   return true;
 }

@@ -17,6 +17,7 @@ import type { ExecSlots } from '../probes/exec-slots.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
 import type { PodVolumes, VolumeSources } from '../volumes/pod-volumes.js';
 import type { PodWorker } from './pod-worker.js';
+import type { FindNamespace } from '../volumes/unclaimed-volumes.js';
 
 /** Reads the objects that pods reference through the node-link, and caches them while they are referenced. */
 export interface ConfigSource {
@@ -95,6 +96,7 @@ export interface PodServices {
   hasOrphans(): boolean;
   /** See `NamespaceUids`. */
   namespaceUidOf(podUid: string): string | undefined;
+  readonly findNamespace: FindNamespace;
   /** Applies the pod-level cgroup settings of this pod, and of all that have changed. Never rejects. */
   applyPodCgroups(podUid: string): Promise<void>;
   /** Records an Event. Never throws or blocks. */

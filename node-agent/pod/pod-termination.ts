@@ -13,6 +13,7 @@ import { nextToStop } from './pod-plan.js';
 import type { PodSandbox } from './pod-sandbox.js';
 import type { PodServices } from './pod-services.js';
 import { recordVolumeOwner } from './inherited-volumes.js';
+import { saveEngineVolumes } from '../volumes/engine-volumes.js';
 
 export interface TerminatingPod {
   readonly uid: string;
@@ -103,7 +104,6 @@ export class PodTermination {
       await this.#removeContainers();
       await this.sandbox.remove();
       if (this.services.claims.isInUse) await this.#releaseClaims(); // A rejected pod may have had them before a reboot.
-      if (this.services.volumes.unclaimed) await recordVolumeOwner(this.services, this.host.pod);
       await this.services.volumes.remove(this.host.uid);
       this.host.onRemoved();
     });
@@ -115,6 +115,10 @@ export class PodTermination {
   }
 
   async #removeContainers(): Promise<void> {
+    const { runtime, volumes } = this.services;
+    if (volumes.unclaimed) await recordVolumeOwner(this.services, this.host.pod);
+    const newest = [...this.containers.record.containers.values()].map(({ current }) => current);
+    if (volumes.unclaimed?.hasOwner(this.host.uid)) await saveEngineVolumes(runtime, volumes, newest);
     const ids = [...this.containers.record.containers.values()].flatMap(({ current, previous }) => [
       current.id,
       previous?.id ?? '',

@@ -7,7 +7,8 @@ import { ContainerConfigError } from './environment.js';
 import type { PodServices } from './pod-services.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { lostVolumesMessage, volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
-import { directoryNameOf } from './inherited-volumes.js';
+import { directoryNameOf } from '../volumes/unclaimed-names.js';
+import { saveEngineVolumes } from '../volumes/engine-volumes.js';
 
 /** Each path costs a copy and a mount. */
 const PATHS_MAX = 64;
@@ -23,6 +24,7 @@ export async function mountUndeclaredVolumes(
   const taken = new Set(mounts.map(({ containerPath }) => posix.resolve('/', containerPath)));
   const paths = volumePathsOf(image.volumes).filter((path) => !taken.has(path));
   if (paths.length > PATHS_MAX) throw new ContainerConfigError(`the image declares more than ${PATHS_MAX} volumes`);
+  if (paths.length > 0 && previous) await saveEngineVolumes(runtime, volumes, [previous]);
   const added: Mount[] = [];
   for (const containerPath of paths) {
     const hostPath = await volumes.createPodDirectory(pod.metadata.uid, directoryNameOf(container, containerPath));

@@ -16,11 +16,12 @@ import { ImageDirectories } from './image-directories.js';
 import { machineDns, machineHosts } from './machine-names.js';
 import { nfsTask } from './nfs.js';
 import { PodDirectories } from './pod-directories.js';
-import { type PodVolumes, type ReadArchive, VolumeError, type VolumeImage, type VolumeSources } from './pod-volumes.js';
+import { type FilledPod, type PodVolumes, type ReadArchive, VolumeError, type VolumeImage, type VolumeSources } from './pod-volumes.js';
 import type { PublishedVolumes } from './published-volumes.js';
 import { ScratchVolumes } from './scratch-volumes.js';
 import { StoredVolumes } from './stored-volumes.js';
-import { UnclaimedVolumes, unclaimedVolumes } from './unclaimed-volumes.js';
+import { unclaimedVolumes } from './unclaimed-names.js';
+import { UnclaimedVolumes } from './unclaimed-volumes.js';
 import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
@@ -69,7 +70,6 @@ export class DiskVolumes implements PodVolumes {
     const { asRoot, root } = this;
     const { allocatable, clock } = options;
     this.pods = new PodDirectories(root);
-    this.unclaimed = new UnclaimedVolumes(join(dirname(root), unclaimedVolumes), this.pods, asRoot);
     this.scratch = new ScratchVolumes(this.pods, allocatable, asRoot);
     this.written = new WrittenVolumes({
       directories: this.pods,
@@ -80,6 +80,7 @@ export class DiskVolumes implements PodVolumes {
     });
     this.directories = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
     this.trash = new LazyTrash(join(dirname(this.root), claimedVolumes), this.asRoot, clock);
+    this.unclaimed = new UnclaimedVolumes(join(dirname(root), unclaimedVolumes), this.pods, asRoot, this.trash);
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);
     this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);
@@ -166,7 +167,7 @@ export class DiskVolumes implements PodVolumes {
     return this.images.linkVolume(this.pods.volume(uid, volume), image);
   }
 
-  async fill(pod: Pod, volume: string, path: string, read: ReadArchive): Promise<void> {
+  async fill(pod: FilledPod, volume: string, path: string, read: ReadArchive): Promise<void> {
     this.filler ??= import('./volume-filler.js').then(({ VolumeFiller }) => new VolumeFiller(this.pods, this.asRoot));
     return (await this.filler).fill(pod, volume, path, read);
   }

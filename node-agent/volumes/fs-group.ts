@@ -17,7 +17,7 @@ export interface FsGroup {
 }
 
 /** Returns the pod's fsGroup settings for a writable volume, if it has an fsGroup. */
-export function writersOf({ spec }: Pod): FsGroup | undefined {
+export function writersOf({ spec }: Pick<Pod, 'spec'>): FsGroup | undefined {
   const { fsGroup, fsGroupChangePolicy } = spec.securityContext ?? {};
   if (fsGroup === undefined) return undefined;
   return { gid: fsGroup, readOnly: false, onRootMismatch: fsGroupChangePolicy === 'OnRootMismatch' };

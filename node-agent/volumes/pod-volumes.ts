@@ -51,6 +51,8 @@ export class VolumeError extends Error {
   override readonly name = 'VolumeError';
 }
 
+export type FilledPod = Pick<Pod, 'spec'> & { readonly metadata: { readonly uid: string } };
+
 export interface PodVolumes {
   /** Absent on simulated nodes, whose containers write nothing. */
   readonly unclaimed?: UnclaimedVolumes;
@@ -84,7 +86,7 @@ export interface PodVolumes {
    * Copies an image's files into the volume at `path` if that is empty, and gives it their directory's owner and mode.
    * Throws VolumeError, or RuntimeError `unavailable`.
    */
-  fill(pod: Pod, volume: string, path: string, read: ReadArchive): Promise<void>;
+  fill(pod: FilledPod, volume: string, path: string, read: ReadArchive): Promise<void>;
   /** Deletes the emptyDir volumes of a terminated pod. */
   removeScratch(pod: Pod): Promise<void>;
   /**

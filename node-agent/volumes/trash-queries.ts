@@ -2,18 +2,22 @@
 import type { TrashTarget } from '../../schemas/messages/deleted-volumes.js';
 import { type PodVolumes, VolumeError } from './pod-volumes.js';
 import type { VolumeTrash } from './volume-trash.js';
+import { asDeletedClaim } from './unclaimed-names.js';
 
-export async function requireTrash({ trash }: PodVolumes): Promise<VolumeTrash> {
+/** If `target` is a stack's volume without a claim, moves it into the trash first. */
+export async function trashWith({ trash, unclaimed }: PodVolumes, target: TrashTarget): Promise<VolumeTrash> {
   if (!trash) throw new VolumeError('a simulated node keeps no deleted volumes');
+  await unclaimed?.discard((one) => one.namespace === target.namespace && asDeletedClaim(one).volume === target.volume);
   return trash.open();
 }
 
 export const trashQueries = (volumes: PodVolumes) => ({
   'deleted-volumes': async (request: unknown, send: (items: readonly unknown[]) => Promise<void>) => {
     const { namespace } = request as Partial<TrashTarget>;
-    for (const item of (await volumes.trash?.openIfUsed())?.list() ?? [])
+    const deleted = (await volumes.trash?.openIfUsed())?.list() ?? [];
+    for (const item of [...deleted, ...(volumes.unclaimed?.list() ?? [])])
       if (!namespace || item.namespace === namespace) await send([item]);
   },
-  'assign-volume': async (target: unknown) => (await requireTrash(volumes)).assign(target as TrashTarget),
-  'purge-volume': async (target: unknown) => (await requireTrash(volumes)).purge(target as TrashTarget),
+  'assign-volume': async (target: unknown) => (await trashWith(volumes, target as TrashTarget)).assign(target as TrashTarget),
+  'purge-volume': async (target: unknown) => (await trashWith(volumes, target as TrashTarget)).purge(target as TrashTarget),
 });

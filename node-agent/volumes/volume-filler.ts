@@ -3,14 +3,13 @@ import { createWriteStream, existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { Pod } from '../../schemas/meta/object.js';
 import { RuntimeError } from '../containers/container-runtime.js';
 import { KeyedMutex } from '../keyed-mutex.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { hasData, isLeftover } from './fill-volume.js';
 import { writersOf } from './fs-group.js';
 import type { PodDirectories } from './pod-directories.js';
-import { type ReadArchive, VolumeError } from './pod-volumes.js';
+import { type FilledPod, type ReadArchive, VolumeError } from './pod-volumes.js';
 
 export class VolumeFiller {
   /** By inode, because each pod may reach a shared volume by another path. */
@@ -22,7 +21,7 @@ export class VolumeFiller {
   ) {}
 
   /** A pod that shares the volume waits here until it is complete. Throws VolumeError, or RuntimeError `unavailable`. */
-  async fill(pod: Pod, name: string, path: string, read: ReadArchive): Promise<void> {
+  async fill(pod: FilledPod, name: string, path: string, read: ReadArchive): Promise<void> {
     try {
       const found = await stat(path);
       if (found.isDirectory()) await this.#turns.run(`${found.dev} ${found.ino}`, () => this.#fill(pod, path, read));
@@ -32,7 +31,7 @@ export class VolumeFiller {
     }
   }
 
-  async #fill(pod: Pod, volume: string, read: ReadArchive): Promise<void> {
+  async #fill(pod: FilledPod, volume: string, read: ReadArchive): Promise<void> {
     // An agent that is not root may be unable to look. The root task then decides.
     const names = await readdir(volume).catch(() => []);
     if (hasData(names) && !names.some(isLeftover)) return;

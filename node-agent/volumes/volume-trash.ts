@@ -3,7 +3,7 @@
  * stay in their parent, because moving one elsewhere needs write access to it, which an agent without root lacks.
  */
 import { existsSync } from 'node:fs';
-import { readdir, rename, stat, statfs } from 'node:fs/promises';
+import { mkdir, readdir, rename, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { flushDirectory } from '../../runtime/process/sync-directory.js';
@@ -48,10 +48,15 @@ export class VolumeTrash {
     return trash;
   }
 
-  /** Moves a volume's directory into the trash. Idempotent. */
-  add(claim: DeletedClaim): Promise<void> {
+  /** Moves a volume's directory, or the directory `from`, into the trash. Idempotent. */
+  add(claim: DeletedClaim, from?: string): Promise<void> {
     return this.#change(async () => {
       const target = this.#deletedPath(claim);
+      if (from) {
+        await mkdir(this.root, { recursive: true, mode: 0o700 });
+        await this.#records.put(claim);
+        return this.asRoot({ kind: 'move', from, to: target });
+      }
       // A retained volume may have been bound to another claim than the one in its directory's name.
       const name = (await this.#names()).find((each) => parseName(each)?.volume === claim.volume);
       if (name === undefined) return;

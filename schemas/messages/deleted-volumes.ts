@@ -9,6 +9,8 @@ import type { NodeFailure } from './node-queries.js';
 /** Annotation on a claim: the deleted volume that it wants, as `node/volume`. */
 export const UNDELETE = 'volume.troupe.dev/undelete';
 
+export const DELETED_VOLUMES_PATH = '/troupe/v1/deleted-volumes';
+
 /** Per node. Bounds the agent's memory; disk pressure bounds the bytes. */
 export const DELETED_VOLUMES_MAX = 1_000;
 
@@ -28,7 +30,8 @@ export interface DeletedClaim {
 export interface TrashItem extends DeletedClaim {
   /** By the node's clock. Only for display. */
   readonly deletedAt: string;
-  readonly remainingSeconds: number;
+  /** Absent for a stack's volume without a claim, which waits for its service's next pod. */
+  readonly remainingSeconds?: number;
 }
 
 export interface DeletedVolume extends TrashItem {

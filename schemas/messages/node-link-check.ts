@@ -178,7 +178,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     site: optional(uid),
   }),
   report: object({
-    reports: list(object({ ...named, uid, status: podStatus, wantsNamespaceUid: optional(isSet) }), reportsMax),
+    reports: list(object({ ...named, uid, status: podStatus, wantsNamespaceUid: optional(isSet), hasUnclaimedVolumes: optional(isSet) }), reportsMax),
     serial: optional(object({ incarnation: uid, number: nonNegativeInteger })),
     storeGeneration: optional(nonNegativeInteger),
   }),
@@ -190,6 +190,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   driverFacts: podVolume,
   volumeGrown: podVolume,
   resourceClaims: object({ namespace, pod: object({ name, uid }) }),
+  findNamespace: object({ namespace }),
   removeSlices: object({ driver: anyText }),
   storageDrivers: object({
     drivers: list(

@@ -27,6 +27,13 @@ export interface PodReport {
   status: PodStatus;
   /** Asks for the UID of the pod's namespace in the outcome. Hosts of earlier releases ignore it. */
   wantsNamespaceUid?: true;
+  /** The pod of a stack has data that only this node can pass to its replacement. */
+  hasUnclaimedVolumes?: true;
+}
+
+export interface NamespaceIdentity {
+  uid: string;
+  createdMs: number;
 }
 
 /** An Event about one of the agent's pods or its node, which the control plane's recorder writes. */
@@ -158,6 +165,8 @@ export interface NodeUpProtocol {
   resourceClaims(message: PodOnNode): Promise<PodClaims>;
   /** Deletes this node's ResourceSlices of a DRA driver that has gone away. Idempotent. */
   removeSlices(message: { driver: string }): Promise<void>;
+  /** Returns undefined if the namespace does not exist. */
+  findNamespace(message: { namespace: string }): Promise<NamespaceIdentity | undefined>;
   /** Reports all CSI drivers of the node and their topology labels. Sent whenever either changes. */
   storageDrivers(message: { drivers: NodeDriver[]; topology: Record<string, string> }): Promise<void>;
   /** Returns the handler of the pod's RuntimeClass, or undefined if the class does not exist. */

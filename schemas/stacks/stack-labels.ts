@@ -15,6 +15,8 @@ export const stackAnnotations = {
   imageVolumes: 'stack.troupe.dev/image-volumes',
   /** On an object that the stack created and that its file now declares as external. The stack never deletes it. */
   external: 'stack.troupe.dev/external',
+  /** On a ReplicaSet and its pod: the node that has the data of VOLUME paths without a claim. Empty for none. */
+  dataNode: 'stack.troupe.dev/data-node',
   /** On a pod, with its UID as the value: the node deletes its VOLUME paths that have no claim with the pod. */
   discardVolumes: 'stack.troupe.dev/discard-volumes',
 } as const;

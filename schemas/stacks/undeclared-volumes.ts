@@ -1,5 +1,7 @@
 /** What nodes and the stack commands share about the paths that an image declares with VOLUME. */
 import { posix } from 'node:path';
+import type { KubeObject } from '../meta/object.js';
+import { stackAnnotations } from './stack-labels.js';
 
 /** Declared by a node that keeps such paths beyond a stack's pod, and moves them into claims. */
 export const KEEPS_VOLUMES_FEATURE = 'TroupeStackVolumes';
@@ -13,3 +15,9 @@ export const lostVolumesMessage = (paths: readonly string[]): string =>
 
 export const pathsInMessage = (message: string): string[] =>
   /^the image's VOLUME (.*) is lost when the pod is replaced;/.exec(message)?.[1]!.split(/, (?=\/)/) ?? [];
+
+export const dataNodeOf = ({ metadata }: KubeObject): string | undefined => metadata.annotations?.[stackAnnotations.dataNode];
+
+/** False for a ReplicaSet that has one replica only during the rollout of several. */
+export const isSingleReplica = ({ metadata, spec }: KubeObject): boolean =>
+  spec.replicas === 1 && (metadata.annotations?.['deployment.kubernetes.io/desired-replicas'] ?? '1') === '1';

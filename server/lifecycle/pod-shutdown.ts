@@ -9,6 +9,13 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import type { Progress } from '../process/progress.js';
 import { archiveLastLogs } from './archive-last-logs.js';
 import type { RuntimeCleanup } from './runtime-cleanup.js';
+import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
+import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
+import { saveEngineVolumes } from '../../node-agent/volumes/engine-volumes.js';
+import { PodDirectories } from '../../node-agent/volumes/pod-directories.js';
+import { VolumeFiller } from '../../node-agent/volumes/volume-filler.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
 
 export interface PodShutdownOptions {
   readonly runtime: RuntimeCleanup;
@@ -16,6 +23,7 @@ export interface PodShutdownOptions {
   /** The directory with the agent's saved pod state. */
   readonly dataDirectory: string;
   readonly ownsArchive: boolean;
+  readonly asRoot: RootWork;
 }
 
 const reportEveryMs = 5_000;
@@ -38,12 +46,23 @@ export async function terminatePods(options: PodShutdownOptions): Promise<void> 
     const services = { runtime, clock, logger, transport: new NetworkProbeTransport(), event };
     try {
       await runWithProgress(await NodeShutdown.of(services, known), progress);
+      await saveJobVolumes(options, runtime, known);
       if (ownsArchive && nodeName === nodeNames.at(-1))
         await archiveLastLogs({ dataDirectory, runtime, clock, print: (line) => progress.print(line) });
     } finally {
       await runtime.close();
     }
   }
+}
+
+async function saveJobVolumes({ dataDirectory, asRoot }: PodShutdownOptions, runtime: ContainerRuntime, pods: readonly Pod[]): Promise<void> {
+  const uids = pods.filter((pod) => stackOf(pod) !== undefined).map(({ metadata }) => metadata.uid);
+  if (uids.length === 0) return;
+  const directories = new PodDirectories(path.join(dataDirectory, 'pods'));
+  const filler = new VolumeFiller(directories, asRoot);
+  const volumes = { createPodDirectory: directories.createDirectory.bind(directories), fill: filler.fill.bind(filler) };
+  const { containers } = await runtime.list();
+  await saveEngineVolumes(runtime, volumes, containers.filter(({ pod }) => uids.includes(pod.uid)));
 }
 
 async function runWithProgress(shutdown: NodeShutdown, progress: Progress): Promise<void> {

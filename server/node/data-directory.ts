@@ -27,7 +27,8 @@ import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { containerdDirectory, criDirectory } from './runtimes/runtime-directories.js';
 import { ignoreInGit } from './git-ignore.js';
 import { sinkCursorsFile } from './sink-cursors-file.js';
-import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-volumes.js';
+import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
+import { describeUnclaimedData } from './unclaimed-data.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
@@ -118,11 +119,11 @@ export function isDataDirectory(directory: string): boolean {
   return readdirSync(directory).some((name) => markerFiles.includes(name));
 }
 
-/** Returns `namespace/name` of each PersistentVolumeClaim whose volume is a directory here, even in the trash. */
+/** Names each volume that is a directory here: those of claims, even in the trash, and those of images. */
 export function claimsWithVolumes(directory: string): readonly string[] {
   const volumes = path.join(directory, claimedVolumes);
   const names = existsSync(volumes) ? readdirSync(volumes) : [];
-  return [...ownersOf(names), ...new Set(ownersOf(withPrefix(names, DELETED)).map((claim) => `${claim} (deleted)`))];
+  return [...ownersOf(names), ...new Set(ownersOf(withPrefix(names, DELETED)).map((claim) => `${claim} (deleted)`)), ...describeUnclaimedData(directory)];
 }
 
 /** Returns the names that belong to the cluster, with the marker files last. */

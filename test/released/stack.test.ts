@@ -22,5 +22,5 @@ replay('stack', "a stack keeps its data, and a deleted pod's logs are searchable
   const file = machine.lab.fileIn(COMPOSE_FILE);
   writeFileSync(file, readFileSync(file, 'utf8').replace('MODE: first', 'MODE: second'));
   await cluster.troupe(`stack deploy -c ${COMPOSE_FILE}`);
-  t.is(await inService('echo $MODE; cat /data/orders'), 'second\nnamed\n');
+  t.is(await inService('echo $MODE; cat /data/orders /cache/orders'), 'second\nnamed\nimage\n');
 });

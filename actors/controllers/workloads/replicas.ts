@@ -27,16 +27,20 @@ const createsMax = (active: number): number => Math.min(LARGE_BURST_MAX, Math.ma
 export interface Related {
   /** Returns the pods of all owners with the same controller, usually a Deployment. */
   readonly related: (owner: ReplicaOwner) => Iterable<PodItem>;
+  /** Returns those owners. */
+  readonly siblingsOf?: (owner: ReplicaOwner) => Iterable<ReplicaOwner>;
 }
 
 export async function openRelated({ views }: ControllerContext, owners: View<ReplicaOwner>) {
   const pods = await views.of(podsView);
-  function* related(owner: ReplicaOwner): Iterable<PodItem> {
+  function siblingsOf(owner: ReplicaOwner): Iterable<ReplicaOwner> {
     const controller = controllerOf(owner);
-    const siblings = controller ? owners.by('owner', controller.uid) : [owner];
-    for (const sibling of siblings) yield* pods.by('owner', sibling.metadata.uid);
+    return controller ? owners.by('owner', controller.uid) : [owner];
   }
-  return (): Related => ({ related });
+  function* related(owner: ReplicaOwner): Iterable<PodItem> {
+    for (const sibling of siblingsOf(owner)) yield* pods.by('owner', sibling.metadata.uid);
+  }
+  return (): Related => ({ related, siblingsOf });
 }
 
 export function decideReplicas(seen: WorkloadObservation<ReplicaOwner> & Related) {
@@ -51,7 +55,7 @@ export function decideReplicas(seen: WorkloadObservation<ReplicaOwner> & Related
   const waitMs = missing > 0 ? rejectionBackoffMs(pods, replicas, nowMs) : 0;
   if (waitMs > 0) return { status, requeueAtMs: nowMs + waitMs };
   const count = Math.min(Math.abs(missing), missing > 0 ? createsMax(active.length) : BURST_MAX);
-  const template = replacementTemplate(owner, missing === 1 ? pods : []);
+  const template = replacementTemplate(owner, missing === 1 ? pods : [], seen.siblingsOf?.(owner));
   const steps: Step[] = [];
   if (missing > 0) steps.push({ create: Array.from({ length: count }, () => ({ template })) });
   if (missing < 0) steps.push({ remove: podsToDelete(active, related(owner), count, nowMs) });

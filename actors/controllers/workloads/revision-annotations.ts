@@ -1,5 +1,6 @@
 /** The annotations from which `kubectl rollout history` and `undo` read a Deployment's revisions. Pure. */
 import type { Deployment, ReplicaSet } from '../../../schemas/meta/object.js';
+import { stackAnnotations } from '../../../schemas/stacks/stack-labels.js';
 
 export const REVISION = 'deployment.kubernetes.io/revision';
 const REVISION_HISTORY = 'deployment.kubernetes.io/revision-history';
@@ -15,6 +16,7 @@ const NOT_COPIED = new Set([
   DESIRED_REPLICAS,
   MAX_REPLICAS,
   'deprecated.deployment.rollback.to',
+  stackAnnotations.dataNode, // `kubectl rollout undo` copies it to the Deployment.
 ]);
 
 export type Annotations = Readonly<Record<string, string>>;

@@ -7,6 +7,7 @@ import { printable, printableJson } from '../../output/printable.js';
 import { columnsOf } from '../../output/table.js';
 import { withClient } from '../addon/addon-client.js';
 import { readDeleted } from './find-deleted.js';
+import type { DeletedVolume } from '../../../schemas/messages/deleted-volumes.js';
 
 interface ListOptions extends ConnectOptions {
   readonly deleted?: boolean;
@@ -29,10 +30,15 @@ async function formatDeleted(client: ClusterClient, { namespace, output }: ListO
     item.capacity,
     item.node,
     item.deletedAt.replace(/\.\d+Z$/, 'Z'),
-    ageText(item.remainingSeconds * 1000),
-    item.isFromDeletedNamespace ? 'from a deleted namespace' : '',
+    item.remainingSeconds === undefined ? 'never' : ageText(item.remainingSeconds * 1000),
+    noteOf(item),
   ]);
   return formatTable([['CLAIM', 'VOLUME', 'CAPACITY', 'NODE', 'DELETED', 'EXPIRES IN', 'NOTE'], ...rows]);
+}
+
+function noteOf({ isFromDeletedNamespace, remainingSeconds }: DeletedVolume): string {
+  if (isFromDeletedNamespace) return 'from a deleted namespace';
+  return remainingSeconds === undefined ? "kept for the service's next pod" : '';
 }
 
 async function formatClaims(client: ClusterClient, { namespace, output }: ListOptions): Promise<string> {

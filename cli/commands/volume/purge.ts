@@ -2,7 +2,8 @@
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { printable } from '../../output/printable.js';
 import { withClient } from '../addon/addon-client.js';
-import { DELETED_VOLUMES_PATH, type DeletedClaimOptions, findDeleted } from './find-deleted.js';
+import { type DeletedClaimOptions, findDeleted } from './find-deleted.js';
+import { DELETED_VOLUMES_PATH } from '../../../schemas/messages/deleted-volumes.js';
 
 export async function purge(key: string, options: DeletedClaimOptions & { readonly yes?: boolean }): Promise<void> {
   const summary = await withClient(options, async (client) => {
