@@ -79,7 +79,10 @@ export class PodReports {
     return cache.get(name)?.uid;
   }
 
-  async #write({ namespace, name, uid, status, hasUnclaimedVolumes }: PodReport, isNewest: () => boolean): Promise<void> {
+  async #write(
+    { namespace, name, uid, status, hasUnclaimedVolumes }: PodReport,
+    isNewest: () => boolean,
+  ): Promise<void> {
     const key = keyOf(namespace, name);
     let isUnbound = false;
     let stored: Pod | undefined;

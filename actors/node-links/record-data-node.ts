@@ -10,11 +10,16 @@ export async function recordDataNode(client: ResourceClient, pod: Pod, hasData: 
   const owner = controllerOf(pod);
   if (owner?.kind !== 'ReplicaSet' || !(hasData || dataNodeOf(pod))) return;
   const node = hasData ? pod.spec.nodeName! : '';
-  const update = client.update<ReplicaSet>('replicasets.apps', keyOf(pod.metadata.namespace, owner.name), owner.uid, (set) => {
-    if (!isSingleReplica(set) || dataNodeOf(set) === node) return undefined;
-    const annotations = { ...set.metadata.annotations, [stackAnnotations.dataNode]: node };
-    return { ...set, metadata: { ...set.metadata, annotations } };
-  });
+  const update = client.update<ReplicaSet>(
+    'replicasets.apps',
+    keyOf(pod.metadata.namespace, owner.name),
+    owner.uid,
+    (set) => {
+      if (!isSingleReplica(set) || dataNodeOf(set) === node) return undefined;
+      const annotations = { ...set.metadata.annotations, [stackAnnotations.dataNode]: node };
+      return { ...set, metadata: { ...set.metadata, annotations } };
+    },
+  );
   // The agent takes other errors for a verdict on its pod, and retries after this one.
   await update.catch((error: Error) => {
     if (error instanceof StatusError && error.code < 500 && error.code !== 429) return;

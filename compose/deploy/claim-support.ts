@@ -16,12 +16,22 @@ export interface ClaimSupport {
 const NONE: ClaimSupport = { canCreate: false, canMove: false };
 
 /** Its workloads are copied to sites or members, which cannot share a claim. */
-export const isDistributed = (namespace: KubeObject | undefined): boolean => isFederated(namespace?.metadata) || isForSites(namespace?.metadata);
+export const isDistributed = (namespace: KubeObject | undefined): boolean =>
+  isFederated(namespace?.metadata) || isForSites(namespace?.metadata);
 
 /** `count` is the number of claims that would be created. Writes nothing. */
-export async function findClaimSupport(api: StackApi, namespace: KubeObject | undefined, count: number): Promise<ClaimSupport> {
+export async function findClaimSupport(
+  api: StackApi,
+  namespace: KubeObject | undefined,
+  count: number,
+): Promise<ClaimSupport> {
   if (isDistributed(namespace)) return NONE;
-  const probe = { apiVersion: 'v1', kind: CLAIM, metadata: { name: 'probe', labels: {} }, spec: claimSpecOf(undefined) };
+  const probe = {
+    apiVersion: 'v1',
+    kind: CLAIM,
+    metadata: { name: 'probe', labels: {} },
+    spec: claimSpecOf(undefined),
+  };
   const claim = await api.tryCreate(probe).catch(ignoring(400, 403, 422));
   if (!claim) return NONE;
   const className: string | undefined = claim['spec'].storageClassName;

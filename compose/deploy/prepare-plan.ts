@@ -54,7 +54,10 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
     const plan = await planWithVolumes(current, around, unclaimed, findSupport);
     // Otherwise the question comes after the move, when its advice can be followed.
     const planned = options.dryRun ? unclaimed.flatMap(({ claims }) => claims) : [];
-    await resolveDoubts([...findDoubts(loaded, plan, options, around), ...findLeftData(plan, around, unclaimed, planned)]);
+    await resolveDoubts([
+      ...findDoubts(loaded, plan, options, around),
+      ...findLeftData(plan, around, unclaimed, planned),
+    ]);
     return { plan, unclaimed };
   };
   let { plan, unclaimed } = await planChecked(survey.objects);
@@ -76,8 +79,12 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
 }
 
 function findSupportFor({ api, survey, convert }: PlanInput, images: ImageVolumes): Promise<ClaimSupport> {
-  const { services } = convert(new Map(convert().services.map(({ name, workload }) => [name, images.of(workload) ?? []])));
-  const mounted = new Set(services.flatMap(({ workload }) => mountedIds(workload)).filter((id) => id.startsWith(CLAIM)));
+  const { services } = convert(
+    new Map(convert().services.map(({ name, workload }) => [name, images.of(workload) ?? []])),
+  );
+  const mounted = new Set(
+    services.flatMap(({ workload }) => mountedIds(workload)).filter((id) => id.startsWith(CLAIM)),
+  );
   const { size } = mounted.difference(new Set(survey.objects.map(idOf)));
   return findClaimSupport(survey.tenancy === 'new' ? api.in(STAND_IN) : api, survey.namespace, size);
 }
@@ -128,4 +135,6 @@ function checkUnknownImages({ services, unusedClaims }: Plan, images: ImageVolum
 }
 
 const claimedPathsOf = (workload: KubeObject): string[] =>
-  [...claimsByPath(workload)].flatMap(([path, claim]) => (claim === anonymousClaimName(serviceOf(workload)!, path) ? path : []));
+  [...claimsByPath(workload)].flatMap(([path, claim]) =>
+    claim === anonymousClaimName(serviceOf(workload)!, path) ? path : [],
+  );

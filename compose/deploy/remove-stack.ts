@@ -73,12 +73,18 @@ export async function removeStack(
   if (!dryRun && !isDistributed(namespace)) await images.inspectOnNodes(api, findUnknown(), deadlineMs, reporter);
   const unknown = findUnknown().map((workload) => `any VOLUME of the image of service ${serviceOf(workload)}`);
   const count = workloads.flatMap((workload) => images.of(workload) ?? []).length;
-  const unclaimed = await findUnclaimedData(api, workloads, pods, images, () => findClaimSupport(api, namespace, count));
+  const unclaimed = await findUnclaimedData(api, workloads, pods, images, () =>
+    findClaimSupport(api, namespace, count),
+  );
   const claims = found.filter(({ kind }) => kind === CLAIM);
   const added = unclaimed.flatMap((data) => data.claims).filter((claim) => !claims.map(idOf).includes(idOf(claim)));
   const losses = unclaimed.flatMap(({ obstacle }) => obstacle ?? []);
   if (volumes)
-    announce([...claims.map((claim) => describeClaim(claim, workloads)), ...unclaimed.filter(({ paths }) => paths.length > 0).map(describeData), ...unknown]);
+    announce([
+      ...claims.map((claim) => describeClaim(claim, workloads)),
+      ...unclaimed.filter(({ paths }) => paths.length > 0).map(describeData),
+      ...unknown,
+    ]);
   else if (losses.length > 0)
     throw new StackError(`cannot remove stack ${stack} and keep its data; nothing was changed`, losses);
 

@@ -39,7 +39,9 @@ export async function findUnclaimedData(
   const found = workloads.map(async (workload): Promise<UnclaimedData[]> => {
     const service = serviceOf(workload)!;
     const { volumeMounts = [] } = templateOf(workload).spec!.containers[0]!;
-    const paths = (images.of(workload) ?? []).filter((path) => !volumeMounts.some(({ mountPath }) => mountPath === path));
+    const paths = (images.of(workload) ?? []).filter(
+      (path) => !volumeMounts.some(({ mountPath }) => mountPath === path),
+    );
     const pods = allPods.filter(
       (pod) => serviceOf(pod) === service && pod.spec.nodeName && !isTerminalPhase(pod.status?.phase),
     );

@@ -123,7 +123,8 @@ export class Adoption {
     for (const [uid, found] of orphans) watcher.begin(uid, found);
     try {
       await Promise.all(orphans.map(([uid, found]) => this.#remove(uid, found).finally(() => watcher.finish(uid))));
-      for (const uid of await this.volumes.list()) if (!isWanted(uid) && !this.#removing.has(uid)) await this.volumes.remove(uid);
+      for (const uid of await this.volumes.list())
+        if (!isWanted(uid) && !this.#removing.has(uid)) await this.volumes.remove(uid);
     } catch (error) {
       this.logger.warn({ error: (error as Error).message }, 'failed to remove an orphaned pod');
     }

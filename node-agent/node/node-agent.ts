@@ -324,7 +324,10 @@ export class NodeAgent {
 
   #recordVolumeOwner(pod: Pod): Promise<void> {
     return recordVolumeOwner(this.#services, pod).catch(({ message }: Error) =>
-      this.#deps.logger.warn({ uid: pod.metadata.uid, error: message }, "failed to record the owner of a pod's volumes"),
+      this.#deps.logger.warn(
+        { uid: pod.metadata.uid, error: message },
+        "failed to record the owner of a pod's volumes",
+      ),
     );
   }
 

@@ -66,7 +66,8 @@ export async function createContainer(services: PodServices, order: StartRequest
       return undefined;
     const options = optionsOf(pod, container);
     // A stack's Jobs lack the option, and adding it would run them again.
-    if (options.keepUndeclaredVolumes ?? (kind === 'main' && stackOf(pod) !== undefined)) mounts.push(...(await mountUndeclaredVolumes(services, order, image, mounts)));
+    if (options.keepUndeclaredVolumes ?? (kind === 'main' && stackOf(pod) !== undefined))
+      mounts.push(...(await mountUndeclaredVolumes(services, order, image, mounts)));
     const granted = await allocateDevices(services, order);
     const spec = containerSpec(pod, container, {
       kind,

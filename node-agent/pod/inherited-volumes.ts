@@ -5,7 +5,13 @@ import { anonymousClaimName, anonymousClaimPrefix, hashOf } from '../../schemas/
 import { stackAnnotations, stackOf } from '../../schemas/stacks/stack-labels.js';
 import type { Mount } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
-import { directoryNameOf, formatOwner, isProvisional, type RetainedVolume, type VolumeOwner } from '../volumes/unclaimed-names.js';
+import {
+  directoryNameOf,
+  formatOwner,
+  isProvisional,
+  type RetainedVolume,
+  type VolumeOwner,
+} from '../volumes/unclaimed-names.js';
 import type { StartRequest } from './container-starter.js';
 import { isSameService, waitWhile } from './earlier-writers.js';
 import type { PodServices } from './pod-services.js';

@@ -16,7 +16,14 @@ import { ImageDirectories } from './image-directories.js';
 import { machineDns, machineHosts } from './machine-names.js';
 import { nfsTask } from './nfs.js';
 import { PodDirectories } from './pod-directories.js';
-import { type FilledPod, type PodVolumes, type ReadArchive, VolumeError, type VolumeImage, type VolumeSources } from './pod-volumes.js';
+import {
+  type FilledPod,
+  type PodVolumes,
+  type ReadArchive,
+  VolumeError,
+  type VolumeImage,
+  type VolumeSources,
+} from './pod-volumes.js';
 import type { PublishedVolumes } from './published-volumes.js';
 import { ScratchVolumes } from './scratch-volumes.js';
 import { StoredVolumes } from './stored-volumes.js';

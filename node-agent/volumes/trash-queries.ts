@@ -18,6 +18,8 @@ export const trashQueries = (volumes: PodVolumes) => ({
     for (const item of [...deleted, ...(volumes.unclaimed?.list() ?? [])])
       if (!namespace || item.namespace === namespace) await send([item]);
   },
-  'assign-volume': async (target: unknown) => (await trashWith(volumes, target as TrashTarget)).assign(target as TrashTarget),
-  'purge-volume': async (target: unknown) => (await trashWith(volumes, target as TrashTarget)).purge(target as TrashTarget),
+  'assign-volume': async (target: unknown) =>
+    (await trashWith(volumes, target as TrashTarget)).assign(target as TrashTarget),
+  'purge-volume': async (target: unknown) =>
+    (await trashWith(volumes, target as TrashTarget)).purge(target as TrashTarget),
 });

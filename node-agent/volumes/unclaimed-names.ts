@@ -28,9 +28,11 @@ export const containerOf = (name: string): string => name.slice(0, -PATH_HASH_LE
 
 export const isProvisional = ({ scope }: VolumeOwner): boolean => /^\d+$/.test(scope);
 
-export const formatOwner = ({ namespace, scope, stackHash }: VolumeOwner): string => `${namespace}_${scope}_${stackHash}`;
+export const formatOwner = ({ namespace, scope, stackHash }: VolumeOwner): string =>
+  `${namespace}_${scope}_${stackHash}`;
 
-export const formatRetained = (volume: RetainedVolume): string => `${formatOwner(volume)}_${volume.name}_${volume.podUid}`;
+export const formatRetained = (volume: RetainedVolume): string =>
+  `${formatOwner(volume)}_${volume.name}_${volume.podUid}`;
 
 export function parseRetained(entry: string): RetainedVolume | undefined {
   const [namespace = '', scope = '', stackHash = '', name = '', podUid] = entry.split('_');

@@ -13,10 +13,18 @@ import { KeyedMutex } from '../keyed-mutex.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { LazyTrash } from './lazy-trash.js';
 import type { PodDirectories } from './pod-directories.js';
-import { asDeletedClaim, formatOwner, formatRetained, isProvisional, parseRetained, type RetainedVolume, type VolumeOwner } from './unclaimed-names.js';
+import {
+  asDeletedClaim,
+  formatOwner,
+  formatRetained,
+  isProvisional,
+  parseRetained,
+  type RetainedVolume,
+  type VolumeOwner,
+} from './unclaimed-names.js';
 
 /** Among a pod's files. It is on disk because the agent does not know an orphan's Pod. */
-const OWNER_FILE = 'volume-owner';
+export const OWNER_FILE = 'volume-owner';
 const OWNER_BYTES_MAX = 256;
 
 export type FindNamespace = (name: string) => Promise<NamespaceIdentity | undefined>;
@@ -101,7 +109,9 @@ export class UnclaimedVolumes {
   /** Makes a pod's directory the empty volume at `claimPath`. A running container keeps writing to it. */
   moveToClaim(podUid: string, namePrefix: string, claimPath: string): Promise<void> {
     return this.#mutex.run('', async () => {
-      const from = volumesInPod(this.pods.of(podUid)).find((one) => basename(one).startsWith(namePrefix) && isDirectory(one));
+      const from = volumesInPod(this.pods.of(podUid)).find(
+        (one) => basename(one).startsWith(namePrefix) && isDirectory(one),
+      );
       if (from) await this.asRoot({ kind: 'move', from, to: claimPath, leavesLink: true, isInUse: true });
     });
   }

@@ -178,7 +178,16 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     site: optional(uid),
   }),
   report: object({
-    reports: list(object({ ...named, uid, status: podStatus, wantsNamespaceUid: optional(isSet), hasUnclaimedVolumes: optional(isSet) }), reportsMax),
+    reports: list(
+      object({
+        ...named,
+        uid,
+        status: podStatus,
+        wantsNamespaceUid: optional(isSet),
+        hasUnclaimedVolumes: optional(isSet),
+      }),
+      reportsMax,
+    ),
     serial: optional(object({ incarnation: uid, number: nonNegativeInteger })),
     storeGeneration: optional(nonNegativeInteger),
   }),

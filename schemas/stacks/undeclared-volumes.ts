@@ -16,7 +16,8 @@ export const lostVolumesMessage = (paths: readonly string[]): string =>
 export const pathsInMessage = (message: string): string[] =>
   /^the image's VOLUME (.*) is lost when the pod is replaced;/.exec(message)?.[1]!.split(/, (?=\/)/) ?? [];
 
-export const dataNodeOf = ({ metadata }: KubeObject): string | undefined => metadata.annotations?.[stackAnnotations.dataNode];
+export const dataNodeOf = ({ metadata }: KubeObject): string | undefined =>
+  metadata.annotations?.[stackAnnotations.dataNode];
 
 /** False for a ReplicaSet that has one replica only during the rollout of several. */
 export const isSingleReplica = ({ metadata, spec }: KubeObject): boolean =>

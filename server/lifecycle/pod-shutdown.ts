@@ -55,14 +55,22 @@ export async function terminatePods(options: PodShutdownOptions): Promise<void> 
   }
 }
 
-async function saveJobVolumes({ dataDirectory, asRoot }: PodShutdownOptions, runtime: ContainerRuntime, pods: readonly Pod[]): Promise<void> {
+async function saveJobVolumes(
+  { dataDirectory, asRoot }: PodShutdownOptions,
+  runtime: ContainerRuntime,
+  pods: readonly Pod[],
+): Promise<void> {
   const uids = pods.filter((pod) => stackOf(pod) !== undefined).map(({ metadata }) => metadata.uid);
   if (uids.length === 0) return;
   const directories = new PodDirectories(path.join(dataDirectory, 'pods'));
   const filler = new VolumeFiller(directories, asRoot);
   const volumes = { createPodDirectory: directories.createDirectory.bind(directories), fill: filler.fill.bind(filler) };
   const { containers } = await runtime.list();
-  await saveEngineVolumes(runtime, volumes, containers.filter(({ pod }) => uids.includes(pod.uid)));
+  await saveEngineVolumes(
+    runtime,
+    volumes,
+    containers.filter(({ pod }) => uids.includes(pod.uid)),
+  );
 }
 
 async function runWithProgress(shutdown: NodeShutdown, progress: Progress): Promise<void> {

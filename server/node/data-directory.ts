@@ -123,7 +123,11 @@ export function isDataDirectory(directory: string): boolean {
 export function claimsWithVolumes(directory: string): readonly string[] {
   const volumes = path.join(directory, claimedVolumes);
   const names = existsSync(volumes) ? readdirSync(volumes) : [];
-  return [...ownersOf(names), ...new Set(ownersOf(withPrefix(names, DELETED)).map((claim) => `${claim} (deleted)`)), ...describeUnclaimedData(directory)];
+  return [
+    ...ownersOf(names),
+    ...new Set(ownersOf(withPrefix(names, DELETED)).map((claim) => `${claim} (deleted)`)),
+    ...describeUnclaimedData(directory),
+  ];
 }
 
 /** Returns the names that belong to the cluster, with the marker files last. */

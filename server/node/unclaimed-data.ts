@@ -4,15 +4,17 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSyn
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { containerOf, parseRetained, unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
-import { volumesInPod } from '../../node-agent/volumes/unclaimed-volumes.js';
+import { OWNER_FILE, volumesInPod } from '../../node-agent/volumes/unclaimed-volumes.js';
 import { claimedVolumes } from '../../node-agent/volumes/volume-directories.js';
 
 const pathsIn = (directory: string): string[] =>
   existsSync(directory) ? readdirSync(directory).map((name) => path.join(directory, name)) : [];
 
+const ownerFileOf = (pod: string): string[] => [path.join(pod, 'files', OWNER_FILE)].filter(existsSync);
+
 const findAll = (directory: string): string[] => [
   ...pathsIn(path.join(directory, unclaimedVolumes)),
-  ...pathsIn(path.join(directory, 'pods')).flatMap(volumesInPod),
+  ...pathsIn(path.join(directory, 'pods')).flatMap((pod) => [...volumesInPod(pod), ...ownerFileOf(pod)]),
 ];
 
 export function describeUnclaimedData(directory: string): string[] {

@@ -102,3 +102,55 @@ check(
     t.is(await logOf(troupe.kubectl.in('before')), replaced(0));
   },
 );
+
+check(
+  'without quota for a claim, a VOLUME stays on its node, and its pods follow it',
+  async (t, { k, namespace, troupe }) => {
+    const stack = new StackCli(troupe.kubeconfig);
+    await k.ok('create quota none --hard persistentvolumeclaims=0');
+    await stack.deploy(`-n ${namespace} poor`, await aFile());
+    await stack.deploy(`-n ${namespace} poor`, await aFile({ environment: { VERSION: '2' } }));
+    t.is(await logOf(k), replaced(1));
+    t.regex(await k.ok('get pods -o jsonpath={..requiredDuringSchedulingIgnoredDuringExecution}'), /metadata\.name/);
+  },
+);
+
+check(
+  'a renamed service and a newly named volume are told how to get their data',
+  async (t, { k, namespace, troupe }) => {
+    const stack = new StackCli(troupe.kubeconfig);
+    const line = `deploy -c - -n ${namespace} named`;
+    const file = await aFile();
+    await stack.ok(line, file);
+    const named = { ...(await aFile({ volumes: ['data:/data'] })), volumes: { data: {} } };
+    const advice = /starts without the earlier data of \/data: .*`name: (\S+)`/;
+    t.regex((await stack.ok(`${line} --dry-run`, JSON.stringify(file).replace('my_db', 'other'))).stderr, advice);
+    const [, name] = advice.exec((await stack.ok(`${line} --dry-run`, named)).stderr)!;
+    t.notRegex((await stack.ok(line, { ...named, volumes: { data: { external: true, name } } })).stderr, advice);
+    t.regex(await logOf(k), /^start/);
+    t.is((await k.ok('get pvc -o name')).trim(), `persistentvolumeclaim/${name}`);
+  },
+);
+
+check("a Job's VOLUME that Docker holds survives the deletion of its pod", async (t, { k, namespace, troupe }) => {
+  const stack = new StackCli(troupe.kubeconfig);
+  const file = await aFile({ restart: 'no' });
+  const { stdout } = await stack.ok(`convert -c - -n ${namespace} job`, file);
+  // Earlier releases ran every Job like this.
+  const input = stdout.replace(/(\\?")dockerDns/, '$1keepUndeclaredVolumes$1:false,$1dockerDns');
+  t.not(input, stdout);
+  await k.ok('apply -f -', { input });
+  await logOf(k);
+  await k.ok('delete pods --all');
+  await stack.deploy(`-n ${namespace} job`, file);
+  t.is(await logOf(k), replaced(1));
+});
+
+check('a namespace for sites or members gets no claim for a VOLUME', async (t, { troupe }) => {
+  for (const value of ['sites', 'true']) {
+    const metadata = { name: `federated-${value}`, labels: { 'troupe.dev/federated': value } };
+    await troupe.kubectl.ok('apply -f -', { input: JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata }) });
+    const plan = await new StackCli(troupe.kubeconfig).deploy(`--dry-run -n ${metadata.name} far`, await aFile());
+    t.notRegex(plan, /PersistentVolumeClaim/);
+  }
+});

@@ -18,7 +18,11 @@ export function isSingleWriter({ metadata, spec: { replicas = 1, template = {} }
  * A single replica requires the node that has reported data in its image's VOLUME paths. Other pods prefer the node of
  * the replaced pod, unless the image is known to have no such paths.
  */
-export function replacementTemplate(owner: ReplicaOwner, pods: readonly PodItem[], siblings: Iterable<ReplicaOwner> = []): PodTemplateSpec {
+export function replacementTemplate(
+  owner: ReplicaOwner,
+  pods: readonly PodItem[],
+  siblings: Iterable<ReplicaOwner> = [],
+): PodTemplateSpec {
   const { template = {} } = owner.spec ?? {};
   const { spec } = template;
   if (!spec || stackOf(template) === undefined) return template;

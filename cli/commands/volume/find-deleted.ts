@@ -1,6 +1,10 @@
 /** Reads the nodes' trash. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
-import { DELETED_VOLUMES_PATH, type DeletedVolume, type DeletedVolumeList } from '../../../schemas/messages/deleted-volumes.js';
+import {
+  DELETED_VOLUMES_PATH,
+  type DeletedVolume,
+  type DeletedVolumeList,
+} from '../../../schemas/messages/deleted-volumes.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { explainOldServer } from '../../output/old-server.js';
 import { printable } from '../../output/printable.js';

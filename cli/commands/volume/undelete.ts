@@ -2,7 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findObject } from '../../../client/find-object.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
-import { DELETED_VOLUMES_PATH, type DeletedVolume, UNDELETE, undeletedName } from '../../../schemas/messages/deleted-volumes.js';
+import {
+  DELETED_VOLUMES_PATH,
+  type DeletedVolume,
+  UNDELETE,
+  undeletedName,
+} from '../../../schemas/messages/deleted-volumes.js';
 import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { printable } from '../../output/printable.js';
 import { withClient } from '../addon/addon-client.js';

@@ -7,5 +7,8 @@ export async function listAnonymousVolumes(engine: Engine, id: string): Promise<
   const container = await engine.find((docker) => docker.getContainer(id).inspect());
   return (container?.Mounts ?? [])
     .filter(({ Name = '' }) => /^[\da-f]{64}$/.test(Name))
-    .map(({ Destination: path }) => ({ path, read: () => engine.read(`/containers/${id}/archive`, { path: `${path}/.` }) }));
+    .map(({ Destination: path }) => ({
+      path,
+      read: () => engine.read(`/containers/${id}/archive`, { path: `${path}/.` }),
+    }));
 }

@@ -238,3 +238,16 @@ test("a stack's other pods are replaced at once, preferably on the same node", a
   const [{ preference }] = spec.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution;
   t.deepEqual(preference.matchFields[0].values, ['n1']);
 });
+
+test("a stack's single replica requires the node that has its data", async (t) => {
+  const { stage, run } = await start();
+  const labels = { app: 'web', 'stack.troupe.dev/name': 'shop' };
+  const set = aReplicaSet(1, { template: { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'x' }] } } });
+  const annotations = { 'stack.troupe.dev/data-node': 'n2' };
+  stage.store.put('replicasets.apps', { ...set, metadata: { ...set.metadata, annotations } });
+  await run();
+  const [{ spec }] = stage.list('pods');
+  t.deepEqual(spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms, [
+    { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n2'] }] },
+  ]);
+});
