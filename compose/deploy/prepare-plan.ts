@@ -85,8 +85,8 @@ function findSupportFor({ api, survey, convert }: PlanInput, images: ImageVolume
   const mounted = new Set(
     services.flatMap(({ workload }) => mountedIds(workload)).filter((id) => id.startsWith(CLAIM)),
   );
-  const { size } = mounted.difference(new Set(survey.objects.map(idOf)));
-  return findClaimSupport(survey.tenancy === 'new' ? api.in(STAND_IN) : api, survey.namespace, size);
+  for (const object of survey.objects) mounted.delete(idOf(object));
+  return findClaimSupport(survey.tenancy === 'new' ? api.in(STAND_IN) : api, survey.namespace, mounted.size);
 }
 
 /** A service whose data cannot be moved gets no claims, and must stay as it is. */

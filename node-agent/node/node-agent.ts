@@ -47,7 +47,6 @@ import { UpLink } from './up-link.js';
 import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { recordVolumeOwner } from '../pod/inherited-volumes.js';
-import type { Pod } from '../../schemas/meta/object.js';
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;

@@ -64,15 +64,9 @@ export class NodeCleanup {
   }
 
   async #removeFrom(runtime: RuntimeCleanup, clusterId: string, kills: boolean): Promise<void> {
-    const { progress, dataDirectory, ownsArchive, asRoot } = this;
+    const { progress, dataDirectory, ownsArchive } = this;
     if (!kills)
-      await (await import('./pod-shutdown.js')).terminatePods({
-        runtime,
-        progress,
-        dataDirectory,
-        ownsArchive,
-        asRoot,
-      });
+      await (await import('./pod-shutdown.js')).terminatePods({ runtime, progress, dataDirectory, ownsArchive });
     const removed = await progress.step('Removing containers', () => runtime.removeAll((line) => progress.print(line)));
     await uninstallIngressProxy(this.dataDirectory);
     await removeNetworkOf(this.dataDirectory, clusterId);

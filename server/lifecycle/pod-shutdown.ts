@@ -10,7 +10,7 @@ import type { Progress } from '../process/progress.js';
 import { archiveLastLogs } from './archive-last-logs.js';
 import type { RuntimeCleanup } from './runtime-cleanup.js';
 import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
-import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
+import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { saveEngineVolumes } from '../../node-agent/volumes/engine-volumes.js';
 import { PodDirectories } from '../../node-agent/volumes/pod-directories.js';
 import { VolumeFiller } from '../../node-agent/volumes/volume-filler.js';
@@ -23,7 +23,6 @@ export interface PodShutdownOptions {
   /** The directory with the agent's saved pod state. */
   readonly dataDirectory: string;
   readonly ownsArchive: boolean;
-  readonly asRoot: RootWork;
 }
 
 const reportEveryMs = 5_000;
@@ -56,14 +55,14 @@ export async function terminatePods(options: PodShutdownOptions): Promise<void> 
 }
 
 async function saveJobVolumes(
-  { dataDirectory, asRoot }: PodShutdownOptions,
+  { dataDirectory, runtime: cleanup }: PodShutdownOptions,
   runtime: ContainerRuntime,
   pods: readonly Pod[],
 ): Promise<void> {
   const uids = pods.filter((pod) => stackOf(pod) !== undefined).map(({ metadata }) => metadata.uid);
   if (uids.length === 0) return;
   const directories = new PodDirectories(path.join(dataDirectory, 'pods'));
-  const filler = new VolumeFiller(directories, asRoot);
+  const filler = new VolumeFiller(directories, cleanup.asRoot ?? performRootTask);
   const volumes = { createPodDirectory: directories.createDirectory.bind(directories), fill: filler.fill.bind(filler) };
   const { containers } = await runtime.list();
   await saveEngineVolumes(
