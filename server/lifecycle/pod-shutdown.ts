@@ -10,7 +10,6 @@ import type { Progress } from '../process/progress.js';
 import { archiveLastLogs } from './archive-last-logs.js';
 import type { RuntimeCleanup } from './runtime-cleanup.js';
 import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
-import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { saveEngineVolumes } from '../../node-agent/volumes/engine-volumes.js';
 import { PodDirectories } from '../../node-agent/volumes/pod-directories.js';
 import { VolumeFiller } from '../../node-agent/volumes/volume-filler.js';
@@ -62,7 +61,7 @@ async function saveJobVolumes(
   const uids = pods.filter((pod) => stackOf(pod) !== undefined).map(({ metadata }) => metadata.uid);
   if (uids.length === 0) return;
   const directories = new PodDirectories(path.join(dataDirectory, 'pods'));
-  const filler = new VolumeFiller(directories, cleanup.asRoot ?? performRootTask);
+  const filler = new VolumeFiller(directories, cleanup.asRoot);
   const volumes = { createPodDirectory: directories.createDirectory.bind(directories), fill: filler.fill.bind(filler) };
   const { containers } = await runtime.list();
   await saveEngineVolumes(

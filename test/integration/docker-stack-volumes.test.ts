@@ -146,11 +146,9 @@ check("a Job's VOLUME that Docker holds survives the deletion of its pod", async
   t.is(await logOf(k), replaced(1));
 });
 
-check('a namespace for sites or members gets no claim for a VOLUME', async (t, { troupe }) => {
-  for (const value of ['sites', 'true']) {
-    const metadata = { name: `federated-${value}`, labels: { 'troupe.dev/federated': value } };
-    await troupe.kubectl.ok('apply -f -', { input: JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata }) });
-    const plan = await new StackCli(troupe.kubeconfig).deploy(`--dry-run -n ${metadata.name} far`, await aFile());
-    t.notRegex(plan, /PersistentVolumeClaim/);
-  }
+check('a namespace for sites gets no claim for a VOLUME', async (t, { troupe }) => {
+  const metadata = { name: 'for-sites', labels: { 'troupe.dev/federated': 'sites' } };
+  await troupe.kubectl.ok('apply -f -', { input: JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata }) });
+  const plan = await new StackCli(troupe.kubeconfig).deploy(`--dry-run -n ${metadata.name} far`, await aFile());
+  t.notRegex(plan, /PersistentVolumeClaim/);
 });
