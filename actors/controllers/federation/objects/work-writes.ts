@@ -4,9 +4,16 @@ import { workNameOf } from '../../../../schemas/federation/allocation.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../../schemas/federation/cluster-profile.js';
 import { ADOPT_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
-import { REPLICAS_PATH, WORK_TYPE, type WorkSpec } from '../../../../schemas/federation/work.js';
+import {
+  REMOVAL_ANNOTATION,
+  REPLICAS_PATH,
+  type Work,
+  WORK_TYPE,
+  type WorkSpec,
+} from '../../../../schemas/federation/work.js';
 import { withValueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
+import { AUTOSCALER_TYPE } from '../hub-views.js';
 import { countPathsOf } from './custom-workload.js';
 import { addressOf } from './object-id.js';
 import type { Rendered } from './renderer.js';
@@ -47,6 +54,12 @@ function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, tar
   };
 }
 
+function createWork({ type, key }: Source, member: string, spec: WorkSpec): WorkWrite {
+  const metadata = { name: workNameOf(type, key), namespace: workNamespaceOf(member) };
+  const draft = { apiVersion: MULTICLUSTER_VERSION, kind: 'Work', metadata, spec };
+  return (client) => client.create(WORK_TYPE, draft, { isBrief: true });
+}
+
 /** Conditional on the UID only, because the member link writes the status at any time. */
 const patchWork =
   ({ key, uid }: WorkItem, values: Readonly<Record<string, unknown>>): WorkWrite =>
@@ -69,11 +82,7 @@ export function targetWrite(
   work: WorkItem | undefined,
 ): WorkWrite | undefined {
   const { rendered, memberOwnsReplicas } = target;
-  if (rendered && !work) {
-    const metadata = { name: workNameOf(source.type, source.key), namespace: workNamespaceOf(member) };
-    const draft = { apiVersion: MULTICLUSTER_VERSION, kind: 'Work', metadata, spec: specOf(source, rendered, target) };
-    return (client) => client.create(WORK_TYPE, draft, { isBrief: true });
-  }
+  if (rendered && !work) return createWork(source, member, specOf(source, rendered, target));
   if (!work) return undefined;
   const replicas = target.replicas ?? rendered?.replicas ?? work.replicas;
   const isReshaped =
@@ -91,16 +100,55 @@ export function targetWrite(
   });
 }
 
+/** Whether the hub could not bring the member's object back, so that only its deletion at the hub may delete it. */
+export const isIrreplaceable = ({ id, isOperated, mayBeAdopted }: WorkItem): boolean =>
+  addressOf(id).type === 'persistentvolumeclaims' || Boolean(isOperated) || (Boolean(mayBeAdopted) && !isShared(id));
+
+/** A `withdrawn` object still exists at the hub, but is no longer one to send. */
+export type RemovalCause = 'deleted' | 'deselected' | 'withdrawn' | 'released';
+
 /**
  * The next step of a Work's removal, if any. A cluster-scoped object is deleted only with the hub's, and a CRD never,
  * because that would delete the member's own custom resources.
  */
-export function removalWrite(work: WorkItem, cause: 'deleted' | 'deselected'): WorkWrite | undefined {
+export function removalWrite(work: WorkItem, cause: RemovalCause): WorkWrite | undefined {
   if (work.isDeleted) return deleteWork(work);
   if (work.isTombstone) return undefined;
-  const isDefinition = work.id.startsWith('customresourcedefinitions.');
-  const isLeft = isShared(work.id) || isDefinition || (cause === 'deselected' && work.namespace === '');
-  return patchWork(work, { '/spec/tombstone': isLeft ? 'Orphan' : 'Delete' });
+  if (cause === 'released') return annotatedTombstone(work, 'Release');
+  const [isDefinition, isRequested] = [work.id.startsWith('customresourcedefinitions.'), cause === 'deleted'];
+  const isSpared = work.namespace === '' || (cause === 'withdrawn' && isIrreplaceable(work));
+  if (isShared(work.id) || isDefinition || (isSpared && !isRequested))
+    return patchWork(work, { '/spec/tombstone': 'Orphan' });
+  const { type } = addressOf(work.id);
+  if (!isRequested && type === 'statefulsets.apps') return annotatedTombstone(work, 'Stop');
+  // What moves elsewhere must not keep running here.
+  const isMoving = cause === 'deselected' && (work.isWorkload || type === AUTOSCALER_TYPE);
+  return isRequested || isMoving ? patchWork(work, { '/spec/tombstone': 'Delete' }) : annotatedTombstone(work, 'Prune');
+}
+
+type Removal = 'Stop' | 'Prune' | 'Release';
+
+function tombstoneOf(spec: WorkSpec, removal: Removal): WorkSpec {
+  const manifests = spec.workload.manifests.map(({ metadata, ...rest }) => ({
+    ...rest,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, [REMOVAL_ANNOTATION]: removal } },
+  }));
+  return { ...spec, tombstone: removal === 'Release' ? 'Orphan' : 'Delete', workload: { manifests } };
+}
+
+const annotatedTombstone =
+  ({ key, uid }: WorkItem, removal: Removal): WorkWrite =>
+  (client) =>
+    client.update<Work>(WORK_TYPE, key, uid, (work) => ({ ...work, spec: tombstoneOf(work.spec, removal) }));
+
+/** Stops a workload in a member that has no Work for it. */
+export function stopWrite(source: Source, member: string): WorkWrite {
+  const rendered = { manifest: source.manifest, revision: '' };
+  return createWork(
+    source,
+    member,
+    tombstoneOf(specOf(source, rendered, { rendered, memberOwnsReplicas: false }), 'Stop'),
+  );
 }
 
 /** Removes only the hub's record. The member keeps its object. */
