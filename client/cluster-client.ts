@@ -95,7 +95,8 @@ export class ClusterClient {
     for (const [name, value] of Object.entries(call.query ?? {})) {
       for (const item of value === undefined ? [] : [value].flat()) url.searchParams.append(name, item);
     }
-    const body = call.body === undefined ? undefined : JSON.stringify(call.body);
+    // With a string as the body, Node would encode the bytes of the headers again.
+    const body = call.body === undefined ? undefined : Buffer.from(JSON.stringify(call.body));
     const headers: OutgoingHttpHeaders = {
       ...(this.options.headers as OutgoingHttpHeaders | undefined),
       accept: call.accept ?? 'application/json',

@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
+import { ImpersonatingKubeconfig, withImpersonation } from './impersonating-kubeconfig.js';
 
 /** Skips missing and empty files. Throws a one-line Error for any other that it cannot load. */
 export function loadKubeconfig(files: readonly string[]): KubeConfig {
   const parts = files.map(loadFile);
-  const merged = new KubeConfig();
+  const merged = new ImpersonatingKubeconfig();
   merged.loadFromOptions({
     clusters: firstOfEachName(parts.flatMap(({ clusters }) => clusters)),
     contexts: firstOfEachName(parts.flatMap(({ contexts }) => contexts)),
@@ -23,6 +24,7 @@ function loadFile(file: string): KubeConfig {
     // The file may be UTF-16, which PowerShell writes when output is redirected.
     const text = decodeText(readFileSync(file));
     if (text.split('\n').some((line) => !/^(#|---$|$)/.test(line.trim()))) config.loadFromString(text);
+    if (config.users.length > 0) config.users = withImpersonation(config.users, text);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return config;
     // Further lines of a YAML error quote the file, which holds credentials.

@@ -15,7 +15,7 @@ import { StreamingResponses } from '../../gateway/http/streaming-responses.js';
 import type { ProxyCall } from '../../gateway/proxy-port.js';
 import { errorResponse } from '../../gateway/respond.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
-import { BadRequestError } from '../../schemas/errors.js';
+import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import { IMPERSONATION_PREFIX } from '../../schemas/federation/membership.js';
 import type { MemberStreamOpen } from '../../schemas/messages/member-link.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
@@ -42,7 +42,14 @@ const isPlainPath = (target: string): boolean =>
   target.startsWith('/') && !/(\/|\\|%2f|%5c)(\.|%2e){2}(\/|\\|%2f|%5c|[;#]|$)/i.test(target.split('?')[0]!);
 
 async function callOf(endpoint: ApiEndpoint, open: unknown, request: ApiRequest): Promise<ProxyCall> {
-  const { url, tls, authorization } = await endpoint();
+  const { url, tls, authorization, impersonation } = await endpoint();
+  // A request can impersonate only once, and replacing the kubeconfig's user would lift its limits.
+  if (impersonation)
+    throw new StatusError(
+      403,
+      'Forbidden',
+      "the member's agent cannot forward requests, because its kubeconfig has `as`: give it credentials of its own",
+    );
   const server = new URL(url);
   const { hostname: address, port } = endpointOf(server);
   const base = server.pathname.replace(/\/$/, '');

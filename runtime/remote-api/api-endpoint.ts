@@ -1,4 +1,5 @@
 /** Where a cluster's API is, and the credentials for it. */
+import type { OutgoingHttpHeaders } from 'node:http';
 import type { TlsIdentity } from '../services/https-call.js';
 
 export interface ApiAccess {
@@ -6,6 +7,8 @@ export interface ApiAccess {
   readonly url: string;
   readonly tls: TlsIdentity & { readonly servername?: string | undefined };
   readonly authorization?: string | undefined;
+  /** The `Impersonate-*` headers that every request must have. */
+  readonly impersonation?: Readonly<OutgoingHttpHeaders>;
 }
 
 /** Called for each request, because tokens expire. */

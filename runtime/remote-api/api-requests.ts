@@ -44,7 +44,7 @@ export class ApiRequests implements ApiTransport {
 
   /** Throws StatusError for an error response, and any other error if there is no response. */
   async open(method: string, path: string, call: HttpCall = {}): Promise<IncomingMessage> {
-    const { url, tls, authorization } = await this.endpoint();
+    const { url, tls, authorization, impersonation } = await this.endpoint();
     if (method !== 'GET') await this.beforeWrite?.();
     const { contentType = 'application/json', signal, silenceMs: timeout = SILENCE_MS } = call;
     const body = call.body === undefined ? undefined : Buffer.from(JSON.stringify(call.body));
@@ -52,6 +52,7 @@ export class ApiRequests implements ApiTransport {
       accept: 'application/json',
       'user-agent': this.userAgent,
       ...(authorization && { authorization }),
+      ...impersonation,
       ...(body && { 'content-type': contentType, 'content-length': body.length }),
     };
     const options = { method, headers, signal, timeout };

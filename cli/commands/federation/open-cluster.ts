@@ -26,10 +26,12 @@ export async function endpointOf(options: ConnectOptions): Promise<ApiEndpoint> 
     await config.applyToHTTPSOptions(secrets);
     const { ca, cert, key, rejectUnauthorized = true, servername, headers } = secrets;
     const authorization = (headers as Record<string, string> | undefined)?.['Authorization'];
+    const impersonation = Object.entries(headers ?? {}).filter(([name]) => name.startsWith('impersonate-'));
     const access = {
       url,
       tls: { ca, cert, key, rejectUnauthorized, ...(servername && { servername }) },
       authorization,
+      ...(impersonation.length > 0 && { impersonation: Object.fromEntries(impersonation) }),
     };
     known = { access, untilMs: performance.now() + CREDENTIALS_MS };
     return access;
