@@ -4,11 +4,11 @@
  */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import { ConflictError } from '../../schemas/errors.js';
+import { forbiddenNodeLabels } from '../../schemas/kinds/core/node-labels.js';
 import type { NodeDriver } from '../../schemas/messages/csi-volumes.js';
 import type { NodeUpProtocol } from '../../schemas/messages/node-link.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject, Node } from '../../schemas/meta/object.js';
-import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { aboutObject } from './agent-bounds.js';
 
 const CSI_NODES = 'csinodes.storage.k8s.io';
@@ -49,8 +49,9 @@ export async function reconcileDrivers(
 /** Returns undefined if nothing changes. Topology labels outlive their driver, because its volumes stay in place. */
 function markedNode(node: Node, drivers: readonly NodeDriver[], topology: Record<string, string>): Node | undefined {
   const { labels = {}, annotations = {}, name } = node.metadata;
-  if (topology[SITE_LABEL] !== undefined && labels[SITE_LABEL] === undefined)
-    throw new ConflictError(aboutObject('nodes', name), `a driver may not set the label ${SITE_LABEL}`);
+  const [forbidden] = forbiddenNodeLabels({ ...topology, ...labels }, labels);
+  if (forbidden !== undefined)
+    throw new ConflictError(aboutObject('nodes', name), `a driver may not set the label ${forbidden}`);
   for (const [key, value] of Object.entries(topology)) {
     if (labels[key] === undefined || labels[key] === value) continue;
     const reason = `detected topology value collision: driver reported "${key}":"${value}" but existing label is "${key}":"${labels[key]}"`;

@@ -37,6 +37,7 @@ import { PodFeed } from './pod-feed.js';
 import type { PolicyFeeds } from './policies/policy-feeds.js';
 import { PodReads, type PodReadsDependencies } from './pod-reads.js';
 import { PodReports } from './pod-reports.js';
+import { ProtectedLabels } from './protected-labels.js';
 import { grantPodLease } from './sites/grant-pod-lease.js';
 import { SiteLink, type SiteLinkDependencies } from './sites/site-link.js';
 import type { StorageReads } from './storage-reads.js';
@@ -66,6 +67,7 @@ const frequent: ReadonlySet<string> = new Set(['report', 'events']);
 
 export class NodeLinkActor implements Actor, NodeLinkProtocol {
   readonly #node: NodeObject;
+  readonly #labels: ProtectedLabels;
   readonly #pods: PodFeed;
   readonly #reports: PodReports;
   readonly #reads: PodReads;
@@ -82,6 +84,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   ) {
     const order = new ReportOrder();
     this.#node = new NodeObject(self, deps.caches, deps.sites);
+    this.#labels = new ProtectedLabels(self, deps);
     this.#pods = new PodFeed(self, deps.pods, deps.configs, order);
     this.#reports = new PodReports(self, deps.pods, order, deps.caches);
     this.#volumes = new VolumeObjects(self, deps, () => this.#pods.notify('Volumes'));
@@ -158,7 +161,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
     return this.#admit(format, async () => {
       await this.deps.sites.load(); // The Lease's duration depends on the site.
-      await this.#node.register(await this.#site.labeled(node));
+      await this.#labels.admit(node, async (admitted) => this.#node.register(await this.#site.labeled(admitted)));
       const settings = await this.#site.register(site);
       const cache = await this.deps.pods.cache();
       await cache.fresh();
@@ -203,6 +206,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   async #handleHeartbeat({ desiredRevision, status, feeds, refusedFeeds, site }: Heartbeat): Promise<HeartbeatReply> {
     this.deps.heartbeats.record(this.self.name);
     const wantStatus = await this.#node.recordHeartbeat(status);
+    await this.#labels.review();
     const { storeGeneration } = await this.deps.pods.cache();
     const resend = this.#pods.hasGapAt(desiredRevision, storeGeneration);
     if (resend) await this.#pods.resend();

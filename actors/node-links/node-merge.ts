@@ -1,5 +1,9 @@
 /** Merges the Node that an agent registers into the stored one. Pure. */
-import { FLAG_LABELS_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
+import {
+  FLAG_LABELS_ANNOTATION,
+  isProtectedFromAgents,
+  REFUSED_LABELS_ANNOTATION,
+} from '../../schemas/kinds/core/node-labels.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
@@ -9,11 +13,16 @@ type Resources = NonNullable<Node['status']>['capacity'];
 /**
  * The agent's labels and annotations overwrite those with the same key. Everything else that users set is kept,
  * including taints and `unschedulable`. Labels that only an earlier `--node-labels` had are removed, since the previous
- * agent may have registered them again after an administrator changed the flag. Returns undefined if nothing changes.
+ * agent may have registered them again after an administrator changed the flag. Protected labels stay, because the
+ * agent writes that list. Returns undefined if nothing changes.
  */
 export function mergeNode(existing: Node, registered: Node): Node | undefined {
-  const { [FLAG_LABELS_ANNOTATION]: formerKeys = '', ...otherAnnotations } = existing.metadata.annotations ?? {};
-  const former = new Set(formerKeys.split(','));
+  const {
+    [FLAG_LABELS_ANNOTATION]: formerKeys = '',
+    [REFUSED_LABELS_ANNOTATION]: _refused,
+    ...otherAnnotations
+  } = existing.metadata.annotations ?? {};
+  const former = new Set(formerKeys.split(',').filter((key) => !isProtectedFromAgents(key)));
   const otherLabels = Object.entries(existing.metadata.labels ?? {}).filter(([key]) => !former.has(key));
   const labels = { ...Object.fromEntries(otherLabels), ...registered.metadata.labels };
   const annotations = { ...otherAnnotations, ...registered.metadata.annotations };

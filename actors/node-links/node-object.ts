@@ -69,7 +69,8 @@ export class NodeObject {
       apiVersion: 'v1',
       kind: 'Node',
       metadata: { name, labels, ...(annotations ? { annotations } : {}) },
-      spec,
+      // A pod range of the agent's choice would draw other nodes' traffic.
+      spec: spec?.taints ? { taints: spec.taints } : {},
       status,
     };
     try {

@@ -28,7 +28,7 @@ import {
   type Secret,
 } from '../../schemas/meta/object.js';
 import { imageRequestOf } from '../../schemas/sites/image-pulls.js';
-import { admitTokenRequest } from './token-admission.js';
+import { admitTokenRequest, checkAudience } from './token-admission.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
 import type { ConfigWatch } from './config-watch.js';
 import { proxyCaBundleOf, proxySecretFields, type IngressProxySecrets } from './ingress-proxy-secrets.js';
@@ -145,6 +145,7 @@ export class PodReads {
       throw new ForbiddenError(about, 'the pod runs as a different service account');
     }
     if (!this.deps.tokens) throw new ServiceUnavailableError('no service account token issuer is configured');
+    await checkAudience(this.self.client, pod, message);
     return this.deps.tokens.issue({
       ...(await admitTokenRequest(this.self.client, message)),
       nodeName: this.self.name,

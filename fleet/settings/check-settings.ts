@@ -8,7 +8,7 @@ import { upstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
-import { forbiddenNodeLabels } from '../../schemas/kinds/core/node-labels.js';
+import { CONTROL_PLANE_LABEL, forbiddenNodeLabels, isMachineSetting } from '../../schemas/kinds/core/node-labels.js';
 import { overlaps, parseIpRange } from '../../schemas/go/ip-address.js';
 import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import { loadAccessControls } from '../../server/api/access-controls.js';
@@ -19,7 +19,7 @@ import type { HostOptions } from '../../server/cluster/host.js';
 import type { NodeOptions } from '../../server/cluster/node.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../../server/flags/balancer-pool-flag.js';
 import { parseNodeGraceMs } from '../../server/flags/node-grace-flag.js';
-import { CONTROL_PLANE_LABEL, type NodeLabels } from '../../server/flags/node-registration-flags.js';
+import type { NodeLabels } from '../../server/flags/node-registration-flags.js';
 import { parsePodRangeFlags } from '../../server/flags/pod-range-flags.js';
 import { processCommands, type ProcessRole } from './setting-flags.js';
 import { readCredentialProviders } from '../../server/node/credential-provider-config.js';
@@ -108,7 +108,7 @@ function checkLabels(labels: NodeLabels): void {
   if (own !== undefined) throw new Error(`--node-labels: Troupe sets ${own} itself; remove it from the list`);
   if (SITE_LABEL in labels)
     throw new Error(`--node-labels: a node may not set ${SITE_LABEL}; use \`troupe machines token --site\``);
-  const reserved = forbiddenNodeLabels(labels).filter((key) => !key.startsWith('node-role.kubernetes.io/'));
+  const reserved = forbiddenNodeLabels(labels).filter((key) => !isMachineSetting(key));
   if (reserved.length > 0)
     throw new Error(`--node-labels: a node may not set ${reserved.join(', ')} on itself; use \`kubectl label node\``);
 }

@@ -13,7 +13,7 @@ import {
   storeHost,
 } from '../../schemas/fleet/machines.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
-import { CONTROL_PLANE_LABEL } from '../../server/flags/node-registration-flags.js';
+import { CONTROL_PLANE_LABEL } from '../../schemas/kinds/core/node-labels.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
 import { etcdEnvironment } from '../../server/dependencies/dependency-table.js';
 import { redisTool, serverProgram } from '../state/server-programs.js';

@@ -4,7 +4,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
-import type { Pod } from '../../schemas/meta/object.js';
+import type { Node, Pod } from '../../schemas/meta/object.js';
 import type { ClaimHost } from '../claims/claim-host.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { ArchiveOpener } from '../logs/node-logs.js';
@@ -32,6 +32,8 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly apiService?: { readonly host: string; readonly port: number };
   /** Whether pods get environment variables for the Services of their namespace. Defaults to false. */
   readonly serviceLinks?: boolean;
+  /** Awaited before each registration, which is retried if this rejects. */
+  readonly beforeRegistration?: (node: Node) => Promise<void>;
   /** Called for each further registration failure once `start` has been failing for several seconds. */
   readonly onRegistrationError?: (error: Error) => void;
 }

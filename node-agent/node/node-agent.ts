@@ -179,6 +179,7 @@ export class NodeAgent {
       onConfigSerial: (serial) => config.handleSerial(serial),
       onLogSinks: (digest) => this.#shipping.handleDigest(digest),
       onSent: (status) => events.nodeStatusSent(status),
+      beforeRegistration: this.#options.beforeRegistration,
       onRegistrationError: this.#options.onRegistrationError,
     }));
     const shared = { clock, machine, adoption, pods };

@@ -10,7 +10,7 @@ import { backOffMs, withJitter } from '../../schemas/back-off.js';
 import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import { digestOfPods } from '../../schemas/messages/session-digests.js';
-import type { Pod } from '../../schemas/meta/object.js';
+import type { Node, Pod } from '../../schemas/meta/object.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
 import { HeartbeatSender, type HeartbeatSenderDependencies } from './heartbeat-sender.js';
@@ -21,6 +21,7 @@ export interface RegistrationDependencies extends HeartbeatSenderDependencies {
   readonly logger: Logger;
   registered(desired: DesiredPods): void;
   lost(): void;
+  beforeRegistration?: ((node: Node) => Promise<void>) | undefined;
   /** Called for each failure once the first registration has been failing for several seconds. */
   onRegistrationError?: ((error: Error) => void) | undefined;
 }
@@ -114,6 +115,7 @@ export class Registration {
     this.#canResume = false;
     const status = await machine.status();
     const message = { node: machine.object(nodeName, status), incarnation, format: release.format, ...site.position };
+    await this.deps.beforeRegistration?.(message.node);
     const { desired, ...update } = await link.ask('register', message);
     site.receive(update);
     this.deps.onSent(status);

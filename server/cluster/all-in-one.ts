@@ -4,6 +4,7 @@
  */
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
+import type { Node } from '../../schemas/meta/object.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
 import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
@@ -21,6 +22,7 @@ import { createKubeletPortOpener } from '../api/kubelet-port.js';
 import { createPodsApiOpener } from '../api/pods-api.js';
 import { parseServiceRangeFlag } from '../control-plane/service-ranges.js';
 import { ensureAgentId } from './agent-id.js';
+import { grantOwnLabels } from './grant-own-labels.js';
 import { type ServiceRangeFlag, startHostProcess } from './host.js';
 import { createProcessContext } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
@@ -72,7 +74,7 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
   const hosting = { ...context, plugins: authorization?.plugins, pluginSelection, tokenRules, auditedClient };
   const { scheduler, cluster } = options;
   const serviceRange6 = parseServiceRangeFlag(options.serviceCidr)?.range6;
-  const { bus, caches, createGateway, ...hostState } = await startHostProcess(
+  const { bus, caches, client, createGateway, ...hostState } = await startHostProcess(
     options,
     processName(options),
     hosting,
@@ -100,6 +102,7 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     openPort,
     openPodsApi,
     isControlPlane: true,
+    registration: { beforeRegistration: (node: Node) => grantOwnLabels(client, node) },
     network,
     isMultiNode: true,
     ingressProxy,

@@ -199,6 +199,7 @@ export async function startHostProcess(
   return {
     bus: untraced,
     caches,
+    client,
     store,
     tokens,
     certificates,

@@ -15,7 +15,6 @@ export interface NodeRegistrationFlags {
   readonly nodeTaints?: readonly NodeTaint[];
 }
 
-export const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
 const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
 export const withNodeRegistration = (command: Command): Command =>

@@ -90,7 +90,7 @@ export interface MachineDependencies {
   /** This process also runs the control plane, so its Node gets that role label. */
   readonly isControlPlane?: boolean;
   /** The labels and taints that its nodes register with. */
-  readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints'>;
+  readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints' | 'beforeRegistration'>;
   /** Absent if pods use only the runtime's own network. */
   readonly network?: NetworkSwitch | 'undecided';
   /** The IPv6 Service CIDR. Absent in an IPv4-only cluster. */

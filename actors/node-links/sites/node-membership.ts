@@ -6,17 +6,21 @@ import {
   machineSecretName,
   nodesOf,
 } from '../../../schemas/fleet/machine-record.js';
-import { FLAG_LABELS_ANNOTATION } from '../../../schemas/kinds/core/node-labels.js';
 import type { Node, Secret } from '../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION, LEASE_SUSPENDED_ANNOTATION } from '../../../schemas/sites/pod-lease.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 
 /** Returns the site in the record of the node's machine, if there is one. Throws StatusError. */
 export async function readMachineSite(client: ResourceClient, node: string): Promise<string | undefined> {
+  return (await readMachineRecord(client, node))?.site;
+}
+
+/** Throws StatusError. */
+export async function readMachineRecord(client: ResourceClient, node: string): Promise<MachineRecord | undefined> {
   const simulator = /^(.+)-\d+$/.exec(node)?.[1];
   const machines = simulator === undefined ? [node] : [node, simulator];
   const records = await Promise.all(machines.map((machine) => readRecord(client, machine)));
-  return records.find((record) => record && nodesOf(record).includes(node))?.site;
+  return records.find((record) => record && nodesOf(record).includes(node));
 }
 
 /** An invalid record admits no machine, so it counts as absent. */
@@ -34,7 +38,7 @@ async function readRecord(client: ResourceClient, machine: string): Promise<Mach
 }
 
 /**
- * Returns the Node that an agent registers with the label of `site`, and without anything that would set or remove the
+ * Returns the Node that an agent registers with the label of `site`, and without anything that would set the
  * site label or the annotations of the pod lease.
  */
 export function withSite(registered: Node, site: string | undefined): Node {
@@ -44,8 +48,6 @@ export function withSite(registered: Node, site: string | undefined): Node {
     [LEASE_SUSPENDED_ANNOTATION]: _suspended,
     ...annotations
   } = registered.metadata.annotations ?? {};
-  const flagKeys = annotations[FLAG_LABELS_ANNOTATION]?.split(',').filter((key) => key !== SITE_LABEL);
-  if (flagKeys) annotations[FLAG_LABELS_ANNOTATION] = flagKeys.join();
   const metadata = {
     ...registered.metadata,
     labels: site === undefined ? labels : { ...labels, [SITE_LABEL]: site },

@@ -18,7 +18,9 @@ test('a token request for a pod goes through admission as its node, and can be s
   };
   const issue = async ({ expirationSeconds = 0 }) => ({ token: `for ${expirationSeconds} s`, expiresAtMs: 2 ** 50 });
   const stage = await startLinkStage({ plugins: [plugIn], tokens: { issue } });
-  const { name, uid } = (await stage.createPod('web', 'node-a')).metadata;
+  const sources = ['cloud', 'vault'].map((audience) => ({ serviceAccountToken: { audience, path: audience } }));
+  const volumes = [{ name: 'tokens', projected: { sources } }];
+  const { name, uid } = (await stage.createPod('web', 'node-a', { volumes })).metadata;
   await stage.until(() => stage.pod('web')?.status?.phase === 'Running');
   const ask = (audience: string) => {
     const asked = { namespace: 'default', serviceAccount: 'default', pod: { name, uid } };
@@ -29,4 +31,5 @@ test('a token request for a pod goes through admission as its node, and can be s
   t.like(await ask('cloud'), { token: 'for 600 s' });
   t.deepEqual(seen, [['system:node:node-a', 'default/default', 'TokenRequest', 'web']]);
   await t.throwsAsync(ask('vault'), { message: 'not for the vault' });
+  await t.throwsAsync(ask('bank'), { message: /audience "bank" not found in pod spec volume/ });
 });

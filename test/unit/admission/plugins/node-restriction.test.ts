@@ -239,6 +239,11 @@ const cases: readonly Case[] = [
     undefined,
   ],
   [
+    'the labels of sites and ingress proxies',
+    ['CREATE', 'nodes a', { object: labelled({ 'troupe.dev/site': 'shop', 'troupe.dev/edge': '' }) }],
+    'node "a" is not allowed to set the following labels: troupe.dev/edge, troupe.dev/site',
+  ],
+  [
     'restricted node labels',
     [
       'CREATE',

@@ -82,6 +82,7 @@ async function startNode(t: ExecutionContext) {
   const spec = {
     restartPolicy: 'OnFailure',
     automountServiceAccountToken: false,
+    volumes: [{ name: 'token', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } }],
     containers: [{ name: 'c', image: 'app:1', envFrom }],
     imagePullSecrets: [{ name: 'login' }],
   };
