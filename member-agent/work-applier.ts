@@ -12,6 +12,7 @@ import type { WorkItem } from '../schemas/messages/member-link.js';
 import { deepEqual } from '../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../schemas/meta/object.js';
 import type { AcceptedWork } from './accepted-works.js';
+import { findEscalation, isRoleBinding } from './find-escalation.js';
 import { ManagedObject, type ObjectOutcome } from './managed-object.js';
 import type { MemberApi } from './member-api.js';
 import { ObjectWatches } from './object-watches.js';
@@ -25,7 +26,7 @@ const RETRY_MAX_MS = 30_000;
 /** How often an object is read if its kind cannot be watched. */
 const POLL_MS = 10_000;
 /** Other objects wait for these, so applying one retries the Works that have failed. */
-const PREREQUISITES: ReadonlySet<string> = new Set(['Namespace', 'CustomResourceDefinition']);
+const PREREQUISITES: ReadonlySet<string> = new Set(['Namespace', 'CustomResourceDefinition', 'Role', 'ClusterRole']);
 
 export interface WorkApplierDependencies {
   readonly api: MemberApi;
@@ -174,7 +175,11 @@ export class WorkApplier {
     state.objects.set(idOf(manifest), managed);
     if (!(await this.#watches.watch(manifest))) this.#queue.addAfter(name, POLL_MS);
     const found = await api.get(manifest);
+    const isBinding = isRoleBinding(manifest) && spec.tombstone !== 'Delete';
+    const error = isBinding ? await findEscalation(manifest, found, this.deps) : undefined;
     signal.throwIfAborted();
+    if (error)
+      return spec.tombstone ? managed.release({ ...manifest, subjects: found?.['subjects'] }, found, spec) : { error };
     if (spec.tombstone === 'Orphan') return managed.release(manifest, found, spec);
     if (spec.tombstone === 'Delete') return managed.delete(manifest, found);
     if (this.deps.isWithheld(name, uid) && (!found || found.metadata.deletionTimestamp))

@@ -276,12 +276,20 @@ export class ActorResourceClient extends ResourceClient {
     return this.#asks.write(resourceQuota.type, quota, 'account', message, {});
   }
 
-  async admit({ definition, key, operation, subresource, object, dryRun }: UnstoredWrite): Promise<KubeObject> {
+  async admit({
+    definition,
+    key,
+    operation,
+    subresource,
+    object,
+    dryRun,
+    isFinal,
+  }: UnstoredWrite): Promise<KubeObject> {
     const matchingPlugins = this.#pluginsFor(definition, operation, subresource);
     if (!matchingPlugins) return object;
     return this.#admitUnstored(
       this.#attributesOf(definition, key, operation, subresource, { dryRun }),
-      matchingPlugins,
+      isFinal ? { ...matchingPlugins, change: [] } : matchingPlugins,
       object,
     );
   }

@@ -47,6 +47,8 @@ export interface UnstoredWrite {
   readonly subresource: string;
   readonly object: KubeObject;
   readonly dryRun?: boolean | undefined;
+  /** Skips the mutating stage. */
+  readonly isFinal?: boolean;
 }
 
 /** An object to create. Its uid, resourceVersion and creationTimestamp are set during the write. */

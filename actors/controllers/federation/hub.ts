@@ -18,6 +18,7 @@ import { DependencyReconciler } from './dependency-reconciler.js';
 import type { FederationDependencies } from './federation-controller.js';
 import { HubViews } from './hub-views.js';
 import type { ObjectState } from './object-plan.js';
+import { admitOverrides } from './objects/admit-overrides.js';
 import { addressOf, idOf } from './objects/object-id.js';
 import { Renderer } from './objects/renderer.js';
 import { type Source, Sources } from './objects/sources.js';
@@ -112,10 +113,12 @@ export class Hub {
     this.#sizes.set(id, allWorks.length);
     this.#running.add(id);
     try {
+      const retryMs = await admitOverrides(state.renderer, state, client, this.context.clock.monotonic());
       const reconciler = workloadClassOfKind(source.kind) ? this.#workloads : this.#dependencies;
       const result = await reconciler.reconcile(state, client);
       this.#reporter.report(state, result);
-      return (result.recheckMs ?? Infinity) < Infinity ? again(result.recheckMs!) : done;
+      const recheckMs = Math.min(result.recheckMs ?? Infinity, retryMs);
+      return recheckMs < Infinity ? again(recheckMs) : done;
     } catch (error) {
       if (isNamespaceTerminating(error)) return again(1_000);
       const problems = [{ reason: 'ReconcileFailed', message: quote(messageOf(error)) }];

@@ -20,6 +20,7 @@ import type { FederationPorts } from './federation-controller.js';
 import type { HubViews } from './hub-views.js';
 import type { Member } from './members.js';
 import { type ObjectResult, type ObjectState, renderFor, workWritesOf } from './object-plan.js';
+import { admitOverrides } from './objects/admit-overrides.js';
 import { Renderer } from './objects/renderer.js';
 import { desiredOf, type Source } from './objects/sources.js';
 import { deleteWork, stopWrite } from './objects/work-writes.js';
@@ -77,6 +78,7 @@ export class WorkloadReconciler {
     }
     const policy = mode === 'Whole' ? undefined : placement.spec.rollout;
     const approved = policy && this.#approvedOf(state, allocation);
+    if (approved) memory.recheckAfter(await admitOverrides(approved, state, client, clock.monotonic()));
     const manifestFor = (member: Member) => {
       const current = renderFor(renderer, member);
       return (

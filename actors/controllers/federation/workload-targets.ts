@@ -57,7 +57,9 @@ export function targetsOf(
       const [share, work, current] = [shares.get(member.name), works.get(member.name), renderFor(renderer, member)];
       const replicas = mode === 'Divide' ? sizeOf(share) : current?.replicas;
       // A member that is no longer selected receives no new version while its replicas move.
-      const rendered = scope.members.has(member.name) ? versionFor(member) : undefined;
+      // The labels are those with which its overrides were admitted.
+      const labels = scope.members.get(member.name)?.labels;
+      const rendered = labels && versionFor({ ...member, labels });
       const memberOwnsReplicas =
         (isAutoscaled && replicas !== 0) || (mode !== 'Divide' && wasAutoscaled(work, replicas));
       const target = { rendered, replicas, memberOwnsReplicas, isSingleton: mode === 'Whole' };

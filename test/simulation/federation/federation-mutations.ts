@@ -24,6 +24,8 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'this.#watches.forget(name);',
     'this.#watches.forget(name); for (const one of JSON.parse(this.#states.get(name).saved?.text ?? "{}").spec?.workload.manifests ?? []) await this.deps.api.delete(one);',
   ],
+  ['an override skips admission', `${HUB}objects/renderer.js`, 'this.verdicts.get(variant)?.error', 'undefined'],
+  ['an approved version skips admission', WORKLOADS, 'admitOverrides(approved,', 'admitOverrides(renderer,'],
   ['an agent follows a restored hub', 'member-agent/accepted-works.js', '!this.#areEquivalent(changes)', 'false'],
   ['replicas leave before they are won', DIVISION, '=> views.member(name))', '=> !isLeaving(name))'],
   ['a surplus is removed before its replacement runs', DIVISION, 'this.#availableIn(name) >= replicas', 'true'],

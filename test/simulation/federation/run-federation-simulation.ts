@@ -6,6 +6,7 @@ import '../../../actors/node-links/members/member-link.js';
 import '../../../schemas/federation/validate-placement.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { World } from '../../../simulator/world/world.js';
+import { admissionCases } from './admission-cases.js';
 import { changeCases } from './change-cases.js';
 import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
@@ -22,6 +23,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...workloadCases,
   ...changeCases,
   ...serviceCases,
+  ...admissionCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */

@@ -49,6 +49,8 @@ export const retaining = (rendered: Rendered): Rendered =>
 export class Renderer {
   /** By the indexes of the overrides that apply. */
   readonly #variants = new Map<string, Rendered | RenderFailure>();
+  /** What the hub's admission has decided about overridden variants. `admitOverrides` writes it. */
+  readonly verdicts = new Map<object, { readonly error?: string | undefined; readonly untilMs: number }>();
 
   constructor(
     readonly kind: KindDefinition,
@@ -56,6 +58,13 @@ export class Renderer {
   ) {}
 
   render(labels: Labels): Rendered | RenderFailure {
+    const variant = this.variantFor(labels);
+    const error = this.verdicts.get(variant)?.error;
+    return error === undefined ? variant : { error };
+  }
+
+  /** Ignores admission. */
+  variantFor(labels: Labels): Rendered | RenderFailure {
     const { manifest, overrides } = this.version;
     const indexes = overrides.flatMap(({ clusters }, index) =>
       !clusters || matchesSelector(clusters, labels) ? [index] : [],
