@@ -100,7 +100,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     certificateRequester,
     helmRollbackRequester,
     helmChartPermissions(authorizer),
-    helmDataProtection,
+    helmDataProtection(caches, kinds),
     helmRecordWriters,
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),

@@ -1,7 +1,10 @@
 /** Keeps an upgrade or a rollback by the Helm controller from deleting data that the new revision does not list. */
+import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import { HELM_KEEPS_DATA, keptWarning } from '../../schemas/helm/kept-objects.js';
+import { keyOf, type KubeObject } from '../../schemas/meta/object.js';
 
 const TYPES = [
   'persistentvolumeclaims',
@@ -10,16 +13,39 @@ const TYPES = [
   'customresourcedefinitions.apiextensions.k8s.io',
 ];
 
-export const helmDataProtection: AdmissionPlugin = {
+/** Not every type, or a team could keep a RoleBinding from being revoked by naming it as the owner of a claim. */
+const mayOwnData = (kinds: KindCatalog, type: string): boolean =>
+  type === 'statefulsets.apps' || kinds.customType(type) !== undefined;
+
+export const helmDataProtection = (caches: ResourceCaches, kinds: KindCatalog): AdmissionPlugin => ({
   name: 'HelmDataProtection',
-  handles: ({ definition, operation }) => operation === 'DELETE' && TYPES.includes(definition.type),
-  check({ definition: { group, plural, kind }, key, oldObject, originator, warnings }) {
-    if (!oldObject || !originator.extra?.[HELM_KEEPS_DATA]) return;
+  isFor: ({ extra }) => extra?.[HELM_KEEPS_DATA] !== undefined,
+  handles: ({ definition, operation }) =>
+    operation === 'DELETE' && (TYPES.includes(definition.type) || mayOwnData(kinds, definition.type)),
+  async check({ definition: { type, group, plural, kind }, key, oldObject, warnings }) {
+    if (!oldObject) return;
     const { name, annotations } = oldObject.metadata;
     // A hook is not part of the release. Helm recreates it for each run, and waits until it is gone.
     if (annotations?.['helm.sh/hook']) return;
+    if (!TYPES.includes(type) && !(await ownsClaim(caches, kinds, oldObject))) return;
     warnings.push(keptWarning(kind, key));
     // Any other error would fail the upgrade after it has been applied.
     throw new NotFoundError({ group, resource: plural, name });
   },
-};
+});
+
+/** Follows each claim's owners upwards, as from a StatefulSet to the operator's object that created it. */
+async function ownsClaim(caches: ResourceCaches, kinds: KindCatalog, { metadata }: KubeObject): Promise<boolean> {
+  const claims = await caches.of('persistentvolumeclaims');
+  await claims.fresh();
+  const dependents = new Map(claims.list(metadata.namespace).map(({ ties }) => [ties.uid, ties]));
+  for (const { namespace, ownerReferences = [] } of dependents.values())
+    for (const { apiVersion, kind, name, uid } of ownerReferences) {
+      if (uid === metadata.uid) return true;
+      const definition = kinds.byGroupAndKind(apiVersion.split('/').at(-2) ?? '', kind);
+      if (!definition || !mayOwnData(kinds, definition.type)) continue;
+      const owner = (await caches.of(definition.type)).get(keyOf(definition.namespaced ? namespace : undefined, name));
+      if (owner?.uid === uid) dependents.set(uid, owner.ties);
+    }
+  return false;
+}

@@ -27,8 +27,8 @@ export const helmRecordWriters: AdmissionPlugin = {
   change({ object, oldObject, originator: { username: name, groups } }, round) {
     if (!object || !isRecord(object)) return undefined;
     const sent = writersTextOf(object);
-    // The second round only restores an annotation that a webhook has dropped.
-    if (round === 2 && sent !== undefined) return undefined;
+    // This is what the first round makes of an acceptance.
+    if (round === 2 && sent === formatWriters([{ name, groups }])) return undefined;
     const old = sent === ACCEPT ? undefined : oldObject;
     // Earlier writers stay, because a later one may have kept their content.
     const text =

@@ -10,6 +10,7 @@ import {
   parseWriters,
   RECORD_PREFIX,
   UNTRUSTED,
+  weakerWriterNote,
   WRITERS_MAX,
   writersTextOf,
 } from '../../schemas/helm/record-writers.js';
@@ -34,11 +35,13 @@ export async function checkHelmRecords(
       const id = JSON.stringify(writer);
       if (writer.name === user.name || trusted.has(id)) continue;
       if (trusted.size >= WRITERS_MAX) throw refusal(object, `the release has more than ${WRITERS_MAX} writers`);
-      if (!(await holdsPermissionsOf(deps, writer, user)))
+      if (!(await holdsPermissionsOf(deps, writer, user))) {
+        const note = (await holdsPermissionsOf(deps, user, writer)) ? weakerWriterNote(writer) : '';
         throw refusal(
           object,
-          `${JSON.stringify(writer.name)} wrote it, and lacks permissions of ${JSON.stringify(user.name)}`,
+          `${JSON.stringify(writer.name)} wrote it, and lacks permissions of ${JSON.stringify(user.name)}${note}`,
         );
+      }
       trusted.add(id);
     }
 }

@@ -26,7 +26,10 @@ const UNKNOWN: readonly Writer[] = [{ name: 'system:anonymous', groups: [] }];
 
 /** Helm finds records by name or by label, and ignores the Secret's type. */
 export const isRecord = ({ metadata }: KubeObject): boolean =>
-  metadata.name?.startsWith(RECORD_PREFIX) || metadata.labels?.['owner'] === 'helm';
+  (metadata.name || metadata.generateName)?.startsWith(RECORD_PREFIX) || metadata.labels?.['owner'] === 'helm';
+
+/** Part of a refusal if the reader has all the writer's permissions. No name can imitate it, because names are quoted. */
+export const weakerWriterNote = (writer: Writer): string => `, who has all those of ${JSON.stringify(writer)}`;
 
 export const writersTextOf = (secret: KubeObject | undefined): string | undefined =>
   secret?.metadata.annotations?.[HELM_WRITERS];

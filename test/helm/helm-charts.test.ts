@@ -434,14 +434,16 @@ inNamespace(
       metadata: { name: 'rollbacks' },
       rules,
     });
-    await Promise.all([team.bind('jane', 'edit'), team.bind('owner', 'admin'), team.bind('owner', 'rollbacks')]);
+    await Promise.all([team.bind('kim', 'edit'), team.bind('owner', 'admin'), team.bind('owner', 'rollbacks')]);
     const file = path.join(troupe!.dataDirectory, 'app.tgz');
     writeFileSync(file, chartArchive(plain));
     const helm = (...args: string[]) =>
       promisify(execFile)(helmPath!, [...args, '-n', team.name, '--kubeconfig', troupe!.kubeconfig]);
-    await helm('install', 'app', file, '--kube-as-user', 'jane');
+    await helm('install', 'app', file, '--kube-as-user', 'kim');
+    t.regex((await team.reaches(await team.rollBack('app', 1, as('owner')), 'RolledBack')).message, /ran as "kim"/);
+    await ns.bind('kim', 'view'); // The owner lacks this.
     await team.reaches(await team.rollBack('app', 1, as('owner')), 'ReleaseUntrusted');
-    t.regex((await team.reaches(await team.rollBack('app', 1), 'RolledBack')).message, /ran as "jane"/);
+    t.regex((await team.reaches(await team.rollBack('app', 1), 'RolledBack')).message, /ran as "kim"/);
     const chart = await ns.install('app', { ...content(plain), targetNamespace: team.name });
     await ns.reaches(chart, 'ReleaseUntrusted');
     await troupe!.kubectl.ok(

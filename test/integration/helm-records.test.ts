@@ -3,6 +3,7 @@ import test from 'ava';
 import { HELM_ATTEMPT } from '../../schemas/helm/helm-attempt.js';
 import { HELM_KEEPS_DATA } from '../../schemas/helm/kept-objects.js';
 import { HELM_WRITERS, UNTRUSTED } from '../../schemas/helm/record-writers.js';
+import { waitFor } from '../harness/deadlines.js';
 import { removeTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
 import { HelmNamespace } from '../helm/helm-cluster.js';
 
@@ -90,4 +91,53 @@ test('a Helm that upgrades deletes a claim only if it is a hook', async (t) => {
   };
   t.deepEqual([await remove('data', {}), await remove('hook', { 'helm.sh/hook': 'pre-upgrade' })], [404, 200]);
   t.is((await ns.get('persistentvolumeclaims/data')).metadata.deletionTimestamp, undefined);
+});
+
+test('a refusal offers a weaker writer only to a user who has all its permissions', async (t) => {
+  for (const user of ['bob', 'both']) {
+    await create(user, recordOf(user));
+    const { status, body } = await ns.api('GET', pathOf(user), undefined, as('owner', HELM_ATTEMPT));
+    t.deepEqual([status, body.message.includes('who has all those of')], [403, user === 'bob']);
+  }
+});
+
+test('a record with a generated name gets its writer', async (t) => {
+  const { metadata } = await create('jane', {
+    metadata: { generateName: 'sh.helm.release.v1.a.v', annotations: forged },
+  });
+  t.like(JSON.parse(metadata.annotations[HELM_WRITERS]), [{ name: 'jane' }]);
+});
+
+test('a Helm that upgrades keeps the direct and indirect owners of a claim', async (t) => {
+  const schema = { openAPIV3Schema: { type: 'object' } };
+  await ns.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+    metadata: { name: 'databases.example.com' },
+    spec: {
+      group: 'example.com',
+      scope: 'Namespaced',
+      names: { kind: 'Database', plural: 'databases' },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  });
+  const databases = '/apis/example.com/v1/namespaces/team/databases';
+  const sets = '/apis/apps/v1/namespaces/team/statefulsets';
+  await waitFor(async () => (await ns.api('GET', databases)).status === 200);
+  const add = async (path: string, name: string, body: object, ownerReferences: object[] = []) => {
+    const { apiVersion, kind, metadata } = await ns.send('POST', path, {
+      ...body,
+      metadata: { name, ownerReferences },
+    });
+    return { apiVersion, kind, name, uid: metadata.uid };
+  };
+  const labels = { app: 'db' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'db', image: 'db' }] } };
+  const set = { spec: { replicas: 0, selector: { matchLabels: labels }, template } };
+  const database = await add(databases, 'db', { apiVersion: 'example.com/v1', kind: 'Database' });
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  await add(ns.path('persistentvolumeclaims'), 'owned', { spec }, [await add(sets, 'db', set, [database])]);
+  await add(sets, 'cache', set);
+  for (const path of [`${databases}/db`, `${sets}/db`, `${sets}/cache`]) {
+    await ns.api('DELETE', path, undefined, as('root', HELM_KEEPS_DATA));
+    t.is((await ns.api('GET', path)).status, path.endsWith('db') ? 200 : 404, path);
+  }
 });

@@ -1,13 +1,17 @@
 /**
  * Chooses as whom a rollback runs. The requester cannot read records of weaker users, so an administrator's rollback of
- * a team's release impersonates the weakest of its writers.
+ * a team's release runs as the weakest of its writers: one who has no permission that the requester lacks, or whom the
+ * requester may impersonate.
  */
 import { HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
 import type { AccessUser } from '../../../schemas/cel/values/authorizer.js';
-import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
-import { serviceAccountOf, type Writer } from '../../../schemas/helm/record-writers.js';
+import { HELM_GROUP, type ReleaseName } from '../../../schemas/helm/helm-chart.js';
+import { serviceAccountOf, weakerWriterNote, type Writer } from '../../../schemas/helm/record-writers.js';
 import { serviceAccountUser } from './chart-requests.js';
 import { callApi, ReleaseHistory } from './release-history.js';
+
+/** The extra attribute that tells the audit log and admission policies who has asked for the rollback. */
+const REQUESTER = `${HELM_GROUP}/requester`;
 
 export type AttemptAs = <T>(user: AccessUser, work: (session: HelmSession) => Promise<T>) => Promise<T>;
 
@@ -30,8 +34,10 @@ export async function chooseRollbackUser(
   const refusal = await refusalOf(requester);
   if (!refusal) return requester;
   for (const writer of refusal.reason === 'ReleaseUntrusted' ? writers : []) {
-    const user = await attemptAs(requester, (session) => impersonate(session, writer));
-    if (user && !(await refusalOf(user))) return user;
+    const user = refusal.message.includes(weakerWriterNote(writer))
+      ? writer
+      : await attemptAs(requester, (session) => impersonate(session, writer));
+    if (user && !(await refusalOf(user))) return { ...user, extra: { [REQUESTER]: [requester.name] } };
   }
   throw refusal;
 }
