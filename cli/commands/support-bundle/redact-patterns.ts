@@ -10,6 +10,8 @@ const RULES: readonly (readonly [RegExp, string])[] = [
   [/-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[\w+/=\s\\:,]*(?:-----END [A-Z ]{0,30}-----)?/g, REDACTED],
   // The output of probes and hooks, and the requests in Docker's debug log, which contain a container's environment.
   [/((?:probe (?:failed|errored|warning)|form data): ).*/g, `$1${REDACTED}`],
+  // A runtime's log quotes the expanded command or path of a container that cannot start.
+  [/(OCI runtime \w{1,16} failed: ).*/g, `$1${REDACTED}`],
   // Errors in manifests may quote the file, so only its name and line stay.
   [/(lifecycle hook |manifests: \S{1,512} ).*/g, `$1${REDACTED}`],
   // Up to the last `@`, because users do not always escape passwords.

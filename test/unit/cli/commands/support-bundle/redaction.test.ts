@@ -80,3 +80,9 @@ test("a probe's output and an expanded command are omitted by the reason beside 
   t.notRegex(text, /hunter2/);
   t.regex(text, /Readiness probe failed.*Container app cannot start.*db\\" not found/s);
 });
+
+test("an expanded command is omitted from the runtime's log", (t) => {
+  const start = 'level=error msg="failed to create shim task: OCI runtime create failed: ';
+  const text = `${start}unable to start container process: exec: \\"server hunter2\\": not found"\nnext`;
+  t.is(renderContent({ kind: 'log', text }, new KnownSecrets()), `${start}[redacted]\nnext`);
+});
