@@ -83,8 +83,16 @@ export async function changeRuntime(
   if (problem !== undefined) progress.print(`Left the node's containers in its former runtime: ${problem}.`);
   if (isOtherPlugin) await resetNetworkOf(dataDirectory, knownClusterId(dataDirectory));
   // Now, or a start that fails later would let the next one return to the former runtime.
-  const { apiHost, apiPort, dashboardPort, authorizationMode } = readPersistedMachine(dataDirectory) ?? {};
-  persistMachine(dataDirectory, machine, { apiHost, apiPort, dashboardPort, authorizationMode });
+  const { apiHost, apiPort, dashboardPort, authorizationMode, logArchiveSize, logRetention } =
+    readPersistedMachine(dataDirectory) ?? {};
+  persistMachine(dataDirectory, machine, {
+    apiHost,
+    apiPort,
+    dashboardPort,
+    authorizationMode,
+    logArchiveSize,
+    logRetention,
+  });
   if (isOtherPlugin && !machine.externalNetwork)
     progress.print(
       "The node now uses Troupe's own network. Reboot the machine to remove the interfaces and routes of the CNI plug-in.",

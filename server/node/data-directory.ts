@@ -40,6 +40,7 @@ const ofAgent = [
   unclaimedVolumes,
   imageVolumes,
   'agent.json',
+  'resource-claims.json',
   pulledImagesFile,
   logsDirectory,
   ...dnsFiles,

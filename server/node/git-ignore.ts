@@ -1,6 +1,7 @@
 /** Makes Git ignore a data directory, so that `git clean` spares its volumes and `git add` skips its keys. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-volumes.js';
 import { claimedVolumes } from '../../node-agent/volumes/volume-directories.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
@@ -21,7 +22,7 @@ export function ignoreInGit(directory: string, names: readonly string[], isShare
   const file = path.join(directory, GIT_IGNORE);
   if (!existsSync(file)) return writeFileAtomicSync(file, textOf(isShared ? names : undefined), 0o644);
   if (readFileSync(file, 'utf8').startsWith(HEADER)) return;
-  for (const inner of ['store', claimedVolumes].map((name) => path.join(directory, name))) {
+  for (const inner of ['store', claimedVolumes, unclaimedVolumes].map((name) => path.join(directory, name))) {
     ensureDirectory(inner, 0o700);
     if (!existsSync(path.join(inner, GIT_IGNORE))) ignoreInGit(inner, [], false);
   }

@@ -7,7 +7,12 @@ import { takeDown } from '../../../../server/lifecycle/down.js';
 import { hideFromGit } from '../../../../server/node/data-directory.js';
 
 const hasGit = !spawnSync('git', ['--version']).error;
-const DATA = ['store/data.mdb', 'claimed-volumes/shop_db_pvc-1/rows', 'claimed-volumes/.deleted-shop_old_pvc-2/rows'];
+const DATA = [
+  'store/data.mdb',
+  'claimed-volumes/shop_db_pvc-1/rows',
+  'claimed-volumes/.deleted-shop_old_pvc-2/rows',
+  'unclaimed-volumes/shop_scope_data_uid/rows',
+];
 
 for (const own of [[], ['.next', 'app.js'], ['.gitignore', 'app.js']]) {
   (hasGit ? test : test.skip)(
