@@ -41,6 +41,7 @@ const ofAgent = [
   unclaimedVolumes,
   imageVolumes,
   'agent.json',
+  'resource-claims.json',
   pulledImagesFile,
   logsDirectory,
   ...dnsFiles,
