@@ -21,7 +21,7 @@ export interface HousekeepingContext {
   /** Deletes archived logs until this fraction of them is left. */
   readonly shrinkLogs?: (fraction: number) => Promise<void>;
   readonly trash?: LazyTrash | undefined;
-  /** Moves the unclaimed volumes of deleted namespaces into the trash. */
+  /** See `UnclaimedVolumes.reconcile`. */
   readonly reconcileUnclaimed?: () => Promise<void> | undefined;
   /** Records an Event about the node. */
   readonly event: (type: 'Normal' | 'Warning', reason: string, message: string) => void;

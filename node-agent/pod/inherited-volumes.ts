@@ -5,13 +5,7 @@ import { anonymousClaimName, anonymousClaimPrefix, hashOf } from '../../schemas/
 import { stackAnnotations, stackOf } from '../../schemas/stacks/stack-labels.js';
 import type { Mount } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
-import {
-  directoryNameOf,
-  formatOwner,
-  isProvisional,
-  type RetainedVolume,
-  type VolumeOwner,
-} from '../volumes/unclaimed-names.js';
+import { directoryNameOf, formatOwner, type RetainedVolume, type VolumeOwner } from '../volumes/unclaimed-names.js';
 import type { StartRequest } from './container-starter.js';
 import { isSameService, waitWhile } from './earlier-writers.js';
 import type { PodServices } from './pod-services.js';
@@ -62,7 +56,7 @@ export async function inheritVolumes(
     await waitWhile(services, order, () => (services.namespaceUidOf(uid) ? undefined : 'the control plane'));
     if (!order.wanted()) return false;
     await recordVolumeOwner(services, pod);
-    await unclaimed.reconcile(services.findNamespace, (volume) => isCandidate(volume) && isProvisional(volume));
+    await unclaimed.reconcile(services.findNamespace, isCandidate);
     await unclaimed.inherit(ownerOf(services, pod), name, uid, mount?.hostPath);
   }
   return true;

@@ -127,21 +127,22 @@ export class UnclaimedVolumes {
     });
   }
 
-  /** Completes provisional owners, and discards the directories of deleted namespaces. */
+  /**
+   * Completes provisional owners, and removes symlinks to deleted claims. A namespace that is missing or has another UID
+   * is no reason to discard data, because a restore of an older backup has the same effect.
+   */
   async reconcile(findNamespace: FindNamespace, isSelected: Filter = () => true): Promise<void> {
-    for (const [name, volumes] of Map.groupBy(this.retained().filter(isSelected), ({ namespace }) => namespace)) {
+    await this.discard((volume) => !existsSync(this.#pathOf(volume)));
+    const provisional = this.retained().filter(isProvisional).filter(isSelected);
+    for (const [name, volumes] of Map.groupBy(provisional, ({ namespace }) => namespace)) {
       const namespace = await findNamespace(name);
       await this.#mutex.run('', async () => {
-        for (const volume of volumes.filter(isProvisional)) {
+        for (const volume of volumes) {
           const from = this.#pathOf(volume);
           if (namespace && namespace.createdMs <= Number(volume.scope) && existsSync(from))
             await this.asRoot({ kind: 'move', from, to: this.#pathOf({ ...volume, scope: namespace.uid }) });
         }
       });
-      // Clocks are no reason to delete data.
-      const ended = volumes.filter((one) => !namespace || (!isProvisional(one) && one.scope !== namespace.uid));
-      const paths = new Set(ended.map(this.#pathOf));
-      await this.discard((volume) => paths.has(this.#pathOf(volume)));
     }
   }
 

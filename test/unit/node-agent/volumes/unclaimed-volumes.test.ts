@@ -1,10 +1,19 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { performRootTask } from '../../../../node-agent/root-work/root-tasks.js';
 import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
-import { trashWith } from '../../../../node-agent/volumes/trash-queries.js';
+import { trashQueries, trashWith } from '../../../../node-agent/volumes/trash-queries.js';
 import { directoryNameOf } from '../../../../node-agent/volumes/unclaimed-names.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { anonymousClaimName } from '../../../../schemas/stacks/object-names.js';
@@ -45,14 +54,33 @@ test('data whose namespace UID was never known goes only to a namespace that is 
   }
 });
 
-test('retained data enters the trash only when its namespace is deleted', async (t) => {
+test('retained data outlasts a missing or recreated namespace, until it is purged', async (t) => {
+  for (const scope of ['u1', '2000']) {
+    const { data, volumes, unclaimed } = await start(t, scope);
+    await volumes.remove('old');
+    const item = unclaimed.list()[0]!;
+    t.is(item.claim, anonymousClaimName('db', '/data'));
+    for (const namespace of [undefined, { uid: 'u2', createdMs: 3000 }])
+      await unclaimed.reconcile(async () => namespace);
+    const [queries, listed] = [trashQueries(volumes), [] as unknown[]];
+    await queries['deleted-volumes']({}, async (items) => void listed.push(...items));
+    t.deepEqual(listed, [item]);
+    await queries['purge-volume'](item);
+    await (await volumes.trash.open()).sweep(() => {});
+    t.deepEqual(globSync('*/{*,.*}', { cwd: data }), []);
+  }
+});
+
+test('the symlink to a claim is retained only as long as the claim', async (t) => {
   const { volumes, unclaimed } = await start(t);
+  const claim = await volumes.createDirectory({ namespace: 'a', claim: 'b', volume: 'c' });
+  await unclaimed.moveToClaim('old', NAME, claim);
   await volumes.remove('old');
-  await unclaimed.reconcile(async () => ({ uid: 'u1', createdMs: 0 }));
-  t.is(unclaimed.list().length, 1);
-  await unclaimed.reconcile(async () => ({ uid: 'u2', createdMs: 0 }));
-  t.deepEqual(unclaimed.list(), []);
-  t.like((await volumes.trash.open()).list(), [{ claim: anonymousClaimName('db', '/data'), namespaceUid: 'u1' }]);
+  await unclaimed.reconcile(async () => undefined);
+  t.is(unclaimed.retained().length, 1);
+  rmSync(claim, { recursive: true });
+  await unclaimed.reconcile(async () => undefined);
+  t.deepEqual(unclaimed.retained(), []);
 });
 
 test('retained data can be undeleted, but not by another namespace', async (t) => {
