@@ -73,7 +73,7 @@ function planAnonymous(scope: ServiceScope, owner: string, target: string, path:
   if (isGlobal(service) || replicasOf(service) > 1) {
     if (owner !== scope.name)
       scope.notices.refuse('invalid-value', path, 'an anonymous volume of several replicas cannot be shared; name it');
-    return { path, volume: { emptyDir: {} }, fill: true };
+    return { path, volume: { emptyDir: {} }, fill: true }; // Nodes keep it: see `replicaMountsOf`.
   }
   return planClaim(scope, anonymousClaimName(owner, target), path);
 }

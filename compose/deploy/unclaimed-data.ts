@@ -6,7 +6,7 @@ import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { anonymousClaimName } from '../../schemas/stacks/object-names.js';
 import { labelsOfStack, stackAnnotations, stackOf } from '../../schemas/stacks/stack-labels.js';
-import { KEEPS_VOLUMES_FEATURE } from '../../schemas/stacks/undeclared-volumes.js';
+import { KEEPS_VOLUMES_FEATURE, replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { Manifest } from '../convert/conversion.js';
 import { claimSpecOf } from '../convert/volumes.js';
 import type { ImageVolumes } from './image-volumes.js';
@@ -42,6 +42,7 @@ export async function findUnclaimedData(
     const paths = (images.of(workload) ?? []).filter(
       (path) => !volumeMounts.some(({ mountPath }) => mountPath === path),
     );
+    paths.push(...replicaMountsOf(templateOf(workload).spec!).map(({ mountPath }) => mountPath));
     const pods = allPods.filter(
       (pod) => serviceOf(pod) === service && pod.spec.nodeName && !isTerminalPhase(pod.status?.phase),
     );

@@ -29,7 +29,7 @@ import { mountUndeclaredVolumes } from './undeclared-volumes.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import { waitForEarlierWriters } from './earlier-writers.js';
-import { inheritVolumes } from './inherited-volumes.js';
+import { inheritVolumes, redirectReplicaMounts } from './inherited-volumes.js';
 
 export interface StartRequest {
   readonly pod: Pod;
@@ -64,6 +64,7 @@ export async function createContainer(services: PodServices, order: StartRequest
     const mounts = await buildMounts(services, order, environment);
     if (isNewInStack && !(await inheritVolumes(services, order, volumePathsOf(image.volumes), mounts)))
       return undefined;
+    if (stackOf(pod) !== undefined) await redirectReplicaMounts(services, order, mounts);
     const options = optionsOf(pod, container);
     // A stack's Jobs lack the option, and adding it would run them again.
     if (options.keepUndeclaredVolumes ?? (kind === 'main' && stackOf(pod) !== undefined))

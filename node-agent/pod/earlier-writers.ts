@@ -7,6 +7,7 @@ import { overlaps, writableStorageOf } from '../../schemas/kinds/pod/writable-st
 import { controllerOf, type Pod } from '../../schemas/meta/object.js';
 import { isAnonymousClaim } from '../../schemas/stacks/object-names.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
+import { replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { ImageInfo } from '../containers/container-runtime.js';
 import type { StartRequest } from './container-starter.js';
 import { ContainerConfigError } from './environment.js';
@@ -37,11 +38,11 @@ export async function waitForEarlierWriters(
 ): Promise<void> {
   const { pod } = order;
   const storage = writableStorageOf(pod);
-  const hasImageVolumes = Boolean(image.volumes?.length);
+  const mayInherit = Boolean(image.volumes?.length) || replicaMountsOf(pod.spec).length > 0;
   const sharesData = (other: Pod) =>
-    overlaps(storage, writableStorageOf(other)) || (hasImageVolumes && isSameService(pod, other));
+    overlaps(storage, writableStorageOf(other)) || (mayInherit && isSameService(pod, other));
   await waitWhile(services, order, () => {
-    if (hasImageVolumes && services.hasOrphans()) return 'orphaned pods to stop';
+    if (mayInherit && services.hasOrphans()) return 'orphaned pods to stop';
     const earlier = [...services.workers()].find((one) => one.terminating && !one.stopped && sharesData(one.pod));
     return earlier && 'an earlier pod that writes to the same volume to stop';
   });

@@ -1,8 +1,9 @@
-/** Passes the data in an image's VOLUME paths from a stack's pod to the service's next pod, or to a new claim. */
+/** Passes the data in VOLUME paths and anonymous volumes from a stack's pod to the service's next pod, or to a new claim. */
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { anonymousClaimName, anonymousClaimPrefix, hashOf } from '../../schemas/stacks/object-names.js';
 import { stackAnnotations, stackOf } from '../../schemas/stacks/stack-labels.js';
+import { replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { Mount } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 import { directoryNameOf, formatOwner, type RetainedVolume, type VolumeOwner } from '../volumes/unclaimed-names.js';
@@ -27,20 +28,27 @@ export async function recordVolumeOwner(services: PodServices, pod: Pod): Promis
   const owner = ownerOf(services, pod);
   const isDiscarded = annotations?.[stackAnnotations.discardVolumes] === uid;
   await unclaimed.setOwner(uid, isDiscarded ? undefined : owner);
+  // Earlier releases mounted the emptyDir itself.
+  for (const { name, mountPath } of replicaMountsOf(pod.spec))
+    await unclaimed.adopt(uid, name, directoryNameOf(pod.spec.containers[0]!, mountPath));
   if (isDiscarded) await unclaimed.discard((volume) => formatOwner(volume) === formatOwner(owner));
 }
 
-/** `paths` are the image's. Returns false if the container is no longer wanted. */
+/** Returns false if the container is no longer wanted. */
 export async function inheritVolumes(
   services: PodServices,
   order: StartRequest,
-  paths: readonly string[],
+  imagePaths: readonly string[],
   mounts: readonly Mount[],
 ): Promise<boolean> {
   const { pod, container } = order;
   const { uid, namespace = '' } = pod.metadata;
   const { unclaimed } = services.volumes;
-  if (!unclaimed || paths.length === 0) return true;
+  const hasClaim = (path: string) =>
+    pod.spec.volumes?.some((one) => one.persistentVolumeClaim?.claimName === anonymousClaimName(serviceOf(pod), path));
+  const replicaPaths = replicaMountsOf(pod.spec).map(({ mountPath }) => mountPath);
+  const paths = new Set([...imagePaths, ...replicaPaths, ...mounts.map((one) => one.containerPath).filter(hasClaim)]);
+  if (!unclaimed || paths.size === 0) return true;
   const findStopped = () => [...services.workers()].filter((other) => other.stopped && isSameService(pod, other.pod));
   const isCleaningUp = () => findStopped().some((other) => !other.reportable || other.pod.metadata.deletionTimestamp);
   await waitWhile(services, order, () => (isCleaningUp() ? 'an earlier pod to be removed' : undefined));
@@ -48,11 +56,9 @@ export async function inheritVolumes(
   for (const other of findStopped()) await unclaimed.retain(other.uid);
   for (const path of paths) {
     const name = directoryNameOf(container, path);
-    const mount = mounts.find(({ containerPath }) => containerPath === path);
-    const claim = anonymousClaimName(serviceOf(pod), path);
-    const hasClaim = pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === claim);
+    const mount = replicaPaths.includes(path) ? undefined : mounts.find(({ containerPath }) => containerPath === path);
     const isCandidate = (volume: RetainedVolume) => volume.namespace === namespace && volume.name === name;
-    if ((mount && !hasClaim) || !unclaimed.retained().some(isCandidate)) continue;
+    if ((mount && !hasClaim(path)) || !unclaimed.retained().some(isCandidate)) continue;
     await waitWhile(services, order, () => (services.namespaceUidOf(uid) ? undefined : 'the control plane'));
     if (!order.wanted()) return false;
     await recordVolumeOwner(services, pod);
@@ -60,6 +66,21 @@ export async function inheritVolumes(
     await unclaimed.inherit(ownerOf(services, pod), name, uid, mount?.hostPath);
   }
   return true;
+}
+
+/** Points the mounts of a replica's anonymous volumes at directories that outlive the pod. */
+export async function redirectReplicaMounts(
+  { volumes }: PodServices,
+  { pod, container }: StartRequest,
+  mounts: Mount[],
+): Promise<void> {
+  if (!volumes.unclaimed || container.name !== pod.spec.containers[0]!.name) return;
+  for (const { name, mountPath } of replicaMountsOf(pod.spec)) {
+    const directory = directoryNameOf(container, mountPath);
+    await volumes.unclaimed.adopt(pod.metadata.uid, name, directory, { evenIfEmpty: true });
+    const index = mounts.findIndex(({ containerPath }) => containerPath === mountPath);
+    mounts[index] = { ...mounts[index]!, hostPath: await volumes.createPodDirectory(pod.metadata.uid, directory) };
+  }
 }
 
 /** Creates a claim's directory. That of an anonymous volume gets the data that the service's pod has at its path. */

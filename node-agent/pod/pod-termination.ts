@@ -133,6 +133,7 @@ export class PodTermination {
   #removeScratch(): void {
     if (this.isScratchRemoved) return;
     this.#runTask('folders', async () => {
+      if (this.services.volumes.unclaimed) await recordVolumeOwner(this.services, this.host.pod);
       await this.services.volumes.removeScratch(this.host.pod);
       this.isScratchRemoved = true;
     });

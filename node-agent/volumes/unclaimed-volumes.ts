@@ -4,7 +4,7 @@
  * leaves a symlink, which is passed on too, so that a rollback to a template without the claim finds the data.
  */
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
-import { mkdir, realpath, rm } from 'node:fs/promises';
+import { mkdir, readdir, realpath, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { TrashItem } from '../../schemas/messages/deleted-volumes.js';
@@ -66,6 +66,18 @@ export class UnclaimedVolumes {
 
   isUsedBy(podUid: string): boolean {
     return volumesInPod(this.pods.of(podUid)).length > 0;
+  }
+
+  /** Makes an emptyDir the pod's directory `name`, unless it has one. A running container keeps writing to it. */
+  adopt(podUid: string, emptyDir: string, name: string, { evenIfEmpty = false } = {}): Promise<void> {
+    return this.#mutex.run('', async () => {
+      const [from, to] = [this.pods.volume(podUid, emptyDir), this.#fileOf(podUid, name)];
+      if (existsSync(to) || !existsSync(from) || !isDirectory(from)) return;
+      // That of a pod that has not started would hide the data to inherit. An agent without root may be unable to look.
+      if (!evenIfEmpty && (await readdir(from).catch(() => undefined))?.length === 0) return;
+      await mkdir(dirname(to), { recursive: true, mode: 0o700 });
+      await this.asRoot({ kind: 'move', from, to, leavesLink: true, isInUse: true });
+    });
   }
 
   /** Takes the directories out of a pod whose containers have stopped for good. */

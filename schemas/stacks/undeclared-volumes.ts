@@ -1,6 +1,7 @@
 /** What nodes and the stack commands share about the paths that an image declares with VOLUME. */
 import { posix } from 'node:path';
-import type { KubeObject } from '../meta/object.js';
+import type { KubeObject, Pod } from '../meta/object.js';
+import { hashOf } from './object-names.js';
 import { stackAnnotations } from './stack-labels.js';
 
 /** Declared by a node that keeps such paths beyond a stack's pod, and moves them into claims. */
@@ -8,6 +9,14 @@ export const KEEPS_VOLUMES_FEATURE = 'TroupeStackVolumes';
 
 export const volumePathsOf = (declared: readonly string[] = []): string[] =>
   [...new Set(declared.map((path) => posix.resolve('/', path)))].filter((path) => path !== '/');
+
+/** Returns the mounts of a stack's anonymous volumes of several replicas, which nodes keep like such paths. */
+export const replicaMountsOf = ({ containers, volumes }: Pod['spec']): { name: string; mountPath: string }[] =>
+  (containers[0]!.volumeMounts ?? []).filter(({ name, mountPath, readOnly, subPath }) => {
+    const emptyDir = volumes?.find((volume) => volume.name === name)?.emptyDir;
+    // The name tells them from volumes that a webhook has added.
+    return emptyDir && !emptyDir.medium && !readOnly && !subPath && name.endsWith(`-${hashOf(mountPath)}`);
+  });
 
 /** The stack commands parse this Event, also from older nodes, so it must not change. */
 export const lostVolumesMessage = (paths: readonly string[]): string =>

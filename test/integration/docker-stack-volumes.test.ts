@@ -86,6 +86,26 @@ check('each replica keeps its own VOLUME until rm --volumes', async (t, { k, nam
   t.deepEqual(globSync(path.join(troupe.dataDirectory, 'unclaimed-volumes', `${namespace}_*`)), []);
 });
 
+check('each replica keeps its own anonymous volume until rm --volumes', async (t, { k, namespace, troupe }) => {
+  const stack = new StackCli(troupe.kubeconfig);
+  const image = 'troupe/test-stack-no-volume:1';
+  await buildBusyboxImage(new Docker(), image);
+  const deploy = async (more: object) =>
+    stack.ok(
+      `deploy -c - -n ${namespace} own`,
+      await aFile({ image, scale: 2, user: '1000', volumes: ['/data'], ...more }),
+    );
+  await deploy({});
+  t.notRegex((await deploy({ environment: { VERSION: '2' } })).stderr, /earlier data/);
+  for (const pod of (await k.ok('get pods -o name')).trim().split('\n'))
+    t.is(await k.ok(`exec ${pod} -- cat /data/log`), 'start\nstop\nstart\n');
+  t.regex((await stack.ok(`rm -v -n ${namespace} own`)).stdout, /^Deleting the data in \/data of service my_db$/m);
+  t.deepEqual(globSync(path.join(troupe.dataDirectory, 'unclaimed-volumes', `${namespace}_*`)), []);
+  await deploy({});
+  await deploy({ scale: 1 });
+  t.is(await logOf(k), replaced(1));
+});
+
 check(
   'another name for a project or its directory starts no second writer on its bind mount',
   async (t, { troupe }) => {

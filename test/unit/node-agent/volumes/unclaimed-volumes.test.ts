@@ -92,6 +92,22 @@ test('retained data can be undeleted, but not by another namespace', async (t) =
   t.is(rowsIn(await (await trashWith(volumes, item)).undelete(item)), 'paid');
 });
 
+test("an earlier release's emptyDir passes to the next pod, and an unused one does not hide it", async (t) => {
+  const { data, volumes, unclaimed } = await start(t);
+  for (const uid of ['used', 'unused']) {
+    const emptyDir = join(data, 'pods', uid, 'volumes/data');
+    mkdirSync(emptyDir, { recursive: true });
+    if (uid === 'used') writeFileSync(join(emptyDir, 'rows'), 'kept');
+    await unclaimed.setOwner(uid, owner);
+    await unclaimed.adopt(uid, 'data', NAME);
+    await volumes.removeScratch({ metadata: { uid }, spec: { volumes: [{ name: 'data', emptyDir: {} }] } } as never);
+    await volumes.remove(uid);
+  }
+  await unclaimed.setOwner('new', owner);
+  await unclaimed.inherit(owner, NAME, 'new');
+  t.is(rowsIn(data, 'pods/new/files', NAME), 'kept');
+});
+
 test('a claim on another file system gets the data once its pod has stopped', async (t) => {
   const { volumes, unclaimed } = await start(t);
   const claim = join(aDirectory(t, '/dev/shm'), 'claim');
