@@ -4,7 +4,7 @@
  * leaves a symlink, which is passed on too, so that a rollback to a template without the claim finds the data.
  */
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
-import { mkdir, realpath, rm } from 'node:fs/promises';
+import { mkdir, readdir, realpath, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { TrashItem } from '../../schemas/messages/deleted-volumes.js';
@@ -68,6 +68,18 @@ export class UnclaimedVolumes {
     return volumesInPod(this.pods.of(podUid)).length > 0;
   }
 
+  /** Makes an emptyDir the pod's directory `name`, unless it has one. A running container keeps writing to it. */
+  adopt(podUid: string, emptyDir: string, name: string, { evenIfEmpty = false } = {}): Promise<void> {
+    return this.#mutex.run('', async () => {
+      const [from, to] = [this.pods.volume(podUid, emptyDir), this.#fileOf(podUid, name)];
+      if (existsSync(to) || !existsSync(from) || !isDirectory(from)) return;
+      // That of a pod that has not started would hide the data to inherit. An agent without root may be unable to look.
+      if (!evenIfEmpty && (await readdir(from).catch(() => undefined))?.length === 0) return;
+      await mkdir(dirname(to), { recursive: true, mode: 0o700 });
+      await this.asRoot({ kind: 'move', from, to, leavesLink: true, isInUse: true });
+    });
+  }
+
   /** Takes the directories out of a pod whose containers have stopped for good. */
   retain(podUid: string): Promise<void> {
     return this.#mutex.run('', async () => {
@@ -127,21 +139,22 @@ export class UnclaimedVolumes {
     });
   }
 
-  /** Completes provisional owners, and discards the directories of deleted namespaces. */
+  /**
+   * Completes provisional owners, and removes symlinks to deleted claims. A namespace that is missing or has another UID
+   * is no reason to discard data, because a restore of an older backup has the same effect.
+   */
   async reconcile(findNamespace: FindNamespace, isSelected: Filter = () => true): Promise<void> {
-    for (const [name, volumes] of Map.groupBy(this.retained().filter(isSelected), ({ namespace }) => namespace)) {
+    await this.discard((volume) => !existsSync(this.#pathOf(volume)));
+    const provisional = this.retained().filter(isProvisional).filter(isSelected);
+    for (const [name, volumes] of Map.groupBy(provisional, ({ namespace }) => namespace)) {
       const namespace = await findNamespace(name);
       await this.#mutex.run('', async () => {
-        for (const volume of volumes.filter(isProvisional)) {
+        for (const volume of volumes) {
           const from = this.#pathOf(volume);
           if (namespace && namespace.createdMs <= Number(volume.scope) && existsSync(from))
             await this.asRoot({ kind: 'move', from, to: this.#pathOf({ ...volume, scope: namespace.uid }) });
         }
       });
-      // Clocks are no reason to delete data.
-      const ended = volumes.filter((one) => !namespace || (!isProvisional(one) && one.scope !== namespace.uid));
-      const paths = new Set(ended.map(this.#pathOf));
-      await this.discard((volume) => paths.has(this.#pathOf(volume)));
     }
   }
 

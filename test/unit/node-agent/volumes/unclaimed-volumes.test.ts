@@ -1,10 +1,19 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { performRootTask } from '../../../../node-agent/root-work/root-tasks.js';
 import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
-import { trashWith } from '../../../../node-agent/volumes/trash-queries.js';
+import { trashQueries, trashWith } from '../../../../node-agent/volumes/trash-queries.js';
 import { directoryNameOf } from '../../../../node-agent/volumes/unclaimed-names.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { anonymousClaimName } from '../../../../schemas/stacks/object-names.js';
@@ -45,14 +54,33 @@ test('data whose namespace UID was never known goes only to a namespace that is 
   }
 });
 
-test('retained data enters the trash only when its namespace is deleted', async (t) => {
+test('retained data outlasts a missing or recreated namespace, until it is purged', async (t) => {
+  for (const scope of ['u1', '2000']) {
+    const { data, volumes, unclaimed } = await start(t, scope);
+    await volumes.remove('old');
+    const item = unclaimed.list()[0]!;
+    t.is(item.claim, anonymousClaimName('db', '/data'));
+    for (const namespace of [undefined, { uid: 'u2', createdMs: 3000 }])
+      await unclaimed.reconcile(async () => namespace);
+    const [queries, listed] = [trashQueries(volumes), [] as unknown[]];
+    await queries['deleted-volumes']({}, async (items) => void listed.push(...items));
+    t.deepEqual(listed, [item]);
+    await queries['purge-volume'](item);
+    await (await volumes.trash.open()).sweep(() => {});
+    t.deepEqual(globSync('*/{*,.*}', { cwd: data }), []);
+  }
+});
+
+test('the symlink to a claim is retained only as long as the claim', async (t) => {
   const { volumes, unclaimed } = await start(t);
+  const claim = await volumes.createDirectory({ namespace: 'a', claim: 'b', volume: 'c' });
+  await unclaimed.moveToClaim('old', NAME, claim);
   await volumes.remove('old');
-  await unclaimed.reconcile(async () => ({ uid: 'u1', createdMs: 0 }));
-  t.is(unclaimed.list().length, 1);
-  await unclaimed.reconcile(async () => ({ uid: 'u2', createdMs: 0 }));
-  t.deepEqual(unclaimed.list(), []);
-  t.like((await volumes.trash.open()).list(), [{ claim: anonymousClaimName('db', '/data'), namespaceUid: 'u1' }]);
+  await unclaimed.reconcile(async () => undefined);
+  t.is(unclaimed.retained().length, 1);
+  rmSync(claim, { recursive: true });
+  await unclaimed.reconcile(async () => undefined);
+  t.deepEqual(unclaimed.retained(), []);
 });
 
 test('retained data can be undeleted, but not by another namespace', async (t) => {
@@ -62,6 +90,22 @@ test('retained data can be undeleted, but not by another namespace', async (t) =
   await trashWith(volumes, { ...item, namespace: 'other' });
   t.deepEqual(unclaimed.list(), [item]);
   t.is(rowsIn(await (await trashWith(volumes, item)).undelete(item)), 'paid');
+});
+
+test("an earlier release's emptyDir passes to the next pod, and an unused one does not hide it", async (t) => {
+  const { data, volumes, unclaimed } = await start(t);
+  for (const uid of ['used', 'unused']) {
+    const emptyDir = join(data, 'pods', uid, 'volumes/data');
+    mkdirSync(emptyDir, { recursive: true });
+    if (uid === 'used') writeFileSync(join(emptyDir, 'rows'), 'kept');
+    await unclaimed.setOwner(uid, owner);
+    await unclaimed.adopt(uid, 'data', NAME);
+    await volumes.removeScratch({ metadata: { uid }, spec: { volumes: [{ name: 'data', emptyDir: {} }] } } as never);
+    await volumes.remove(uid);
+  }
+  await unclaimed.setOwner('new', owner);
+  await unclaimed.inherit(owner, NAME, 'new');
+  t.is(rowsIn(data, 'pods/new/files', NAME), 'kept');
 });
 
 test('a claim on another file system gets the data once its pod has stopped', async (t) => {
