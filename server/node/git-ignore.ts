@@ -1,7 +1,7 @@
 /** Makes Git ignore a data directory, so that `git clean` spares its volumes and `git add` skips its keys. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-volumes.js';
+import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { claimedVolumes } from '../../node-agent/volumes/volume-directories.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
