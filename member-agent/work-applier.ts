@@ -165,7 +165,8 @@ export class WorkApplier {
     { spec, uid }: WorkItem,
     state: WorkState,
   ): Promise<ObjectOutcome> {
-    if (spec.tombstone === 'Orphan' && removalOf(manifest) !== 'Release') return {};
+    const tombstone = spec.tombstone && removalOf(manifest) === 'Stop' ? 'Delete' : spec.tombstone;
+    if (tombstone === 'Orphan' && removalOf(manifest) !== 'Release') return {};
     if (isAgentsOwn(manifest))
       return { error: new StatusError(403, 'Forbidden', "the agent's own namespace is off limits") };
     const { api, clock, signal } = this.deps;
@@ -175,8 +176,8 @@ export class WorkApplier {
     if (!(await this.#watches.watch(manifest))) this.#queue.addAfter(name, POLL_MS);
     const found = await api.get(manifest);
     signal.throwIfAborted();
-    if (spec.tombstone === 'Orphan') return managed.release(manifest, found, spec);
-    if (spec.tombstone === 'Delete') return managed.delete(manifest, found);
+    if (tombstone === 'Orphan') return managed.release(manifest, found, spec);
+    if (tombstone === 'Delete') return managed.delete(manifest, found);
     if (this.deps.isWithheld(name, uid) && (!found || found.metadata.deletionTimestamp))
       return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
     if (spec.runOnce && state.saved?.ran && (!found || found.metadata.deletionTimestamp)) return {};

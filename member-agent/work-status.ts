@@ -1,6 +1,13 @@
 /** Describes what happened to a Work's objects, as its status. Pure. */
 import { StatusError } from '../schemas/errors.js';
-import { type Manifest, type MemberObject, REPLICAS_PATH, type WorkStatus } from '../schemas/federation/work.js';
+import {
+  isOrphaningStop,
+  type Manifest,
+  type MemberObject,
+  REPLICAS_PATH,
+  STOPPED,
+  type WorkStatus,
+} from '../schemas/federation/work.js';
 import { valueAtPath } from '../schemas/kinds/custom-scale.js';
 import { memberLimits, type WorkItem } from '../schemas/messages/member-link.js';
 import { isShallow } from '../schemas/messages/message-checks.js';
@@ -30,13 +37,14 @@ function failure(type: string, error: Error): Condition {
   return condition(type, isRejection(error) ? 'False' : 'Unknown', reason, messageOf(error));
 }
 
-function conditionsOf(outcomes: readonly ObjectOutcome[], isTombstone: boolean): Condition[] {
+function conditionsOf(outcomes: readonly ObjectOutcome[], spec: WorkItem['spec']): Condition[] {
   const errors = outcomes.flatMap(({ error }) => error ?? []);
   const error = errors.find(isRejection) ?? errors[0];
-  if (isTombstone) {
+  if (spec.tombstone) {
     if (error) return [failure('Deleted', error)];
     const isDone = outcomes.every(({ object, againMs }) => !object && againMs === undefined);
-    return [isDone ? condition('Deleted', 'True', 'Deleted') : condition('Deleted', 'False', 'Deleting')];
+    const reason = isOrphaningStop(spec) ? STOPPED : 'Deleted';
+    return [isDone ? condition('Deleted', 'True', reason) : condition('Deleted', 'False', 'Deleting')];
   }
   return [
     error ? failure('Applied', error) : condition('Applied', 'True', 'Applied'),
@@ -67,14 +75,13 @@ export function summarize(object: KubeObject, replicasPath = REPLICAS_PATH): Mem
 }
 
 export function statusOf({ generation, spec }: WorkItem, outcomes: readonly ObjectOutcome[]): WorkStatus {
-  const isTombstone = spec.tombstone !== undefined;
   const object = outcomes[0]?.object;
   return {
     observedGeneration: generation,
-    conditions: conditionsOf(outcomes, isTombstone).map((one) => ({ ...one, observedGeneration: generation })),
+    conditions: conditionsOf(outcomes, spec).map((one) => ({ ...one, observedGeneration: generation })),
     manifestConditions: outcomes.map((outcome, ordinal) => ({
       identifier: identifierOf(spec.workload.manifests[ordinal]!, ordinal),
-      conditions: conditionsOf([outcome], isTombstone),
+      conditions: conditionsOf([outcome], spec),
     })),
     ...(object && { object: summarize(object, spec.replicasPath) }),
   };

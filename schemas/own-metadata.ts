@@ -3,7 +3,10 @@ import type { FieldError } from './errors.js';
 import { parseDurationMs } from './go/duration.js';
 import { invalid } from './meta/field-errors.js';
 import { controllerOf, type KubeObject } from './meta/object.js';
+import { dns1123Subdomain } from './meta/names.js';
 import { isQuantity } from './meta/quantity.js';
+import { parseGatewayAddress } from './multicluster/gateway-address.js';
+import { serviceLimits } from './multicluster/multicluster-service.js';
 import { editDistance } from './nearest-word.js';
 import { SHARED_NETWORK_PREFIX } from './stacks/stack-labels.js';
 
@@ -19,6 +22,18 @@ const flag = oneOf('true', 'false');
 const count: Rule = (value) => (/^\d{1,9}$/.test(value) ? undefined : 'must be a whole number');
 const duration: Rule = (value) => (parseDurationMs(value) === undefined ? 'must be a duration such as 2s' : undefined);
 const quantity: Rule = (value) => (isQuantity(value) ? undefined : 'must be a quantity such as 500m or 100Mi');
+const hubMark: Rule = (value) =>
+  /^\d+\.\d+$/.test(value) ? undefined : "must be the member's status.heldAt; `troupe federation resume` sets it";
+const gatewayAddresses: Rule = (value) => {
+  const addresses = [...new Set(value.split(',').map((address) => address.trim()))];
+  const isValid = addresses.length <= serviceLimits.addressesMax && addresses.every(parseGatewayAddress);
+  return isValid ? undefined : `must list at most ${serviceLimits.addressesMax} remote addresses as HOST:PORT`;
+};
+const deletedVolume: Rule = (value) => {
+  const names = value.split('/');
+  const isValid = names.length === 2 && names.every((name) => dns1123Subdomain(name).length === 0);
+  return isValid ? undefined : 'must have the form NODE/VOLUME; `troupe volume undelete` sets it';
+};
 /** Any value is valid, or the rule depends on more than the value and is part of its kind or of admission. */
 const free: Rule = () => undefined;
 
@@ -45,15 +60,21 @@ const RULES: Readonly<Record<Place, Readonly<Record<string, Rule>>>> = {
     'simulated.troupe.dev/start-delay': duration,
     'simulated.troupe.dev/start-error': free,
     'simulated.troupe.dev/stop-delay': duration,
-    'troupe.dev/accept-restore': free,
+    'troupe.dev/accept-restore': hubMark,
     'troupe.dev/adopt': free,
+    'troupe.dev/adopted': free,
     'troupe.dev/container-options': free,
     'troupe.dev/dns-aliases': free,
     'troupe.dev/fenced': free,
+    'troupe.dev/gateway-addresses': gatewayAddresses,
     'troupe.dev/hub-only': free,
+    'troupe.dev/member-scaled': free,
     'troupe.dev/offline-api': flag,
     'troupe.dev/permitted-clusters': free,
     'troupe.dev/pod-template-path': free,
+    'troupe.dev/release': free,
+    'volume.troupe.dev/keep-deleted': flag,
+    'volume.troupe.dev/undelete': deletedVolume,
   },
 };
 const PLACES: readonly Place[] = ['labels', 'annotations'];

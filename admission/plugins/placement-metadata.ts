@@ -122,8 +122,11 @@ export const placementMetadata = (lookup: ObjectLookup): AdmissionPlugin => ({
       // A member must accept what its hub has stored.
       if (HUB_SWITCHES.includes(change.name) && !isSent && !isForSites(home)) continue;
       let error = findValueError(request, change);
-      if (change.name === RELEASE_ANNOTATION && change.value === 'true' && !isSent)
+      const isRelease = change.name === RELEASE_ANNOTATION && change.value === 'true';
+      if (isRelease && !isSent)
         error ??= forbidden(change.path, 'applies only to single objects that a hub sends to members');
+      if (isRelease && (request.oldObject?.metadata.deletionTimestamp || home?.object.metadata.deletionTimestamp))
+        error ??= forbidden(change.path, 'cannot take back the deletion of the object or its namespace');
       if (isForSites(home) && COPIED_TYPES.includes(type)) error ??= await findRoleError(lookup, request, change);
       if (error) errors.push(error);
     }

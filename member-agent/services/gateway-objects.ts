@@ -3,7 +3,7 @@ import { AGENT_NAMESPACE } from '../../schemas/federation/membership.js';
 import { GATEWAY_KEY, gatewayPorts, serviceLimits } from '../../schemas/multicluster/multicluster-service.js';
 import type { Manifest } from '../../schemas/federation/work.js';
 import { endpointIp, isIpv4 } from '../../schemas/kinds/networking/ip-rules.js';
-import { parseGatewayAddress } from '../../schemas/messages/member-services-check.js';
+import { parseGatewayAddress } from '../../schemas/multicluster/gateway-address.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { KubeObject, Node, Service } from '../../schemas/meta/object.js';
 import type { Backend } from './service-gateway.js';

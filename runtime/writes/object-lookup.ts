@@ -36,6 +36,12 @@ export class ObjectLookup {
     return andThen(cache, (resolved) => resolved.list(namespace).map(({ object }) => object as T));
   }
 
+  /** Like `all`, but sees every write that was acknowledged before the call. */
+  async allFresh<T extends KubeObject>(type: string, namespace?: string): Promise<readonly T[]> {
+    await (await this.caches.of(type)).fresh();
+    return this.all<T>(type, namespace);
+  }
+
   async #fresh(type: string, key: ObjectKey): Promise<CacheEntry | undefined> {
     const cache = await this.caches.of(type);
     const entry = cache.get(key);

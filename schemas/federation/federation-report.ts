@@ -3,7 +3,7 @@ import { keyOf } from '../meta/object.js';
 import { type ClusterProfile, conditionOf, isFenced, isHeld, NAME_LABEL } from './cluster-profile.js';
 import { capacityIn, type MemberCapacity } from './member-capacity.js';
 import type { PendingObject, Placement } from './placement.js';
-import type { Work } from './work.js';
+import { isStopIgnored, type Work } from './work.js';
 
 export const MEMBER_STATES = ['Ready', 'Joining', 'Unreachable', 'NoAPI', 'Held'] as const;
 
@@ -77,11 +77,15 @@ export interface WorkReport {
   readonly message: string | undefined;
 }
 
+const STILL_RUNNING =
+  'it keeps running, because the agent is too old to stop it and keep its claims; upgrade the member';
+
 export function workReportOf(work: Work): WorkReport {
   const { metadata, spec, status } = work;
   const isCurrent = status?.observedGeneration === metadata.generation;
   const condition = isCurrent ? conditionOf(work, spec.tombstone ? 'Deleted' : 'Applied') : undefined;
-  const [manifest, message] = [spec.workload.manifests[0], condition?.status === 'True' ? '' : condition?.message];
+  const failure = condition?.status === 'True' ? '' : condition?.message;
+  const [manifest, message] = [spec.workload.manifests[0], isStopIgnored(spec, condition) ? STILL_RUNNING : failure];
   const progress = spec.tombstone ? 'Deleting' : condition?.status === 'True' ? 'Applied' : 'Pending';
   return {
     object: manifest ? `${manifest.kind} ${keyOf(manifest.metadata.namespace, manifest.metadata.name)}` : metadata.name,

@@ -14,13 +14,23 @@ export const WORK_ANNOTATION = 'troupe.dev/work';
 export const ADOPTED_ANNOTATION = 'troupe.dev/adopted';
 /**
  * On the manifest of a tombstone. With `Orphan`, the value `Release` removes the agent's marks from the object. With
- * `Delete`, the value `Stop` scales a StatefulSet to zero instead, if its claims would be deleted with it, and the
- * value `Prune` leaves an adopted object.
+ * `Delete`, the value `Prune` leaves an adopted object. With either, the value `Stop` deletes a StatefulSet, or scales
+ * it to zero if its claims would be deleted with it. Earlier agents ignore the annotation.
  */
 export const REMOVAL_ANNOTATION = 'troupe.dev/removal';
 
 export const removalOf = ({ metadata }: Manifest): string | undefined => metadata.annotations?.[REMOVAL_ANNOTATION];
 
+/** Whether an earlier agent would confirm this tombstone, and leave the StatefulSet running. */
+export const isOrphaningStop = ({ tombstone, workload }: WorkSpec): boolean =>
+  tombstone === 'Orphan' && workload.manifests.some((manifest) => removalOf(manifest) === 'Stop');
+
+/** `deleted` is the Work's current condition `Deleted`. */
+export const isStopIgnored = (spec: WorkSpec, deleted: Condition | undefined): boolean =>
+  deleted?.status === 'True' && deleted.reason !== STOPPED && isOrphaningStop(spec);
+
+/** The reason with which an agent confirms that it has understood such a tombstone. */
+export const STOPPED = 'Stopped';
 export const WITHHELD = 'Withheld';
 export const REPLICAS_PATH = '.spec.replicas';
 

@@ -1,8 +1,9 @@
 /** Validates what a member publishes about its Services, because other members turn it into objects and connections. */
+import { parseGatewayAddress } from '../multicluster/gateway-address.js';
 import { serviceLimits } from '../multicluster/multicluster-service.js';
-import { isIp, parseIpRange } from '../go/ip-address.js';
+import { parseIpRange } from '../go/ip-address.js';
 import { endpointIp } from '../kinds/networking/ip-rules.js';
-import { dns1123Label, dns1123Subdomain, labelValue, type NameRule, qualifiedName } from '../meta/names.js';
+import { dns1123Label, labelValue, type NameRule, qualifiedName } from '../meta/names.js';
 import { type Check, list, object, oneOf, optional, refuse, text } from './message-checks.js';
 
 const AFFINITY_SECONDS_MAX = 86_400;
@@ -39,15 +40,6 @@ const mapOf = (item: Check): Check =>
     });
     return Object.fromEntries(entries);
   });
-
-/** Returns the host and the port of a gateway's address, or undefined if other members must not connect to it. */
-export function parseGatewayAddress(address: string): { host: string; port: number } | undefined {
-  const [, bracketed, plain, digits] = /^(?:\[(.+)\]|([^:]+)):(\d{1,5})$/.exec(address) ?? [];
-  const [host, port] = [bracketed ?? plain ?? '', Number(digits)];
-  const isName = /\.[a-z][^.]*$/.test(host) && !host.endsWith('.localhost') && dns1123Subdomain(host).length === 0;
-  const isValid = isIp(host) ? endpointIp(host).length === 0 : isName;
-  return isValid && port >= 1 && port <= PORT_MAX ? { host, port } : undefined;
-}
 
 const label = named(dns1123Label);
 const digest = text(/^[-\w]*$/, 64);

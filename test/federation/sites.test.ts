@@ -206,3 +206,17 @@ test('deleting the originals deletes their copies and pods', async (t) => {
   const left = () => kubectl.ok('get deployments,replicasets,statefulsets,jobs,pods -o name');
   t.is(await until(left, (names) => names === ''), '');
 });
+
+test('the retained claims of a StatefulSet that runs once are bound, and are not copied', async (t) => {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  const volumeClaimTemplates = [{ metadata: { name: 'data' }, spec }];
+  for (const metadata of [
+    { name: 'central', annotations: { 'troupe.dev/hub-only': 'true' } },
+    { name: 'single', labels: { 'troupe.dev/site': 'a' } },
+  ]) {
+    const { name } = metadata;
+    await kubectl.apply({ ...workload('StatefulSet', name, {}, {}, { volumeClaimTemplates }), metadata });
+    await kubectl.ok(`rollout status statefulset/${name}`);
+    t.is(await kubectl.ok(`get pvc -l app=${name} -o name`), `persistentvolumeclaim/data-${name}-0\n`);
+  }
+});

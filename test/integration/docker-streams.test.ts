@@ -1,9 +1,14 @@
 /** logs, exec, attach, cp and port-forward with the real kubectl and real containers. */
 import { spawn } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { get as httpGet } from 'node:http';
+import { connect } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { WebSocket } from 'ws';
+import { loadKubeconfig } from '../../client/load-kubeconfig.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
@@ -254,6 +259,38 @@ check('port-forward carries concurrent requests to a pod, a Deployment and a Ser
     );
     await forward.stop();
   }
+});
+
+check('input arrives whole although its client has closed before the container reads it', async (t, { k, troupe }) => {
+  const input = randomBytes(1_000_000);
+  const readLate = (name: string) => `sleep 2; sha256sum >/tmp/${name}`;
+  await running(k, aPod('p', sh(`exec nc -ll -p 9000 -e sh -c '${readLate('port')}'`)));
+  const expectWhole = async (name: string) => {
+    const { stdout } = await until(
+      () => k.run(`exec p -- cat /tmp/${name}`),
+      (result) => result.stdout !== '',
+    );
+    t.is(stdout, `${createHash('sha256').update(input).digest('hex')}  -\n`, name);
+  };
+
+  // In this version of the protocol, only closing the WebSocket ends stdin.
+  const [config, options] = [loadKubeconfig([troupe.kubeconfig]), {}];
+  await config.applyToHTTPSOptions(options);
+  const query = `stdin=true&stdout=true&command=sh&command=-c&command=${encodeURIComponent(readLate('exec'))}`;
+  const url = `${config.getCurrentCluster()!.server}/api/v1/namespaces/${k.namespace}/pods/p/exec?${query}`;
+  const socket = new WebSocket(url, 'v4.channel.k8s.io', options);
+  await once(socket, 'open');
+  for (let at = 0; at < input.length; at += 50_000)
+    socket.send(Buffer.concat([Buffer.of(0), input.subarray(at, at + 50_000)]));
+  socket.close();
+  await expectWhole('exec');
+
+  const forward = k.start('port-forward pod/p :9000');
+  const [, port] = await forward.prints(/Forwarding from 127\.0\.0\.1:(\d+)/);
+  const connection = connect(Number(port), '127.0.0.1');
+  connection.end(input, () => connection.destroy());
+  await expectWhole('port');
+  await forward.stop();
 });
 
 check('port-forward to a closed port reports an error', async (t, { k }) => {

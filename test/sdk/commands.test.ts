@@ -140,6 +140,30 @@ check('remove leaves no finalizer behind', async (t, stage) => {
   t.falsy((await stage.get(Preview, 'shop'))!.metadata.finalizers?.length);
 });
 
+check('remove --purge names the objects and the claims that they own before it asks', async (t, stage) => {
+  const project = new Project(t, stage.kubeconfig);
+  project.write('preview.ts', exampleText('preview'));
+  await project.ok('troupe extension deploy preview.ts --print | troupe k apply -f -');
+  await project.ok('troupe k wait crd --all --for=condition=Established');
+  await stage.create(Preview, Preview.of('blog', { spec: { image: 'nginx:1.29' } }));
+  const {
+    apiVersion,
+    kind,
+    metadata: { name, namespace, uid },
+  } = (await stage.get(Preview, 'blog'))!;
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  const items = [
+    { name: 'posts', namespace, ownerReferences: [{ apiVersion, kind, name, uid }] },
+    { name: 'unrelated', namespace },
+  ].map((metadata) => ({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec }));
+  project.write('claims.json', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  await project.ok('troupe k apply -f claims.json');
+  const output = await project.ok('! troupe extension remove preview --purge </dev/null');
+  t.regex(output, /^ {2}Preview \S+\/blog$/m);
+  t.deepEqual(output.match(/PersistentVolumeClaim.*/g), [`PersistentVolumeClaim ${namespace}/posts, with its data`]);
+  t.truthy(await stage.get(Preview, 'blog'));
+});
+
 check('a kind that the cluster lacks, or knows by another plural, is refused', async (t, stage) => {
   const project = new Project(t, stage.kubeconfig);
   const rule = (type: string) => `import { admission, kind } from 'troupe/sdk';

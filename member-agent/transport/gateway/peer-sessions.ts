@@ -4,7 +4,7 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp
 import { connect } from 'node:tls';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { MemberGateway } from '../../../schemas/multicluster/multicluster-service.js';
-import { parseGatewayAddress } from '../../../schemas/messages/member-services-check.js';
+import { parseGatewayAddress } from '../../../schemas/multicluster/gateway-address.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import type { GatewayRules, Target } from '../../services/service-gateway.js';
 import { IdleTimer } from './idle-timer.js';

@@ -3,7 +3,7 @@
  * stored objects and the members' pods alone, never by the state or the functions of the controller or the agent.
  */
 import { CLUSTER_PROFILE_TYPE, memberOfNamespace } from '../../../schemas/federation/cluster-profile.js';
-import { type Manifest, type Work, WORK_TYPE } from '../../../schemas/federation/work.js';
+import { type Manifest, isOrphaningStop, type Work, WORK_TYPE } from '../../../schemas/federation/work.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { BAD_IMAGE, imageOf, isRunning } from './member-workloads.js';
 import type { SimHub } from './sim-hub.js';
@@ -74,7 +74,7 @@ export class FederationAudit {
   }
 
   #checkWork({ metadata, spec }: Work): void {
-    if (spec.tombstone !== 'Delete') return;
+    if (spec.tombstone !== 'Delete' && !isOrphaningStop(spec)) return;
     const [member, manifest] = [memberOfNamespace(metadata.namespace)!, spec.workload.manifests[0]!];
     this.#tombstones.add(`${member}/${idOf(manifest)}`);
     const mayLose = this.mayLoseObjects.has(member) || this.mayLoseObjects.has(manifest.kind);

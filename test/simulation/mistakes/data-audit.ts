@@ -1,4 +1,5 @@
 /** Checks at each change that only an explicit request deletes data. It judges by the stored objects alone. */
+import { removalOf, type Work, WORK_TYPE } from '../../../schemas/federation/work.js';
 import { controllerOf, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
 import type { FederationStory } from '../federation/federation-story.js';
 import { NAMESPACE } from '../federation/sim-member.js';
@@ -23,6 +24,9 @@ export class DataAudit {
           kind === 'ConfigMap' ? before || !metadata.labels : ['PersistentVolumeClaim', 'Pool'].includes(kind);
         if (isData && metadata.namespace === NAMESPACE) this.#checkData(member.name, object, before);
       });
+    story.hub.onCommit.push((type, object) => {
+      if (type === WORK_TYPE && object) this.#checkTombstone(object as Work);
+    });
     if (story.members.length > 0) return;
     story.hub.onCommit.push((type, object, before) => {
       if (type === 'persistentvolumeclaims' || type === 'persistentvolumes')
@@ -55,6 +59,12 @@ export class DataAudit {
     if (!before) this.#kept.add(id);
     else if ((!object || metadata.deletionTimestamp) && (this.#kept.has(id) || this.#released.has(id)))
       this.story.world.broken('only an explicit request deletes data', `${kind} ${metadata.name} in ${location}`);
+  }
+
+  /** An earlier agent ignores `Stop`, and the application's StatefulSet has `whenDeleted: Delete`. */
+  #checkTombstone({ metadata, spec }: Work): void {
+    if (spec.tombstone === 'Delete' && removalOf(spec.workload.manifests[0]!) === 'Stop')
+      this.story.world.broken('an earlier agent deletes no data either', metadata.name);
   }
 
   #checkCopy({ metadata }: KubeObject, before: KubeObject | undefined): void {

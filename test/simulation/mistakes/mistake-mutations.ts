@@ -34,8 +34,8 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'hasSettled && !isOverridden',
     '!isOverridden',
   ],
-  ['an orphaned object is deleted in members', DELETION, 'hasData || members.length > 0 ||', ''],
-  ['a deletion overtakes a release', DELETION, 'if (members.length > 0)', 'if (false)'],
+  ['an orphaned object is deleted in members', DELETION, 'hasData || works.length > 0 ||', ''],
+  ['a deletion overtakes a release', DELETION, 'await findReleased(lookup, kinds, works)', 'undefined'],
   [
     'a released object is taken over again',
     'member-agent/work-applier.js',
@@ -52,6 +52,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     '&& selected.has(owner) &&',
     '&& views.member(owner) &&',
   ],
+  ["an earlier agent deletes a StatefulSet's claims", WRITES, '|| risksClaims', ''],
   ['a fence misses a rejoined member', `${HUB}workload-reconciler.js`, 'stopWrite(source, name)(client)', '0'],
   ['a withdrawn workload keeps its status', `${HUB}withdrawal.js`, '|| hasOtherWriter', '|| true'],
 ];

@@ -116,6 +116,34 @@ test('a federated claim can be orphaned only after its release', async (t) => {
   t.truthy((await orphan()).metadata.deletionTimestamp);
 });
 
+test('the deletion of a namespace neither overtakes a release, nor is it taken back by one', async (t) => {
+  const { api } = await aHub(t);
+  const shop = '/api/v1/namespaces/shop';
+  const works = '/apis/multicluster.x-k8s.io/v1alpha1/namespaces/troupe-member-eu/works';
+  const claims = `${shop}/persistentvolumeclaims`;
+  const release = (name: string) =>
+    api.ok('PATCH', `${claims}/${name}`, { metadata: { annotations: { 'troupe.dev/release': 'true' } } }, MERGE);
+  await api.ok('POST', '/api/v1/namespaces', { metadata: { name: 'troupe-member-eu' } });
+  await api.ok('POST', claims, { metadata: { name: 'late' }, spec: CLAIM });
+  const claim = await api.ok('POST', claims, { metadata: { name: 'data' }, spec: CLAIM });
+  const source = { type: 'persistentvolumeclaims', key: 'shop/data', uid: claim.metadata.uid };
+  const spec = { source, workload: { manifests: [claim] } };
+  let isDefined = false;
+  void api.ok('GET', works).then(() => (isDefined = true));
+  await api.until(() => isDefined);
+  await api.ok('POST', works, {
+    apiVersion: 'multicluster.x-k8s.io/v1alpha1',
+    kind: 'Work',
+    metadata: { name: 'data' },
+    spec,
+  });
+  await release('data');
+  await t.throwsAsync(api.ok('DELETE', shop), { message: /the release of PersistentVolumeClaim data has not been/ });
+  await api.ok('PATCH', `${works}/data`, { spec: { tombstone: 'Orphan' } }, MERGE);
+  await api.ok('DELETE', shop);
+  await t.throwsAsync(release('late'), { message: /cannot take back the deletion/ });
+});
+
 test('a wrong label or annotation of sites and federations is refused with its path', async (t) => {
   const { api } = await aHub(t);
   await api.ok('POST', '/api/v1/namespaces', {

@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { checkOwnMetadata } from '../../../schemas/own-metadata.js';
@@ -33,4 +34,33 @@ test('a misspelt or misplaced key gets a warning, and the keys that Troupe write
     'metadata.labels[troupe.dev/sites]: has no effect; did you mean troupe.dev/site?',
     'metadata.labels[troupe.dev/hub-only]: has no effect here; it belongs in annotations',
   ]);
+});
+
+for (const [key, valid, ...invalid] of [
+  ['troupe.dev/accept-restore', '2.417', 'true'],
+  [
+    'troupe.dev/gateway-addresses',
+    'gw.example.com:443, [2001:db8::1]:443',
+    'gw.example.com',
+    'a.b:1,a.b:2,a.b:3,a.b:4,a.b:5',
+  ],
+  ['volume.troupe.dev/keep-deleted', 'false', 'no'],
+  ['volume.troupe.dev/undelete', 'node-1/pvc-1', 'true', 'node-1/', 'a/b/c'],
+] as const)
+  test(`${key} accepts only a value that has an effect`, (t) => {
+    const errorsOf = (value: string) => checkOwnMetadata(objectWith({ annotations: { [key]: value } })).errors;
+    t.deepEqual(errorsOf(valid), []);
+    for (const value of invalid) t.is(errorsOf(value).length, 1, value);
+  });
+
+test("no key in Troupe's source is taken for a typo, but a misspelt release is", (t) => {
+  const { include } = JSON.parse(readFileSync('tsconfig.json', 'utf8')) as { include: string[] };
+  const files = globSync(include.filter((name) => name !== 'test').map((name) => `${name}/**/*.ts`));
+  const keys = files.flatMap((file) => readFileSync(file, 'utf8').match(/(?<=')[a-z.]*troupe\.dev\/[\w-]+/g) ?? []);
+  const isTypo = (key: string): boolean =>
+    checkOwnMetadata(objectWith({ labels: { [key]: '' }, annotations: { [key]: '' } }))
+      .warnings.join()
+      .includes('did you mean');
+  t.true(keys.includes('troupe.dev/adopted'));
+  t.deepEqual([...keys, 'troupe.dev/released'].filter(isTypo), ['troupe.dev/released']);
 });

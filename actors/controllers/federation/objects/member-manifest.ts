@@ -1,6 +1,6 @@
 /** Removes from an object what only the hub has assigned, so that each member assigns its own. Pure. */
 import { FEDERATED_LABEL, PERMITTED_CLUSTERS_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
-import type { Manifest } from '../../../../schemas/federation/work.js';
+import { type Manifest, REMOVAL_ANNOTATION } from '../../../../schemas/federation/work.js';
 import { CHARGES_ANNOTATION } from '../../../../schemas/kinds/quota/charges.js';
 import { readManagedFields } from '../../../../schemas/meta/canonical.js';
 import type { Job, Service } from '../../../../schemas/meta/object.js';
@@ -14,6 +14,8 @@ const HUB_ANNOTATIONS = [
   CHARGES_ANNOTATION,
   PERMITTED_CLUSTERS_ANNOTATION,
   REVISION,
+  // An object that was exported from a member may have it, and it would change the meaning of a tombstone.
+  REMOVAL_ANNOTATION,
 ];
 
 const without = <T extends object>(record: T | undefined, names: readonly string[]): T =>

@@ -3,6 +3,7 @@ import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { conditionOf, memberOfNamespace } from '../../../../schemas/federation/cluster-profile.js';
 import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
 import {
+  isStopIgnored,
   type Manifest,
   type MemberObject,
   REPLICAS_PATH,
@@ -88,7 +89,7 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
     isSingleton: spec.singleton === true,
     isWithheld: !isTombstone && applied?.reason === WITHHELD,
     isTombstone,
-    isDeleted: isTombstone && current('Deleted')?.status === 'True',
+    isDeleted: isTombstone && current('Deleted')?.status === 'True' && !isStopIgnored(spec, current('Deleted')),
     isApplied: !isTombstone && applied?.status === 'True',
     rejection: !isTombstone && applied?.status === 'False' ? (applied.message ?? 'rejected') : undefined,
     error: !isTombstone && applied?.status === 'Unknown' ? applied.message : undefined,

@@ -1,6 +1,7 @@
 /** Creates, updates and tombstones the Works of one object. */
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { workNameOf } from '../../../../schemas/federation/allocation.js';
+import { deletesClaims, hasClaimTemplates } from '../../../../schemas/federation/claim-retention.js';
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../../schemas/federation/cluster-profile.js';
 import { ADOPT_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import { replicasPathOf } from '../../../../schemas/federation/propagated-types.js';
@@ -128,18 +129,20 @@ export function removalWrite(work: WorkItem, cause: RemovalCause): WorkWrite | u
 
 type Removal = 'Stop' | 'Prune' | 'Release';
 
-function tombstoneOf(spec: WorkSpec, removal: Removal): WorkSpec {
+/** Unless the spec `isApplied`, the member may have any retention policy. */
+function tombstoneOf(spec: WorkSpec, removal: Removal, isApplied = false): WorkSpec {
   const manifests = spec.workload.manifests.map(({ metadata, ...rest }) => ({
     ...rest,
     metadata: { ...metadata, annotations: { ...metadata.annotations, [REMOVAL_ANNOTATION]: removal } },
   }));
-  return { ...spec, tombstone: removal === 'Release' ? 'Orphan' : 'Delete', workload: { manifests } };
+  const risksClaims = manifests.some((one) => (isApplied ? deletesClaims(one, 'whenDeleted') : hasClaimTemplates(one)));
+  return { ...spec, tombstone: removal === 'Release' || risksClaims ? 'Orphan' : 'Delete', workload: { manifests } };
 }
 
 const annotatedTombstone =
-  ({ key, uid }: WorkItem, removal: Removal): WorkWrite =>
+  ({ key, uid, isApplied }: WorkItem, removal: Removal): WorkWrite =>
   (client) =>
-    client.update<Work>(WORK_TYPE, key, uid, (work) => ({ ...work, spec: tombstoneOf(work.spec, removal) }));
+    client.update<Work>(WORK_TYPE, key, uid, (work) => ({ ...work, spec: tombstoneOf(work.spec, removal, isApplied) }));
 
 /** Stops a workload in a member that has no Work for it. */
 export function stopWrite(source: Source, member: string): WorkWrite {

@@ -10,14 +10,13 @@ import {
   hasProgressDeadline,
 } from '../../workloads/deployment-status.js';
 import { maxUnavailableOf } from '../../workloads/rollout-math.js';
-import { type Counts, describeRollout, type Rollout } from './replica-counts.js';
+import { type Counts, describeRollout, type Rollout, sumOf } from './replica-counts.js';
 
 const UPDATING = 'ReplicaSetUpdated';
 const COMPLETE = 'NewReplicaSetAvailable';
 const TIMED_OUT = 'ProgressDeadlineExceeded';
 
 interface Report extends Rollout {
-  readonly isComplete: boolean;
   readonly failure: string | undefined;
   readonly nowMs: number;
 }
@@ -42,10 +41,17 @@ export function deploymentConditions(deployment: Deployment, counts: Counts, rep
     return isSame ? before : { ...next, lastTransitionTime: before.lastTransitionTime };
   };
   const available: Verdict =
-    counts.available >= report.desired - maxUnavailableOf(deployment)
+    counts.available >= minimumAvailableOf(deployment, report)
       ? ['True', 'MinimumReplicasAvailable', 'Deployment has minimum availability.']
       : ['False', 'MinimumReplicasUnavailable', 'Deployment does not have minimum availability.'];
   return [dated('Available', available), dated('Progressing', progressOf(deployment, counts, report, isNew))];
+}
+
+/** Overrides and autoscalers may ask for fewer replicas in all members together than the spec has. */
+function minimumAvailableOf(deployment: Deployment, { desired, members, unplaced }: Rollout): number {
+  const wanted = members.length > 0 ? unplaced + sumOf(members, (member) => member.desired) : desired;
+  const replicas = Math.min(desired, wanted);
+  return replicas - maxUnavailableOf({ ...deployment, spec: { ...deployment.spec!, replicas } });
 }
 
 type Verdict = readonly [status: ConditionStatus, reason: string, message: string];

@@ -18,6 +18,7 @@ export interface Rollout {
   /** Each member runs all replicas. */
   readonly isDuplicated: boolean;
   readonly isInSites?: boolean;
+  readonly isComplete: boolean;
 }
 
 export const sumOf = (members: readonly Progress[], count: (member: Progress) => number): number =>
@@ -27,13 +28,17 @@ export const sumOf = (members: readonly Progress[], count: (member: Progress) =>
  * Tools compare the counts with `spec.replicas`, so each is that number minus what the members lack. For divided
  * replicas, this is the members' sum. For duplicated ones it is the count of the member that is furthest behind, because
  * a sum would exceed the spec, which Helm and Argo CD take for an unfinished rollout.
+ *
+ * No count exceeds the members' pods, except after a complete rollout of fewer replicas than the spec has, for which
+ * those tools would otherwise wait forever.
  */
-export function combineCounts({ desired, members, unplaced, isDuplicated }: Rollout): Counts {
+export function combineCounts({ desired, members, unplaced, isDuplicated, isComplete }: Rollout): Counts {
   if (members.length === 0) return { replicas: 0, updated: 0, ready: 0, available: 0 };
   const combine = (count: (member: Progress) => number) =>
     isDuplicated ? Math.max(...members.map(count)) : sumOf(members, count);
+  const limitOf = (field: keyof Counts) => (isComplete ? Infinity : sumOf(members, (member) => member[field]));
   const reached = (field: keyof Counts) =>
-    Math.max(0, desired - unplaced - combine((member) => member.desired - member[field]));
+    Math.min(limitOf(field), Math.max(0, desired - unplaced - combine((member) => member.desired - member[field])));
   const updated = reached('updated');
   const replicas = updated + combine((member) => member.replicas - member.updated);
   const ready = Math.min(replicas, reached('ready'));

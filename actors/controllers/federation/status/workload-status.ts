@@ -11,7 +11,6 @@ import { combineCounts, type Counts, describeRollout, type Rollout, sumOf } from
 type Status = Record<string, unknown>;
 
 export interface WorkloadReport extends Rollout {
-  readonly isComplete: boolean;
   readonly problems: readonly PlacementProblem[];
   /** The message of a member in which the rollout has failed. */
   readonly failure: string | undefined;

@@ -3,6 +3,7 @@
  * specifies otherwise. Pure.
  */
 import type { Draft } from '../../../../runtime/writes/resource-client.js';
+import { HUB_ONLY_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import {
   controllerRef,
   type KubeObject,
@@ -13,6 +14,7 @@ import {
   type StatefulSet,
   type OwnershipInfo,
 } from '../../../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodItem } from '../../pod-view.js';
 
@@ -37,6 +39,15 @@ function claimsOf(set: StatefulSet, ordinal: number, known: KnownClaims): Owners
   return names.flatMap((name) => known.get(keyOf(set.metadata.namespace, name)) ?? []);
 }
 
+/** In a namespace for sites, a claim with neither an owner nor one of these would be an original, which never binds. */
+function inheritedFrom({ metadata }: StatefulSet): Pick<KubeObject['metadata'], 'labels' | 'annotations'> {
+  const site = metadata.labels?.[SITE_LABEL];
+  if (site !== undefined) return { labels: { [SITE_LABEL]: site } };
+  return metadata.annotations?.[HUB_ONLY_ANNOTATION] === 'true'
+    ? { annotations: { [HUB_ONLY_ANNOTATION]: 'true' } }
+    : {};
+}
+
 /** Claims are created with their owner reference, because the controller could crash before a second write. */
 export function missingClaims(
   set: StatefulSet,
@@ -48,8 +59,11 @@ export function missingClaims(
   return (set.spec.volumeClaimTemplates ?? []).flatMap(({ metadata, spec }) => {
     const name = claimName(set, metadata?.name ?? '', ordinal);
     if (known.get(keyOf(namespace, name))) return [];
-    const labels = { ...metadata?.labels, ...set.spec.selector.matchLabels };
-    const annotations = metadata?.annotations && { annotations: metadata.annotations };
+    const inherited = inheritedFrom(set);
+    const labels = { ...inherited.labels, ...metadata?.labels, ...set.spec.selector.matchLabels };
+    const annotations = (metadata?.annotations ?? inherited.annotations) && {
+      annotations: { ...metadata?.annotations, ...inherited.annotations },
+    };
     const create = {
       apiVersion: 'v1',
       kind: 'PersistentVolumeClaim',
@@ -90,7 +104,9 @@ export function retentionWrites(
   const wanted = !isWanted && whenScaled === 'Delete' ? podRef : ofSet;
   return claimsOf(set, ordinal, known).flatMap((claim) => {
     const ownerReferences = referencePatch(claim, wanted, [podRef, controllerRef(set)]);
-    return ownerReferences ? [{ type, patch: claim, by: { metadata: { ownerReferences } } }] : [];
+    return ownerReferences
+      ? [{ type, patch: claim, by: { metadata: { ownerReferences, ...inheritedFrom(set) } } }]
+      : [];
   });
 }
 

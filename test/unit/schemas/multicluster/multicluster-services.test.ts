@@ -1,7 +1,8 @@
 import test from 'ava';
 import { mergeExports } from '../../../../schemas/multicluster/merge-exports.js';
 import type { ExportedService } from '../../../../schemas/multicluster/multicluster-service.js';
-import { checkMemberServices, parseGatewayAddress } from '../../../../schemas/messages/member-services-check.js';
+import { checkMemberServices } from '../../../../schemas/messages/member-services-check.js';
+import { parseGatewayAddress } from '../../../../schemas/multicluster/gateway-address.js';
 
 const port = (name: string, number: number, protocol = 'TCP') => ({ name, port: number, protocol });
 
