@@ -144,7 +144,8 @@ test("a hub user needs a permission at the hub and in the member, and never gets
     clusters[0].cluster['certificate-authority-data'],
   ]);
   const jane = (line: string) => ['--kubeconfig', kubeconfig, '--cluster', 'hub', ...asJane(line)];
-  const configMaps = 'get --raw /clusters/eu/api/v1/namespaces/default/configmaps';
+  // Some versions of kubectl put the server's path before a raw one.
+  const configMaps = `get --server ${hub.url} --raw /clusters/eu/api/v1/namespaces/default/configmaps`;
   t.regex(await hub.kubectl.fails(jane(configMaps)), /cannot get resource "clusterprofiles\/proxy"/);
   const rules = [
     { apiGroups: ['multicluster.x-k8s.io'], resources: ['clusterprofiles/proxy'], resourceNames: ['eu'], verbs: ['*'] },

@@ -78,7 +78,8 @@ test('an operator can overrule a held member, which still deletes nothing withou
       patch: { metadata: { annotations: { [ACCEPT_RESTORE_ANNOTATION]: value } } },
       target: '',
     });
-  await accept('true');
+  await t.throwsAsync(accept('true'), { message: /status\.heldAt/ });
+  await accept('0.0');
   await hub.wait(20_000);
   t.true(isHeld(eu.profile), 'an acceptance of another state does not count');
   await accept(eu.profile.status!.heldAt!);

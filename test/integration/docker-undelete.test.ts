@@ -60,6 +60,10 @@ check(
     await remove('pvc data');
     await apply('empty');
     await t.throwsAsync(volume(user, 'undelete shop/data'), { message: /a claim of that name exists/ });
+    await k.ok('annotate pvc data troupe.dev/work=data');
+    await t.throwsAsync(volume(user, 'undelete shop/data'), { message: /there with troupe.dev\/hub-only=true/ });
+    await k.ok('annotate pvc data troupe.dev/copy-of=sales');
+    await t.throwsAsync(volume(user, 'undelete shop/data'), { message: /delete pvc -n shop sales --cascade=orphan/ });
     await remove('pvc data');
     await t.throwsAsync(volume(user, 'undelete shop/data'), { message: /was deleted 2 times/ });
     const [full, empty] = (await deleted(user)).map((item) => item.volume);

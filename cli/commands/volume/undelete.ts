@@ -1,6 +1,9 @@
 /** `troupe volume undelete`: creates the claim again as the user, and waits until it is bound. Safe to repeat. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findObject } from '../../../client/find-object.js';
+import { HUB_ONLY_ANNOTATION } from '../../../schemas/federation/federated-namespace.js';
+import { COPY_OF_ANNOTATION } from '../../../schemas/federation/site-copies.js';
+import { WORK_ANNOTATION } from '../../../schemas/federation/work.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { type DeletedVolume, UNDELETE, undeletedName } from '../../../schemas/messages/deleted-volumes.js';
 import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
@@ -24,7 +27,7 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
     const existing = await findObject<PersistentVolumeClaim>(client, path);
     if (existing && (existing.metadata.deletionTimestamp || existing.spec.volumeName !== undeletedName(volume)))
       throw new Error(
-        `cannot undelete ${key}: a claim of that name exists. Scale its workload to 0, run \`kubectl delete pvc -n ${namespace} ${claim}\`, and repeat this command with --volume ${printable(volume)}`,
+        `cannot undelete ${key}: a claim of that name exists. Scale its workload to 0, run \`kubectl delete pvc -n ${namespace} ${claim}\`, and repeat this command with --volume ${printable(volume)}${recreationAdviceOf(existing)}`,
       );
     const body = claimOf(deleted);
     if (deleted.isFromDeletedNamespace) {
@@ -53,6 +56,16 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
     }
     process.stdout.write(`Undeleted ${key} on node ${node}.\n`);
   });
+}
+
+/** A site's copy and a member's claim return as soon as they are deleted. */
+function recreationAdviceOf({ metadata: { namespace, annotations = {} } }: PersistentVolumeClaim): string {
+  const original = annotations[COPY_OF_ANNOTATION];
+  if (original)
+    return `. Its original would recreate it, so first run \`kubectl delete pvc -n ${namespace} ${printable(original)} --cascade=orphan\`, and apply that claim again at the end`;
+  return annotations[WORK_ANNOTATION]
+    ? `. The hub would recreate it, so annotate it there with ${HUB_ONLY_ANNOTATION}=true until you have finished`
+    : '';
 }
 
 /** Without owner references, because the garbage collector would delete the claim again. */

@@ -2,6 +2,7 @@
 import { CLAIM_TYPE, COPY_OF_ANNOTATION, copyNameOf } from '../../../../schemas/federation/site-copies.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
 import { CHARGES_ANNOTATION } from '../../../../schemas/kinds/quota/charges.js';
+import { UNDELETE } from '../../../../schemas/messages/deleted-volumes.js';
 import { cloneJson } from '../../../../schemas/meta/clone.js';
 import type { KubeObject, ObjectMeta, PodSpec } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
@@ -90,6 +91,7 @@ export function siteCopyOf(type: string, manifest: Manifest, site: string, hasCo
 /** Annotations that the cluster's own controllers and plugins put on a copy. */
 const isAssigned = (annotation: string): boolean =>
   annotation === CHARGES_ANNOTATION ||
+  annotation === UNDELETE ||
   /^(deprecated\.daemonset\.|(deployment|pv|volume|volume\.beta)\.kubernetes\.io\/)/.test(annotation);
 
 /** The existing copy with the wanted contents. A claim keeps its volume, and a Job the pods with which it started. */

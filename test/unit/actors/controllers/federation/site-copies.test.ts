@@ -1,6 +1,6 @@
 import test from 'ava';
 import { jobStatusOf } from '../../../../../actors/controllers/federation/sites/batch-status.js';
-import { findCopyError } from '../../../../../actors/controllers/federation/sites/site-copy.js';
+import { findCopyError, updatedCopyOf } from '../../../../../actors/controllers/federation/sites/site-copy.js';
 import { copyNameOf, hostnameOfCopiedPod } from '../../../../../schemas/federation/site-copies.js';
 import type { Job, KubeObject } from '../../../../../schemas/meta/object.js';
 
@@ -49,4 +49,12 @@ test('a Job finishes when it has in all online sites, and fails if it has in one
   const status = jobStatusOf(job, [complete, failed]);
   t.like(status, { conditions: [{ type: 'Failed' }], completionTime: undefined, succeeded: 1, failed: 2 });
   t.deepEqual(jobStatusOf({ ...job, status }, [complete, { active: 1 }]), status);
+});
+
+test('a copy that waits for its deleted volume still does when an original takes it over', (t) => {
+  const waiting = {
+    metadata: { annotations: { 'volume.troupe.dev/undelete': 'node-1/pvc-1' } },
+    spec: { volumeName: 'pvc-1-r1' },
+  };
+  t.like(updatedCopyOf('persistentvolumeclaims', objectWith(waiting), objectWith({ spec: {} })), waiting);
 });
