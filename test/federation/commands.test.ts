@@ -130,7 +130,7 @@ test('/clusters/NAME passes on writes, watches, exec over both protocols, and po
 });
 
 test("a hub user needs a permission at the hub and in the member, and never gets a local user's", async (t) => {
-  const asJane = (line: string) => ['--server', `${hub.url}/clusters/eu`, '--token', token, ...line.split(' ')];
+  const asJane = (line: string) => ['--server', hub.url, '--token', token, ...line.split(' ')];
   await hub.kubectl.ok('create serviceaccount jane');
   const token = (await hub.kubectl.ok('create token jane')).trim();
   const kubeconfig = `${hub.dataDirectory}/jane.kubeconfig`;
@@ -144,8 +144,7 @@ test("a hub user needs a permission at the hub and in the member, and never gets
     clusters[0].cluster['certificate-authority-data'],
   ]);
   const jane = (line: string) => ['--kubeconfig', kubeconfig, '--cluster', 'hub', ...asJane(line)];
-  // Some versions of kubectl put the server's path before a raw one.
-  const configMaps = `get --server ${hub.url} --raw /clusters/eu/api/v1/namespaces/default/configmaps`;
+  const configMaps = 'get --raw /clusters/eu/api/v1/namespaces/default/configmaps';
   t.regex(await hub.kubectl.fails(jane(configMaps)), /cannot get resource "clusterprofiles\/proxy"/);
   const rules = [
     { apiGroups: ['multicluster.x-k8s.io'], resources: ['clusterprofiles/proxy'], resourceNames: ['eu'], verbs: ['*'] },
