@@ -26,6 +26,8 @@ import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { federatedDeletion } from './plugins/federated-deletion.js';
 import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
 import { allocationWriters } from './plugins/federated-workloads.js';
+import { helmDataProtection } from './plugins/helm-data-protection.js';
+import { helmRecordWriters } from './plugins/helm-record-writers.js';
 import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
@@ -98,6 +100,8 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     certificateRequester,
     helmRollbackRequester,
     helmChartPermissions(authorizer),
+    helmDataProtection,
+    helmRecordWriters,
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,

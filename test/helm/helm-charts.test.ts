@@ -7,6 +7,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import test, { type ExecutionContext } from 'ava';
 import { waitFor } from '../harness/deadlines.js';
 import { chartArchive, configMapTemplate, helmChartOf, helmRollbackOf } from '../harness/helm-charts.js';
@@ -342,3 +343,114 @@ inNamespace("a chart reads none of the host's files or variables, and cannot exh
   ])
     await t.throwsAsync(ns.install('path', spec), { message: /is invalid/ });
 });
+
+inNamespace(
+  'upgrades and rollbacks keep claims, volumes, namespaces and CRDs, and an uninstallation deletes them',
+  async (t, ns) => {
+    const [size, storage] = [{ storage: '1Mi' }, { accessModes: ['ReadWriteOnce'], storageClassName: 'none' }];
+    const object = (kind: string, spec: object) => ({ apiVersion: 'v1', kind, metadata: { name: 'data' }, spec });
+    const objects = {
+      [ns.path('persistentvolumeclaims/data')]: object('PersistentVolumeClaim', {
+        ...storage,
+        resources: { requests: size },
+      }),
+      '/api/v1/persistentvolumes/data': object('PersistentVolume', {
+        ...storage,
+        capacity: size,
+        hostPath: { path: '/missing' },
+      }),
+      '/api/v1/namespaces/data': object('Namespace', {}),
+      [`${CRDS}/tables.example.com`]: definition('tables'),
+    };
+    const documents = Object.values(objects).map((one) => `\n---\n${JSON.stringify(one)}\n`);
+    const template = `{{ if .Values.enabled }}${configMapTemplate('extra')}${documents.join('')}{{ end }}`;
+    const liveUids = async () =>
+      (await Promise.all(Object.keys(objects).map((path) => ns.api('GET', path)))).flatMap(({ status, body }) =>
+        status === 200 && !body.metadata.deletionTimestamp ? body.metadata.uid : [],
+      );
+    const source = content({ ...plain, 'templates/data.yaml': template });
+    const chart = await ns.install('app', {
+      ...source,
+      values: { enabled: true },
+      wait: false,
+      deletionPolicy: 'Uninstall',
+    });
+    await ns.reaches(chart, 'Deployed');
+    const [uids, named] = [await liveUids(), /kept with their data: .*PersistentVolumeClaim team-\d+\/data/];
+    t.regex((await ns.reaches(await ns.change('app', { values: { enabled: null } }), 'Deployed')).message, named);
+    t.is((await ns.get(chart)).status.keptObjects.length, 4);
+    t.is(await ns.valueOf('app-extra'), undefined);
+    await ns.reaches(await ns.rollBack('app', 1), 'RolledBack');
+    t.regex((await ns.reaches(await ns.rollBack('app', 2), 'RolledBack')).message, named);
+    t.notRegex((await ns.reaches(await ns.change('app', { values: { enabled: true } }), 'Deployed')).message, named);
+    t.deepEqual(await liveUids(), uids);
+    await ns.send('DELETE', ns.path(chart));
+    await waitFor(async () => !(await ns.get(chart)));
+    t.deepEqual(await liveUids(), []);
+  },
+  'cluster-admin',
+);
+
+inNamespace(
+  "a weaker user's record gets nobody's permissions in an upgrade, a rollback or an uninstallation",
+  async (t, ns) => {
+    const team = await HelmNamespace.create(troupe!.kubeconfig, 'weaker');
+    await team.bind('jane', 'edit');
+    await ns.send('POST', ns.path('configmaps'), { metadata: { name: 'marker' }, data: { value: 'kept' } });
+    const chart = await ns.install('app', {
+      ...content(plain),
+      targetNamespace: team.name,
+      deletionPolicy: 'Uninstall',
+    });
+    await ns.reaches(chart, 'Deployed');
+    const secret = await team.get('secrets/sh.helm.release.v1.app.v1');
+    const record = JSON.parse(gunzipSync(Buffer.from(atob(secret.data.release), 'base64')).toString());
+    record.manifest += `\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: marker, namespace: ${ns.name}}\ndata: {value: lost}\n`;
+    const data = { release: btoa(gzipSync(JSON.stringify(record)).toString('base64')) };
+    await team.send('PUT', team.path(`secrets/${secret.metadata.name}`), { ...secret, data }, as('jane'));
+    t.regex(
+      (await ns.reaches(await ns.change('app', { values: { a: 1 } }), 'ReleaseUntrusted')).message,
+      /"jane" wrote/,
+    );
+    const neighbour = { 'templates/a.yaml': 'apiVersion: v1\nkind: Secret\nmetadata: {name: neighbour}' };
+    await ns.reaches(await ns.install('neighbour', { ...content(neighbour), targetNamespace: team.name }), 'Deployed');
+    t.regex((await team.reaches(await team.rollBack('app', 1), 'RollbackFailed')).message, /User "jane" cannot/);
+    await ns.send('DELETE', ns.path(chart));
+    await waitFor(async () => (await ns.get(chart)).status.failedInputs === 'uninstall');
+    await ns.reaches(chart, 'ReleaseUntrusted');
+    t.is(await ns.valueOf('marker'), 'kept');
+    await team.send('DELETE', team.path('secrets?labelSelector=owner=helm,name=app'));
+    await waitFor(async () => !(await ns.get(chart)));
+  },
+  'cluster-admin',
+);
+
+inNamespace(
+  "a weaker user's release is rolled back as that user, and adopted once its records are accepted",
+  async (t, ns) => {
+    const team = await HelmNamespace.create(troupe!.kubeconfig, 'adopted');
+    const rules = [{ apiGroups: ['helm.troupe.dev'], resources: ['helmrollbacks'], verbs: ['create'] }];
+    await ns.send('POST', '/apis/rbac.authorization.k8s.io/v1/clusterroles', {
+      metadata: { name: 'rollbacks' },
+      rules,
+    });
+    await Promise.all([team.bind('jane', 'edit'), team.bind('owner', 'admin'), team.bind('owner', 'rollbacks')]);
+    const file = path.join(troupe!.dataDirectory, 'app.tgz');
+    writeFileSync(file, chartArchive(plain));
+    const helm = (...args: string[]) =>
+      promisify(execFile)(helmPath!, [...args, '-n', team.name, '--kubeconfig', troupe!.kubeconfig]);
+    await helm('install', 'app', file, '--kube-as-user', 'jane');
+    await team.reaches(await team.rollBack('app', 1, as('owner')), 'ReleaseUntrusted');
+    t.regex((await team.reaches(await team.rollBack('app', 1), 'RolledBack')).message, /ran as "jane"/);
+    const chart = await ns.install('app', { ...content(plain), targetNamespace: team.name });
+    await ns.reaches(chart, 'ReleaseUntrusted');
+    await troupe!.kubectl.ok(
+      `annotate secrets -n ${team.name} -l owner=helm,name=app --overwrite helm.troupe.dev/writers=accept`,
+    );
+    await ns.reaches(chart, 'Deployed');
+    await helm('rollback', 'app', '1');
+    await ns.reaches(await ns.change('app', { values: { a: 1 } }), 'Deployed');
+    t.is(await team.valueOf('app-map'), '{"a":1}');
+  },
+  'cluster-admin',
+);
