@@ -54,7 +54,7 @@ export interface WorkItem {
 }
 
 /** The types of all groups with a domain but Kubernetes' own, and the snapshots of volumes. */
-const OPERATED_TYPE = /\..+\..+(?<!\.k8s\.io|\.multicluster\.x-k8s\.io)$|snapshot\.storage\.k8s\.io$/;
+const OPERATED_TYPE = /^[^.]+\.[^.]+\..+(?<!\.k8s\.io|\.multicluster\.x-k8s\.io)$|snapshot\.storage\.k8s\.io$/;
 
 export function replicasIn(manifest: Manifest | undefined, path = REPLICAS_PATH): number | undefined {
   const replicas = valueAtPath(manifest, path);
