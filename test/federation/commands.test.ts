@@ -130,7 +130,7 @@ test('/clusters/NAME passes on writes, watches, exec over both protocols, and po
 });
 
 test("a hub user needs a permission at the hub and in the member, and never gets a local user's", async (t) => {
-  const asJane = (line: string) => ['--server', `${hub.url}/clusters/eu`, '--token', token, ...line.split(' ')];
+  const asJane = (line: string) => ['--server', hub.url, '--token', token, ...line.split(' ')];
   await hub.kubectl.ok('create serviceaccount jane');
   const token = (await hub.kubectl.ok('create token jane')).trim();
   const kubeconfig = `${hub.dataDirectory}/jane.kubeconfig`;
