@@ -5,6 +5,7 @@ import { Failure } from '../values/failure.js';
 import { ListValue } from '../values/list-value.js';
 import { noOperator } from '../values/no-operator.js';
 import { typeNameOf } from '../values/type-name.js';
+import { nullable } from '../types/bindings.js';
 import type { Value } from '../values/value.js';
 import type { Run } from './frame.js';
 
@@ -37,11 +38,13 @@ function choose(name: string, overloads: readonly Overload[], args: readonly Val
   throw new Failure(`no such overload${shown}`);
 }
 
-/** Compiles a library call. If argument types are dynamic, the overload is chosen at run time. */
+/** Compiles a library call. If argument types are dynamic or admit null, the overload is chosen at run time. */
 export function compileCall(node: Call, compile: (node: Expression) => Run): Run {
   const args = [...(node.target ? [node.target] : []), ...node.args];
   const overloads = node.overloads!;
-  const isStatic = untyped.test(node.name) || (overloads.length === 1 && !args.some(({ type }) => containsDyn(type!)));
+  const isCertain =
+    !args.some(({ type }) => containsDyn(type!)) && !overloads[0]!.parameters.some(({ kind }) => nullable.has(kind));
+  const isStatic = untyped.test(node.name) || (overloads.length === 1 && isCertain);
   if (isStatic) return compileStaticCall(overloads[0]!, args.map(compile));
   const runs = args.map(compile);
   return (frame) => {

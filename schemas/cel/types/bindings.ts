@@ -1,6 +1,7 @@
 import { type CelType, composite, DYN, sameType } from './type.js';
 
-const nullable = new Set(['opaque', 'object', 'duration', 'timestamp', 'null']);
+/** The kinds of type to which null can be assigned. */
+export const nullable: ReadonlySet<string> = new Set(['opaque', 'object', 'duration', 'timestamp', 'null']);
 const isWildcard = (type: CelType) => type.kind === 'dyn' || type.kind === 'error';
 
 /** The types inferred so far for an expression's type parameters. */

@@ -91,3 +91,10 @@ test('URLs, versions and named formats', (t) => {
     "format.named('no such')": 'optional.none()',
   });
 });
+
+test('null in place of a timestamp or a URL is an error of the expression', (t) => {
+  gives(t, {
+    'null.getHours("UTC")': 'error: no such overload: getHours(null_type, string)',
+    '(true ? null : url("https://a")).getHost()': 'error: no such overload: getHost(null_type)',
+  });
+});

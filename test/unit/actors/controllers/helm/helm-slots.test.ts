@@ -9,7 +9,7 @@ function createSlots() {
   const start = (namespace: string, purpose: Purpose = 'chart', name = `r${count++}`) => {
     const { promise, resolve } = Promise.withResolvers<void>();
     const running = slots.tryAlone({ namespace, name }, purpose, () => promise);
-    return running && (() => Promise.all([resolve(), running]));
+    return running && (() => Promise.resolve(resolve()).then(() => running));
   };
   const fill = (namespaceOf: (i: number) => string, purpose?: Purpose) =>
     Array.from({ length: 20 }, (_, i) => start(namespaceOf(i), purpose) ?? []).flat();
