@@ -11,7 +11,7 @@ import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-
 import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { findSkipReason } from '../harness/on-cluster.js';
-import { startTroupe } from '../harness/troupe-process.js';
+import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 import { installers } from './charts/installers.js';
 import { makeServerImages, whyNoServers } from './charts/server-images.js';
 import { inPod, postgresql } from './charts/shop.js';
@@ -23,7 +23,7 @@ const check = why ? test.skip : test;
 const installer = installers.at(-1)!;
 
 check(
-  `a PostgreSQL chart installed with ${installer.title} keeps its data through kill -9 and restarts of Troupe and Docker, and deleting its PVCs frees the disk${why ? ` (skipped: ${why})` : ''}`,
+  `a PostgreSQL chart installed with ${installer.title} keeps its data through kill -9 and restarts of Troupe and Docker, and purging its deleted PVCs frees the disk${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     t.timeout(deadlineFor(10 * deadlineMs));
     const { engine, entering, restart, stop } = await startTestEngine();
@@ -76,7 +76,12 @@ check(
       (names) => names === '',
       deadlineMs,
     );
-    t.deepEqual(readdirSync(path.dirname(folders[0]!)), [], 'no renamed directory is left behind');
+    const volume = (...args: string[]) => runTroupe(['volume', ...args, '--kubeconfig', troupe.kubeconfig]);
+    const { items } = JSON.parse((await volume('list', '--deleted', '-o', 'json')).stdout);
+    t.is(items.length, folders.length);
+    for (const { namespace, claim } of items) await volume('purge', `${namespace}/${claim}`, '--yes');
+    const left = async () => readdirSync(path.dirname(folders[0]!));
+    t.deepEqual(await until(left, ({ length }) => length === 0, deadlineMs), [], 'no renamed directory is left behind');
     // A deleted directory uses disk space for as long as it is mounted somewhere.
     const mounts = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
     t.deepEqual(
