@@ -11,7 +11,7 @@ const DATA = [
   'store/data.mdb',
   'claimed-volumes/shop_db_pvc-1/rows',
   'claimed-volumes/.deleted-shop_old_pvc-2/rows',
-  'unclaimed-volumes/shop_scope_data_uid/rows',
+  'unclaimed-volumes/shop_scope_stack_cache-0123456789abcdef_uid/rows',
 ];
 
 for (const own of [[], ['.next', 'app.js'], ['.gitignore', 'app.js']]) {
@@ -36,7 +36,7 @@ for (const own of [[], ['.next', 'app.js'], ['.gitignore', 'app.js']]) {
       const lines: string[] = [];
       const progress = { print: (line: string) => lines.push(line) } as never;
       await takeDown({ data, purge: true, yes: true, dryRun: true }, progress);
-      t.regex(lines.join(), /PersistentVolumeClaims: shop\/db, shop\/old \(deleted\)\./);
+      t.regex(lines.join(), /PersistentVolumeClaims: shop\/db, shop\/old \(deleted\), shop\/cache \(an image's VOLUME/);
       for (const name of [...DATA, ...own]) t.is(readFileSync(path.join(data, name), 'utf8'), 'kept');
       await takeDown({ data, purge: true, yes: true }, progress);
       t.deepEqual(existsSync(data) ? readdirSync(data) : [], own);
