@@ -306,7 +306,9 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async renewPodLease(message: Message<'renewPodLease'>): Promise<Reply<'renewPodLease'>> {
     this.deps.heartbeats.record(this.self.name);
-    return grantPodLease(this.self, this.deps, message);
+    const reply = await grantPodLease(this.self, this.deps, message);
+    if (reply.revoked) this.#pods.assertHeld();
+    return reply;
   }
 
   async serviceRange(): Promise<string> {

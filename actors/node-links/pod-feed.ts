@@ -6,6 +6,7 @@ import { nodeDownSubject } from '../../bus/subjects.js';
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
+import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.js';
 import type { ConfigKind } from '../../schemas/messages/config-reads.js';
 import type { DesiredPods, NodeDownProtocol } from '../../schemas/messages/node-link.js';
@@ -97,8 +98,18 @@ export class PodFeed {
     return this.#sent.get(key)?.uid === uid || this.#recent.has(uid);
   }
 
+  /**
+   * Throws ServiceUnavailableError after `stop`. A request can outlast its link, and the cache then lacks the node's
+   * pods. An agent would take their absence for an order to stop them.
+   */
+  assertHeld(): void {
+    if (this.#stopped)
+      throw new ServiceUnavailableError(`the node link of ${this.self.name} has moved to another host`);
+  }
+
   /** Returns a snapshot of the node's pods for the agent. Later changes are sent relative to it. */
   snapshot(cache: ResourceCache): DesiredPods {
+    this.assertHeld();
     const pods = this.pods.entries(cache, this.self.name).map((entry) => entry.object as Pod);
     const keys = new Set(pods.map((pod) => keyOf(pod.metadata.namespace, pod.metadata.name)));
     for (const key of this.#sent.keys()) if (!keys.has(key)) this.#forget(key);

@@ -33,6 +33,12 @@ export const routingMutations: readonly Mutation[] = [
     replace: '',
   },
   {
+    name: 'a node link that was dropped during a registration answers without pods',
+    module: 'actors/node-links/pod-feed.js',
+    find: 'this.assertHeld();',
+    replace: '',
+  },
+  {
     name: 'a shard of a controller reconciles all namespaces',
     module: 'runtime/reconcile/namespace-shard.js',
     find: 'return last.slot === this.slot;',
