@@ -1,6 +1,7 @@
 /** Checks out and builds another commit of this repository in a temporary directory. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -37,14 +38,15 @@ function resolveCommit(commit: string): string {
 }
 
 /** Whether a package is a direct dependency does not affect what is installed. */
-function packagesOf(root: string): string {
+function packagesOf(root: string): Set<string> {
   const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
-  return JSON.stringify({ ...packages, '': undefined });
+  return new Set(Object.entries({ ...packages, '': undefined }).map((entry) => JSON.stringify(entry)));
 }
 
 /** Uses hard links, or copies across file systems. A build with other dependencies installs its own. */
 function shareModules(root: string): void {
-  if (packagesOf(root) !== packagesOf(ownRoot) || !existsSync(path.join(ownRoot, 'node_modules'))) return;
+  const own = packagesOf(ownRoot);
+  if (![...packagesOf(root)].every((one) => own.has(one)) || !existsSync(path.join(ownRoot, 'node_modules'))) return;
   const from = path.join(ownRoot, 'node_modules');
   const copy = (how: string) => execFileSync('cp', [how, from, root], { stdio: 'ignore' });
   try {
@@ -58,6 +60,11 @@ function shareModules(root: string): void {
     rmSync(file, { force: true });
     if (existsSync(path.join(from, name))) copyFileSync(path.join(from, name), file);
   }
+  // Marks them as installed, because a test's network namespace reaches no registry.
+  const state = createHash('sha1')
+    .update(readFileSync(path.join(root, 'package-lock.json')))
+    .digest('hex');
+  writeFileSync(path.join(root, 'node_modules', '.troupe-installed'), state);
 }
 
 function git(...args: string[]): Buffer {
