@@ -76,7 +76,7 @@ check(
       (names) => names === '',
       deadlineMs,
     );
-    const volume = (...args: string[]) => runTroupe(['volume', ...args, '--kubeconfig', troupe.kubeconfig]);
+    const volume = (...args: string[]) => runTroupe(['volume', ...args, '--kubeconfig', troupe.kubeconfig], as);
     const { items } = JSON.parse((await volume('list', '--deleted', '-o', 'json')).stdout);
     t.is(items.length, folders.length);
     for (const { namespace, claim } of items) await volume('purge', `${namespace}/${claim}`, '--yes');
