@@ -1,6 +1,7 @@
 /** Implements views on top of this process's caches. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
+import { skipItem } from '../process/skipped-items.js';
 import type { ChangeEvent } from './change.js';
 import { InitialParseCache, type ObjectOf, ownObject } from './initial-parse-cache.js';
 import { hasMetadataFeed } from './metadata-feed.js';
@@ -118,12 +119,12 @@ type Listener<P> = (change: ViewChange<P>) => void;
 
 interface Index<P> {
   readonly name: string;
-  readonly valuesOf: (item: P) => readonly string[];
   readonly keys: Map<string, Set<ObjectKey>>;
 }
 
 class LiveView<P> implements View<P> {
   readonly type: string;
+  readonly unreadable = new Map<ObjectKey, Error>();
   readonly #items = new Map<ObjectKey, P>();
   /**
    * Indexes are built on first use, because most are never queried and types can be large. They are kept in an array,
@@ -143,7 +144,7 @@ class LiveView<P> implements View<P> {
   ) {
     this.type = spec.type;
     for (const entry of cache.list()) {
-      const item = projectEntry(spec, entry, parse);
+      const item = this.#project(entry.key, entry, parse);
       if (item !== undefined) this.#items.set(entry.key, item);
     }
     this.close = cache.subscribe((changes) => {
@@ -164,7 +165,9 @@ class LiveView<P> implements View<P> {
   }
 
   get(key: ObjectKey): P | undefined {
-    return this.#items.get(key);
+    const item = this.#items.get(key);
+    if (item === undefined && this.unreadable.has(key)) throw this.unreadable.get(key)!;
+    return item;
   }
 
   all(): IterableIterator<[ObjectKey, P]> {
@@ -177,11 +180,10 @@ class LiveView<P> implements View<P> {
 
   #index(name: string): ReadonlyMap<string, ReadonlySet<ObjectKey>> | undefined {
     const known = this.#indexes.find((index) => index.name === name);
-    const valuesOf = this.spec.indexes?.[name];
-    if (known || !valuesOf) return known?.keys;
+    if (known || !this.spec.indexes?.[name]) return known?.keys;
     const keys = new Map<string, Set<ObjectKey>>();
-    for (const [key, item] of this.#items) for (const value of valuesOf(item)) addTo(keys, value, key);
-    this.#indexes.push({ name, valuesOf, keys });
+    for (const [key, item] of this.#items) for (const value of this.#valuesOf(name, key, item)) addTo(keys, value, key);
+    this.#indexes.push({ name, keys });
     return keys;
   }
 
@@ -211,31 +213,64 @@ class LiveView<P> implements View<P> {
 
   #apply(change: ChangeEvent): void {
     if (change.kind === 'marker') return;
-    const after = change.kind === 'deleted' ? undefined : projectEntry(this.spec, change.entry!);
+    this.unreadable.delete(change.key);
+    const after = change.kind === 'deleted' ? undefined : this.#project(change.key, change.entry!);
+    if (this.unreadable.has(change.key)) return; // To listeners, a missing item would mean a deletion.
     const before = this.#replace(change.key, after);
     if (before === undefined && after === undefined) return;
     const event: ViewChange<P> = { key: change.key, before, after, revision: change.revision };
-    for (const listener of this.#listeners) listener(event);
+    this.#notify(this.#listeners, event);
     if (this.#listenersOf.size === 0) return;
     for (const [index, byValue] of this.#listenersOf) {
       const values = this.#valuesOf(index, change.key, after);
       const former = this.#valuesOf(index, change.key, before).filter((value) => !values.includes(value));
-      for (const value of [...values, ...former]) for (const listener of byValue.get(value) ?? []) listener(event);
+      for (const value of [...values, ...former]) this.#notify(byValue.get(value) ?? [], event);
     }
+  }
+
+  #project(key: ObjectKey, entry: CacheEntry, objectOf = ownObject): P | undefined {
+    const { spec } = this;
+    try {
+      if (spec.concerns && !spec.concerns(entry.key, entry.fields ?? NONE)) return undefined;
+      return spec.ofTies ? spec.ofTies(entry.ties) : spec.project(objectOf(entry), entry.key);
+    } catch (error) {
+      this.#markUnreadable(key, error as Error);
+      return undefined;
+    }
+  }
+
+  #notify(listeners: Iterable<Listener<P>>, event: ViewChange<P>): void {
+    for (const listener of listeners) {
+      try {
+        listener(event);
+      } catch (error) {
+        skipItem('view-listener', `${this.type}/${event.key}`, error);
+      }
+    }
+  }
+
+  #markUnreadable(key: ObjectKey, cause: Error): void {
+    this.unreadable.set(key, new Error(`cannot read ${this.type} ${key}: ${cause.message}`));
+    skipItem('view', `${this.type}/${key}`, cause);
   }
 
   #valuesOf(index: string, key: ObjectKey, item: P | undefined): readonly string[] {
     if (index === 'key') return [key];
-    return item === undefined ? [] : this.spec.indexes![index]!(item);
+    try {
+      return item === undefined ? NO_VALUES : this.spec.indexes![index]!(item);
+    } catch (error) {
+      if (item === this.#items.get(key)) this.#markUnreadable(key, error as Error);
+      return NO_VALUES;
+    }
   }
 
   #replace(key: ObjectKey, after: P | undefined): P | undefined {
     const before = this.#items.get(key);
     if (after === undefined) this.#items.delete(key);
     else this.#items.set(key, after);
-    for (const { valuesOf, keys } of this.#indexes) {
-      const oldValues = before === undefined ? NO_VALUES : valuesOf(before);
-      const newValues = after === undefined ? NO_VALUES : valuesOf(after);
+    for (const { name, keys } of this.#indexes) {
+      const oldValues = this.#valuesOf(name, key, before);
+      const newValues = this.#valuesOf(name, key, after);
       // The common case.
       if (oldValues.length === newValues.length && oldValues.every((value, i) => value === newValues[i])) continue;
       for (const value of oldValues) unindex(keys, value, key);
@@ -243,11 +278,6 @@ class LiveView<P> implements View<P> {
     }
     return before;
   }
-}
-
-function projectEntry<P>(spec: ViewSpec<P>, entry: CacheEntry, objectOf = ownObject): P | undefined {
-  if (spec.concerns && !spec.concerns(entry.key, entry.fields ?? NONE)) return undefined;
-  return spec.ofTies ? spec.ofTies(entry.ties) : spec.project(objectOf(entry), entry.key);
 }
 
 function addTo(index: Map<string, Set<ObjectKey>>, value: string, key: ObjectKey): void {

@@ -37,6 +37,12 @@ export interface View<P> {
   /** Increases when the store may have lost commits of the type. */
   readonly storeGeneration?: number;
   readonly size: number;
+  /**
+   * The objects whose projection or index function threw, until they change. The view keeps an object's last good
+   * projection if it has one, so `all` and `by` may be stale or incomplete for these keys.
+   */
+  readonly unreadable?: ReadonlyMap<ObjectKey, Error> | undefined;
+  /** Throws for an unreadable object that has no projection, so that it is never taken for deleted. */
   get(key: ObjectKey): P | undefined;
   all(): IterableIterator<[ObjectKey, P]>;
   /** Iterates over the items that `index` has under `value`. Do not keep the iterator across an await. */

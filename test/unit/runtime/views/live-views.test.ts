@@ -4,6 +4,7 @@ import { LiveViews } from '../../../../runtime/views/live-views.js';
 import type { ChangeListener } from '../../../../runtime/views/resource-cache.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { pinnedCaches } from '../../../harness/pinned-caches.js';
+import { recordSkippedItems } from '../../../harness/skipped-items.js';
 
 interface Item {
   readonly node: string;
@@ -138,4 +139,44 @@ test('views that start together share one parse per object, up to a limit', asyn
       t.deepEqual((await views.of(own)).get('pod-4321'), { node: 'node-4321' });
     t.is(parses, expected);
   }
+});
+
+function refuseBad(node: string): string {
+  if (node === 'bad') throw new Error('malformed');
+  return node;
+}
+
+test.serial('an object that cannot be projected is named, and never looks deleted', async (t) => {
+  const skipped = recordSkippedItems(t);
+  const { caches, put, remove } = changing();
+  const view = await new LiveViews(caches).of({ type: 'pods', project: (pod) => refuseBad(pod['spec'].nodeName) });
+  put('old', 'a');
+  const heard: string[] = [];
+  view.onChange(({ key, after }) => heard.push(`${key} ${after}`));
+  put('old', 'bad');
+  put('new', 'bad');
+  put('other', 'a');
+  t.deepEqual(heard, ['other a']);
+  t.is(view.get('old'), 'a');
+  t.throws(() => view.get('new'), { message: 'cannot read pods new: malformed' });
+  t.deepEqual([...skipped], ['view: pods/old', 'view: pods/new']);
+  put('old', 'b');
+  remove('new');
+  t.deepEqual([view.get('old'), view.get('new'), view.unreadable?.size], ['b', undefined, 0]);
+});
+
+test.serial('an index or a listener that throws for one object affects no other', async (t) => {
+  const skipped = recordSkippedItems(t);
+  const { caches, put } = changing();
+  const view = await new LiveViews(caches).of<Item>({ ...spec, indexes: { node: ({ node }) => [refuseBad(node)] } });
+  const heard: string[] = [];
+  view.onChange(({ after }) => refuseBad(after!.node));
+  view.onChange(({ key }) => heard.push(key));
+  put('one', 'bad');
+  put('two', 'a');
+  t.is([...view.by('node', 'a')].length, 1);
+  t.deepEqual(heard, ['one', 'two']);
+  t.deepEqual([...skipped], ['view-listener: pods/one', 'view: pods/one']);
+  put('one', 'a');
+  t.deepEqual([[...view.by('node', 'a')].length, view.unreadable?.size], [2, 0]);
 });
