@@ -60,8 +60,9 @@ import type { Asks } from '../runtime/writes/resource-client.js';
 import type { StaticManifests } from './admission-objects.js';
 import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
 import { WebhookCaller } from './webhooks/webhook-caller.js';
+import type { Contained } from '../runtime/containment/containment.js';
 
-export interface PluginDependencies {
+export interface PluginDependencies extends Contained {
   readonly caches: ResourceCaches;
   readonly clock: Clock;
   readonly random: Random;
@@ -77,7 +78,7 @@ export interface PluginDependencies {
 }
 
 export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlugin[] {
-  const { caches, clock, random, turn, kinds, directory, authorizer, choice } = deps;
+  const { caches, clock, random, turn, kinds, directory, authorizer, choice, containment } = deps;
   const lookup = new ObjectLookup(caches);
   const asks = new ObjectAsks({ directory, random, mayRetransmit: false }, 'system');
   const webhooks = new WebhookCaller(deps);
@@ -88,6 +89,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     const fromFiles = choice?.manifests && create(choice.manifests);
     return [...(fromFiles ? [{ ...fromFiles, name: `Static${fromFiles.name}` }] : []), enforced(create())];
   };
+  const policyDeps = { lookup, kinds, authorizer, turn, containment };
   const all = [
     namespaceLifecycle,
     federatedNamespaces(authorizer),
@@ -125,9 +127,9 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     unlessFederated(lookup, unservedIngressWarning(lookup)),
     unlessFederated(lookup, unusedCniWarning(lookup)),
     droppedSourceWarning,
-    ...external((manifests) => mutatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
+    ...external((manifests) => mutatingAdmissionPolicy(caches, policyDeps, manifests)),
     ...external((manifests) => mutatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
-    ...external((manifests) => validatingAdmissionPolicy(caches, { lookup, kinds, authorizer, turn }, manifests)),
+    ...external((manifests) => validatingAdmissionPolicy(caches, policyDeps, manifests)),
     ...external((manifests) => validatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
     serviceAllocation(caches, random),
     disruptionBudgets(caches, clock),

@@ -29,6 +29,8 @@ import { JSON_TYPE } from './respond.js';
 import { Versions } from './versions/versions.js';
 import { type Action, actionOf } from './verbs/verb-of.js';
 import { withWarnings } from './warnings.js';
+import { contain } from '../runtime/containment/containment.js';
+import { requestWork } from './request-work.js';
 
 /** An authorized request with its resource and verb resolved. */
 interface Routed {
@@ -75,7 +77,8 @@ export class ApiServer implements RequestHandler {
       routedPath = resource;
       const { deprecation } = routed.call.definition;
       if (deprecation !== undefined) warnings.push(deprecation);
-      const answer = routed.action.run(routed.call);
+      const work = requestWork(routed.call.user, request.method, path);
+      const answer = contain(this.deps, work, () => routed.action.run(routed.call));
       const response = withWarnings(answer instanceof Promise ? await answer : answer, warnings);
       this.#observe(label, type, response.status, startedMs, routedPath);
       return releaseTicket(visit, response);
@@ -162,7 +165,9 @@ export class ApiServer implements RequestHandler {
     if (run) {
       const attributes = requestAttributes(await this.#access.userOf(request), request.method, path, query);
       await visit?.enter(attributes);
-      return runWithRecheck(run, { deps: this.deps, request, query: new Query(query), attributes });
+      return contain(this.deps, requestWork(attributes.user, request.method, path), () =>
+        runWithRecheck(run, { deps: this.deps, request, query: new Query(query), attributes }),
+      );
     }
     if (this.deps.anonymous || !isPublic(request.method, path)) {
       const attributes = pathAttributes(await this.#access.userOf(request), request.method, path);

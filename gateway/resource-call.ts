@@ -30,9 +30,10 @@ import type { Query } from './query.js';
 import type { ResourcePath } from './resource-path.js';
 import type { TokenIssuer } from './verbs/token-request.js';
 import type { WatchHubs } from './watch/watch-hubs.js';
+import type { ContainmentSources } from '../runtime/problems/containment-reports.js';
 
 /** The dependencies of verbs. */
-export interface GatewayDependencies {
+export interface GatewayDependencies extends ContainmentSources {
   readonly catalog: KindCatalog;
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;

@@ -102,6 +102,7 @@ const { metafile } = await build({
     main: path.join(compiled, 'cli/main.js'),
     'root-worker': path.join(compiled, 'node-agent/root-work/root-worker.js'),
     'lease-worker': path.join(compiled, 'runtime/shards/lease-worker.js'),
+    'watchdog-worker': path.join(compiled, 'server/watchdog/watchdog-worker.js'),
     'chart-worker': path.join(compiled, 'server/helm/chart-worker.js'),
     'log-worker': path.join(compiled, 'node-agent/logs/store/log-worker.js'),
   },

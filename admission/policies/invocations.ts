@@ -11,6 +11,7 @@ import { nameAndNamespaceOf } from '../matching/write-names.js';
 import type { Binding, BoundPolicy, Policy } from './bound-policies.js';
 import type { CelVariableDependencies } from '../matching/cel-variables.js';
 import { ConfigurationError, paramDefinition, parametersOf } from './parameters.js';
+import { contain, type Contained } from '../../runtime/containment/containment.js';
 
 /** One evaluation of a policy. */
 export interface Invocation<P, B> {
@@ -28,7 +29,7 @@ export interface Misconfiguration<P, B> {
   readonly message: string;
 }
 
-export interface PolicyDependencies extends CelVariableDependencies {
+export interface PolicyDependencies extends CelVariableDependencies, Contained {
   readonly turn: Turn;
   readonly kinds: KindCatalog;
 }
@@ -87,4 +88,20 @@ async function matchedVersion(
   if (findMatchingVersion({ rules: excludeResourceRules, matchPolicy }, request, versions, name)) return undefined;
   const version = rules?.length ? findMatchingVersion({ rules, matchPolicy }, request, versions, name) : definition;
   return version && (await matchesSelectors(match as Selectors, request, lookup)) ? version : undefined;
+}
+
+/**
+ * A policy that is set aside refuses the write, whatever its failure policy. It is set aside for one namespace at a
+ * time, because the written object may be the cause.
+ */
+export function containPolicy<T>(
+  deps: Contained,
+  request: AdmissionRequest,
+  { kind, metadata: { name } }: Policy,
+  evaluate: () => Promise<T>,
+): Promise<T> {
+  const { namespace } = nameAndNamespaceOf(request);
+  const key = `${kind} ${name} for ${namespace ? `namespace ${namespace}` : 'cluster-scoped objects'}`;
+  const types = [`${kind.slice(0, -1).toLowerCase()}ies.admissionregistration.k8s.io`];
+  return contain(deps, { component: 'admission', key, types, objectKey: name, group: `${kind} ${name}` }, evaluate);
 }

@@ -9,7 +9,7 @@ import type { ReinvocationTracker } from '../webhooks/reinvocation-tracker.js';
 import { nameAndNamespaceOf } from '../matching/write-names.js';
 import type { Binding, BoundPolicy } from './bound-policies.js';
 import { buildCelVariables } from '../matching/cel-variables.js';
-import { type Invocation, invocationsOf, type PolicyDependencies } from './invocations.js';
+import { type Invocation, containPolicy, invocationsOf, type PolicyDependencies } from './invocations.js';
 import { matchesConditions, applyMutations, type MutatingPolicy } from './mutating-policy.js';
 import { formOf } from './object-form.js';
 
@@ -39,9 +39,11 @@ export async function mutate(
     const { policy, binding } = invocation;
     const id = idOf(invocation);
     if (round === 2 && !calls.isDue(id)) continue;
-    const next = await applyInvocation({ ...request, object }, invocation, deps, (message) => {
-      if (policy.spec.failurePolicy !== 'Ignore') failures.push({ policy, binding, message, reason: 'Invalid' });
-    });
+    const next = await containPolicy(deps, request, policy, () =>
+      applyInvocation({ ...request, object }, invocation, deps, (message) => {
+        if (policy.spec.failurePolicy !== 'Ignore') failures.push({ policy, binding, message, reason: 'Invalid' });
+      }),
+    );
     if (!next) continue;
     if (next !== object) calls.changed();
     if (policy.spec.reinvocationPolicy === 'IfNeeded') calls.called(id);

@@ -6,7 +6,7 @@ import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js'
 import { nameAndNamespaceOf } from '../matching/write-names.js';
 import type { BoundPolicy } from './bound-policies.js';
 import { buildCelVariables } from '../matching/cel-variables.js';
-import { invocationsOf, type PolicyDependencies } from './invocations.js';
+import { containPolicy, invocationsOf, type PolicyDependencies } from './invocations.js';
 import { type ValidatingPolicy, type Violation, violationsOf } from './validating-policy.js';
 
 export type ValidatingBinding = KubeObject & { readonly spec: IValidatingAdmissionPolicyBindingSpec };
@@ -33,7 +33,8 @@ export async function validate(
     const { annotate } = request.originator;
     const addAnnotation =
       annotate && ((key: string, value: string) => annotate(`${policy.metadata.name}/${key}`, value));
-    for (const violation of await violationsOf(policy, facts, deps.turn, addAnnotation)) {
+    const evaluate = () => violationsOf(policy, facts, deps.turn, addAnnotation);
+    for (const violation of await containPolicy(deps, request, policy, evaluate)) {
       if (actions.includes('Audit')) annotate?.(FAILURE, failureText(policy, binding, violation));
       if (actions.includes('Deny')) rejections.push(denial(request, policy, binding, violation));
       if (actions.includes('Warn')) request.warnings.push(warning(policy, binding, violation));

@@ -1,6 +1,6 @@
 /** Checks whether addresses are available for listening, and finds the process that uses one. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { BlockList, createServer } from 'node:net';
 import type { UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
 
 /** Returns those of the addresses (`127.0.0.1:80`) that cannot be bound now. Each is bound briefly and released. */
@@ -10,13 +10,15 @@ export async function findUnavailableAddresses(addresses: readonly string[]): Pr
 }
 
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
+const hostOf = (address: string): string => address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
 
 function failureAt(address: string): Promise<string | undefined> {
-  const host = address.slice(0, address.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code ?? 'unknown'));
-    server.listen({ host, port: portOf(address), exclusive: true }, () => server.close(() => resolve(undefined)));
+    server.listen({ host: hostOf(address), port: portOf(address), exclusive: true }, () =>
+      server.close(() => resolve(undefined)),
+    );
   });
 }
 
@@ -26,13 +28,13 @@ function reasonOf(address: string, code: string): string {
   if (code === 'EACCES') return 'only root can listen on this port; use --edge-ports 8080,8443 to choose other ports';
   if (code === 'EADDRNOTAVAIL') return NO_SUCH_ADDRESS;
   if (code !== 'EADDRINUSE') return `failed to listen (${code})`;
-  const holder = holderOf(portOf(address));
+  const holder = holderOf(address);
   return `the port is in use by ${holder ?? 'another process'}`;
 }
 
 /** Describes the listening process, such as `nginx (process 812)`. Undefined if it cannot be inspected without root. */
-function holderOf(port: number): string | undefined {
-  const inodes = new Set(['/proc/net/tcp', '/proc/net/tcp6'].flatMap((file) => inodesIn(textOf(file), port)));
+function holderOf(address: string): string | undefined {
+  const inodes = new Set(['/proc/net/tcp', '/proc/net/tcp6'].flatMap((file) => inodesIn(textOf(file), address)));
   if (inodes.size === 0) return undefined;
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
     if (socketsOf(pid).some((inode) => inodes.has(inode))) {
@@ -44,11 +46,23 @@ function holderOf(port: number): string | undefined {
 
 const LISTENS = '0A';
 
-const inodesIn = (table: string, port: number): string[] =>
+const inodesIn = (table: string, address: string): string[] =>
   table.split('\n').flatMap((line) => {
     const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
-    return state === LISTENS && Number.parseInt(local.split(':')[1] ?? '', 16) === port ? [inode] : [];
+    const [host = '', port = ''] = local.split(':');
+    const isOnPort = state === LISTENS && Number.parseInt(port, 16) === portOf(address);
+    return isOnPort && overlaps(host, hostOf(address)) ? [inode] : [];
   });
+
+/** `listed` is an address as the kernel's table has it: 32-bit words in hexadecimal, in little-endian order. */
+function overlaps(listed: string, host: string): boolean {
+  const bytes = Buffer.from(listed, 'hex').swap32();
+  if (bytes.every((byte) => byte === 0) || ['0.0.0.0', '::'].includes(host)) return true;
+  const list = new BlockList();
+  if (bytes.length === 4) list.addAddress(bytes.join('.'));
+  else list.addAddress(bytes.toString('hex').match(/.{4}/g)!.join(':'), 'ipv6');
+  return list.check(host, host.includes(':') ? 'ipv6' : 'ipv4');
+}
 
 function socketsOf(pid: string): string[] {
   try {

@@ -50,6 +50,8 @@ export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'si
   readonly claimHost?: ClaimHost | undefined;
   readonly localApi?: PodServices['localApi'];
   readonly isStillRouted?: PodServices['isStillRouted'];
+  /** Set if the agent shares its process with the control plane. */
+  readonly containment?: PodServices['containment'];
   readonly workMetrics?: PodServices['workMetrics'];
   readonly clock: Clock;
   readonly random: Random;

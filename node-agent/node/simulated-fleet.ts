@@ -15,10 +15,11 @@ import type { NodeAgentOptions } from './agent-dependencies.js';
 import type { LoadHousekeeping } from './lazy-housekeeping.js';
 import { NodeAgent } from './node-agent.js';
 import type { NodeOptions } from './node-status.js';
+import type { Contained } from '../../runtime/containment/containment.js';
 
 type MachineOptions = Omit<SimulatedRuntimeOptions, 'clock' | 'random' | 'network'>;
 
-export interface SimulatedFleetDependencies {
+export interface SimulatedFleetDependencies extends Contained {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly random: Random;
@@ -122,6 +123,7 @@ export class SimulatedFleet {
       random,
       turn,
       logger,
+      containment: this.deps.containment,
       dataStore: state,
       ...(loadHousekeeping && { loadHousekeeping }),
       logArchive: name === (this.machines.keys().next().value ?? name) ? this.deps.logArchive : undefined,

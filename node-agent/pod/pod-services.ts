@@ -18,6 +18,7 @@ import type { ProbeTransport } from '../probes/probe-transport.js';
 import type { PodVolumes, VolumeSources } from '../volumes/pod-volumes.js';
 import type { PodWorker } from './pod-worker.js';
 import type { FindNamespace } from '../volumes/unclaimed-volumes.js';
+import type { Contained } from '../../runtime/containment/containment.js';
 
 /** Reads the objects that pods reference through the node-link, and caches them while they are referenced. */
 export interface ConfigSource {
@@ -65,7 +66,7 @@ export interface MachineFacts {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-export interface PodServices {
+export interface PodServices extends Contained {
   readonly nodeName: string;
   readonly clusterDomain: string;
   readonly clusterDns: ClusterDns | undefined;

@@ -11,6 +11,8 @@ export interface PodTasksHost {
   readonly clock: Clock;
   /** Called when a task has finished or is due. */
   wake(): void;
+  /** Runs a task so that a stall or crash is attributed to the pod. */
+  readonly track?: ((task: () => Promise<void>) => Promise<void>) | undefined;
   onFailed(key: string, error: Error): void;
 }
 
@@ -47,7 +49,7 @@ export class PodTasks {
       return;
     }
     this.#busy.add(key);
-    work().then(
+    (this.host.track?.(work) ?? work()).then(
       () => {
         this.#backOff.reset(key);
         this.#handleFinished(key);

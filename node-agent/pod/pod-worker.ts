@@ -27,6 +27,8 @@ import type { PodVerdict } from './pod-status.js';
 import { PrePull } from './pre-pull.js';
 import { ResizeEvents } from './resize-events.js';
 import { resizeInProgress } from './resizing.js';
+import { attribute, RECHECK_MS } from '../../runtime/containment/containment.js';
+import type { Work } from '../../runtime/containment/work.js';
 
 export class PodWorker {
   readonly uid: string;
@@ -59,6 +61,7 @@ export class PodWorker {
     this.#tasks = new PodTasks({
       clock: services.clock,
       wake: () => this.wake(),
+      track: services.containment && ((task) => services.containment!.tracker.track(this.#work(), task)),
       onFailed: (what, error) => this.#handleFailure(what, error),
     });
     this.#containers = new PodContainers(services, this, this.#tasks);
@@ -251,8 +254,16 @@ export class PodWorker {
     this.#scheduled = true;
     queueMicrotask(() => {
       this.#scheduled = false;
-      if (!this.closed) this.#step();
+      if (this.closed) return;
+      const work = this.#work();
+      if (this.#services.containment?.refusalOf(work))
+        this.#tasks.wakeAt(this.#services.clock.monotonic() + RECHECK_MS);
+      else attribute(this.#services, work, () => this.#step());
     });
+  }
+
+  #work(): Work {
+    return { component: 'the node agent', key: this.key, types: ['pods'] };
   }
 
   /** The pod is terminating, so nothing more is started. */

@@ -8,6 +8,7 @@ import type { Turn } from '../process/turn.js';
 import type { EventRecorder, ResourceClient } from '../writes/resource-client.js';
 import type { Views } from '../views/view.js';
 import type { Bus } from '../../bus/bus.js';
+import type { Contained } from '../containment/containment.js';
 
 /** An actor's protocol as callers see it: every method returns a promise. */
 export type Ref<P> = {
@@ -28,7 +29,7 @@ export abstract class Directory {
  * What an actor receives when it is activated. A handler must reread state after each await, because other messages may
  * have been handled meanwhile.
  */
-export interface ActorContext {
+export interface ActorContext extends Contained {
   readonly type: string;
   readonly name: string;
   /** The formatted fencing token of the actor's shard. The actor uses it as the value of its guards. */

@@ -29,6 +29,7 @@ import {
 import { AskRecords } from './ask-records.js';
 import { MovedError } from './live-resource-context.js';
 import type { Transitions } from './transitions.js';
+import { contain, type Contained } from '../containment/containment.js';
 
 interface Activation {
   readonly context: ActorContext;
@@ -69,7 +70,7 @@ interface ActorShard {
   onIdle: (() => void) | undefined;
 }
 
-export interface ActorHostDependencies {
+export interface ActorHostDependencies extends Contained {
   readonly bus: Bus;
   readonly shards: OwnedShards;
   readonly clock: Clock;
@@ -244,7 +245,10 @@ export class ActorHost implements ShardServer {
       const handler = (actor as Record<string, unknown>)[ask.method];
       if (typeof handler !== 'function')
         throw new InternalError(`${shard.definition.type} has no method ${ask.method}`);
-      const answer = await (handler as (message: unknown) => unknown).call(actor, ask.message);
+      const work = { component: ask.address, key: ask.method };
+      const answer = await contain(this.dependencies, work, () =>
+        (handler as (message: unknown) => unknown).call(actor, ask.message),
+      );
       if (activation.isRecovering) {
         activation.isRecovering = false;
         this.dependencies.transitions?.record(ask.address, 'resumed', ask.method);

@@ -32,6 +32,7 @@ import { AskRecords, RejectedAsks } from './ask-records.js';
 import type { GroupCommit } from './group-commit.js';
 import { LiveResourceContext, MovedError, StaleStateError } from './live-resource-context.js';
 import type { ShardLayout } from '../shards/shard-layout.js';
+import { contain, type Contained } from '../containment/containment.js';
 
 /** One version of an object. */
 export type ObjectVersion = Pick<CacheEntry, 'uid' | 'resourceVersion' | 'bytes' | 'object'>;
@@ -100,7 +101,7 @@ export interface ServedShard {
   onIdle: (() => void) | undefined;
 }
 
-export interface ResourceHostDependencies {
+export interface ResourceHostDependencies extends Contained {
   readonly bus: Bus;
   readonly store: SnapshotStore;
   readonly commits: GroupCommit;
@@ -355,10 +356,11 @@ export class ResourceHost {
         if (!shard.isOwned) throw new MovedError(ask.address);
         const missing = states.loadIfMissing?.(keyOfAsk(states, ask));
         if (missing) await missing;
-        return await this.dependencies.behaviour.handle(
-          ask.method,
-          ask.message,
-          new LiveResourceContext(this.dependencies, shard, ask),
+        const context = new LiveResourceContext(this.dependencies, shard, ask);
+        // It names no type, because an object whose writes are refused cannot change.
+        const work = { component: `the ${ask.method} of ${states.type}`, key: context.key };
+        return await contain(this.dependencies, work, () =>
+          this.dependencies.behaviour.handle(ask.method, ask.message, context),
         );
       } catch (error) {
         if (!(error instanceof StaleStateError) || !states.reload || reloads >= reloadsMax)

@@ -13,8 +13,9 @@ import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './gro
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
+import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
 
-export interface ProblemFinderDependencies {
+export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
   readonly kinds: Pick<KindCatalog, 'byType'>;
   readonly clock: Clock;
@@ -62,6 +63,7 @@ export class ProblemFinder {
       }
     }
     reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
+    reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );

@@ -56,6 +56,17 @@ export class ProblemScope {
     return lists.flat();
   }
 
+  /** Whether the query covers the namespace, or the whole cluster without one, and the user may list the type there. */
+  async includes(type: string, namespace: string | undefined): Promise<boolean> {
+    const kind = this.kinds.byType(type);
+    return kind !== undefined && (this.query.namespace ?? namespace) === namespace && this.#mayList(kind, namespace);
+  }
+
+  /** Checks no permission. Returns undefined if the type is not served. */
+  async load(type: string): Promise<ResourceCache | undefined> {
+    return this.kinds.byType(type) && this.#cacheOf(type);
+  }
+
   readonly lookup: Lookup = async (type, key) => (await this.#cacheOf(type)).get(key)?.object;
 
   /** Follows controller references as far as the user may read them. */

@@ -21,8 +21,10 @@ import { FreshViews } from './fresh-views.js';
 import { type NamespaceShard, NamespaceShardViews } from './namespace-shard.js';
 import { WorkQueue } from './work-queue.js';
 import type { QueueMetrics } from '../metrics/queue-metrics.js';
+import { attribute, contain, type Contained, RECHECK_MS, SetAsideError } from '../containment/containment.js';
+import { reconcileWork, viewWork } from '../containment/work.js';
 
-export interface ControllerDependencies {
+export interface ControllerDependencies extends Contained {
   /** Creates a client for `controller` that records the revisions it commits in `seen`. */
   readonly clientFor: (controller: string, seen?: RevisionsSeen) => ResourceClient;
   readonly caches: ResourceCaches;
@@ -111,7 +113,7 @@ export class ControllerRunner {
     const name = (item: P | undefined, key: ObjectKey) => {
       if (item !== undefined) for (const named of keys(item, key)) this.#queue.add(named);
     };
-    for (const [key, item] of view.all()) name(item, key);
+    for (const [key, item] of view.all()) attribute(this.deps, viewWork(view.type, key), () => name(item, key));
     this.#cleanups.push(
       view.onChange(({ key, before, after }) => {
         name(before, key);
@@ -139,7 +141,8 @@ export class ControllerRunner {
       await this.#viewsOfOneHistory();
       await this.#ownWritesVisible(key);
       const client = this.deps.clientFor(this.controller.name, seen).by(this.#guardByOwnership);
-      const outcome = await this.controller.reconcile(key, client);
+      const work = reconcileWork(this.controller.name, key, this.#views.types);
+      const outcome = await contain(this.deps, work, () => this.controller.reconcile(key, client));
       this.#failures.delete(key);
       if (outcome.kind === 'again') this.#queue.addAfter(key, outcome.afterMs);
     } catch (error) {
@@ -198,6 +201,10 @@ export class ControllerRunner {
 
   /** Retries every error with exponential backoff. 404 and 409 errors, which the next run resolves, are not logged. */
   #retry(key: ObjectKey, error: Error): void {
+    if (error instanceof SetAsideError) {
+      this.#lastError = error.message;
+      return this.#queue.addAfter(key, RECHECK_MS);
+    }
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
     if (this.deps.queueMetrics) this.deps.queueMetrics.retries++;

@@ -8,6 +8,8 @@ import { hasMetadataFeed } from './metadata-feed.js';
 import { NO_ROUTES, type Routes } from './pod-routes.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { type View, type ViewChange, Views, type ViewSpec } from './view.js';
+import { attribute, type Contained, type SetAsideError } from '../containment/containment.js';
+import { viewWork } from '../containment/work.js';
 
 const catchUpMs = 60_000;
 /** How long an unused view stays open. A failed controller or actor restarts within this time and reuses its views. */
@@ -44,6 +46,7 @@ export class LiveViews extends Views {
   constructor(
     private readonly caches: ResourceCaches,
     private readonly clock?: Clock,
+    private readonly deps: Contained = {},
   ) {
     super();
   }
@@ -100,7 +103,7 @@ export class LiveViews extends Views {
     const borrowed = this.#cachesFor(spec).borrow(spec.type, NO_ROUTES); // Its readers hold the routes.
     const view = borrowed.cache.then((cache) => {
       open.cache = cache;
-      return new LiveView(spec, cache, this.#initialParses.parserFor(cache));
+      return new LiveView(spec, cache, this.#initialParses.parserFor(cache), this.deps);
     });
     const open: OpenView = {
       view,
@@ -117,7 +120,7 @@ export class LiveViews extends Views {
 
 type Listener<P> = (change: ViewChange<P>) => void;
 
-interface Index<P> {
+interface Index {
   readonly name: string;
   readonly keys: Map<string, Set<ObjectKey>>;
 }
@@ -130,26 +133,35 @@ class LiveView<P> implements View<P> {
    * Indexes are built on first use, because most are never queried and types can be large. They are kept in an array,
    * because every change iterates over them.
    */
-  readonly #indexes: Index<P>[] = [];
+  readonly #indexes: Index[] = [];
   readonly #listeners = new Set<Listener<P>>();
   /** Listeners by index name, then by value. */
   readonly #listenersOf = new Map<string, Map<string, Set<Listener<P>>>>();
-  /** Stops updating the view. */
-  readonly close: () => void;
+  readonly #unsubscribe: () => void;
+  /** The unreadable objects that are set aside, which may end without a change. */
+  #setAside: { readonly keys: Set<ObjectKey>; readonly timer: Timer | undefined } | undefined;
 
   constructor(
     private readonly spec: ViewSpec<P>,
     private readonly cache: ResourceCache,
     parse: ObjectOf,
+    private readonly deps: Contained,
   ) {
     this.type = spec.type;
     for (const entry of cache.list()) {
-      const item = this.#project(entry.key, entry, parse);
+      const item = this.#attribute(entry.key, () => this.#project(entry.key, entry, parse));
       if (item !== undefined) this.#items.set(entry.key, item);
     }
-    this.close = cache.subscribe((changes) => {
-      for (const change of changes) this.#apply(change);
+    this.#unsubscribe = cache.subscribe((changes) => {
+      for (const change of changes)
+        if (change.kind !== 'marker') this.#attribute(change.key, () => this.#apply(change));
     });
+  }
+
+  /** Stops updating the view. */
+  close(): void {
+    this.#unsubscribe();
+    this.#setAside?.timer?.cancel();
   }
 
   get revision(): number {
@@ -182,7 +194,8 @@ class LiveView<P> implements View<P> {
     const known = this.#indexes.find((index) => index.name === name);
     if (known || !this.spec.indexes?.[name]) return known?.keys;
     const keys = new Map<string, Set<ObjectKey>>();
-    for (const [key, item] of this.#items) for (const value of this.#valuesOf(name, key, item)) addTo(keys, value, key);
+    for (const [key, item] of this.#items)
+      for (const value of this.#attribute(key, () => this.#valuesOf(name, key, item))) addTo(keys, value, key);
     this.#indexes.push({ name, keys });
     return keys;
   }
@@ -211,8 +224,29 @@ class LiveView<P> implements View<P> {
     return this.cache.fresh();
   }
 
-  #apply(change: ChangeEvent): void {
-    if (change.kind === 'marker') return;
+  #attribute<T>(key: ObjectKey, fn: () => T): T {
+    return attribute(this.deps, viewWork(this.type, key), fn);
+  }
+
+  #refusalOf(key: ObjectKey): SetAsideError | undefined {
+    const { containment } = this.deps;
+    const refusal = containment?.refusalOf(viewWork(this.type, key));
+    if (refusal)
+      (this.#setAside ??= { keys: new Set(), timer: containment?.recheckLater(() => this.#recheck()) }).keys.add(key);
+    return refusal;
+  }
+
+  #recheck(): void {
+    const { keys } = this.#setAside!;
+    this.#setAside = undefined;
+    for (const key of keys) {
+      const entry = this.cache.get(key);
+      if (entry && this.unreadable.has(key) && !this.#refusalOf(key))
+        this.#attribute(key, () => this.#apply({ kind: 'modified', key, entry, revision: this.revision }));
+    }
+  }
+
+  #apply(change: Pick<ChangeEvent, 'kind' | 'key' | 'entry' | 'revision'>): void {
     this.unreadable.delete(change.key);
     const after = change.kind === 'deleted' ? undefined : this.#project(change.key, change.entry!);
     if (this.unreadable.has(change.key)) return; // To listeners, a missing item would mean a deletion.
@@ -232,6 +266,8 @@ class LiveView<P> implements View<P> {
     const { spec } = this;
     try {
       if (spec.concerns && !spec.concerns(entry.key, entry.fields ?? NONE)) return undefined;
+      const refusal = this.#refusalOf(key);
+      if (refusal) throw refusal;
       return spec.ofTies ? spec.ofTies(entry.ties) : spec.project(objectOf(entry), entry.key);
     } catch (error) {
       this.#markUnreadable(key, error as Error);

@@ -199,6 +199,8 @@ export interface DomainRules {
 export interface CallForBids {
   readonly request: PodRequest;
   readonly count: number;
+  /** The key of the pod to which a stall of the bidder is attributed. Earlier releases do not send it. */
+  readonly firstPod?: string;
   /** The pods revision on which the call is based. Bidders reply once their views have reached it. */
   readonly podsRevision: number;
   readonly assignment: string;

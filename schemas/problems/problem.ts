@@ -4,6 +4,8 @@ export type Severity = 'critical' | 'warning';
 
 /** Each reason's alert name, which is the Kubernetes mixin's where it has one, and its severity. */
 export const problemReasons = {
+  ControllersOff: ['ControllersOff', 'critical'],
+  SetAside: ['SetAside', 'critical'],
   NodeNotReady: ['KubeNodeNotReady', 'critical'],
   NodePressure: ['KubeNodePressure', 'critical'],
   NodeNetworkUnavailable: ['KubeNodeNetworkUnavailable', 'critical'],

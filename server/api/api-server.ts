@@ -126,6 +126,8 @@ export class ApiServerFactory {
       usage: this.usage,
       nodeStreams: this.ports.bus,
       hostBus: this.ports.bus,
+      containment: this.ports.containment,
+      records: this.ports.store,
     };
   }
 

@@ -27,6 +27,7 @@ import { type ServiceRangeFlag, startHostProcess } from './host.js';
 import { createProcessContext } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
+import type { ContainmentFlags } from '../flags/containment-flags.js';
 
 export interface AllInOneOptions
   extends ClusterOptions,
@@ -34,6 +35,7 @@ export interface AllInOneOptions
     NodeGraceFlag,
     ImagePullsFlag,
     HelmFlag,
+    ContainmentFlags,
     TracingFlags,
     IngressProxyFlag,
     ServiceRangeFlag {
@@ -74,7 +76,7 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
   const hosting = { ...context, plugins: authorization?.plugins, pluginSelection, tokenRules, auditedClient };
   const { scheduler, cluster } = options;
   const serviceRange6 = parseServiceRangeFlag(options.serviceCidr)?.range6;
-  const { bus, caches, client, createGateway, ...hostState } = await startHostProcess(
+  const { bus, caches, client, containment, createGateway, ...hostState } = await startHostProcess(
     options,
     processName(options),
     hosting,
@@ -107,7 +109,9 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     isMultiNode: true,
     ingressProxy,
   };
-  const machine = await startMachine(options.machine, { ...context, bus, ...location });
-  context.cleanups.push(() => machine.stop());
+  if (options.controllers !== false) {
+    const machine = await startMachine(options.machine, { ...context, bus, containment, ...location });
+    context.cleanups.push(() => machine.stop());
+  }
   return { ...served, dashboardPort, caches, notice: openAccessWarning(authorization) };
 }

@@ -39,6 +39,7 @@ export class ClusterHostFactory {
     const running = await this.host.join(membership, {
       actors: this.actors.definitions({ ...facts, holdAfterGenerationBumpMs, hasOlderHosts }),
       controllers: this.controllers.shards(facts),
+      areControllersOff: facts.areControllersOff,
     });
     const { events, expiry } = this;
     expiry.start();

@@ -24,8 +24,12 @@ import { type ClusterOptions, processName } from './settings.js';
 import { readerSharing, stopFollowing } from './sharing.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import { loadTracing } from '../process/tracing.js';
+import type { StallLimitFlag } from '../flags/containment-flags.js';
+import { startContainment } from '../watchdog/start-containment.js';
+import { AdminRequests } from '../../runtime/admin/admin-requests.js';
+import { apiAdminSubject } from '../../bus/subjects.js';
 
-export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlags {
+export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlags, StallLimitFlag {
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
   readonly serviceCidr?: string;
@@ -78,6 +82,10 @@ export async function startGateway(
   const authorization = await createAuthorization(controls.authorizers ? 'RBAC' : options.authorizationMode);
   const plugins = [...(authorization?.plugins ?? []), ...(context.plugins ?? [])];
   const { pluginSelection, auditedClient } = controls;
+  const sendToHosts = (incidents: unknown) =>
+    new AdminRequests(bus, context.random).gather(apiAdminSubject, 'addIncidents', incidents, 1);
+  const watched = { ...options, store, name: `gateway.${name}`, sendToHosts };
+  const { containment } = await retryUntilAvailable(context, () => startContainment(watched, context));
   const ports = {
     ...context,
     bus,
@@ -89,6 +97,7 @@ export async function startGateway(
     pluginSelection,
     auditedClient,
     tracing,
+    containment,
   };
   const sharing = readerSharing(ports);
   const container = createContainer(ports, sharing);

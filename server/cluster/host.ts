@@ -51,6 +51,8 @@ import { findApiUrl, issueMonitoringToken } from '../monitoring/api-access.js';
 import { startHostMonitoring } from '../monitoring/host-monitoring.js';
 import { addWriteSeries, shardSeries } from '../monitoring/host-series.js';
 import { addProcessSeries } from '../process/process-series.js';
+import type { ContainmentFlags } from '../flags/containment-flags.js';
+import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -63,6 +65,7 @@ export interface HostOptions
     NodeGraceFlag,
     ImagePullsFlag,
     HelmFlag,
+    ContainmentFlags,
     TracingFlags,
     PodRangeFlags,
     AdmissionFlags,
@@ -100,6 +103,7 @@ export async function startHostProcess(
     NodeGraceFlag &
     ImagePullsFlag &
     HelmFlag &
+    ContainmentFlags &
     TracingFlags &
     IngressProxyFlag &
     ServiceRangeFlag,
@@ -139,7 +143,9 @@ export async function startHostProcess(
   const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);
   let { ca } = certificates;
-  const ports = { ...context, bus, store, format, layout, incarnation, tracing };
+  const watched = { ...options, store, name: `host.${name}` };
+  const { containment, addIncidents } = await retryUntilAvailable(context, () => startContainment(watched, context));
+  const ports = { ...context, bus, store, format, layout, incarnation, tracing, containment };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
   const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
@@ -168,6 +174,7 @@ export async function startHostProcess(
     imagePullsMax: options.maxConcurrentImagePulls,
     helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
     memberAgent: builtInAgent(context, api, tokens),
+    areControllersOff: reportControllersOff(watched, context),
   });
   const changed = (next: ClusterCertificates) => {
     ({ ca } = next);
@@ -183,6 +190,7 @@ export async function startHostProcess(
     resourceTypes,
     pid: process.pid,
     transitions: container.resolve(Transitions),
+    addIncidents,
     allowsChaos: () => chaos?.isOpen ?? false,
   });
   admin.start();
@@ -198,6 +206,7 @@ export async function startHostProcess(
   startHostMonitoring({ ...context, name, bus, client, api: { ...api, token } });
   return {
     bus: untraced,
+    containment,
     caches,
     client,
     store,

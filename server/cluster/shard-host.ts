@@ -27,6 +27,7 @@ import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 export interface HostWorkloads {
   readonly actors: readonly ActorDefinition[];
   readonly controllers: readonly ControllerShard[];
+  readonly areControllersOff?: boolean | undefined;
 }
 
 const lossDetails: Readonly<Record<LossReason, string>> = {
@@ -51,9 +52,10 @@ export class ShardHost {
     @inject(ControllerRunners) private readonly runners: ControllerRunners,
   ) {}
 
-  join(membership: HostMembership, { actors, controllers }: HostWorkloads): Promise<RunningHost> {
+  join(membership: HostMembership, { actors, controllers, areControllersOff }: HostWorkloads): Promise<RunningHost> {
     for (const definition of actors) this.actors.define(definition);
-    const run = (some: readonly Controller[], shard?: NamespaceShard) => this.runners.createGroup(some, shard);
+    const run = (some: readonly Controller[], shard?: NamespaceShard) =>
+      this.runners.createGroup(areControllersOff ? [] : some, shard);
     const candidatesOf = (hosts: readonly string[], type: string) => {
       const minor = kindByType(type)?.sinceMinor;
       return minor ? hosts.filter((host) => membership.servesKindsOf(host, minor)) : hosts;

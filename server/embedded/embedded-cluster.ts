@@ -63,8 +63,10 @@ import { ResourceHost } from '../../runtime/host/resource-host.js';
 import { issueMonitoringToken } from '../monitoring/api-access.js';
 import { startHostMonitoring } from '../monitoring/host-monitoring.js';
 import { addWriteSeries } from '../monitoring/host-series.js';
+import type { ContainmentFlags } from '../flags/containment-flags.js';
+import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
 
-export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFlag {
+export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFlag, ContainmentFlags {
   readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
@@ -136,6 +138,9 @@ async function startComponents(
   const store = await openStore(options, context, incarnation);
   keepMachineAddress(options.dataDirectory, hasRun); // Only now is the directory known to be this process's.
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
+  const watched = { ...options, store, name: 'local', sleepsWhenIdle: true };
+  const { containment } = await startContainment(watched, context);
+  const areControllersOff = reportControllersOff(watched, context);
   await persistIngressProxySwitch(store, options.edge);
   const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};
   const serviceRange = await ensureServiceRange({ store, requested: requestedRange, progress: options.progress });
@@ -151,6 +156,7 @@ async function startComponents(
     eventLog: new EventLog(context),
     bus: tracing?.traceBus(bus) ?? bus,
     tracing,
+    containment,
     store,
     incarnation,
     isApiOnly,
@@ -191,6 +197,7 @@ async function startComponents(
     imagePullsMax: options.imagePullsMax,
     helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
     memberAgent: builtInAgent(context, api, tokens),
+    areControllersOff,
     serviceRange,
   };
   if (!isApiOnly) await controlPlane.run(container.resolve(ClusterActors).definitions(facts), []);
@@ -224,11 +231,14 @@ async function startComponents(
     policies,
     ingressProxy,
   };
-  const machine = await startMachine(options.machine, { ...context, bus, ...location });
-  cleanups.push(() => machine.stop());
-  await deleteStaleSimulatedNodes(controlPlane, machine.nodeNames);
+  if (!areControllersOff) {
+    const machine = await startMachine(options.machine, { ...context, bus, containment, ...location });
+    cleanups.push(() => machine.stop());
+    await deleteStaleSimulatedNodes(controlPlane, machine.nodeNames);
+  }
   const defaults = ensureDefaults(context, ensure, authorization, isApiOnly ? undefined : serviceRange);
   const startControllers = async () => {
+    if (areControllersOff) return controlPlane.hostControllers([]);
     const source = isApiOnly
       ? container.resolve((await import('../wiring/api-server-controllers.js')).ApiServerControllers)
       : container.resolve((await import('../wiring/cluster-controllers.js')).ClusterControllers);

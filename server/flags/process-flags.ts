@@ -18,6 +18,7 @@ import { withPodRangeFlags } from './pod-range-flags.js';
 import { parseDirectory, parseHostAndPort, integerUpTo, withCertificateYears } from './shared-flags.js';
 import { withTracing, withTracingEndpoint } from './tracing-flags.js';
 import { runtimeOption } from './runtime-flag.js';
+import { withContainmentFlags, withStallLimit } from './containment-flags.js';
 
 const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
 const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
@@ -117,7 +118,7 @@ export function defineUp(program: Command): Command {
         '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379',
       ]),
     );
-  withLocalDashboardFlags(withNetworkPluginFlags(up));
+  withContainmentFlags(withLocalDashboardFlags(withNetworkPluginFlags(up)));
   // Added last, because the help lists flags in this order.
   return addEncryptionFlag(
     withIngressProxyFlags(
@@ -177,7 +178,7 @@ export function defineHost(program: Command): Command {
   const host = withBalancerPool(
     withHelmFlag(withImagePulls(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true))))),
   );
-  return withAuditFlags(withTokenFlags(withAdmissionFlags(withTracingEndpoint(host))))
+  return withAuditFlags(withTokenFlags(withAdmissionFlags(withTracingEndpoint(withContainmentFlags(host)))))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
     .option('--data-dir, --data <dir>', 'Directory for the log', parseDirectory, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
@@ -192,7 +193,7 @@ export function defineHost(program: Command): Command {
 
 /** Defines `gateway` without an action. */
 export function defineGateway(program: Command): Command {
-  return withAccessFlags(withTracing(withClusterFlags(program.command('gateway'), true)))
+  return withAccessFlags(withTracing(withStallLimit(withClusterFlags(program.command('gateway'), true))))
     .description('Run a stateless Kubernetes API server')
     .option('--data-dir, --data <dir>', 'Directory for the log and the kubeconfig', parseDirectory, './.troupe/gateway')
     .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', parseHostAndPort)

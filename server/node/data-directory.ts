@@ -29,6 +29,7 @@ import { ignoreInGit } from './git-ignore.js';
 import { sinkCursorsFile } from './sink-cursors-file.js';
 import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { describeUnclaimedData } from './unclaimed-data.js';
+import { incidentsDirectory } from '../watchdog/incident-file.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
@@ -63,6 +64,7 @@ export const clusterFiles = [
   dashboardLoginsDirectory,
   'store',
   'helm-runs',
+  incidentsDirectory,
   logArchiveDirectory,
   historyDirectory,
   containerdDirectory,

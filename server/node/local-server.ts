@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { backOffMs } from '../../schemas/back-off.js';
 import { findExecutable } from '../dependencies/inspect-dependency.js';
+import { terminateOnRestart } from '../watchdog/restart-process.js';
 
 export interface LocalServerOptions {
   /** Also the name of its Debian package. */
@@ -84,6 +85,7 @@ export class LocalServer {
     const child = spawn('setpriv', [...limits, path, ...args], { stdio: ['ignore', 'ignore', 'pipe'], cwd: '/' });
     const startedMs = clock.monotonic();
     let output = '';
+    terminateOnRestart(child);
     this.#child = child;
     this.#retry = undefined;
     child.stderr.on('data', (chunk: Buffer) => (output = `${output}${chunk.toString()}`.slice(-ERROR_CHARACTERS_MAX)));

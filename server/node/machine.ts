@@ -31,6 +31,7 @@ import type { CriRuntimeName } from '../flags/runtime-name.js';
 import type { OpenKubeletPort } from '../api/kubelet-port.js';
 import type { OpenPodsApi } from '../api/pods-api.js';
 import type { Progress } from '../process/progress.js';
+import type { Contained } from '../../runtime/containment/containment.js';
 
 /** The settings of an agent that runs real containers. */
 interface AgentSettings {
@@ -73,7 +74,7 @@ export type MachineOptions = { readonly logs?: LogArchiveLimits } & (
 
 export type RealMachineOptions = Exclude<MachineOptions, { runtime: 'simulated' }>;
 
-export interface MachineDependencies {
+export interface MachineDependencies extends Contained {
   readonly progress: Pick<Progress, 'print'>;
   readonly bus: Bus;
   readonly clock: Clock;
@@ -226,6 +227,7 @@ async function startSimulated(
     turn,
     logger,
     options,
+    containment: deps.containment,
     logArchive: createArchiveOpener(deps, logs),
   });
   const registered = fleet.start(nodeNames, shapes && ((index) => shapes[index]!));

@@ -192,6 +192,7 @@ export async function startRealMachine(
     ...caches,
     localApi,
     workMetrics: metrics.work,
+    containment: deps.containment,
     sinkCursors: openSinkCursors(deps.dataDirectory, damage.report),
     siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,

@@ -24,13 +24,28 @@ export class ActorContexts {
   ) {}
 
   create(type: string, name: string, token: string): ActorContext {
-    const { bus, store, clock, random, turn } = this.ports;
+    const { bus, store, clock, random, turn, containment } = this.ports;
     const client = this.clients.clientOf(actorOriginator(type, name));
     const [directory, events] = [this.directory, this.events.by(client)];
     const views = new ScopedViews(this.views);
     const close = () => views.close();
     const setGuards: ActorContext['setGuards'] = (guarded, guards) =>
       this.sharing ? setGuardsIfOwner(store, { type, name, token }, guarded, guards) : store.setGuards(guarded, guards);
-    return { type, name, token, directory, client, views, events, clock, random, turn, bus, setGuards, close };
+    return {
+      type,
+      name,
+      token,
+      directory,
+      client,
+      views,
+      events,
+      clock,
+      random,
+      turn,
+      bus,
+      setGuards,
+      close,
+      containment,
+    };
   }
 }

@@ -23,6 +23,7 @@ import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
 import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
+import { ServiceUnavailableError } from '../../schemas/errors.js';
 
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper', 'member-link'];
 
@@ -41,6 +42,8 @@ export interface ClusterFacts {
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
   readonly imagePullsMax?: number | undefined;
+  /** With `--no-controllers`, the shards of controllers and the scheduler are claimed, but nothing runs in them. */
+  readonly areControllersOff?: boolean;
   readonly helm?: OpenHelmSession | undefined;
   readonly memberAgent?: RunMemberAgent | undefined;
   /**
@@ -70,8 +73,13 @@ export class ClusterActors {
       const { cache, release } = caches.borrow('pods', NO_ROUTES);
       return (await cache.finally(release)).storeGeneration;
     };
+    const scheduling = schedulerDefinitions(
+      { holdMs, podsGeneration, hasOlderHosts },
+      scheduler,
+      this.ports.metrics?.scheduler,
+    );
     return [
-      ...schedulerDefinitions({ holdMs, podsGeneration, hasOlderHosts }, scheduler, this.ports.metrics?.scheduler),
+      ...(facts.areControllersOff ? scheduling.map(switchedOff) : scheduling),
       ...nodeLinkDefinitions({
         caches,
         heartbeats,
@@ -86,3 +94,11 @@ export class ClusterActors {
     ];
   }
 }
+
+const switchedOff = (definition: ActorDefinition): ActorDefinition => ({
+  ...definition,
+  resident: [],
+  create() {
+    throw new ServiceUnavailableError('the scheduler is off, because its process runs with --no-controllers');
+  },
+});

@@ -64,7 +64,7 @@ export class ClusterControllers {
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
       builtInMetrics: { bus, caches, kinds, callPrometheus },
-      alerts: { bus, caches, call },
+      alerts: { bus, caches, call, containment: this.ports.containment, records: this.ports.store },
       toStorageVersion: (type, object) => customVersion(type.stored, type, { caches, random, post }).stored(object),
       records: this.ports.store,
       tokens,

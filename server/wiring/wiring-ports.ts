@@ -20,6 +20,7 @@ import type { PostJson } from '../../runtime/webhooks/post-json.js';
 import type { EventLog } from '../process/event-log.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Tracing } from '../process/tracing.js';
+import type { Contained } from '../../runtime/containment/containment.js';
 
 /** The injection token of the process's WiringPorts. */
 export const PORTS = Symbol('ports');
@@ -27,7 +28,7 @@ export const PORTS = Symbol('ports');
 /** The injection token of the process's Sharing, which is undefined in a single-process cluster. */
 export const SHARING = Symbol('sharing');
 
-export interface WiringPorts {
+export interface WiringPorts extends Contained {
   readonly clock: Clock;
   readonly random: Random;
   readonly turn: Turn;

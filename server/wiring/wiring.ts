@@ -79,9 +79,10 @@ function registerReading(container: DependencyContainer, ports: WiringPorts, sha
     };
     const caches = new TypeCaches((type) => catalog.byType(type), store, clock, synced);
     catalog.onChange((type) => caches.handleRedefinition(type));
+    ports.containment?.readObjectsFrom(caches);
     return caches;
   });
-  provide(container, LiveViews, () => new LiveViews(container.resolve(TypeCaches), clock));
+  provide(container, LiveViews, () => new LiveViews(container.resolve(TypeCaches), clock, ports));
   provide(container, CrdWatcher, () => {
     return new CrdWatcher({
       caches: container.resolve(TypeCaches),
@@ -109,7 +110,7 @@ function registerAggregation(container: DependencyContainer, ports: WiringPorts)
 
 /** The write path, shared by all originators. */
 function registerWriting(container: DependencyContainer, ports: WiringPorts, sharing?: Sharing): void {
-  const { bus, clock, random, turn, plugins = [], pluginSelection: choice } = ports;
+  const { bus, clock, random, turn, plugins = [], pluginSelection: choice, containment } = ports;
   provide(
     container,
     BusDirectory,
@@ -130,7 +131,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
     ];
     choice?.manifests?.follow(clock, ports.logger);
     return new Admission([
-      ...defaultPlugins({ ...deps, clock, random, turn, post, denials, authorizer, choice }),
+      ...defaultPlugins({ ...deps, clock, random, turn, post, denials, authorizer, choice, containment }),
       ...plugins,
     ]);
   });
@@ -172,7 +173,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
 
 /** The components that serve this process's shards. */
 function registerHosting(container: DependencyContainer, ports: WiringPorts, sharing?: Sharing): void {
-  const { bus, store, clock, turn, logger, incarnation } = ports;
+  const { bus, store, clock, turn, logger, incarnation, containment } = ports;
   const mayAct = sharing?.askOptions.mayAct;
   const { userMessagesMax, recordsClock } = sharing ?? {};
   provide(container, OwnedShards, () => new OwnedShards(store, incarnation));
@@ -193,14 +194,14 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
       container.resolve(OwnedShards),
     ];
     const deps = { bus, store, commits, shards, behaviour, logger, clock, layout: ports.layout };
-    return new ResourceHost({ ...deps, mayAct, userMessagesMax, recordsClock });
+    return new ResourceHost({ ...deps, mayAct, userMessagesMax, recordsClock, containment });
   });
   provide(container, Transitions, () => new Transitions(clock));
   provide(container, ActorHost, () => {
     const transitions = container.resolve(Transitions);
     const deps = { bus, shards: container.resolve(OwnedShards), clock, logger, mayAct, recordsClock, transitions };
     const contexts = container.resolve(ActorContexts);
-    return new ActorHost(deps, (type, name, token) => contexts.create(type, name, token));
+    return new ActorHost({ ...deps, containment }, (type, name, token) => contexts.create(type, name, token));
   });
   provide(container, Heartbeats, () => sharing?.heartbeats ?? new Heartbeats(clock));
   provide(container, NodeSites, () => new NodeSites(container.resolve(TypeCaches)));

@@ -23,6 +23,7 @@ import type { Authorization } from '../../server/auth/authorization.js';
 import { DenialReport } from '../../runtime/writes/denial-report.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { FIXED_CA, frontProxy, inertCa } from './stand-ins.js';
+import type { Containment } from '../../runtime/containment/containment.js';
 
 /** The points in a commit or in startup at which the process may crash. */
 export type CrashPoint = 'before commit' | 'in commit' | 'before answer' | 'in start';
@@ -33,6 +34,8 @@ export interface ControlPlaneDependencies {
   readonly store: SnapshotStore;
   readonly connectEngine?: ConnectEngine | undefined;
   readonly openHelmSession?: ((delegation: Delegation, parent: SimProcess) => HelmSession) | undefined;
+  /** Loads what is set aside, and starts a model of the watchdog. */
+  readonly startContainment?: ((life: SimProcess, store: SnapshotStore) => Promise<Containment>) | undefined;
   /** Without it, every user has full access. */
   readonly authorization?: Authorization | undefined;
   /** Whether the CRDs that come with Troupe are installed on first use. */
@@ -76,6 +79,7 @@ export class SimControlPlane {
       connectEngine: this.parts.connectEngine,
       plugins: authorization?.plugins,
       postToWebhook,
+      containment: this.parts.startContainment && (await this.parts.startContainment(life, store)),
     };
     const container = createContainer(ports);
     const controlPlane = container.resolve(ControlPlane);

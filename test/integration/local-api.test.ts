@@ -28,6 +28,7 @@ let namespaces = 0;
 
 test.before(async (t) => {
   cluster = await startEmbeddedCluster({
+    stallLimit: 'off',
     dataDirectory,
     apiHost: '127.0.0.1',
     apiPorts: [0],

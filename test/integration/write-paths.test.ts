@@ -45,7 +45,7 @@ async function embedded(t: ExecutionContext, plugins: readonly AdmissionPlugin[]
   const api = { apiHost: '127.0.0.1', apiPorts: [0] };
   const onFatal = (error: Error) => t.fail(error.message);
   const parts = { dataDirectory, ...api, machine: simulated, logger: silentLogger, progress: quiet, onFatal, plugins };
-  const cluster = await startEmbeddedCluster(parts);
+  const cluster = await startEmbeddedCluster({ ...parts, stallLimit: 'off' });
   t.teardown(() => cluster.stop());
   return cluster.kubeconfigPath;
 }
@@ -56,7 +56,7 @@ async function cluster(t: ExecutionContext, plugins: readonly AdmissionPlugin[])
     await nats.remove();
     await redis.end();
   });
-  const options = { bus: nats.url, store: redis.url, cluster: 'troupe' };
+  const options = { bus: nats.url, store: redis.url, cluster: 'troupe', stallLimit: 'off' };
   const begin = (role: string) => {
     const { context, close } = createProcessContext(role, path.join(folderOf(t), role));
     t.teardown(close);

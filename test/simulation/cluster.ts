@@ -43,6 +43,7 @@ export class Cluster {
   connectEngine: ConnectEngine | undefined;
   /** Runs Helm for the control plane. */
   openHelmSession: ControlPlaneDependencies['openHelmSession'];
+  startContainment: ControlPlaneDependencies['startContainment'];
   readonly #bus: SimBus;
   readonly #store: MemoryStore;
   readonly #operator: SimProcess;
@@ -97,6 +98,7 @@ export class Cluster {
       wrapController: (controller, caches) => judged(controller, caches, this.world),
       connectEngine: this.connectEngine,
       openHelmSession: this.openHelmSession,
+      startContainment: this.startContainment,
       onUnknown: () => this.#die('flush failed'),
       isDiskBroken: () => this.faults.isDiskBroken,
     });
@@ -125,6 +127,10 @@ export class Cluster {
   /** Makes the process crash the `countdown`-th time it reaches `point`. */
   arm(point: ArmedCrash['point'], countdown: number): void {
     this.#armed = { point, countdown };
+  }
+
+  crash(): void {
+    this.#die('process crash');
   }
 
   disarm(): void {

@@ -22,6 +22,7 @@ interface Options {
   readonly sites?: true;
   readonly stores?: true;
   readonly sinks?: true;
+  readonly stalls?: true;
   readonly helm?: true;
   readonly devices?: true;
   readonly shares?: true;
@@ -49,6 +50,7 @@ const values = new Command('npm run simulate --')
   .option('--sites', 'Simulate a site with long partitions, offline reboots and wrong clocks')
   .option('--stores', 'Like --hosts, with types that move between two store servers')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
+  .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
   .option('--devices', 'Like --full, with pods that compete for devices through ResourceClaims')
   .option('--shares', 'Simulate fair shares, gang reservations and ScoringPolicies on three hosts')
@@ -88,6 +90,7 @@ const kind: SimulationKind =
       'stores',
       'sinks',
       'helm',
+      'stalls',
       'devices',
       'shares',
       'federation',

@@ -11,6 +11,7 @@ import { runDeviceSimulation } from './devices/run-device-simulation.js';
 import { runShareSimulation } from './shares/run-share-simulation.js';
 import { runFederationSimulation } from './federation/run-federation-simulation.js';
 import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
+import { runStallSimulation } from './stalls/run-stall-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -38,6 +39,7 @@ export interface SeedReport {
  * - `federation`: a single-process hub, and the agents of modelled members.
  * - `copies`: a single-process cluster with a Placement for three sites.
  * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
+ * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
  */
 export type SimulationKind =
   | 'clusters'
@@ -52,7 +54,8 @@ export type SimulationKind =
   | 'shares'
   | 'federation'
   | 'copies'
-  | 'mistakes';
+  | 'mistakes'
+  | 'stalls';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
   clusters: runClusterSimulation,
@@ -68,6 +71,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   federation: runFederationSimulation,
   copies: runCopiesSimulation,
   mistakes: runMistakeSimulation,
+  stalls: runStallSimulation,
 };
 
 /** The flag of `npm run simulate` that selects this kind. */

@@ -47,6 +47,8 @@ import { SilentPoolReporter } from './silent-pool-reporter.js';
 import { PodStatusWriter } from './pod-status-writer.js';
 import { VolumeWaits } from '../volumes/volume-waits.js';
 import type { SchedulerMetrics } from './scheduler-metrics.js';
+import { attribute, contain } from '../../../runtime/containment/containment.js';
+import { SCHEDULER_COMPONENT, schedulingWork, viewWork } from '../../../runtime/containment/work.js';
 
 const BATCH_PODS_MAX = 1024;
 const RETRY_DELAY_MS = 200;
@@ -80,6 +82,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   #isScheduled = false;
   #flushTimer: Timer | undefined;
   #backoffTimer: Timer | undefined;
+  #recheckTimer: Timer | undefined;
 
   constructor(
     private readonly self: ActorContext,
@@ -129,7 +132,8 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#policies.follow(policyDefinitions, this.#stopped.signal);
     this.#pools.fill([...this.#nodes.all()].map(([key]) => key).sort());
     for (const [, { images }] of this.#nodes.all()) this.#images.add(images);
-    for (const [, pod] of this.#unbound.all()) this.#unboundChanged(undefined, pod);
+    for (const [, pod] of this.#unbound.all())
+      attribute(this.self, viewWork('pods', pod.key), () => this.#unboundChanged(undefined, pod));
     this.#subscriptions.push(
       this.#nodes.onChange(({ key, before, after }) => this.#nodeChanged(key, before, after)),
       this.#unbound.onChange(({ before, after }) => this.#unboundChanged(before, after)),
@@ -261,6 +265,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#preemptor?.stop();
     for (const unsubscribe of this.#subscriptions) unsubscribe();
     this.#flushTimer?.cancel();
+    this.#recheckTimer?.cancel();
     this.#backoffTimer?.cancel();
     this.#stopped.abort(new Error('the auctioneer was stopped'));
   }
@@ -376,7 +381,9 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       if (this.#hold.isActive) return;
       while (this.#pending.ready > 0 && !this.#stopped.signal.aborted) {
         let isStuck = true;
-        for (const batch of (this.#policies.queue?.fairQueue ?? this.#pending).batches(BATCH_PODS_MAX)) {
+        // A stall is attributed to the first pod of a batch, so a second one must hit a batch of one.
+        const podsMax = this.self.containment?.hasRecentIncident(SCHEDULER_COMPONENT) ? 1 : BATCH_PODS_MAX;
+        for (const batch of (this.#policies.queue?.fairQueue ?? this.#pending).batches(podsMax)) {
           if (await this.#tryAuction(batch)) isStuck = false;
           if (this.#stopped.signal.aborted) return;
         }
@@ -393,15 +400,33 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
    * Isolates failures: if a batch throws, its pods report the error and wait for any change while other batches go on.
    */
   async #tryAuction(batch: PodBatch): Promise<boolean> {
+    const pods = this.#withoutSetAside(batch);
+    if (pods.length === 0) return true;
     try {
-      return await this.#auction(batch);
+      return await contain(this.self, schedulingWork(pods[0]!.key), () => this.#auction({ ...batch, pods }));
     } catch (error) {
-      for (const pod of batch.pods) {
-        this.#pending.wait(pod, ANY_CAUSE);
-        this.#statusWriter.failed(pod, error);
-      }
+      for (const pod of pods) this.#fail(pod, error);
       return true;
     }
+  }
+
+  #fail(pod: UnboundPod, error: unknown): void {
+    this.#pending.wait(pod, ANY_CAUSE);
+    this.#statusWriter.failed(pod, error);
+  }
+
+  /** Fails the pods that are set aside, and returns the others. A group is placed as a whole, so it fails as one. */
+  #withoutSetAside({ pods, group }: PodBatch): readonly UnboundPod[] {
+    const { containment } = this.self;
+    const refusals = pods.map(({ key }) => containment?.refusalOf(schedulingWork(key)));
+    const first = refusals.find(Boolean);
+    if (!first) return pods;
+    for (const [i, pod] of pods.entries()) if (group || refusals[i]) this.#fail(pod, refusals[i] ?? first);
+    this.#recheckTimer ??= containment?.recheckLater(() => {
+      this.#recheckTimer = undefined;
+      this.#wake(cause.recheck);
+    });
+    return group ? [] : pods.filter((_, i) => !refusals[i]);
   }
 
   /** Auctions one batch. Returns false if nothing could be decided. */

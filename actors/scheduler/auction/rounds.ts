@@ -122,7 +122,11 @@ export class Rounds {
     });
   }
 
-  #callFor({ request, priority }: UnboundPod, pods: readonly UnboundPod[], placed: readonly Placement[] = []): Call {
+  #callFor(
+    { key, request, priority }: UnboundPod,
+    pods: readonly UnboundPod[],
+    placed: readonly Placement[] = [],
+  ): Call {
     const imageSpread = this.dependencies.images.of(request.images);
     const nominees = pods.flatMap(({ uid, nominatedNode }) => (nominatedNode ? [uid] : []));
     const placements = placed.map(({ pod, node }) => ({ uid: pod.uid, node, request: pod.request }));
@@ -130,6 +134,7 @@ export class Rounds {
       request,
       priority,
       count: pods.length,
+      firstPod: key,
       podsRevision: this.dependencies.unbound.revision,
       ...(imageSpread ? { imageSpread } : {}),
       ...(nominees.length > 0 ? { nominees } : {}),
@@ -145,7 +150,7 @@ export class Rounds {
     const profile = this.dependencies.configuration.profiles.get(request.request.profile)!;
     const rules = this.dependencies.cluster.rulesFor(pods[0]!, profile);
     const nominatedPools = new Set(pods.map(({ nominatedNode = '' }) => this.dependencies.pools.of(nominatedNode)));
-    const call = { ...request, podsRevision: this.dependencies.unbound.revision };
+    const call = { ...request, firstPod: pods[0]!.key, podsRevision: this.dependencies.unbound.revision };
     const reserved = this.dependencies.policies.reservedFrom(pods);
     const fieldsOf = (pool: Pool) => ({
       ...(rules && { rules: this.dependencies.cluster.forPool(rules, pool) }),

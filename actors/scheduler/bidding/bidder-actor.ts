@@ -30,6 +30,8 @@ import { VictimSearches } from '../preemption/victim-searches.js';
 import { type CompiledProfile, compiledDefault, compiledProfile } from '../profiles/compiled-profile.js';
 import { podImages } from '../scores/image-locality.js';
 import { type BoundPod, boundPodsView, SCHEDULER } from '../facts/scheduling-views.js';
+import { attribute } from '../../../runtime/containment/containment.js';
+import { schedulingWork } from '../../../runtime/containment/work.js';
 
 const nodeGuard = (node: string): string => `node/${node}`;
 
@@ -157,7 +159,7 @@ export class BidderActor implements Actor, BidderProtocol {
     const digest = digestOf(this.#ledger);
     const applied = this.#nominations.apply(this.#ledger, call);
     const wanted = { request, count, rules, policyScores, profile, images, preferred: applied.own };
-    const placed = findOffers(this.#ledger, wanted, this.self.random);
+    const placed = this.#attribute(call, () => findOffers(this.#ledger, wanted, this.self.random));
     applied.undo();
     return { kind: 'bid', digest, ...placed };
   }
@@ -177,9 +179,15 @@ export class BidderActor implements Actor, BidderProtocol {
   async bidWithVictims(call: CallForVictims): Promise<VictimsBid> {
     if (!(await this.#isReadyFor(call))) return { kind: 'unassigned' };
     const applied = this.#nominations.apply(this.#ledger, call);
-    const bid = this.#victims.search(call, this.#profileOf(call.request), this.#ledger.nodes);
+    const bid = this.#attribute(call, () =>
+      this.#victims.search(call, this.#profileOf(call.request), this.#ledger.nodes),
+    );
     applied.undo();
     return bid;
+  }
+
+  #attribute<T>({ firstPod }: CallForBids, search: () => T): T {
+    return firstPod === undefined ? search() : attribute(this.self, schedulingWork(firstPod), search);
   }
 
   async #isReadyFor({ podsRevision, assignment }: CallForBids): Promise<boolean> {

@@ -21,9 +21,11 @@ export const cause = {
   time: 1024,
   /** A device was published or freed, or a class or taint changed. */
   device: 2048,
+  /** A pod that was set aside may have changed. */
+  recheck: 4096,
 } as const;
 
-export const ANY_CAUSE = 4095;
+export const ANY_CAUSE = 8191;
 
 const {
   nodeAdded,

@@ -33,6 +33,7 @@ export async function startTemporaryCluster(
       ? { runtime, nodes }
       : await (await import('./real-node.js')).prepareRealNode(runtime, dataDirectory, progress);
   const cluster = await startEmbeddedCluster({
+    stallLimit: 'off', // A restart would lose the objects, and run the user's command again.
     dataDirectory,
     apiHost: '127.0.0.1',
     apiPorts: [0],

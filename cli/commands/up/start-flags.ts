@@ -42,6 +42,8 @@ function flagsOf(options: UpOptions): Flags {
     '--scheduler-config': options.schedulerConfig,
     '--node-monitor-grace-period': options.nodeMonitorGracePeriod,
     '--max-concurrent-image-pulls': options.maxConcurrentImagePulls,
+    '--stall-limit': options.stallLimit,
+    '--no-controllers': options.controllers === false,
     '--helm': options.helm,
     '--tracing-endpoint': options.tracingEndpoint,
     '--tracing-sample-ratio': options.tracingSampleRatio,

@@ -37,6 +37,7 @@ import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-clusters.js';
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
+import type { ContainmentFlags } from '../../../server/flags/containment-flags.js';
 
 export interface UpOptions
   extends MachineChoice,
@@ -46,6 +47,7 @@ export interface UpOptions
     NodeGraceFlag,
     ImagePullsFlag,
     HelmFlag,
+    ContainmentFlags,
     TracingFlags {
   readonly config?: string;
   readonly data: string;
@@ -84,6 +86,8 @@ const defaultHost = '127.0.0.1';
 const unnamedCluster = 'troupe';
 
 export async function up(options: UpOptions): Promise<void> {
+  if (options.demo && options.controllers === false)
+    throw new Error('--demo needs the controllers: remove --no-controllers');
   const scheduler = await schedulerOf(options);
   const progress = new Progress();
   const dataDirectory = path.resolve(options.data);
@@ -159,9 +163,12 @@ async function startInForeground(
     ...remembered,
   });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
-  const stopManifests = applyManifests(cluster, dataDirectory, options.bus !== undefined, progress);
+  const stopManifests =
+    options.controllers === false
+      ? undefined
+      : applyManifests(cluster, dataDirectory, options.bus !== undefined, progress);
   const stop = () => {
-    stopManifests();
+    stopManifests?.();
     return cluster.stop();
   };
   stopOnSignals({ ...cluster, stop }, dataDirectory, machine, progress);
@@ -248,6 +255,8 @@ async function startCluster(
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
         maxConcurrentImagePulls: options.maxConcurrentImagePulls,
         helm: options.helm,
+        stallLimit: options.stallLimit,
+        controllers: options.controllers,
         tracingEndpoint: options.tracingEndpoint,
         tracingSampleRatio: options.tracingSampleRatio,
         ...(encryptionConfig !== undefined && { encryptionConfig }),
@@ -280,6 +289,8 @@ async function startCluster(
     nodeGraceMs: parseNodeGraceMs(options),
     imagePullsMax: options.maxConcurrentImagePulls,
     helm: options.helm,
+    stallLimit: options.stallLimit,
+    controllers: options.controllers,
     tracingEndpoint: options.tracingEndpoint,
     tracingSampleRatio: options.tracingSampleRatio,
     serviceRanges: parseServiceRangeFlag(options.serviceCidr),

@@ -41,6 +41,8 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   LogSinkLagging: 'Log sink lagging',
   AlertReceiverFailing: 'Alert receiver failing',
   HelmChartFailed: 'Helm release failing',
+  ControllersOff: 'Controllers off',
+  SetAside: 'Set aside',
   CheckFailed: 'Cannot be checked',
   ManifestFailed: 'Manifest file not applied',
 };

@@ -6,9 +6,9 @@ import { helmDefinitions } from '../../../schemas/helm/helm-definitions.js';
 import { HELM_ROLLBACK_TYPE } from '../../../schemas/helm/helm-rollback.js';
 import { helmChartOf, helmRollbackOf } from '../../harness/helm-charts.js';
 import { ApiClient } from '../api-client.js';
-import { Cluster } from '../cluster.js';
+import type { Cluster } from '../cluster.js';
 import type { SeedReport } from '../simulation-kinds.js';
-import { World } from '../../../simulator/world/world.js';
+import { runStory } from '../run-story.js';
 import { BAD_VALUE, OBJECTS, recordOf, SimHelm } from './sim-helm.js';
 
 const API = '/apis/helm.troupe.dev/v1/namespaces/default';
@@ -16,25 +16,7 @@ const ROUNDS = 6;
 /** Longer than the longest pause of Helm, a restart, and the delay after an interrupted attempt. */
 const SETTLE_MS = 60_000;
 
-export async function runHelmSimulation(seed: number): Promise<SeedReport> {
-  const world = new World(seed);
-  const cluster = new Cluster(world);
-  const faults = new Map<string, number>();
-  const count = (fault: string) => {
-    faults.set(fault, (faults.get(fault) ?? 0) + 1);
-    world.trace.add(`fault: ${fault}`);
-  };
-  const fail = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
-  let isOver = false;
-  process.on('unhandledRejection', fail);
-  story(cluster, count).then(() => (isOver = true), fail);
-  await world.run(() => isOver);
-  process.off('unhandledRejection', fail);
-  if (!world.failure && !isOver) world.broken('the simulation makes progress', 'nothing is left to do');
-  const { steps, elapsedMs: virtualMs, failure, trace } = world;
-  const commits = cluster.auditor.history.count;
-  return { seed, commits, faults, steps, virtualMs, digest: trace.digest(), failure, lastLines: trace.lines };
-}
+export const runHelmSimulation = (seed: number): Promise<SeedReport> => runStory(seed, story);
 
 async function story(cluster: Cluster, count: (fault: string) => void): Promise<void> {
   const { world } = cluster;
