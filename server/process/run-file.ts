@@ -48,6 +48,7 @@ export function runningCluster(dataDirectory: string): RunFile | undefined {
   } catch {
     return undefined;
   }
+  if (run.pid === process.pid) return undefined; // The watchdog has restarted this process.
   const started = startTicksOf(run.pid);
   // Older versions recorded no start time on macOS.
   const isSame = started === run.startTicks || (run.startTicks === '' && process.platform !== 'linux');
