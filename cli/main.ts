@@ -38,6 +38,7 @@ import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { withHelpGroups, withHelpLayout } from './help-layout.js';
 import { helpAsFlag } from './help-word.js';
 import { ignoreBrokenPipe } from './ignore-broken-pipe.js';
+import { stderr } from '../server/process/terminal.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
@@ -59,9 +60,7 @@ async function main(argv: readonly string[]): Promise<void> {
       await (await import('./commands/helm/main.js')).runHelm(rest);
     else await run(await commandFor(word, rest[0]), args);
   } catch (error) {
-    process.stderr.write(
-      `troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}\n`,
-    );
+    stderr.message(`troupe: ${process.env['TROUPE_DEBUG'] ? (error as Error).stack : (error as Error).message}`);
     process.exitCode = 1;
   }
 }
@@ -82,7 +81,7 @@ async function commandFor(word: string, next?: string): Promise<Command> {
     program.commands.find((command) => command.name() === chosen || command.aliases().includes(chosen)),
     process.env,
   );
-  if (taken !== undefined) process.stderr.write(`troupe: ${taken}\n`);
+  if (taken !== undefined) stderr.line(`troupe: ${taken}`);
   if (word.startsWith('-') || names.includes(word)) return program;
   throw new Error((await import('./commands/completion/unknown-command.js')).describeUnknownCommand(word, names, next));
 }

@@ -41,11 +41,11 @@ export interface Session {
   readonly namespace: string;
   /** Returns an API path in the session's namespace. */
   readonly at: (type: ResourceType, name?: string) => string;
-  /** Writes a line to stdout. */
+  /** Prints exactly one line. */
   readonly print: (line: string) => void;
 }
 
-export async function openSession(options: CommonOptions): Promise<Session> {
+export async function openSession(options: CommonOptions, print: Session['print']): Promise<Session> {
   const client = await ClusterClient.connect(options);
   const types = await ResourceTypes.of(client);
   const namespace = options.namespace ?? client.namespace;
@@ -54,6 +54,6 @@ export async function openSession(options: CommonOptions): Promise<Session> {
     types,
     namespace,
     at: (type, name) => pathOf(type, namespace, name),
-    print: (line) => process.stdout.write(`${line}\n`),
+    print,
   };
 }

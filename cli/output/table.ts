@@ -1,4 +1,6 @@
 /** Formats server-side Tables as aligned text. */
+import { printableLine } from '../../schemas/text/printable.js';
+
 export interface Table {
   readonly metadata?: { readonly resourceVersion?: string };
   readonly columnDefinitions?: readonly { readonly name: string; readonly priority: number }[] | null;
@@ -17,6 +19,8 @@ export interface TableView {
 }
 
 const gap = '   ';
+/** A longer cell does not widen its column, because every other row would be padded to its length. */
+const WIDTH_MAX = 500;
 export const tableType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
 /** Prints successive tables with the same columns, as for a watch. The header is printed once, and widths only grow. */
@@ -36,8 +40,7 @@ export class TablePrinter {
       ...this.#columns.map(({ name }) => name.toUpperCase()),
     ];
     const rows = [...(isFirst ? [head] : []), ...table.rows.map((row) => this.#cells(row))];
-    for (const row of rows) row.forEach((cell, i) => (this.#widths[i] = Math.max(this.#widths[i] ?? 0, cell.length)));
-    return rows.map((row) => alignRow(row, this.#widths));
+    return alignRows(rows, this.#widths);
   }
 
   #cells({ cells, object }: Table['rows'][number]): string[] {
@@ -48,16 +51,20 @@ export class TablePrinter {
   }
 }
 
-/** Aligns rows of cells into columns. */
-export function columnsOf(rows: readonly (readonly string[])[]): string[] {
-  const widths: number[] = [];
-  for (const row of rows) row.forEach((cell, i) => (widths[i] = Math.max(widths[i] ?? 0, cell.length)));
-  return rows.map((row) => alignRow(row, widths));
+/** Aligns rows of cells into columns. Each row is one printable line. */
+export const columnsOf = (rows: readonly (readonly string[])[]): string[] => alignRows(rows, []);
+
+/** Increases `widths` as necessary. */
+function alignRows(rows: readonly (readonly string[])[], widths: number[]): string[] {
+  const shown = rows.map((row) => row.map(printableLine));
+  for (const row of shown)
+    for (const [i, { length }] of row.entries()) if (length <= WIDTH_MAX) widths[i] = Math.max(widths[i] ?? 0, length);
+  return shown.map((row) => alignRow(row, widths));
 }
 
 function alignRow(row: readonly string[], widths: readonly number[]): string {
   return row
-    .map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i]!)))
+    .map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i] ?? 0)))
     .join(gap)
     .trimEnd();
 }

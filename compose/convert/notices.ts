@@ -2,15 +2,13 @@
 import type { KeyPath, LoadedProject } from '../project.js';
 import type { Notice } from './conversion.js';
 import { REFUSALS, type RefusalCode, WARNINGS, type WarningCode } from './reasons.js';
+import { printableLine } from '../../schemas/text/printable.js';
+import { truncate } from '../../schemas/text/truncate.js';
 
 /** Keeps a notice readable if it quotes a very long value. */
 const DETAIL_LENGTH_MAX = 400;
 
-/** Escapes control characters, so that text from the file cannot break the line or drive the terminal. */
-function printable(text: string): string {
-  const short = text.length > DETAIL_LENGTH_MAX ? `${text.slice(0, DETAIL_LENGTH_MAX)}...` : text;
-  return short.replaceAll(/\p{Cc}/gu, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
-}
+const printable = (text: string): string => printableLine(truncate(text, DETAIL_LENGTH_MAX));
 
 const keyText = (path: KeyPath): string =>
   path.map((part, i) => (typeof part === 'number' ? `[${part}]` : `${i > 0 ? '.' : ''}${printable(part)}`)).join('');

@@ -2,6 +2,7 @@
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { LogSource, ProblemReason } from '../../schemas/problems/problem.js';
+import { shellWord } from '../../schemas/text/shell-word.js';
 
 export const SECOND = 1_000;
 export const MINUTE = 60 * SECOND;
@@ -58,10 +59,6 @@ export const timeOr = ({ metadata }: KubeObject, time?: string | null): number =
 
 export const sinceOf = (object: KubeObject, condition: AnyCondition | undefined): number =>
   timeOr(object, condition?.lastTransitionTime);
-
-/** Some kinds allow almost any name, and users paste commands into a shell. */
-const shellWord = (text: string): string =>
-  /^[\w.:/=@-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
 /** The object's name and namespace, as arguments of a command. */
 export const argumentsOf = ({ metadata: { name, namespace } }: KubeObject): string =>

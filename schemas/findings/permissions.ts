@@ -1,5 +1,6 @@
 /** Checks role bindings for excessive permissions, and namespaces for Pod Security labels. Pure. */
 import { bad, type Finding, warn, ok, summarizeNames } from './finding.js';
+import { shellWord } from '../text/shell-word.js';
 
 interface Named {
   readonly metadata: { readonly name: string; readonly namespace?: string };
@@ -57,7 +58,7 @@ export function adminFindings(roles: readonly Role[], bindings: readonly Binding
   if (given.length === 0)
     return [ok(about, `granted only to the group ${adminGroup}, which the admin kubeconfig uses`)];
   const names = summarizeNames(given.map(({ subject }) => textOf(subject)));
-  const remove = `kubectl delete clusterrolebinding ${[...new Set(given.map(({ binding }) => binding))].join(' ')}`;
+  const remove = `kubectl delete clusterrolebinding ${[...new Set(given.map(({ binding }) => shellWord(binding)))].join(' ')}`;
   return given.some(({ subject }) => catchAllSubjects.includes(subject.name))
     ? [bad(about, `everyone has full access: ${names}`, remove)]
     : [warn(about, `full access is granted to ${names}`, `if that is not needed: ${remove}`)];

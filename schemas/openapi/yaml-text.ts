@@ -5,6 +5,7 @@
  */
 import { Document, visit } from 'yaml';
 import { ExactNumber } from '../json/exact-number.js';
+import { printableText } from '../text/printable.js';
 
 /** The package supports large integers only as bigints. */
 const withDigits = (_key: unknown, value: unknown): unknown =>
@@ -12,18 +13,15 @@ const withDigits = (_key: unknown, value: unknown): unknown =>
 
 /** Strings that Go would read as numbers, but that the package would not quote. */
 const NUMBER_OF_GO = /^[-+]?0[box]/i;
-/** YAML 1.1 line breaks, which an unescaped string would lose. */
-const BREAKS = /[\u0085\u2028\u2029]/g;
 
+/** Escapes unprintable characters. YAML 1.1 forbids some of them, and reads others as line breaks. */
 export function yamlText(value: unknown): string {
   const document = new Document(value, withDigits, { schema: 'yaml-1.1', aliasDuplicateObjects: false });
   visit(document, {
     Scalar(_key, node) {
       if (typeof node.value !== 'string') return;
-      if (NUMBER_OF_GO.test(node.value) || node.value.search(BREAKS) >= 0) node.type = 'QUOTE_DOUBLE';
+      if (NUMBER_OF_GO.test(node.value) || printableText(node.value) !== node.value) node.type = 'QUOTE_DOUBLE';
     },
   });
-  return document.toString({ lineWidth: 0 }).replace(BREAKS, (char) => `\\u${hexOf(char)}`);
+  return printableText(document.toString({ lineWidth: 0 }));
 }
-
-const hexOf = (char: string): string => char.charCodeAt(0).toString(16).padStart(4, '0');

@@ -1,6 +1,7 @@
 /** An extension's log: one line of `key=value` pairs for each entry. */
 import { inspect } from 'node:util';
 import type { Logger } from '../../runtime/process/logger.js';
+import { printableText } from '../../schemas/text/printable.js';
 
 /** The innermost frame in the extension's own files. */
 const placeOf = ({ stack }: Error) =>
@@ -9,7 +10,7 @@ const placeOf = ({ stack }: Error) =>
     ?.slice(1)
     .join('');
 
-const quoted = (text: string) => (/^[\w./:-]+$/.test(text) ? text : JSON.stringify(text));
+const quoted = (text: string) => (/^[\w./:-]+$/.test(text) ? text : printableText(JSON.stringify(text)));
 
 function pairsOf(name: string, value: unknown): string[] {
   if (value === undefined) return [];

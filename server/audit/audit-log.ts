@@ -6,6 +6,7 @@ import type { ProcessContext } from '../process/process-ports.js';
 import type { AuditFlags } from './audit-flags.js';
 import type { AuditLosses } from './audit-losses.js';
 import { RotatingFile } from '../process/rotating-file.js';
+import { printableText } from '../../schemas/text/printable.js';
 
 const MEGABYTE = 1024 * 1024;
 
@@ -27,5 +28,5 @@ export async function openAuditLog(
     throw new Error(`--audit-log-path ${auditLogPath}: ${error.message}`);
   });
   cleanups.push(() => log.close());
-  return log;
+  return { write: (line) => log.write(printableText(line)) };
 }

@@ -21,6 +21,7 @@ import { removeRunFile, writeRunFile } from '../process/run-file.js';
 import { resolveServiceRange, warnIfServiceRangeChanged } from './node-service-range.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
+import { stderr } from '../process/terminal.js';
 
 const waitForBusMs = 2_000;
 
@@ -92,7 +93,7 @@ async function waitBrieflyForBus(connecting: Promise<unknown>, { clock }: Proces
   let hasStarted = false;
   connecting.catch((error: Error) => {
     if (!hasStarted) return;
-    process.stderr.write(`troupe: ${error.message}\n`);
+    stderr.message(`troupe: ${error.message}`);
     process.exit(1);
   });
   await Promise.race([connecting, sleep(clock, waitForBusMs)]);

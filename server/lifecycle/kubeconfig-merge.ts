@@ -7,9 +7,9 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap } from 'yaml';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
-import { shellWord } from '../process/command-line.js';
 import { editLockedFile } from '../process/locked-file.js';
 import type { Progress } from '../process/progress.js';
+import { shellWord } from '../../schemas/text/shell-word.js';
 
 const sections = { clusters: 'cluster', contexts: 'context', users: 'user' } as const;
 type Section = keyof typeof sections;

@@ -4,6 +4,7 @@
  */
 import path from 'node:path';
 import { isCheckout } from './installation.js';
+import { shellWord } from '../../schemas/text/shell-word.js';
 
 /** The default of `--data`. */
 const defaultDataDirectory = './.troupe';
@@ -54,9 +55,4 @@ export function displayPath(file: string): string {
   const isBelow = relative !== '' && !relative.startsWith('..') && !path.isAbsolute(relative);
   if (!isBelow || (process.env['INIT_CWD'] ?? directory) !== directory) return file;
   return relative.startsWith('-') ? `./${relative}` : relative;
-}
-
-/** Quotes `text` as a single shell word. */
-export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

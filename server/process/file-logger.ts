@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Logger as Pino } from 'pino';
 import { rotateLog } from './log-rotation.js';
+import { printableText } from '../../schemas/text/printable.js';
 
 /**
  * Lines are queued until pino is loaded. Lines that cannot be written are dropped, because a full disk must not crash
@@ -18,7 +19,7 @@ export function fileLogger(file: string): Logger {
       {
         write(line) {
           rotateLog(file);
-          appendFileSync(file, line);
+          appendFileSync(file, printableText(line));
         },
       },
     );

@@ -1,14 +1,16 @@
 /** Prints progress to stderr. A long step prints one line when it starts and one when it finishes. */
+import { stderr } from './terminal.js';
+
 export class Progress {
   async step<T>(title: string, work: () => Promise<T>): Promise<T> {
     const startedAt = performance.now();
-    process.stderr.write(`${title} …\n`);
+    stderr.line(`${title} …`);
     const result = await work();
-    process.stderr.write(`${title}: done in ${((performance.now() - startedAt) / 1000).toFixed(1)} s\n`);
+    stderr.line(`${title}: done in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
     return result;
   }
 
   print(line: string): void {
-    process.stderr.write(`${line}\n`);
+    stderr.write(`${line}\n`);
   }
 }

@@ -1,5 +1,6 @@
 /** Yes/no prompts on the terminal. */
 import { createInterface } from 'node:readline/promises';
+import { printableText } from '../../schemas/text/printable.js';
 
 let mayPrompt = true;
 
@@ -14,7 +15,7 @@ export function disablePrompts(): void {
 /** An empty answer selects `byDefault`. */
 export async function confirm(question: string, byDefault: boolean): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await terminal.question(`${question} [${byDefault ? 'Y/n' : 'y/N'}] `);
+  const answer = await terminal.question(`${printableText(question)} [${byDefault ? 'Y/n' : 'y/N'}] `);
   terminal.close();
   return answer.trim() === '' ? byDefault : /^\s*y(es)?\s*$/i.test(answer);
 }

@@ -4,11 +4,11 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { shellWord } from '../../server/process/command-line.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { DashboardClient } from '../harness/dashboard-client.js';
 import { findSkipReason } from '../harness/on-cluster.js';
 import { newDataDirectory, runTroupe, troupeEntryPoint } from '../harness/troupe-process.js';
+import { shellWord } from '../../schemas/text/shell-word.js';
 
 const why = await findSkipReason({ runtime: 'docker' });
 const checkDocker = why ? test.skip : test;

@@ -4,6 +4,7 @@ import { formatTime } from '../../../schemas/meta/time.js';
 import type { AlertReceiver, FiringAlert, UnpostedAlert } from '../../../schemas/monitoring/alert-receiver.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
 import { admitAlerts } from './alert-shares.js';
+import { printableText } from '../../../schemas/text/printable.js';
 
 export interface Alert extends FiringAlert {
   readonly annotations: Readonly<Record<string, string>>;
@@ -158,4 +159,4 @@ export function webhookBody(receiver: string, { started, resolved, omitted }: Al
 
 /** Slack and its relatives read `<…>` as a link or a mention. */
 const escapeChat = (line: string): string =>
-  line.replaceAll(/\s+/g, ' ').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  printableText(line.replaceAll(/\s+/g, ' ')).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');

@@ -7,6 +7,7 @@ import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { fetchAccessReport } from './report.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const propagationTimeoutMs = 5_000;
 const pollIntervalMs = 200;
@@ -15,7 +16,7 @@ const pollIntervalMs = 200;
 export async function enforce(options: ConnectOptions): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
-    for (const line of await enableEnforcement(client)) process.stdout.write(`${line}\n`);
+    for (const line of await enableEnforcement(client)) stdout.line(line);
   } finally {
     client.close();
   }

@@ -6,6 +6,7 @@ import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import path from 'node:path';
+import { stdout } from '../../../server/process/terminal.js';
 
 export interface ReportOptions extends ConnectOptions {
   readonly output?: 'json';
@@ -26,7 +27,7 @@ export async function report(options: ReportOptions): Promise<void> {
       options.output === 'json'
         ? [JSON.stringify({ enforces, ...found }, null, 2)]
         : formatReport(enforces, found, options);
-    process.stdout.write(`${lines.join('\n')}\n`);
+    stdout.lines(lines);
   } finally {
     client.close();
   }

@@ -5,7 +5,7 @@ import type { ClusterFault, FaultResult } from '../../../schemas/chaos/faults-ap
 import type { OwnedActorReport } from '../../../schemas/messages/admin.js';
 import type { ProcessReport } from '../../../schemas/messages/chaos.js';
 import type { ClusterOptions } from '../../../server/cluster/settings.js';
-import { printable } from '../../output/printable.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export interface AdminOptions extends Omit<ClusterOptions, 'bus' | 'store'>, ConnectOptions {
   readonly bus?: string;
@@ -51,14 +51,10 @@ export async function withAdmin(
     throw new Error('--bus cannot be combined with --kubeconfig or --data: use one of them to select the cluster');
   const admin = await connectAdmin(options);
   try {
-    process.stdout.write(`${(await work(admin)).map(printable).join('\n')}\n`);
+    stdout.lines(await work(admin));
   } finally {
     await admin.close();
   }
 }
 
-/** Indented JSON, as lines that stay valid JSON when they are made printable. */
-export const jsonLinesOf = (value: unknown): string[] =>
-  JSON.stringify(value, null, 2)
-    .replace(/[\u007f-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
-    .split('\n');
+export const jsonLinesOf = (value: unknown): string[] => JSON.stringify(value, null, 2).split('\n');

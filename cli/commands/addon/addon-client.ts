@@ -5,7 +5,6 @@ import { findObject } from '../../../client/find-object.js';
 import { HELM_CHART_TYPE, HELM_GROUP, type HelmChart } from '../../../schemas/helm/helm-chart.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { printable } from '../../output/printable.js';
 import { ADDON_NAMESPACE, type AddonState, stateOf } from './addon-chart.js';
 import type { Addon } from './catalogue.js';
 
@@ -48,7 +47,7 @@ export async function waitForAddon(
     const state = stateOf(addon, await findObject<HelmChart>(client, pathsOf(addon)[2]));
     if (state.status === wanted) return state;
     if (state.status === 'Disabled') throw new Error(`${addon.name} was disabled meanwhile`);
-    const text = printable((state.message ?? 'waiting for the control plane').replace(/\s+/g, ' '));
+    const text = (state.message ?? 'waiting for the control plane').replace(/\s+/g, ' ');
     if (state.status === 'Failed') throw new Error(`${addon.name} failed: ${text}. ${next}`);
     const atMs = performance.now() - startMs;
     if (atMs > timeoutMs) throw new Error(`timed out waiting for ${addon.name}: ${text}. ${next}`);

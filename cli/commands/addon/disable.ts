@@ -5,6 +5,7 @@ import type { ApiObject } from '../../../client/session.js';
 import { isAddon, stateOf } from './addon-chart.js';
 import { pathsOf, readChart, waitForAddon, withClient } from './addon-client.js';
 import { type Addon, findAddon } from './catalogue.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface DisableOptions extends ConnectOptions {
   readonly force?: boolean;
@@ -26,7 +27,7 @@ export async function disableAddon(name: string, options: DisableOptions): Promi
     }
     for (const where of [binding, account]) await deleteOwn(client, where);
     const kept = 'Its namespace, its CRDs and all volumes are kept';
-    process.stdout.write(chart ? `${name} is disabled. ${kept}.\n` : `${name} is not enabled.\n`);
+    stdout.write(chart ? `${name} is disabled. ${kept}.\n` : `${name} is not enabled.\n`);
   });
 }
 

@@ -10,6 +10,7 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { addonObjects, pinOf, stateOf } from './addon-chart.js';
 import { pathsOf, readChart, waitForAddon, withClient } from './addon-client.js';
 import { type Addon, findAddon } from './catalogue.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface EnableOptions extends ConnectOptions {
   readonly values?: readonly string[];
@@ -38,9 +39,9 @@ export async function enableAddon(name: string, options: EnableOptions): Promise
     await applyAll(client, addon, addonObjects(addon, chart, { ...options, values, chartContent }));
     if (options.wait) await waitForAddon(client, addon, 'Ready', options.timeout);
     const result = options.wait ? 'is ready' : 'is being installed';
-    process.stdout.write(`${name} ${version} ${result} in the namespace ${addon.namespace}.\n`);
+    stdout.line(`${name} ${version} ${result} in the namespace ${addon.namespace}.`);
     const upgrade = commandLine('addon', ['enable', name, '--upgrade']);
-    if (version !== addon.version) process.stdout.write(`The catalogue has ${addon.version}: run \`${upgrade}\`.\n`);
+    if (version !== addon.version) stdout.line(`The catalogue has ${addon.version}: run \`${upgrade}\`.`);
   });
 }
 

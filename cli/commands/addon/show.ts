@@ -1,11 +1,11 @@
 /** `troupe addon list` and `status`. */
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { printable } from '../../output/printable.js';
 import { columnsOf } from '../../output/table.js';
 import { type AddonState, stateOf } from './addon-chart.js';
 import { readChart, withClient } from './addon-client.js';
 import { type Addon, catalogue, findAddon } from './catalogue.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 type ShowOptions = ConnectOptions & { readonly output?: 'json' };
 
@@ -15,14 +15,14 @@ const readStates = (addons: readonly Addon[], options: ConnectOptions): Promise<
   );
 
 function print(states: readonly AddonState[], { output }: ShowOptions, rows: readonly (readonly string[])[]): void {
-  const text = output === 'json' ? JSON.stringify(states, null, 2) : columnsOf(rows).map(printable).join('\n');
-  process.stdout.write(`${text}\n`);
+  if (output === 'json') stdout.json(states);
+  else stdout.lines(columnsOf(rows));
 }
 
 /** Prints the catalogue even without a cluster. */
 export async function listAddons(options: ShowOptions): Promise<void> {
   const states = await readStates(catalogue, options).catch(({ message }: Error) => {
-    process.stderr.write(`Warning: cannot read the status: ${message}\n`);
+    stderr.line(`Warning: cannot read the status: ${message}`);
     return catalogue.map((addon): AddonState => ({ ...stateOf(addon, undefined), status: 'Unknown' }));
   });
   const rows = states.map((state) => [state.name, state.catalogueVersion, state.status, state.description]);

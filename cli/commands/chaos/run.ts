@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { Progress } from '../../../server/process/progress.js';
-import { printable } from '../../output/printable.js';
 import { type AdminOptions, connectAdmin, jsonLinesOf } from '../actors/cluster-admin.js';
 import { isPodKill } from './actions.js';
 import { ChaosError } from './chaos-error.js';
@@ -11,6 +10,7 @@ import { handleInterrupt } from './interrupt.js';
 import { actionsOf, type Plan, parsePlan } from './plan.js';
 import { exitCodeOf, reportLines } from './report.js';
 import { createProbes } from './steady-state/probes.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface RunOptions extends AdminOptions {
   readonly plan: string;
@@ -30,11 +30,11 @@ export async function run(options: RunOptions): Promise<void> {
     const namespace = plan.namespace ?? client?.namespace ?? 'default';
     const probes = plan.steadyState && (await createProbes(plan.steadyState, client!, namespace));
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
-    const print = (line: string): void => progress.print(printable(line));
+    const print = (line: string): void => void stderr.line(line);
     const deps = { admin, isOverNats: options.bus !== undefined, client, namespace, probes, print };
     const report = await new ChaosRun(plan, seed, deps, interrupt.signal).run();
     const lines = options.output === 'json' ? jsonLinesOf(report) : ['', ...reportLines(report)];
-    process.stdout.write(`${lines.map(printable).join('\n')}\n`);
+    stdout.lines(lines);
     process.exitCode = exitCodeOf(report);
   } finally {
     interrupt.stop();

@@ -5,6 +5,7 @@ import { bashScript } from './bash-script.js';
 import { type CompletionContext, completionContextsOf } from './command-words.js';
 import { fishScript } from './fish-script.js';
 import { zshScript } from './zsh-script.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const scripts: Readonly<Record<string, (contexts: readonly CompletionContext[]) => string>> = {
   bash: bashScript,
@@ -13,7 +14,7 @@ const scripts: Readonly<Record<string, (contexts: readonly CompletionContext[]) 
 };
 
 export function printCompletion(shell: string, program: Command): void {
-  process.stdout.write(scripts[shell]!(allCompletionContexts(program)));
+  stdout.write(scripts[shell]!(allCompletionContexts(program)));
 }
 
 /**

@@ -13,9 +13,9 @@ import { createLoopbackServer } from '../../../server/dashboard/loopback-server.
 import { openStoredLinks } from '../../../server/dashboard/stored-links.js';
 import { Progress } from '../../../server/process/progress.js';
 import { runningCluster } from '../../../server/process/run-file.js';
-import { printable } from '../../output/printable.js';
 import { KubeconfigBackend } from './kubeconfig-backend.js';
 import { openBrowser } from './open-browser.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface DashboardCommandOptions extends ConnectOptions {
   readonly print: boolean;
@@ -30,7 +30,7 @@ export async function openDashboard(options: DashboardCommandOptions): Promise<v
     throw new Error(`failed to log in with the kubeconfig: ${error.message}`);
   });
   const show = (link: string): void => {
-    process.stdout.write(`${link}\n`);
+    stdout.line(link);
     if (!options.print) openBrowser(link, progress);
   };
   const ownLink = options.port === undefined ? createOwnLink(options, backend.server, user) : undefined;
@@ -43,7 +43,7 @@ export async function openDashboard(options: DashboardCommandOptions): Promise<v
   );
   const url = loopbackUrl(await listenOnLoopback(listener, forwarderPortsOf(options.port)));
   const keys = process.stdin.isTTY ? 'Press Enter for a new link, or Ctrl-C to stop.' : 'Press Ctrl-C to stop.';
-  progress.print(`Serving the dashboard of ${backend.server} as ${printable(user.name)}. ${keys}`);
+  stderr.line(`Serving the dashboard of ${backend.server} as ${user.name}. ${keys}`);
   show(sessions.createLink(url));
   if (process.stdin.isTTY)
     createInterface({ input: process.stdin, terminal: false }).on('line', () => show(sessions.createLink(url)));

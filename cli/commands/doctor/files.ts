@@ -1,7 +1,8 @@
 /** Checks that files with keys are readable only by their owner. */
 import { statSync } from 'node:fs';
-import { displayPath, shellWord } from '../../../server/process/command-line.js';
+import { displayPath } from '../../../server/process/command-line.js';
 import { bad, type Finding, ok } from '../../../schemas/findings/finding.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 const groupAndOtherBits = 0o077;
 

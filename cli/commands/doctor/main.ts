@@ -15,6 +15,7 @@ import type { Finding, Verdict } from '../../../schemas/findings/finding.js';
 import { type Flags, flagFindings } from './flags.js';
 import { requestAnonymously } from './anonymous-request.js';
 import { serverFindings } from './servers.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface DoctorOptions {
   readonly data?: string;
@@ -60,7 +61,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...(await dataPathFindings(client)),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');
-    if (!run) process.stderr.write(separateProcessesNote);
+    if (!run) stderr.write(separateProcessesNote);
   } finally {
     client.close();
   }
@@ -116,11 +117,11 @@ function fileFindings(directory: string): Finding[] {
 function report(findings: readonly Finding[], output: string | undefined, advice: string): void {
   if (findings.some(({ verdict }) => verdict === 'bad')) process.exitCode = 1;
   if (output === 'json') {
-    process.stdout.write(`${JSON.stringify(findings, undefined, 2)}\n`);
+    stdout.json(findings);
     return;
   }
   for (const { verdict, about, says, mend } of findings)
-    process.stdout.write(`${verdict.padEnd(4)}  ${about}: ${says}${mend ? `. Fix: ${mend}` : ''}\n`);
+    stdout.line(`${verdict.padEnd(4)}  ${about}: ${says}${mend ? `. Fix: ${mend}` : ''}`);
   const count = (wanted: Verdict) => findings.filter(({ verdict }) => verdict === wanted).length;
-  process.stdout.write(`\n${count('bad')} bad, ${count('look')} to review, ${count('ok')} ok.${advice}\n`);
+  stdout.write(`\n${count('bad')} bad, ${count('look')} to review, ${count('ok')} ok.${advice}\n`);
 }

@@ -4,6 +4,7 @@ import type { IngressProxyStatus } from '../../../networking/proxy/ingress-proxy
 import { actionText, pathText } from '../../../networking/trace/route-text.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { columnsOf } from '../../output/table.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 const ROWS_MAX = 200;
 const DAY_MS = 86_400_000;
@@ -90,7 +91,7 @@ function openLines(status: IngressProxyStatus): string[] {
   return first
     ? [
         '',
-        `Try           curl -H 'Host: ${first.name.replace('*', 'x')}' http://${address.replace(/:80$/, '')}${path(first)}`,
+        `Try           curl -H 'Host: ${first.name.replace('*', 'x')}' ${shellWord(`http://${address.replace(/:80$/, '')}${path(first)}`)}`,
       ]
     : [];
 }

@@ -1,6 +1,5 @@
 /** Formats the placement of a workload among clusters as text. */
 import type { RecordedAuction, Share } from '../../../schemas/federation/allocation.js';
-import { printable } from '../../output/printable.js';
 import { columnsOf } from '../../output/table.js';
 import type { ClusterPlacement } from './cluster-placement.js';
 import { indented } from './placement-view.js';
@@ -18,7 +17,7 @@ export function clusterLines({ workload, placement, mode, message, clusters, auc
     ...(message ? [`Status:       ${message}`] : []),
     ...(clusters.length > 0 ? ['', 'Shares:', ...table(['CLUSTER', 'REPLICAS', 'NOTE'], clusters.map(shareRow))] : []),
     ...(auction ? auctionLines(auction) : []),
-  ].map(printable);
+  ];
 }
 
 function shareRow({ name, replicas, surplus, failedOver, standIns }: Share): string[] {

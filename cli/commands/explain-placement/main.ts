@@ -12,6 +12,7 @@ import { clusterLines } from './cluster-view.js';
 import { daemonPlacement } from './daemon-placement.js';
 import { daemonLines } from './daemon-view.js';
 import { placementLines } from './placement-view.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export interface ExplainOptions {
   readonly namespace?: string;
@@ -28,7 +29,8 @@ export async function explainPlacement(what: string, options: ExplainOptions): P
   try {
     const target = { type, name, namespace: options.namespace ?? client.namespace };
     const { explained, lines } = await explain(client, target, options.cluster);
-    process.stdout.write(`${options.output === 'json' ? JSON.stringify(explained, null, 2) : lines.join('\n')}\n`);
+    if (options.output === 'json') stdout.json(explained);
+    else stdout.lines(lines);
   } finally {
     client.close();
   }

@@ -5,7 +5,6 @@ import { Deployment, Pod } from '../../../sdk/definitions/built-in-kinds.js';
 import { EXTENSION_LABEL, EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';
 import { collectionPath } from '../../../sdk/runner/object-api.js';
 import type { Progress } from '../../../server/process/progress.js';
-import { printable } from '../../output/printable.js';
 import { type ExtensionCluster, waitUntil } from './extension-cluster.js';
 
 const BAD_IMAGE = /^(ImagePullBackOff|ErrImageNeverPull|InvalidImageName)$/;
@@ -37,13 +36,13 @@ function problemOf({ status }: PodObject): Problem | undefined {
   const detail = cause === 'OOMKilled' ? cause : log?.trim().split('\n').at(-1) || cause || message;
   if (!reason || !detail) return undefined;
   const isFinal = BAD_IMAGE.test(reason) || BAD_CONTAINER.test(reason);
-  return { isFinal, text: printable(`${reason}: ${detail}${hintFor(reason, detail)}`) };
+  return { isFinal, text: `${reason}: ${detail}${hintFor(reason, detail)}` };
 }
 
 async function lastLogLine({ requests }: ExtensionCluster, { metadata }: PodObject): Promise<string | undefined> {
   const path = `${collectionPath(Pod, EXTENSION_NAMESPACE)}/${metadata.name}/log?tailLines=1&limitBytes=1000`;
   const line = await requests.open('GET', path, { silenceMs: LOG_EVERY_MS }).then(readText, () => '');
-  return printable(line.trim().replace(/^time=\S+ /, '')) || undefined;
+  return line.trim().replace(/^time=\S+ /, '') || undefined;
 }
 
 /** Only the pods of the current version: the previous one may be crashing, and this one be the fix. */

@@ -10,7 +10,6 @@ import type { Resource } from '../../../sdk/definitions/resource.js';
 import { crdManifest } from '../../../sdk/manifests/crd-manifest.js';
 import { EXTENSION_LABEL, groupOf, isResource, versionOf } from '../../../sdk/manifests/names.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { printable } from '../../output/printable.js';
 import { Crd, type ExtensionCluster } from './extension-cluster.js';
 import { describeObjects, findHeld, operatorKindOf } from './held-objects.js';
 
@@ -52,7 +51,7 @@ async function findSchemaHarm(cluster: ExtensionCluster, resource: Resource) {
   const schema = new SchemaNode(spec.versions[0]!.schema.openAPIV3Schema as JsonSchema);
   const harmed = (await cluster.list(resource)).filter((object) => harmTo(object, schema));
   if (harmed.length === 0) return undefined;
-  return printable(`with the new schema, ${describeObjects(harmed, resource)} ${harmTo(harmed[0]!, schema)}`);
+  return `with the new schema, ${describeObjects(harmed, resource)} ${harmTo(harmed[0]!, schema)}`;
 }
 
 /** Call it after `claim`. Throws if the update cannot work, and describes how its schema harms existing objects. */

@@ -1,6 +1,5 @@
 /** `troupe extension deploy`. */
 import { Console } from 'node:console';
-import { stringify } from 'yaml';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { keyOf, type Node as NodeObject } from '../../../schemas/meta/object.js';
 import { Deployment, Node, Secret } from '../../../sdk/definitions/built-in-kinds.js';
@@ -28,6 +27,8 @@ import { resolveSettings } from './pod-settings.js';
 import { awaitReachable, registerWebhooks, trustCa } from './register-webhooks.js';
 import { requireConfirmation } from './require-confirmation.js';
 import { isReusable, issueWebhookCertificate, type TlsData } from './webhook-certificate.js';
+import { yamlText } from '../../../schemas/openapi/yaml-text.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 /** Client-side apply copies an object into an annotation, and annotations are limited to this. */
 const CLIENT_APPLY_BYTES_MAX = 256 * 1_024;
@@ -85,7 +86,7 @@ async function install(extension: Extension, code: PodFiles, options: DeployOpti
   await registerWebhooks(cluster, webhooks);
   await cluster.prune(name, [...first, ...webhooks]);
   const logs = commandLine('k', ['logs', '-n', EXTENSION_NAMESPACE, `deployment/${name}`]);
-  process.stdout.write(`Deployed ${name}. Its log: ${logs}\n`);
+  stdout.line(`Deployed ${name}. Its log: ${logs}`);
 }
 
 function print(extension: Extension, workload: Workload): void {
@@ -93,8 +94,7 @@ function print(extension: Extension, workload: Workload): void {
   if (first.some((object) => Buffer.byteLength(JSON.stringify(object)) > CLIENT_APPLY_BYTES_MAX - 1_024))
     progress.print('These manifests are too large for client-side apply: use `kubectl apply --server-side`.');
   if (webhooks.length > 0) progress.print("These manifests contain the webhook's private key.");
-  const format = { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 } as const;
-  process.stdout.write([...first, ...webhooks].map((object) => `---\n${stringify(object, format)}`).join(''));
+  stdout.write([...first, ...webhooks].map((object) => `---\n${yamlText(object)}`).join(''));
 }
 
 export async function deployExtension(file: string, options: DeployOptions): Promise<void> {

@@ -4,6 +4,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { timeoutOption, withCluster } from '../addon/addon-command.js';
 import { addTest } from './test-command.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 const REPLICAS_MAX = 10;
 
@@ -12,7 +13,7 @@ const withContext = (command: Command): Command =>
 
 /** An extension's code may have left timers or connections open. The exit waits for the output and the error message. */
 const exitSoon = () =>
-  void setImmediate(() => process.stdout.write('', () => process.stderr.write('', () => process.exit())));
+  void setImmediate(() => void Promise.all([stdout.flush(), stderr.flush()]).then(() => process.exit()));
 
 /** Relative to where the user typed the command, which under `npm run` is not the working directory. */
 const userPath = async (name: string): Promise<string> =>

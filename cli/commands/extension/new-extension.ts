@@ -7,6 +7,7 @@ import type { Extension } from '../../../sdk/definitions/extension.js';
 import { validateName } from '../../../sdk/manifests/validate-extension.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { exampleFile, rootDirectory } from '../../../server/process/installation.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 const EXAMPLES = { operator: 'preview', admission: 'require-owner', scoring: 'cheap-power' };
 
@@ -56,9 +57,7 @@ export function createExtension(
   const [hasSettings, paths] = [existsSync('tsconfig.json'), typePaths()];
   if (!hasSettings) writeFileSync('tsconfig.json', `${JSON.stringify(compilerSettings(paths), undefined, 2)}\n`);
   else if (paths && !readFileSync('tsconfig.json', 'utf8').includes('troupe/sdk'))
-    process.stderr.write(
-      `For the SDK's types, add to compilerOptions in tsconfig.json: "paths": ${JSON.stringify(paths)}\n`,
-    );
+    stderr.line(`For the SDK's types, add to compilerOptions in tsconfig.json: "paths": ${JSON.stringify(paths)}`);
   const next = ['test', 'run', 'deploy'].map((command) => `  ${commandLine('extension', [command, file])}\n`);
-  process.stdout.write(`Created ${file}${hasSettings ? '' : ' and tsconfig.json'}. Try next:\n${next.join('')}`);
+  stdout.write(`Created ${file}${hasSettings ? '' : ' and tsconfig.json'}. Try next:\n${next.join('')}`);
 }

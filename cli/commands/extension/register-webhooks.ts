@@ -7,7 +7,6 @@ import type { ExtensionObject } from '../../../sdk/manifests/extension-manifests
 import { EXTENSION_NAMESPACE, isSameKind } from '../../../sdk/manifests/names.js';
 import { podLayout } from '../../../sdk/manifests/workload-manifests.js';
 import { collectionPath } from '../../../sdk/runner/object-api.js';
-import { printable } from '../../output/printable.js';
 import { type ExtensionCluster, waitUntil, webhookKinds } from './extension-cluster.js';
 
 const REACH_MS = 30_000;
@@ -40,7 +39,7 @@ export async function awaitReachable({ requests }: ExtensionCluster, name: strin
     );
   await waitUntil(name, REACH_MS, isReached).catch(() => {
     throw new Error(
-      `the API server cannot reach port ${podLayout.webhookPort} of the pods of ${name} (${printable(cause)}): check firewalls and NetworkPolicies`,
+      `the API server cannot reach port ${podLayout.webhookPort} of the pods of ${name} (${cause}): check firewalls and NetworkPolicies`,
     );
   });
 }

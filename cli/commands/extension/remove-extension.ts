@@ -8,6 +8,7 @@ import { describePurge } from './describe-purge.js';
 import { Crd, ExtensionCluster, waitUntil } from './extension-cluster.js';
 import { describeObjects, findHeld, operatorKindOf, releaseHeld } from './held-objects.js';
 import { requireConfirmation } from './require-confirmation.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface RemoveOptions extends ConnectOptions {
   readonly purge?: boolean;
@@ -35,7 +36,7 @@ export async function removeExtension(name: string, options: RemoveOptions): Pro
       `${describeObjects(held, kind!)} could never be deleted without ${name}: delete them while it runs, or pass --force to skip their cleanup`,
     );
   if (isPurging) {
-    process.stdout.write(await describePurge(crds, options));
+    stdout.write(await describePurge(crds, options));
     await requireConfirmation(`Delete all ${crdNames} and their children?`, options);
   }
   if (kind && options.force) {
@@ -52,5 +53,5 @@ export async function removeExtension(name: string, options: RemoveOptions): Pro
   }
   await cluster.delete(parts);
   const kept = crds.length > 0 && !isPurging ? ` Kept ${crdNames} and its objects; --purge deletes them.` : '';
-  process.stdout.write(`Removed ${name}.${kept}\n`);
+  stdout.line(`Removed ${name}.${kept}`);
 }

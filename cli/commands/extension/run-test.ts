@@ -3,8 +3,8 @@ import { commandLine, displayPath } from '../../../server/process/command-line.j
 import { SimulatorThread } from '../../../simulator/extension/simulator-thread.js';
 import { testExtension } from '../../../simulator/extension/test-extension.js';
 import type { SeedResult } from '../../../simulator/extension/test-seed.js';
-import { printable } from '../../output/printable.js';
 import { formatFailure, formatStory } from './test-report.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface TestFlags {
   readonly seeds: number;
@@ -31,13 +31,13 @@ export async function runTest(file: string, { seeds, seed }: TestFlags): Promise
     total.faults += result.faults;
     if (result.rejection !== undefined) total.rejected++;
     if (total.rejected === total.seeds && total.seeds === Math.min(count, REJECTED_SEEDS_MAX))
-      throw new Error(`the API server rejects all generated objects: ${ADD_EXAMPLES}. ${printable(result.rejection!)}`);
+      throw new Error(`the API server rejects all generated objects: ${ADD_EXAMPLES}. ${result.rejection!}`);
     progress.show(`${total.seeds} of ${count} seeds passed, with ${counted(total.faults, 'fault')}`);
   };
   const onShrink = (best: SeedResult) =>
     progress.show(`Seed ${best.seed} fails. Looking for fewer steps than ${best.steps}`);
 
-  print(`Testing ${printable(displayPath(file))} with ${seed === undefined ? counted(seeds, 'seed') : `seed ${seed}`}`);
+  print(`Testing ${displayPath(file)} with ${seed === undefined ? counted(seeds, 'seed') : `seed ${seed}`}`);
   const thread = new SimulatorThread(new URL('./simulator-worker.js', import.meta.url));
   let failure: SeedResult | undefined;
   try {
@@ -61,20 +61,20 @@ export async function runTest(file: string, { seeds, seed }: TestFlags): Promise
   return 0;
 }
 
-const print = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void stdout.write(`${text}\n`);
 
 /** Unlike `Progress`, it overwrites its line on a terminal. */
 class StatusLine {
   #shownMs = performance.now();
 
   show(text: string): void {
-    if (process.stderr.isTTY) return void process.stderr.write(`\r\x1b[K${text}`);
+    if (process.stderr.isTTY) return stderr.overwrite(text);
     if (performance.now() - this.#shownMs < PROGRESS_MS) return;
     this.#shownMs = performance.now();
-    process.stderr.write(`${text}\n`);
+    stderr.write(`${text}\n`);
   }
 
   clear(): void {
-    if (process.stderr.isTTY) process.stderr.write('\r\x1b[K');
+    if (process.stderr.isTTY) stderr.overwrite('');
   }
 }

@@ -2,7 +2,8 @@
 import type { FindingType } from '../../../simulator/extension/findings/finding.js';
 import type { StoryLine } from '../../../simulator/extension/findings/story.js';
 import type { SeedResult } from '../../../simulator/extension/test-seed.js';
-import { printable, printableLogLine } from '../../output/printable.js';
+import { printableLine } from '../../../schemas/text/printable.js';
+import { plainLogLine } from '../../output/plain-log-line.js';
 
 const LINES_MAX = 30;
 /** A loop is recognizable after this many rounds. */
@@ -34,7 +35,7 @@ const ADVICE: Readonly<Record<FindingType, string>> = {
 
 export function formatFailure({ seed, finding, story }: SeedResult, isComplete: boolean): string {
   const { type, message } = finding!;
-  const text = message.split('\n').map((line) => `  ${printableLogLine(line)}`.trimEnd());
+  const text = message.split('\n').map((line) => `  ${plainLogLine(line)}`.trimEnd());
   const steps = formatStory(story, isComplete);
   return [`FAILED at seed ${seed}: ${type}`, text.join('\n'), steps && `Steps:\n${steps}`, ADVICE[type]]
     .filter(Boolean)
@@ -49,7 +50,7 @@ export function formatStory(story: readonly StoryLine[], isComplete: boolean): s
   const lines = withoutRepeats(shown).map((line) =>
     typeof line === 'number'
       ? note(`${line} more like these`)
-      : `${(line.atMs / 1_000).toFixed(2).padStart(7)} s  ${line.actor.padEnd(width)}  ${printable(line.text)}`,
+      : `${(line.atMs / 1_000).toFixed(2).padStart(7)} s  ${line.actor.padEnd(width)}  ${printableLine(line.text)}`,
   );
   const omitted = lines.length - LINES_MAX;
   if (!isComplete && omitted > 1) lines.splice(LINES_MAX / 2, omitted, note(`${omitted} more lines`));

@@ -6,13 +6,13 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { processPorts } from '../../../server/process/process-ports.js';
 import { Progress } from '../../../server/process/progress.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
-import { printableJson } from '../../output/printable.js';
 import { endpointOf } from './open-cluster.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 const KEEP_ALIVE_MS = 3_600_000;
 
 const writeAt = (level: string) => (fields: Record<string, unknown>, msg: string) =>
-  void process.stderr.write(`${printableJson({ time: new Date().toISOString(), level, msg, ...fields })}\n`);
+  void stderr.line(JSON.stringify({ time: new Date().toISOString(), level, msg, ...fields }));
 
 const logger: Logger = { debug() {}, info: writeAt('info'), warn: writeAt('warn'), error: writeAt('error') };
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
-import { commandLine, shellWord } from '../../../server/process/command-line.js';
+import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { demoDeployment, demoObjects, REGIONS } from './demo-objects.js';
@@ -15,6 +15,8 @@ import { withCluster } from './open-cluster.js';
 import { readReport } from './status.js';
 import { statusLines } from './status-view.js';
 import { createToken } from './token.js';
+import { stdout } from '../../../server/process/terminal.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 const ROLLOUT_MS = 120_000;
 const POLL_MS = 250;
@@ -96,7 +98,7 @@ async function setUp(clusters: DemoClusters, progress: Progress): Promise<void> 
   const { report, url } = await withCluster(hub, async (api, url) => ({ report: await readReport(api), url }));
   const status = statusLines(report!, Date.now());
   const { pid } = clusters.processes.get(REGIONS[0]!)!;
-  process.stdout.write(`
+  stdout.write(`
 ${status.join('\n')}
 
 Try it in another terminal:

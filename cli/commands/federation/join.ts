@@ -20,12 +20,12 @@ import { type JoinToken, parseJoinToken } from '../../../schemas/fleet/join-toke
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { printable } from '../../output/printable.js';
 import { agentNamespace } from './agent-objects.js';
 import { type AgentFlags, installAgent, planAgent } from './install-agent.js';
 import { removeAgentNamespace } from './leave.js';
 import { readConnection } from './members.js';
 import { withCluster } from './open-cluster.js';
+import { printableLine } from '../../../schemas/text/printable.js';
 
 export interface JoinOptions extends ConnectOptions, AgentFlags {
   readonly name?: string;
@@ -42,7 +42,7 @@ async function findHub({ places, authority }: JoinToken): Promise<{ route: HubRo
     try {
       return { route, caPem: await fetchHubCa(route, authority) };
     } catch (error) {
-      problems.push(`${place}: ${printable((error as Error).message)}`);
+      problems.push(`${place}: ${(error as Error).message}`);
     }
   }
   throw new Error(
@@ -63,7 +63,7 @@ async function enrol(api: HttpMemberApi, token: JoinToken, name: string | undefi
     const code = error instanceof StatusError ? error.code : 500;
     if (code < 500 && !secret) await removeAgentNamespace(api);
     const hint = code === 403 ? `. Run \`${commandLine('federation', ['token'])}\` on the hub for a new one` : '';
-    throw new Error(`failed to join the hub at ${route.place}: ${printable(error.message)}${hint}`);
+    throw new Error(`failed to join the hub at ${route.place}: ${error.message}${hint}`);
   });
   return { name: joined.name, seed, places: token.places, caPem, tokenId: token.id };
 }
@@ -101,7 +101,7 @@ async function waitForAgent(api: HttpMemberApi, membership: Membership, progress
     const connection = await readConnection(api, membership);
     if (connection?.connectedTo !== undefined && (await store.readMark())) return;
     for (const error of connection?.errors ?? []) {
-      if (!shown.has(error)) progress.print(`The agent cannot connect to ${printable(error)}. It keeps trying …`);
+      if (!shown.has(error)) progress.print(`The agent cannot connect to ${printableLine(error)}. It keeps trying …`);
       shown.add(error);
     }
   }

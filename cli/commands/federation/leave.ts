@@ -8,7 +8,6 @@ import { StatusError } from '../../../schemas/errors.js';
 import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { printable } from '../../output/printable.js';
 import { agentNamespace, clusterObjects } from './agent-objects.js';
 import { withCluster } from './open-cluster.js';
 
@@ -24,7 +23,7 @@ async function tellHub(membership: Membership): Promise<string | undefined> {
       return undefined;
     } catch (error) {
       if (error instanceof StatusError && error.code === 401) return undefined; // Already revoked or replaced.
-      problem = `${place}: ${printable((error as Error).message)}`;
+      problem = `${place}: ${(error as Error).message}`;
     }
   }
   return problem;

@@ -18,6 +18,7 @@ import {
 } from '../../../schemas/federation/membership.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { withCluster } from './open-cluster.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const PROFILE = { apiVersion: MULTICLUSTER_VERSION, kind: 'ClusterProfile' };
 
@@ -63,8 +64,8 @@ export function removeMember(name: string, options: ConnectOptions): Promise<voi
     if (!(await findProfile(api, name)) && !namespace) throw unknownMember(name);
     await api.delete(profileOf(name));
     if (namespace && !namespace.metadata.deletionTimestamp) await api.delete(namespace);
-    process.stdout.write(
-      `Removed ${name}. Its workloads keep running. Run \`${commandLine('federation', ['leave'])}\` there to stop its agent.\n`,
+    stdout.line(
+      `Removed ${name}. Its workloads keep running. Run \`${commandLine('federation', ['leave'])}\` there to stop its agent.`,
     );
   });
 }
@@ -76,6 +77,6 @@ export function resumeMember(name: string, options: ConnectOptions): Promise<voi
     if (!isHeld(profile)) throw new Error(`the member ${name} is not held, so there is nothing to resume`);
     const own = { uid: profile.metadata.uid, annotations: { [ACCEPT_RESTORE_ANNOTATION]: profile.status!.heldAt! } };
     await api.apply({ ...PROFILE, metadata: { ...profileOf(name).metadata, ...own } });
-    process.stdout.write(`${name} will apply the hub's Works. Objects that the hub does not know stay as they are.\n`);
+    stdout.line(`${name} will apply the hub's Works. Objects that the hub does not know stay as they are.`);
   });
 }

@@ -14,7 +14,6 @@ import { keyOfObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { ageText } from '../../output/age-text.js';
-import { printable } from '../../output/printable.js';
 import { columnsOf } from '../../output/table.js';
 
 const LINES_MAX = 20;
@@ -61,7 +60,6 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : ['', title, ...[...lines.slice(0, LINES_MAX), ...more].map((line) => `  ${line}`)];
 }
 
-/** Members supply some of the text, so all of it is made printable. */
 export function statusLines({ members, placements, problems }: FederationReport, nowMs: number): string[] {
   const noMembers = `The federation has no members. \`${commandLine('federation', ['token'])}\` invites one.`;
   const memberRows = members.map((member) => [
@@ -91,5 +89,5 @@ export function statusLines({ members, placements, problems }: FederationReport,
       'Problems:',
       problems.map(({ subject, message }) => `${subject}: ${message}`),
     ),
-  ].map(printable);
+  ];
 }

@@ -7,10 +7,10 @@ import { type Membership, membershipIn, membershipRef } from '../../../schemas/f
 import type { Placement } from '../../../schemas/federation/placement.js';
 import type { Work } from '../../../schemas/federation/work.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { printable } from '../../output/printable.js';
 import { listProfiles, readConnection } from './members.js';
 import { withCluster } from './open-cluster.js';
 import { type FederationReport, reportOf, statusLines } from './status-view.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export interface StatusOptions extends ConnectOptions {
   readonly output?: 'json';
@@ -38,7 +38,7 @@ async function describeMembership(api: HttpMemberApi, membership: Membership) {
   const { name, places: hub } = membership;
   const lines = [
     `This cluster is the member ${name} of the hub at ${hub.join(', ')}.`,
-    ...errors.map((error) => `Its agent cannot connect to ${printable(error)}`),
+    ...errors.map((error) => `Its agent cannot connect to ${error}`),
   ];
   if (errors.length === 0)
     lines.push(connectedTo ? `Its agent last reported a connection to ${connectedTo}.` : 'Its agent has not started.');
@@ -57,7 +57,8 @@ export function showStatus(options: StatusOptions): Promise<void> {
       );
     const { memberOf, lines: ownLines = [] } = membership ? await describeMembership(api, membership) : {};
     const lines = [...ownLines, ...(report ? statusLines(report, Date.now()) : [])];
-    process.stdout.write(`${options.output ? JSON.stringify({ memberOf, ...report }, null, 2) : lines.join('\n')}\n`);
+    if (options.output) stdout.json({ memberOf, ...report });
+    else stdout.lines(lines);
     if (report?.problems.length || (memberOf && !memberOf.connectedTo)) process.exitCode = 1;
   });
 }

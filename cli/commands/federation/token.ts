@@ -20,6 +20,7 @@ import { validateLabels } from '../../../schemas/meta/label-selector.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { listProfiles, requireTroupe } from './members.js';
 import { withCluster } from './open-cluster.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface TokenOptions extends ConnectOptions {
   readonly name?: string;
@@ -93,8 +94,8 @@ export function createToken(options: TokenOptions): Promise<{ token: string; pla
 export async function printToken(options: TokenOptions): Promise<void> {
   const { token, places } = await createToken(options);
   if (!options.address && /^(127\.|localhost:|\[::1\])/.test(places[0]!))
-    process.stderr.write(
-      `Only clusters on this machine can reach ${places[0]}. For others, pass --address HOST:PORT; a single-node hub must also be started with --api 0.0.0.0:PORT.\n`,
+    stderr.line(
+      `Only clusters on this machine can reach ${places[0]}. For others, pass --address HOST:PORT; a single-node hub must also be started with --api 0.0.0.0:PORT.`,
     );
-  process.stdout.write(`${commandLine('federation', ['join', token])}\n`);
+  stdout.line(commandLine('federation', ['join', token]));
 }

@@ -16,6 +16,7 @@ import {
 } from '../../../schemas/findings/certificate-status.js';
 import { fleetCertificates } from '../../../fleet/certificates/fleet-certificates.js';
 import { fetchServerCertificate } from '../../../fleet/certificates/server-certificate.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface CertsOptions extends ConnectOptions {
   /** Path of the fleet file. Used if it exists and no kubeconfig is specified. */
@@ -33,8 +34,8 @@ export async function certs(options: CertsOptions): Promise<void> {
   const head = ['CERTIFICATE', 'WHERE', 'EXPIRES', 'LEFT', 'RENEWED BY'];
   const text =
     options.output === 'json' ? [JSON.stringify(lines, undefined, 2)] : columnsOf([head, ...lines.map(formatCells)]);
-  process.stdout.write(`${text.join('\n')}\n`);
-  if (lines.some(isNotYetValid)) process.stderr.write(`${clockHint}\n`);
+  stdout.lines(text);
+  if (lines.some(isNotYetValid)) stderr.line(clockHint);
   if (lines.some(needsAttention)) process.exitCode = 1;
 }
 
@@ -44,7 +45,7 @@ async function collectCertificates(options: CertsOptions): Promise<readonly Obse
   if (!directory.exists || options.kubeconfig || options.data) return collectApiCertificates(options);
   const fleet = directory.read();
   const lostAddress = describeLostAddress(fleet);
-  if (lostAddress !== undefined) process.stderr.write(`${lostAddress}\n`);
+  if (lostAddress !== undefined) stderr.line(lostAddress);
   const isControlPlane = runsControlPlane(fleet);
   return [
     ...(isControlPlane ? await collectApiCertificates({ kubeconfig: directory.kubeconfig }) : []),

@@ -14,6 +14,7 @@ import { parseDirectory, integerUpTo, withCertificateYears } from '../../../serv
 import { addRollout } from './rollout-commands.js';
 import { addStoreServers } from './store-commands.js';
 import { CRI_SOCKET_HELP, parseRuntimeFlag, runtimeOption } from '../../../server/flags/runtime-flag.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
@@ -22,7 +23,7 @@ const enrolmentUsesMax = 100_000;
 const portMax = 65_535;
 
 async function printResult(result: Promise<string>): Promise<void> {
-  process.stdout.write(await result);
+  stdout.write(await result);
 }
 
 export function addFleet(program: Command): void {
@@ -301,7 +302,7 @@ function addEnrolment(program: Command): void {
     .option('--data-dir, --data <dir>', 'Data directory of each machine', parseAbsolutePath, defaultDataDirectory)
     .addOption(runtimeOption().default('docker'))
     .action(async (token, options) => {
-      process.stdout.write((await import('../../../fleet/enrolment/prepare-image.js')).prepareImage(token, options));
+      stdout.write((await import('../../../fleet/enrolment/prepare-image.js')).prepareImage(token, options));
     });
   enrolment
     .command('run')

@@ -17,6 +17,7 @@ import { type AbandonOptions, confirmAbandon } from '../../../fleet/maintenance/
 import { findRemoveBlocker, findReplaceBlocker } from '../../../fleet/maintenance/quorum-rules.js';
 import { type MachinesOptions, getMachine, withCluster } from '../../../fleet/state/cluster-access.js';
 import { readControlPlane } from '../../../fleet/maintenance/control-plane-members.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export async function listMachines(options: MachinesOptions): Promise<void> {
   const lines = await withCluster(options, async (records, client) => {
@@ -30,7 +31,7 @@ export async function listMachines(options: MachinesOptions): Promise<void> {
       ...rows.map((row) => withSite([row.name, row.role, row.address, row.node, row.version, row.since], row.site)),
     ]);
   });
-  process.stdout.write(`${lines.join('\n')}\n`);
+  stdout.lines(lines);
 }
 
 /** Older servers lack the path, and older roles allow only the Secrets that hold the records. */
@@ -59,9 +60,9 @@ export async function printJoinToken(
     throw new Error('a control-plane node cannot belong to a site: omit --site or --non-voting');
   const isControl = options.control && !options.nonVoting;
   const wanted = { ...options, isControl, isNonVoting: options.nonVoting };
-  process.stdout.write(`${await withCluster(options, (records) => createJoinCommand(records, options, wanted))}\n`);
+  stdout.line(await withCluster(options, (records) => createJoinCommand(records, options, wanted)));
   const warning = isControl && availabilityWarning(new FleetDirectory(options.fleet).read(), CONTROL_PLANE_NODES_MAX);
-  if (warning) process.stderr.write(`Warning: ${warning}.\n`);
+  if (warning) stderr.line(`Warning: ${warning}.`);
 }
 
 function createJoinCommand(records: FleetRecords, options: MachinesOptions, wanted: TokenOptions): Promise<string> {
@@ -93,7 +94,7 @@ export async function replaceMachine(
     });
   });
   if (line === undefined) return;
-  process.stdout.write(
+  stdout.write(
     `Shut down ${name} if it is still running. Then run this on the replacement machine within an hour:\n\n  ${line}\n\nThe join removes ${name} from the cluster. The new machine may use the same name.\n`,
   );
 }
@@ -115,13 +116,13 @@ export async function removeMachine(name: string, options: MachinesOptions & Aba
         .step(`Stopping the hosts and the gateway of ${name}`, () =>
           waitUntilDrained(name, nonVoting.address, directory),
         )
-        .catch((error: Error) => process.stderr.write(`Warning: ${error.message}.\n`));
+        .catch((error: Error) => stderr.line(`Warning: ${error.message}.`));
     }
     await records.deleteMachine(name);
     return true;
   });
   if (!isRemoved) return;
-  process.stdout.write(
-    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up, which deletes its volumes; a control-plane node holds the cluster's keys until then.\n`,
+  stdout.line(
+    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up, which deletes its volumes; a control-plane node holds the cluster's keys until then.`,
   );
 }

@@ -4,6 +4,7 @@ import { isSiteName } from '../../../schemas/fleet/machine-record.js';
 import { integerUpTo } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 /** Half of the requests that a join server handles at once. */
 const UNAVAILABLE_MAX = 100;
@@ -69,7 +70,7 @@ const run =
       throw new Error(
         '--store and --cluster apply only to `finish` and `status`: a rollout needs a multi-node cluster',
       );
-    process.stdout.write(await action(options as never));
+    stdout.write(await action(options as never));
   };
 
 function addStage(text: string, stages: readonly (readonly string[])[] = []): readonly (readonly string[])[] {

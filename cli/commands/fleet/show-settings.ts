@@ -7,6 +7,7 @@ import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { MachinesOptions } from '../../../fleet/state/cluster-access.js';
 import { type NodeState, nodeStates } from '../../../fleet/settings/node-states.js';
 import { resolveSettingName } from '../../../fleet/settings/setting-flags.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 /** Never prints file contents, which may be secret. On a worker, prints that machine's settings. */
 export async function listSettings(options: MachinesOptions): Promise<void> {
@@ -51,7 +52,7 @@ export function getSetting(name: string, options: MachinesOptions): void {
   if (!values)
     throw new Error(`${flag} is not set on this machine: \`${commandLine('settings')}\` lists the current settings`);
   const texts = values.map((value) => (Object.hasOwn(files, value) ? files[value]!.trimEnd() : value));
-  print(values.length === 0 ? 'true' : texts.join('\n'));
+  process.stdout.write(`${values.length === 0 ? 'true' : texts.join('\n')}\n`);
 }
 
-const print = (text: string): void => void process.stdout.write(`${text}\n`);
+const print = (text: string): void => void stdout.write(`${text}\n`);

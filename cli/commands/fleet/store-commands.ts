@@ -2,9 +2,10 @@
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const servers = () => import('../../../fleet/store/store-servers.js');
-const print = (text: string): void => void process.stdout.write(text);
+const print = (text: string): void => void stdout.write(text);
 
 export function addStoreServers(store: Command, withStoreFlags: (command: Command) => Command): void {
   withStoreFlags(store.command('list'))

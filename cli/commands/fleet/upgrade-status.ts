@@ -3,6 +3,7 @@ import { release } from '../../../schemas/release.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
 import { type StoreOptions, storeAccess, withFormat } from '../../../fleet/store/store-access.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export async function upgradeStatus(options: StoreOptions): Promise<void> {
   const access = storeAccess(options);
@@ -16,5 +17,5 @@ export async function upgradeStatus(options: StoreOptions): Promise<void> {
       ? ` You can roll back until \`${commandLine('upgrade', ['finish'])}\` switches to format ${release.format}.`
       : '';
   const table = columnsOf([['PROCESS', 'NAME', 'VERSION', 'KNOWS FORMAT'], ...rows]);
-  process.stdout.write(`${table.join('\n')}\n\nCluster ${access.cluster} uses storage format ${format}.${next}\n`);
+  stdout.write(`${table.join('\n')}\n\nCluster ${access.cluster} uses storage format ${format}.${next}\n`);
 }

@@ -8,6 +8,7 @@ import { ManifestError, type ManifestTarget, targetOf } from './manifest-target.
 import { readManifests } from './manifests.js';
 import { serverSideApply } from './server-side-apply.js';
 import type { ApiObject, Session } from '../../../client/session.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 export interface ApplyOptions {
   readonly filename: readonly string[];
@@ -26,7 +27,7 @@ export async function apply(session: Session, { filename, dryRun, namespace }: A
       session.print(`${target.displayName} ${outcome}${dryRun ? ` (${dryRun} dry run)` : ''}`);
     } catch (error) {
       if (!(error instanceof ServerError || error instanceof ManifestError)) throw error;
-      process.stderr.write(`${error.message}\n`);
+      stderr.message(error.message);
       failed++;
     }
   }

@@ -6,6 +6,7 @@ import { ManifestError, targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
 import { pathOf, shownName } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 export interface CreateOptions {
   readonly filename?: readonly string[];
@@ -25,7 +26,7 @@ export async function create(session: Session, args: readonly string[], options:
       session.print(`${await createOne(session, object, options.namespace)} created`);
     } catch (error) {
       if (!(error instanceof ServerError || error instanceof ManifestError)) throw error;
-      process.stderr.write(`${error.message}\n`);
+      stderr.message(error.message);
       failed++;
     }
   }

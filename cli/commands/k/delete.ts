@@ -8,6 +8,7 @@ import { targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
 import type { ResourceType } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 export interface DeleteOptions {
   readonly filename?: readonly string[];
@@ -32,7 +33,7 @@ const pollMs = 250;
 
 export async function remove(session: Session, args: readonly string[], options: DeleteOptions): Promise<number> {
   const refs = options.filename ? await resolveFiles(session, options) : await resolveArguments(session, args, options);
-  if (refs.length === 0) process.stderr.write('No resources found\n');
+  if (refs.length === 0) stderr.line('No resources found');
   const uids = new Map<ObjectRef, string | undefined>();
   let failed = 0;
   for (const ref of refs) {
@@ -41,7 +42,7 @@ export async function remove(session: Session, args: readonly string[], options:
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       if (options.ignoreNotFound && error.status.code === 404) continue;
-      process.stderr.write(`${error.message}\n`);
+      stderr.message(error.message);
       failed++;
     }
   }

@@ -10,6 +10,7 @@ import { podsOf } from './pod-choice.js';
 import type { Target } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { columnsOf } from '../../output/table.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 interface Event {
   readonly type?: string;
@@ -46,9 +47,9 @@ export async function describe(
   const objects = (
     await Promise.all(session.types.targets(args).map((target) => objectsOf(session, target, selector)))
   ).flat();
-  if (objects.length === 0) process.stderr.write(`No resources found in ${session.namespace} namespace.\n`);
+  if (objects.length === 0) stderr.line(`No resources found in ${session.namespace} namespace.`);
   for (const [i, object] of objects.entries())
-    session.print(`${i > 0 ? '\n\n' : ''}${(await linesOf(session, object)).join('\n')}`);
+    stdout.lines([...(i > 0 ? ['', ''] : []), ...(await linesOf(session, object))]);
   return 0;
 }
 

@@ -4,6 +4,7 @@ import WebSocket from 'ws';
 import { type ClusterClient, readServerError, type Status } from '../../../client/cluster-client.js';
 import { chooseContainer, choosePod } from './pod-choice.js';
 import type { Session } from '../../../client/session.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 export interface ExecOptions {
   readonly container?: string;
@@ -23,8 +24,7 @@ export async function exec(
 ): Promise<number> {
   const pod = await choosePod(session, arg);
   const tty = options.tty === true && process.stdin.isTTY === true;
-  if (options.tty && !tty)
-    process.stderr.write('Unable to use a TTY - input is not a terminal or the right kind of file\n');
+  if (options.tty && !tty) stderr.line('Unable to use a TTY - input is not a terminal or the right kind of file');
   const where = session.at(session.types.named('pods'), pod.metadata.name);
   const container = chooseContainer(pod, options.container);
   return execInPod(session.client, where, command, { container, stdin: options.stdin, tty });
@@ -97,7 +97,7 @@ function sendSizes(socket: Socket): () => void {
 function exitCodeOf(status: Status | undefined): number {
   if (status?.status === 'Success') return 0;
   const code = status?.details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message;
-  if (code === undefined) process.stderr.write(`error: ${status?.message ?? 'the connection was lost'}\n`);
-  else process.stderr.write(`command terminated with exit code ${code}\n`);
+  if (code === undefined) stderr.message(`error: ${status?.message ?? 'the connection was lost'}`);
+  else stderr.line(`command terminated with exit code ${code}`);
   return Number(code ?? 1);
 }

@@ -6,6 +6,7 @@ import { jsonLines, type WatchEvent } from '../../../client/json-lines.js';
 import { pathOf, type ResourceType, shownName, type Target } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { type Table, TablePrinter, tableType, type TableView } from '../../output/table.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface GetOptions {
   readonly allNamespaces?: boolean;
@@ -39,13 +40,13 @@ async function printTables(session: Session, targets: readonly Target[], options
         if (table.rows.length > 0) lines.push(...printer.lines(table));
       } catch (error) {
         if (!(error instanceof ServerError)) throw error;
-        process.stderr.write(`${error.message}\n`);
+        stderr.message(error.message);
         failed++;
       }
     }
-    if (lines.length > 0) session.print(`${shown++ > 0 && hasMany ? '\n' : ''}${lines.join('\n')}`);
+    if (lines.length > 0) stdout.lines(shown++ > 0 && hasMany ? ['', ...lines] : lines);
   }
-  if (shown === 0 && failed === 0) process.stderr.write(nothingFound(session, targets, options));
+  if (shown === 0 && failed === 0) stderr.write(nothingFound(session, targets, options));
   return failed > 0 ? 1 : 0;
 }
 
@@ -71,7 +72,8 @@ async function printObjects(session: Session, targets: readonly Target[], option
   if (options.output === 'name')
     for (const object of found)
       session.print(shownName(session.types.requireForObject(object.apiVersion, object.kind), object.metadata.name));
-  else session.print(options.output === 'json' ? JSON.stringify(whole, undefined, 2) : yamlText(whole).trimEnd());
+  else if (options.output === 'json') stdout.json(whole);
+  else stdout.write(yamlText(whole));
   return 0;
 }
 
@@ -97,12 +99,8 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
     if (event.type === 'ERROR') throw new ServerError(event.object);
     if (asTable) show(event.object);
     else if (options.output === 'name') session.print(shownName(target.type, event.object.metadata.name));
-    else
-      session.print(
-        options.output === 'json'
-          ? JSON.stringify(event.object, undefined, 2)
-          : `---\n${yamlText(event.object).trimEnd()}`,
-      );
+    else if (options.output === 'json') stdout.json(event.object);
+    else stdout.write(`---\n${yamlText(event.object)}`);
   }
   return 0;
 }

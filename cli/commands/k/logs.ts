@@ -3,6 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import { parseDuration } from '../../../schemas/cel/values/time.js';
 import { chooseContainer, choosePod, podsOf } from './pod-choice.js';
 import type { ApiObject, Session } from '../../../client/session.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 const second = 1_000_000_000n;
 
@@ -18,7 +19,7 @@ export interface LogsOptions {
 
 export async function logs(session: Session, arg: string | undefined, options: LogsOptions): Promise<number> {
   if (!arg === !options.selector) throw new Error('error: specify one pod, or select pods with -l');
-  const onChoice = (choice: string) => void process.stderr.write(choice);
+  const onChoice = (choice: string) => void stderr.write(choice);
   const pods = arg ? [await choosePod(session, arg, onChoice)] : await podsOf(session, options.selector!);
   if (options.follow) await Promise.all(pods.map((pod) => print(session, pod, options)));
   else for (const pod of pods) await print(session, pod, options);

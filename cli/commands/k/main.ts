@@ -15,6 +15,7 @@ import { checkNpmFlags } from './npm-flags.js';
 import type { RolloutOptions } from './rollout.js';
 import type { CommonOptions, Session } from '../../../client/session.js';
 import type { WaitOptions } from './wait.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 type Work<O> = (session: Session, args: readonly string[], options: O) => Promise<number>;
 
@@ -36,7 +37,7 @@ export async function k(args: readonly string[]): Promise<number> {
     await program.parseAsync(argv, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
-    process.stderr.write(`${messageOf(error as Error)}\n`);
+    stderr.message(messageOf(error as Error));
     return 1;
   }
   return code;
@@ -72,7 +73,7 @@ export function createClientCommand(finish: (code: number) => void): Command {
 type AddCommand = <O>(usage: string, description: string, lines: readonly string[], work: Work<O>) => Command;
 
 async function inSession<O>(args: readonly string[], options: O & CommonOptions, work: Work<O>): Promise<number> {
-  const session = await (await import('../../../client/session.js')).openSession(options);
+  const session = await (await import('../../../client/session.js')).openSession(options, (line) => stdout.line(line));
   try {
     return await work(session, args, options);
   } finally {

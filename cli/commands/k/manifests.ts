@@ -3,9 +3,11 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
-import { commandText, shellWord } from '../../../server/process/command-line.js';
+import { commandText } from '../../../server/process/command-line.js';
 import type { ApiObject } from '../../../client/session.js';
 import { unpackItems } from '../../../client/unpack-items.js';
+import { stderr } from '../../../server/process/terminal.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 /** Returns the objects in file and document order, with lists flattened. Throws an Error that names the file. */
 export async function readManifests(files: readonly string[]): Promise<ApiObject[]> {
@@ -34,7 +36,7 @@ export function pathsOf(file: string): string[] {
 function objectsIn(bytes: Uint8Array, file: string): ApiObject[] {
   return parseManifest(bytes, file).flatMap(({ value, duplicates }) => {
     // For a duplicate key the last value wins, as in kubectl, which prints no warning.
-    for (const duplicate of duplicates) process.stderr.write(`Warning: ${file}: ${duplicate}\n`);
+    for (const duplicate of duplicates) stderr.line(`Warning: ${file}: ${duplicate}`);
     return unpackItems(value, (message) => new Error(`error: ${file}: ${message}`));
   });
 }

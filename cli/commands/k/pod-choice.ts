@@ -1,5 +1,6 @@
 /** Selects the pod and container for `logs` and `exec`. */
 import type { ApiObject, Session } from '../../../client/session.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 const defaultContainer = 'kubectl.kubernetes.io/default-container';
 
@@ -40,7 +41,7 @@ export function chooseContainer(pod: ApiObject, wanted: string | undefined): str
   const names = ((pod.spec?.containers ?? []) as { name: string }[]).map(({ name }) => name);
   const annotated = pod.metadata.annotations?.[defaultContainer];
   if (annotated && names.includes(annotated)) return annotated;
-  if (names.length > 1) process.stderr.write(`Defaulted container "${names[0]}" out of: ${names.join(', ')}\n`);
+  if (names.length > 1) stderr.line(`Defaulted container "${names[0]}" out of: ${names.join(', ')}`);
   return names[0]!;
 }
 

@@ -5,6 +5,7 @@ import { chosenRevision, revisionsOf } from './revisions.js';
 import { hasRollouts } from './rollout-progress.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { columnsOf } from '../../output/table.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface Named {
   /** For example `deployment.apps/web`. */
@@ -34,7 +35,7 @@ async function patch({ client }: Session, { path, object }: Named, body: object)
 export async function history(session: Session, args: readonly string[]): Promise<number> {
   for await (const { displayName, object } of namedBy(session, args)) {
     const rows = (await revisionsOf(session, object)).map(({ number, cause = '<none>' }) => [String(number), cause]);
-    session.print([displayName, ...columnsOf([['REVISION', 'CHANGE-CAUSE'], ...rows]), ''].join('\n'));
+    stdout.lines([displayName, ...columnsOf([['REVISION', 'CHANGE-CAUSE'], ...rows]), '']);
   }
   return 0;
 }

@@ -5,6 +5,7 @@ import { ServerError } from '../../../client/cluster-client.js';
 import { type DeleteOptions, type ObjectRef, resolveArguments } from './delete.js';
 import { shownName } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 export interface WaitOptions extends Pick<DeleteOptions, 'selector' | 'all'> {
   readonly for: string;
@@ -37,7 +38,7 @@ async function waitForOne(session: Session, ref: ObjectRef, isReached: Goal, dea
   const { type, name, where } = ref;
   while (!isReached(await found(session, where, isReached))) {
     if (Date.now() >= deadline) {
-      process.stderr.write(`error: timed out waiting for the condition on ${type.plural}/${name}\n`);
+      stderr.line(`error: timed out waiting for the condition on ${type.plural}/${name}`);
       return false;
     }
     await pause(pollMs);

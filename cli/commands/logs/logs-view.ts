@@ -2,8 +2,8 @@
 import { type ArchivedEvent, gapCauses } from '../../../schemas/logs/log-run.js';
 import type { FoundGap, FoundLine } from '../../../schemas/logs/log-search.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
-import { printable, printableLogLine } from '../../output/printable.js';
 import type { LogsOptions } from './search-parameters.js';
+import { plainLogLine } from '../../output/plain-log-line.js';
 
 function originOf(item: FoundLine | FoundGap, { allNamespaces, events, system }: LogsOptions): string {
   if (system || events) return `${item.node} ${item.container}`;
@@ -14,9 +14,9 @@ function originOf(item: FoundLine | FoundGap, { allNamespaces, events, system }:
 
 export function lineText(line: FoundLine, options: LogsOptions): string {
   const time = options.timestamps ? `${line.time} ` : '';
-  if (options.events) return printable(`${time || `${line.time.slice(0, 19)}Z `}${eventText(line.text, options)}`);
+  if (options.events) return `${time || `${line.time.slice(0, 19)}Z `}${eventText(line.text, options)}`;
   const prefix = options.prefix ? `[${originOf(line, options)}] ` : '';
-  return printableLogLine(`${time}${prefix}${line.text}`);
+  return plainLogLine(`${time}${prefix}${line.text}`);
 }
 
 function eventText(text: string, { allNamespaces }: LogsOptions): string {
@@ -28,7 +28,7 @@ function eventText(text: string, { allNamespaces }: LogsOptions): string {
 export function gapText(gap: FoundGap, options: LogsOptions): string {
   const lines = gap.lines === undefined ? 'lines' : gap.lines === 1 ? '1 line' : `${gap.lines} lines`;
   const range = `from ${gap.since.slice(0, 19)}Z to ${gap.until.slice(0, 19)}Z`;
-  return printable(`Gap: [${originOf(gap, options)}] ${lines} ${range}: ${gapCauses[gap.reason] ?? gap.reason}`);
+  return `Gap: [${originOf(gap, options)}] ${lines} ${range}: ${gapCauses[gap.reason] ?? gap.reason}`;
 }
 
 const NODES_NAMED_MAX = 20;
@@ -38,8 +38,6 @@ export function failureLines(failures: readonly NodeFailure[]): string[] {
   return [...Map.groupBy(failures, ({ message }) => message)].map(([message, group]) => {
     const names = group.slice(0, NODES_NAMED_MAX).map(({ node }) => node);
     const more = group.length > names.length ? ` and ${group.length - names.length} more (-o json lists all)` : '';
-    return printable(
-      `No complete reply from ${group.length === 1 ? 'node' : 'nodes'} ${names.join(', ')}${more}: ${message}`,
-    );
+    return `No complete reply from ${group.length === 1 ? 'node' : 'nodes'} ${names.join(', ')}${more}: ${message}`;
   });
 }

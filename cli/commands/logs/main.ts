@@ -7,7 +7,6 @@ import type { PurgeResult, SearchItem, SearchSummary } from '../../../schemas/lo
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
 import { commandText } from '../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
-import { printable, printableJson } from '../../output/printable.js';
 import { failureLines, gapText, lineText } from './logs-view.js';
 import {
   lineParameters,
@@ -16,12 +15,13 @@ import {
   rejectFlags,
   selectorParameters,
 } from './search-parameters.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 const PATH = '/troupe/v1/logs';
 const INCOMPLETE = 2;
 
 const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
-const warn = (line: string) => process.stderr.write(`${line}\n`);
+const warn = (line: string) => stderr.line(line);
 
 /** Throws a one-line Error on failure. */
 export async function runLogs(targets: readonly string[], options: LogsOptions, isTailDefault: boolean): Promise<void> {
@@ -43,7 +43,7 @@ export async function runLogs(targets: readonly string[], options: LogsOptions, 
   } catch (error) {
     const isOld = error instanceof ServerError && error.status.code === 404 && !error.status.reason;
     if (isOld) throw new Error(`this cluster has no log search: upgrade it, or use ${commandText('k', 'logs POD')}`);
-    throw new Error(printable((error as Error).message), { cause: error });
+    throw error;
   } finally {
     client.close();
   }
@@ -93,17 +93,17 @@ async function* batchesOf(response: Readable): AsyncGenerator<SearchItem[]> {
 async function search(response: Readable, options: LogsOptions, isTailDefault: boolean): Promise<void> {
   const failures: NodeFailure[] = [];
   let summary: SearchSummary | undefined;
-  let output = '';
+  let output: string[] = [];
   process.stdout.once('error', () => process.exit()); // A reader such as `head` has seen enough.
   const flush = async () => {
-    const isFull = output !== '' && !process.stdout.write(output);
-    output = '';
+    const isFull = output.length > 0 && !stdout.lines(output);
+    output = [];
     if (isFull) await once(process.stdout, 'drain');
   };
   for await (const items of batchesOf(response)) {
     for (const item of items) {
-      if (options.output === 'json') output += `${printableJson(item)}\n`;
-      else if (item.kind === 'Line') output += `${lineText(item, options)}\n`;
+      if (options.output === 'json') output.push(JSON.stringify(item));
+      else if (item.kind === 'Line') output.push(lineText(item, options));
       else await flush();
       if (item.kind === 'Summary') summary = item;
       if (item.kind === 'NodeFailure') failures.push(item);
@@ -132,12 +132,12 @@ async function purge(client: ClusterClient, selector: Parameters, options: LogsO
   const given = Object.entries(selector).filter(([name, value]) => value !== undefined && name !== 'timeoutSeconds');
   const what = given.map(([name, value]) => `${name} ${[value].flat().join()}`).join(', ') || 'all namespaces';
   if (!options.yes && !isInteractive()) throw new Error('--purge deletes logs for good: add --yes to confirm');
-  if (!options.yes && !(await confirm(printable(`Delete the archived logs of ${what}?`), false))) return;
+  if (!options.yes && !(await confirm(`Delete the archived logs of ${what}?`, false))) return;
   const query = { ...selector, allNamespaces: options.allNamespaces ? 'true' : undefined };
   const result = await client.json<PurgeResult>('DELETE', PATH, { query });
   if (result.failures.length > 0) process.exitCode = INCOMPLETE;
-  if (options.output === 'json') return void process.stdout.write(`${printableJson(result)}\n`);
-  process.stdout.write(`Purged ${counted(result.lines, 'line')} of ${counted(result.runs, 'log')}.\n`);
+  if (options.output === 'json') return void stdout.line(JSON.stringify(result));
+  stdout.line(`Purged ${counted(result.lines, 'line')} of ${counted(result.runs, 'log')}.`);
   for (const line of failureLines(result.failures)) warn(line);
   if (result.failures.length > 0) warn('Repeat the command when those nodes are back.');
   if (!options.events && !options.system)

@@ -22,7 +22,8 @@ import { NODE_EXPORTER } from '../../../server/node/node-exporter.js';
 import { machineName } from '../../../server/node/machine.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
-import { isRunning, printable, readStatus, statusLines } from './status.js';
+import { isRunning, readStatus, statusLines } from './status.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 type EnableOptions = ConnectOptions &
   Partial<Omit<MonitoringSettings, 'includeSites'>> & { readonly includeSites?: boolean; readonly yes?: boolean };
@@ -82,7 +83,7 @@ export async function disableMonitoring(options: ConnectOptions): Promise<void> 
   try {
     const paths = [SECRET, ...Object.keys(IDENTITY).filter((path) => !path.includes('/clusterroles/'))];
     for (const path of paths) await client.json('DELETE', path).catch(ignoreNotFound);
-    process.stdout.write(
+    stdout.write(
       "Monitoring is off, and its servers stop within 30 s. The samples stay in `monitoring` in the host's data directory.\n",
     );
   } finally {
@@ -144,14 +145,12 @@ async function waitUntilRunning(client: ClusterClient): Promise<void> {
     const status = await readStatus(client);
     if (isRunning(status)) {
       const lines = [...statusLines(status), '', 'Run `troupe monitoring status` to see targets and alerts.'];
-      return void process.stdout.write(`${lines.join('\n')}\n`);
+      return void stdout.lines(lines);
     }
     const error = status.error ?? status.prometheus?.error ?? status.alertmanager?.error;
     if (error === undefined && performance.now() < endMs) continue;
     throw new Error(
-      printable(
-        `monitoring is enabled, but not running on host ${status.host}: ${error ?? 'the servers are still starting'}`,
-      ),
+      `monitoring is enabled, but not running on host ${status.host}: ${error ?? 'the servers are still starting'}`,
     );
   }
 }

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import { alertRules } from '../../../server/monitoring/alert-rules.js';
 import { dashboards } from '../../../server/monitoring/dashboards.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export function exportMonitoring(directory: string): void {
   const files = [
@@ -13,6 +14,6 @@ export function exportMonitoring(directory: string): void {
   mkdirSync(directory, { recursive: true });
   for (const [name, text] of files) {
     writeFileSync(path.join(directory, name), text);
-    process.stdout.write(`${path.join(directory, name)}\n`);
+    stdout.line(path.join(directory, name));
   }
 }

@@ -1,6 +1,7 @@
 /** `troupe monitoring status`. It exits with 1 if monitoring is enabled and a server is not ready. */
 import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
 import type { MonitoringStatus, ServerStatus } from '../../../schemas/monitoring/monitoring-settings.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -34,17 +35,13 @@ export async function showMonitoring(options: ConnectOptions & { readonly output
     const status = await readStatus(client);
     const found = status.prometheus?.isReady ? await readFindings(client) : undefined;
     const lines = [...statusLines(status), ...(found ? findingLines(found) : [])];
-    const text =
-      options.output === 'json' ? JSON.stringify({ ...status, ...found }, null, 2) : lines.map(printable).join('\n');
-    process.stdout.write(`${text}\n`);
+    if (options.output === 'json') stdout.json({ ...status, ...found });
+    else stdout.lines(lines);
     if (status.isEnabled && !isRunning(status)) process.exitCode = 1;
   } finally {
     client.close();
   }
 }
-
-/** Labels and scrape errors can quote what a pod served. */
-export const printable = (line: string): string => line.replaceAll(/[\p{Cc}\p{Cf}]/gu, ' ');
 
 async function readFindings(client: ClusterClient) {
   const [{ data: scraped }, { data: active }] = await Promise.all([

@@ -11,6 +11,7 @@ import type { NetworkStatus } from '../../../networking/services/network-status.
 import { ignoreCodes, NOT_FOUND } from '../../../networking/trace/api-reader.js';
 import { isSimulatedNode, readTraceFacts } from '../../../networking/trace/read-trace-facts.js';
 import { readerOf } from './cluster-reader.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export interface NetworkOptions extends ConnectOptions {
   readonly namespace?: string;
@@ -63,7 +64,8 @@ export async function withClient(
   const client = await ClusterClient.connect(options);
   try {
     const { status, lines } = await ask(client);
-    process.stdout.write(`${options.output === 'json' ? JSON.stringify(status, null, 2) : lines.join('\n')}\n`);
+    if (options.output === 'json') stdout.json(status);
+    else stdout.lines(lines);
   } finally {
     client.close();
   }

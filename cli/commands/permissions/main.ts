@@ -28,6 +28,7 @@ import {
   makePrivateDirectory,
   removeStaleSecrets,
 } from '../../../fleet/permissions/secret-files.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 /** The options as parsed by commander. */
 export interface PermissionsOptions {
@@ -54,7 +55,7 @@ export function runPermissionsCommand(options: PermissionsOptions): void {
   const { cluster, out } = options;
   const { members } = generatePermissions(options);
   const count = (role: Member['role']) => members.filter((member) => member.role === role).length;
-  process.stdout.write(
+  stdout.write(
     `Permissions for cluster ${cluster}: ${count('host')} hosts, ${count('gateway')} gateways, ${count('agent')} nodes, ${count('operator')} operators.\n  NATS    ${path.join(out, accountsFile)}: add it with accounts { include … }, then run nats-server --signal reload\n  Redis   ${path.join(out, usersFile)}: set it as aclfile, then run ACL LOAD\n  Keys    ${path.join(out, cluster, '<role>.<name>')}: give bus.nkey and store.password only to that process\n`,
   );
 }

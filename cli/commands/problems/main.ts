@@ -3,6 +3,7 @@ import { ClusterClient, type ConnectOptions } from '../../../client/cluster-clie
 import type { ProblemList } from '../../../schemas/problems/problem.js';
 import { explainOldServer } from '../../output/old-server.js';
 import { problemLines } from './problems-view.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export interface ProblemsOptions extends ConnectOptions {
   readonly namespace?: string;
@@ -23,9 +24,8 @@ export async function showProblems(options: ProblemsOptions): Promise<void> {
       .get<ProblemList>('/troupe/v1/problems', { namespace, logLines: tail })
       .catch(explainOldServer('problems'));
     const view = { namespace, width: process.stdout.columns || undefined };
-    process.stdout.write(
-      `${output === 'json' ? JSON.stringify(list, null, 2) : problemLines(list, view).join('\n')}\n`,
-    );
+    if (output === 'json') stdout.json(list);
+    else stdout.lines(problemLines(list, view));
     if (list.problems.length > 0) process.exitCode = 1;
   } finally {
     client.close();

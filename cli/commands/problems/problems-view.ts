@@ -2,7 +2,6 @@
 import { humanDuration } from '../../../schemas/meta/human-duration.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import type { Problem, ProblemList, ProblemObject } from '../../../schemas/problems/problem.js';
-import { printable } from '../../output/printable.js';
 
 export interface ProblemsView {
   readonly namespace?: string | undefined;
@@ -33,7 +32,7 @@ export function problemLines({ time, problems, omitted, forbidden }: ProblemList
   if (omitted > 0) lines.push(`${omitted} more are not shown. Select a namespace with -n.`);
   const types = forbidden.map((type) => type.split('.')[0]).join(', ');
   if (types) lines.push(`Not checked, because you may not list them: ${types}.`);
-  return lines.map((line) => printable(line));
+  return lines;
 }
 
 function linesOf(problem: Problem, nowMs: number, { width = Number.POSITIVE_INFINITY }: ProblemsView): string[] {

@@ -3,6 +3,7 @@ import { ClusterClient, type ConnectOptions, ServerError } from '../../../client
 import type { Site } from '../../../schemas/sites/site.js';
 import type { SiteReport } from '../../../schemas/sites/site-report.js';
 import { nodeLines, siteLines } from './sites-view.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export interface SitesOptions extends ConnectOptions {
   readonly output?: 'json';
@@ -18,7 +19,8 @@ export async function showSites(name: string | undefined, options: SitesOptions)
     const sites = name === undefined ? await readAll(client) : [await readNamed(client, name)];
     const nowMs = Date.now();
     const lines = name === undefined ? siteLines(sites, nowMs) : nodeLines(sites[0]!, nowMs);
-    process.stdout.write(`${options.output === 'json' ? JSON.stringify({ sites }, null, 2) : lines.join('\n')}\n`);
+    if (options.output === 'json') stdout.json({ sites });
+    else stdout.lines(lines);
   } finally {
     client.close();
   }

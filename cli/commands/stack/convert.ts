@@ -2,7 +2,8 @@
 import { convertStack } from '../../../compose/deploy/convert-stack.js';
 import { yamlText } from '../../../schemas/openapi/yaml-text.js';
 import { loadStack, type ProjectOptions } from './load.js';
-import { printJson, reporter, reportingFailure } from './stack-session.js';
+import { reporter, reportingFailure } from './stack-session.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface ConvertFlags extends ProjectOptions {
   readonly namespace?: string;
@@ -18,6 +19,6 @@ export const convert = (name: string | undefined, flags: ConvertFlags): Promise<
     if (built.length > 0) reporter.warn(`convert builds nothing: build the images of ${built.join(', ')} yourself`);
     if (services.some(({ dependsOn }) => dependsOn.length > 0))
       reporter.warn('manifests have no start order, so depends_on has no effect on them');
-    if (flags.output === 'json') printJson({ apiVersion: 'v1', kind: 'List', items });
-    else process.stdout.write(items.map(yamlText).join('---\n'));
+    if (flags.output === 'json') stdout.json({ apiVersion: 'v1', kind: 'List', items });
+    else stdout.write(items.map(yamlText).join('---\n'));
   });

@@ -5,17 +5,11 @@ import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { addressesText } from './addresses-text.js';
 import { findUsualName, loadStack, type ProjectOptions } from './load.js';
-import {
-  type ClusterOptions,
-  print,
-  printTable,
-  reporter,
-  reportingFailure,
-  shortList,
-  withApi,
-} from './stack-session.js';
+import { type ClusterOptions, reporter, reportingFailure, shortList, withApi } from './stack-session.js';
 import type { Doubt } from '../../../compose/deploy/other-projects.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
+import { columnsOf } from '../../output/table.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly detach: boolean;
@@ -50,8 +44,8 @@ export const deploy = (name: string | undefined, flags: DeployFlags): Promise<vo
       const deployed = await deployStack(api, loaded, options, ports);
       printChanges(deployed, flags.dryRun);
       const where = `in namespace ${api.namespace}`;
-      if (flags.dryRun) print(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
-      else print(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
+      if (flags.dryRun) stdout.line(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
+      else stdout.line(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
     });
   });
 
@@ -74,11 +68,13 @@ function doubtResolver({ yes, dryRun }: DeployFlags): (doubts: readonly Doubt[])
 function printChanges({ plan, services }: Deployed, isDryRun: boolean): void {
   const names = new Set(services.map(({ name }) => name));
   const removed = new Set(plan.pruned.flatMap((object) => serviceOf(object) ?? []).filter((name) => !names.has(name)));
-  printTable([
-    ['SERVICE', 'CHANGE', ...(isDryRun ? [] : ['STATUS', 'PORTS'])],
-    ...services.map(({ name, change, status = '', addresses }) => [name, change, status, addressesText(addresses)]),
-    ...[...removed].map((name) => [name, 'removed']),
-  ]);
+  stdout.lines(
+    columnsOf([
+      ['SERVICE', 'CHANGE', ...(isDryRun ? [] : ['STATUS', 'PORTS'])],
+      ...services.map(({ name, change, status = '', addresses }) => [name, change, status, addressesText(addresses)]),
+      ...[...removed].map((name) => [name, 'removed']),
+    ]),
+  );
   const shared = plan.shared.filter(({ object }) => serviceOf(object) === undefined);
   const idsOf = (...actions: string[]) =>
     shared.filter(({ action }) => actions.includes(action)).map(({ object }) => idOf(object));
@@ -90,5 +86,6 @@ function printChanges({ plan, services }: Deployed, isDryRun: boolean): void {
     'Left as they are, because their profiles are not enabled': plan.inactive,
     'Left as they are, because they may be from another project (--remove-orphans deletes them)': plan.orphans,
   };
-  for (const [title, items] of Object.entries(lists)) if (items.length > 0) print(`${title}: ${shortList(items)}`);
+  for (const [title, items] of Object.entries(lists))
+    if (items.length > 0) stdout.line(`${title}: ${shortList(items)}`);
 }

@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import { type LogLine, readLogs } from '../../../compose/deploy/stack-logs.js';
 import { serviceOf } from '../../../compose/deploy/stack-objects.js';
-import { printableLogLine } from '../../output/printable.js';
 import { type ClusterOptions, reporter, reportingFailure, requireContainers, withApi } from './stack-session.js';
+import { plainLogLine } from '../../output/plain-log-line.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface LogsFlags extends ClusterOptions {
   readonly follow: boolean;
@@ -31,7 +32,7 @@ export const logs = (name: string | undefined, services: readonly string[], flag
       const write = ({ pod, time, text }: LogLine) => {
         const source = `${serviceOf(pod)}${pod.metadata.name.slice(-SUFFIX_LENGTH)}`;
         const prefix = `${flags.logPrefix ? `${source.padEnd(width)} | ` : ''}${flags.timestamps ? `${time} ` : ''}`;
-        if (process.stdout.write(`${printableLogLine(prefix + text)}\n`)) return undefined;
+        if (stdout.line(plainLogLine(prefix + text))) return undefined;
         return (drained ??= once(process.stdout, 'drain').finally(() => (drained = undefined)));
       };
       const { follow, tail, since } = flags;

@@ -3,16 +3,9 @@ import { removeStack } from '../../../compose/deploy/remove-stack.js';
 import { CLAIM } from '../../../compose/deploy/stack-api.js';
 import { serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import {
-  type ClusterOptions,
-  missingStack,
-  print,
-  reporter,
-  reportingFailure,
-  shortList,
-  withApi,
-} from './stack-session.js';
+import { type ClusterOptions, missingStack, reporter, reportingFailure, shortList, withApi } from './stack-session.js';
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface RemoveFlags extends ClusterOptions {
   readonly volumes: boolean;
@@ -24,7 +17,8 @@ export const remove = (stack: string, flags: RemoveFlags): Promise<void> =>
   reportingFailure(() =>
     withApi(stack, flags, async (api) => {
       const announce = (volumes: readonly string[]) => {
-        for (const volume of volumes) print(`${flags.dryRun ? 'Would delete' : 'Deleting'} the data in ${volume}`);
+        for (const volume of volumes)
+          stdout.line(`${flags.dryRun ? 'Would delete' : 'Deleting'} the data in ${volume}`);
       };
       const ports = { docker: dockerCommand, reporter, announce };
       const removal = await removeStack(api, stack, { ...flags, timeoutMs: flags.timeout }, ports);
@@ -37,7 +31,7 @@ export const remove = (stack: string, flags: RemoveFlags): Promise<void> =>
       );
       const lists = { services: [...services].toSorted(), volumes: namesOf(CLAIM), namespace: namesOf('Namespace') };
       for (const [what, names] of Object.entries(lists))
-        if (names.length > 0) print(`${flags.dryRun ? 'Would delete' : 'Deleted'} ${what}: ${shortList(names)}`);
+        if (names.length > 0) stdout.line(`${flags.dryRun ? 'Would delete' : 'Deleted'} ${what}: ${shortList(names)}`);
       const kept = flags.dryRun ? 'Would keep' : 'Kept';
       if (keptClaims.length > 0) {
         const command = commandLine('stack', [
@@ -46,10 +40,11 @@ export const remove = (stack: string, flags: RemoveFlags): Promise<void> =>
           ...(flags.namespace ? ['-n', flags.namespace] : []),
           stack,
         ]);
-        print(
+        stdout.line(
           `${kept} volumes: ${shortList(keptClaims.map(({ metadata }) => metadata.name))}. \`${command}\` deletes them.`,
         );
       }
-      if (foreign.length > 0) print(`${kept} namespace ${api.namespace}, which also contains ${shortList(foreign)}`);
+      if (foreign.length > 0)
+        stdout.line(`${kept} namespace ${api.namespace}, which also contains ${shortList(foreign)}`);
     }),
   );

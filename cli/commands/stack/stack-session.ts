@@ -1,12 +1,12 @@
-/** What the stack commands share: the connection, and output that is safe for a terminal. */
+/** What the stack commands share: the connection, and the reporting of progress and failures. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { namespaceOf } from '../../../schemas/stacks/object-names.js';
 import { StackApi } from '../../../compose/deploy/stack-api.js';
 import { type Reporter, StackError } from '../../../compose/deploy/stack-error.js';
 import { type ContainerSummary, listContainers, listStacks } from '../../../compose/deploy/stack-status.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { printable, printableLogLine } from '../../output/printable.js';
-import { columnsOf } from '../../output/table.js';
+import { plainLogLine } from '../../output/plain-log-line.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 export interface ClusterOptions extends ConnectOptions {
   readonly namespace?: string;
@@ -21,38 +21,20 @@ export const userDirectory = (): string =>
     ? (process.env['INIT_CWD'] ?? process.cwd())
     : process.cwd();
 
-const printToStderr = (line: string) => void process.stderr.write(`${line}\n`);
-
-export const print = (line: string): void => void process.stdout.write(`${printable(line)}\n`);
-
-export function printTable(rows: readonly (readonly string[])[]): void {
-  for (const line of columnsOf(rows.map((row) => row.map(printable)))) print(line);
-}
-
-/** JSON.stringify has escaped the line breaks within strings, and `printable` escapes what else it left. */
-export function printJson(value: unknown): void {
-  const escape = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  const text = JSON.stringify(value, null, 2).replaceAll(/[^\n -~]/g, (one) =>
-    printable(one) === one ? one : escape(one),
-  );
-  process.stdout.write(`${text}\n`);
-}
-
 export const shortList = (names: readonly string[]): string =>
   names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
 
 export const reporter: Reporter = {
-  progress: (line) => printToStderr(`${(performance.now() / 1_000).toFixed(1).padStart(5)}s  ${printable(line)}`),
-  warn: (line) => printToStderr(`Warning: ${printable(line)}`),
+  progress: (line) => stderr.line(`${(performance.now() / 1_000).toFixed(1).padStart(5)}s  ${line}`),
+  warn: (line) => stderr.line(`Warning: ${line}`),
 };
 
-/** Prints the details of a failure, and rethrows it with a printable message. */
+/** Prints the details of a failure, and rethrows it. */
 export async function reportingFailure(work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {
-    if (error instanceof StackError) for (const line of error.details) printToStderr(printableLogLine(line));
-    (error as Error).message = printable((error as Error).message);
+    if (error instanceof StackError) for (const line of error.details) stderr.line(plainLogLine(line));
     throw error;
   }
 }

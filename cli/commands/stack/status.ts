@@ -2,14 +2,9 @@
 import { listStacks, type StackSummary } from '../../../compose/deploy/stack-status.js';
 import { ageText } from '../../output/age-text.js';
 import { addressesText } from './addresses-text.js';
-import {
-  type ClusterOptions,
-  printJson,
-  printTable,
-  reportingFailure,
-  requireContainers,
-  withApi,
-} from './stack-session.js';
+import { type ClusterOptions, reportingFailure, requireContainers, withApi } from './stack-session.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
+import { columnsOf } from '../../output/table.js';
 
 interface StatusFlags extends ClusterOptions {
   readonly output?: 'json';
@@ -24,15 +19,17 @@ export const showStacks = (flags: StatusFlags): Promise<void> =>
   reportingFailure(() =>
     withApi(undefined, flags, async (api) => {
       const stacks = await listStacks(api);
-      if (flags.output === 'json') return printJson(stacks);
-      if (stacks.length === 0) return void process.stderr.write('No stacks found\n');
-      printTable([
-        ['NAME', 'NAMESPACE', 'STATUS', 'SERVICES', 'VOLUMES', 'AGE'],
-        ...stacks.map((stack) => {
-          const { name, namespace, services, ready, volumes, createdAt } = stack;
-          return [name, namespace, statusOf(stack), `${ready}/${services}`, String(volumes), ageOf(createdAt)];
-        }),
-      ]);
+      if (flags.output === 'json') return stdout.json(stacks);
+      if (stacks.length === 0) return void stderr.line('No stacks found');
+      stdout.lines(
+        columnsOf([
+          ['NAME', 'NAMESPACE', 'STATUS', 'SERVICES', 'VOLUMES', 'AGE'],
+          ...stacks.map((stack) => {
+            const { name, namespace, services, ready, volumes, createdAt } = stack;
+            return [name, namespace, statusOf(stack), `${ready}/${services}`, String(volumes), ageOf(createdAt)];
+          }),
+        ]),
+      );
     }),
   );
 
@@ -41,19 +38,23 @@ export const showContainers = (name: string | undefined, flags: StatusFlags): Pr
     const stack = name ?? (await (await import('./load.js')).defaultStackName());
     await withApi(stack, flags, async (api) => {
       const containers = await requireContainers(api, stack);
-      if (flags.output === 'json') return printJson(containers);
-      printTable([
-        ['SERVICE', 'POD', 'IMAGE', 'STATUS', 'RESTARTS', 'AGE', 'NODE', 'PORTS'],
-        ...containers.map(({ service, pod = '<none>', image, status, restarts, createdAt, node = '<none>', ports }) => [
-          service,
-          pod,
-          image,
-          status,
-          String(restarts),
-          ageOf(createdAt),
-          node,
-          addressesText(ports),
+      if (flags.output === 'json') return stdout.json(containers);
+      stdout.lines(
+        columnsOf([
+          ['SERVICE', 'POD', 'IMAGE', 'STATUS', 'RESTARTS', 'AGE', 'NODE', 'PORTS'],
+          ...containers.map(
+            ({ service, pod = '<none>', image, status, restarts, createdAt, node = '<none>', ports }) => [
+              service,
+              pod,
+              image,
+              status,
+              String(restarts),
+              ageOf(createdAt),
+              node,
+              addressesText(ports),
+            ],
+          ),
         ]),
-      ]);
+      );
     });
   });

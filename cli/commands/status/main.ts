@@ -11,6 +11,7 @@ import { columnsOf } from '../../output/table.js';
 import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
 import { hostIn } from '../../../fleet/state/url-host.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const answerDeadlineMs = 3_000;
 
@@ -46,7 +47,7 @@ export async function showStatus({ output, data }: StatusOptions): Promise<void>
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
   const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
   const lines = output === 'json' ? [JSON.stringify(clusters, undefined, 2)] : linesOf(clusters, wanted);
-  for (const line of lines) process.stdout.write(`${line}\n`);
+  for (const line of lines) stdout.line(line);
 }
 
 function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined): string[] {

@@ -3,7 +3,7 @@ import { accessSync, constants, lstatSync, rmSync, writeFileSync } from 'node:fs
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type TarEntry, tarArchive } from '../../../node-agent/containers/tar-archive.js';
-import { displayPath, shellWord } from '../../../server/process/command-line.js';
+import { displayPath } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { summarizeNames } from '../../../schemas/findings/finding.js';
 import { bundleSources, type BundleTarget } from './bundle-sources.js';
@@ -12,6 +12,8 @@ import { KnownSecrets } from './known-secrets.js';
 import { isSecretName } from './redact-patterns.js';
 import { renderContent } from './render-content.js';
 import { FILE_BYTES_MAX } from './source.js';
+import { stderr } from '../../../server/process/terminal.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 export interface SupportBundleOptions extends BundleTarget {
   readonly timeout: number;
@@ -46,7 +48,7 @@ export async function writeSupportBundle(given: string | undefined, options: Sup
   if (process.platform === 'linux' && process.geteuid?.() !== 0)
     progress.print('Only root can read the firewall rules and the files of a fleet.');
   progress.print(`Credentials are removed, but names and addresses are not. To review it: tar -xzf ${shown}`);
-  await new Promise((resolve) => process.stderr.write('', resolve));
+  await stderr.flush();
   process.exit(0);
 }
 

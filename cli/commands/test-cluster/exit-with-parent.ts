@@ -1,4 +1,5 @@
 /** Keeps `troupe test-cluster` from outliving the process that started it, such as a killed `npx`, `make` or CI job. */
+import { stderr } from '../../../server/process/terminal.js';
 
 const POLL_MS = 250;
 /** After Ctrl-C, `make` and shells may exit while the command is still cleaning up. */
@@ -8,7 +9,7 @@ const STOPPING_MAX_MS = 30_000;
 export function exitWithParent(isStopping: () => boolean): void {
   const parent = process.ppid;
   const exit = () => {
-    process.stderr.write('troupe: the parent process has exited; killing the command and removing the test cluster\n');
+    stderr.line('troupe: the parent process has exited; killing the command and removing the test cluster');
     process.exit(1);
   };
   const poll = setInterval(() => {

@@ -6,6 +6,7 @@ import { exitWithParent } from './exit-with-parent.js';
 import { type ExitStatus, exitAs, runCommand } from './run-command.js';
 import { type TestClusterOptions, validateOptions } from './test-cluster-options.js';
 import { Watchdog } from './watchdog.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 /** Never returns: this process exits as the command did, or with 1 if the cluster could not be started or removed. */
 export async function runTestCluster(command: readonly string[], options: TestClusterOptions): Promise<never> {
@@ -37,11 +38,11 @@ export async function runTestCluster(command: readonly string[], options: TestCl
 }
 
 const report = ({ message, stack }: Error): boolean =>
-  process.stderr.write(`troupe: ${process.env['TROUPE_DEBUG'] ? stack : message}\n`);
+  stderr.message(`troupe: ${process.env['TROUPE_DEBUG'] ? stack : message}`);
 
 /** The kernel closes the pipe when the parent exits, for whatever reason. sdk/start-cluster.ts reads the line. */
 function serveUntilStdinCloses(url: string, kubeconfig: string): Promise<ExitStatus> {
-  process.stdout.write(`${JSON.stringify({ url, kubeconfig })}\n`);
+  stdout.line(JSON.stringify({ url, kubeconfig }));
   return new Promise((resolve) => {
     const stop = () => resolve(0);
     onStopSignal(async () => stop());

@@ -3,6 +3,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { stderr } from '../../../server/process/terminal.js';
 
 /** An exit code, or the signal that killed a process. */
 export type ExitStatus = number | NodeJS.Signals;
@@ -43,7 +44,7 @@ export async function runCommand(
     await once(child, 'spawn');
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
-    process.stderr.write(`troupe: failed to run ${JSON.stringify(program)}: ${CAUSES[code] ?? message}\n`);
+    stderr.message(`troupe: failed to run ${JSON.stringify(program)}: ${CAUSES[code] ?? message}`);
     return code === 'ENOENT' ? 127 : 126;
   }
   child.on('error', () => {}); // A signal could not be sent.

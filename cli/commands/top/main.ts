@@ -4,8 +4,8 @@ import { parseLongDurationMs } from '../../../schemas/logs/long-duration.js';
 import { type SelectorInput, selectorText } from '../../../schemas/meta/label-selector.js';
 import type { UsageHistoryList } from '../../../schemas/monitoring/usage-history.js';
 import { explainOldServer } from '../../output/old-server.js';
-import { printable } from '../../output/printable.js';
 import { CHART_WIDTH, topLines, type TopView } from './top-view.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export interface TopOptions extends ConnectOptions, TopView {
   readonly since: string;
@@ -43,11 +43,9 @@ export async function showTop(target: readonly string[], options: TopOptions): P
     const list = await client
       .get<UsageHistoryList>(`/troupe/v1/history/${isNodes ? 'nodes' : 'pods'}`, query)
       .catch(explainOldServer('top'));
-    const lines = options.output
-      ? [JSON.stringify(list, null, 2)]
-      : topLines(list, options, isNodes).map((line) => printable(line));
-    if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`);
-    for (const note of notesOf(list, options)) process.stderr.write(`${printable(note)}\n`);
+    const lines = options.output ? [JSON.stringify(list, null, 2)] : topLines(list, options, isNodes);
+    if (lines.length > 0) stdout.lines(lines);
+    for (const note of notesOf(list, options)) stderr.line(note);
   } finally {
     client.close();
   }

@@ -11,6 +11,7 @@ import type { Progress } from '../../../server/process/progress.js';
 import { isOwnBuild, type RunFile, runningCluster } from '../../../server/process/run-file.js';
 import { ignoredFlags } from './start-flags.js';
 import type { UpOptions } from './up.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const pollIntervalMs = 500;
 
@@ -52,7 +53,7 @@ function followLog(dataDirectory: string): Promise<void> {
     watchFile(log, { interval: pollIntervalMs }, () => {
       // After a rotation the file is absent for a moment, and then shorter.
       const text = existsSync(log) ? readFileSync(log) : Buffer.alloc(0);
-      process.stdout.write(text.subarray(text.length < shown ? 0 : shown));
+      stdout.write(text.subarray(text.length < shown ? 0 : shown).toString());
       shown = text.length;
     });
     setInterval(() => void (runningCluster(dataDirectory) ?? resolve()), pollIntervalMs);

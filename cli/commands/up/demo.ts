@@ -56,12 +56,9 @@ async function run(options: DemoOptions): Promise<void> {
         ? buildInNodeContainer(container.docker, options)
         : buildDemoImage(imageStoreOf(dataDirectory), options),
     );
-  const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' });
   const lines: string[] = [];
-  const failed = await apply(
-    { ...session, print: (line) => lines.push(line) },
-    { filename: [exampleFile('hello.yaml')] },
-  );
+  const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' }, (line) => lines.push(line));
+  const failed = await apply(session, { filename: [exampleFile('hello.yaml')] });
   for (const line of lines) progress.print(line);
   if (failed) throw new Error('failed to apply deploy/examples/hello.yaml');
   const pods = new ReadyPods(session, 'app=hello');

@@ -7,6 +7,7 @@ import { createDataDirectory } from '../../../server/node/data-directory.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { describeDashboard } from './dashboard-line.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 const PROGRESS_POLL_MS = 200;
 
@@ -24,14 +25,14 @@ export async function startDetached(
   const following = setInterval(() => {
     const [early = ''] = readLog(log).split(/^Troupe is (?:ready|already running)/m, 1);
     const end = Math.max(shown, early.lastIndexOf('\n') + 1);
-    process.stderr.write(early.slice(shown, end));
+    stderr.write(early.slice(shown, end));
     shown = end;
   }, PROGRESS_POLL_MS);
   const code = await spawnUntilReady(log, flags).finally(() => clearInterval(following));
   const output = readLog(log).slice(shown);
   // The child writes to a log, so it has printed no login link.
   const dashboard = await describeDashboard(runningCluster(dataDirectory)?.dashboardUrl, dataDirectory);
-  process.stderr.write(output.replace(/(?<=^ {2}Dashboard +)\S.*/m, () => dashboard));
+  stderr.write(output.replace(/(?<=^ {2}Dashboard +)\S.*/m, () => dashboard));
   if (code !== undefined) {
     process.exitCode = code;
     if (isNew) await (await import('./failed-start.js')).removeUnusedDataDirectory(dataDirectory);

@@ -1,10 +1,11 @@
 /** Prints how to reach the cluster and what to try next, at the end of every start. */
 import path from 'node:path';
-import { commandLine, dataFlag, shellWord, displayPath } from '../../../server/process/command-line.js';
+import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import type { Progress } from '../../../server/process/progress.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 export interface ClusterInfo {
   readonly url: string;

@@ -3,11 +3,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
 import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
-import { commandLine, shellWord, displayPath } from '../../../server/process/command-line.js';
+import { commandLine, displayPath } from '../../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { issueCertificate, type IssuedCertificate, type CertificateSpec } from './issue-certificate.js';
 import { readUsers, writeUser } from './user-records.js';
 import { userCommand } from './user-command.js';
+import { stdout } from '../../../server/process/terminal.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 export interface AddOptions extends ConnectOptions {
   readonly group?: readonly string[];
@@ -35,7 +37,7 @@ export async function addUser(name: string, options: AddOptions): Promise<void> 
     const [since, until] = [issued.sinceMs, issued.untilMs].map((ms) => new Date(ms).toISOString());
     await writeUser(client, { ...known, name, groups, since: since!, until: until! }, issued.sinceMs);
     const mayAll = await hasFullAccess(client, wanted);
-    for (const line of report(file, facts.server, wanted, until!, mayAll)) process.stdout.write(`${line}\n`);
+    for (const line of report(file, facts.server, wanted, until!, mayAll)) stdout.line(line);
   } finally {
     client.close();
   }

@@ -3,6 +3,7 @@ import { ClusterClient, type ConnectOptions } from '../../../client/cluster-clie
 import { columnsOf } from '../../output/table.js';
 import { readUsers } from './user-records.js';
 import { userCommand } from './user-command.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export async function listUsers(options: ConnectOptions & { readonly output?: string }): Promise<void> {
   const client = await ClusterClient.connect(options);
@@ -12,7 +13,7 @@ export async function listUsers(options: ConnectOptions & { readonly output?: st
       .toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const lines =
       options.output === 'json' ? [JSON.stringify(users, undefined, 2)] : linesOf(users, Date.now(), options);
-    for (const line of lines) process.stdout.write(`${line}\n`);
+    for (const line of lines) stdout.line(line);
   } finally {
     client.close();
   }

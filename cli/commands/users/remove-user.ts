@@ -6,6 +6,7 @@ import { ClusterClient, type ConnectOptions, ServerError } from '../../../client
 import type { ApiObject } from '../../../client/session.js';
 import { clusterTimeMs, readUsers, writeUser } from './user-records.js';
 import { userCommand } from './user-command.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 const TRIES = 5;
@@ -28,8 +29,8 @@ export async function removeUser(name: string, options: ConnectOptions & { reado
     // Certificate times are in whole seconds. Round up, so that one issued in this second is revoked too.
     const refusedBefore = new Date((Math.floor(nowMs / 1000) + 1) * 1000).toISOString();
     await writeUser(client, { name, groups: known?.groups ?? [], refusedBefore }, nowMs);
-    process.stdout.write(`Revoked the certificates of ${name}.\n`);
-    for (const line of await removeBindings(client, name)) process.stdout.write(`${line}\n`);
+    stdout.line(`Revoked the certificates of ${name}.`);
+    for (const line of await removeBindings(client, name)) stdout.line(line);
   } finally {
     client.close();
   }

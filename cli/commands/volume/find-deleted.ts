@@ -7,7 +7,7 @@ import {
 } from '../../../schemas/messages/deleted-volumes.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { explainOldServer } from '../../output/old-server.js';
-import { printable } from '../../output/printable.js';
+import { stderr } from '../../../server/process/terminal.js';
 
 export interface DeletedClaimOptions extends ConnectOptions {
   readonly volume?: string;
@@ -19,7 +19,7 @@ export async function readDeleted(client: ClusterClient, namespace: string | und
     .get<DeletedVolumeList>(DELETED_VOLUMES_PATH, { namespace })
     .catch(explainOldServer('volume'));
   for (const { node, message } of list.failures)
-    process.stderr.write(`Warning: cannot list the deleted volumes of node ${printable(`${node}: ${message}`)}\n`);
+    stderr.line(`Warning: cannot list the deleted volumes of node ${node}: ${message}`);
   return list;
 }
 
@@ -38,6 +38,6 @@ export async function findDeleted(
       `found no such deleted volume of ${key}; see \`${commandLine('volume', ['list', '--deleted'])}\`. A claim is deleted only after its pods, and only administrators see the volumes of a deleted namespace`,
     );
   if (found.length === 1) return found[0];
-  const choices = printable(found.map((item) => `${item.volume} (deleted ${item.deletedAt})`).join(', '));
+  const choices = found.map((item) => `${item.volume} (deleted ${item.deletedAt})`).join(', ');
   throw new Error(`${key} was deleted ${found.length} times; choose with --volume: ${choices}`);
 }

@@ -3,11 +3,11 @@ import { type ClusterClient, type ConnectOptions, ServerError } from '../../../c
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { ageText } from '../../output/age-text.js';
-import { printable, printableJson } from '../../output/printable.js';
 import { columnsOf } from '../../output/table.js';
 import { withClient } from '../addon/addon-client.js';
 import { readDeleted } from './find-deleted.js';
 import type { DeletedVolume } from '../../../schemas/messages/deleted-volumes.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 interface ListOptions extends ConnectOptions {
   readonly deleted?: boolean;
@@ -17,12 +17,12 @@ interface ListOptions extends ConnectOptions {
 
 export async function listVolumes(options: ListOptions): Promise<void> {
   const text = await withClient(options, (client) => (options.deleted ? formatDeleted : formatClaims)(client, options));
-  process.stdout.write(`${text}\n`);
+  stdout.write(`${text}\n`);
 }
 
 async function formatDeleted(client: ClusterClient, { namespace, output }: ListOptions): Promise<string> {
   const list = await readDeleted(client, namespace);
-  if (output) return printableJson(list);
+  if (output) return JSON.stringify(list);
   if (list.items.length === 0) return 'No deleted volumes found.';
   const rows = list.items.map((item) => [
     `${item.namespace}/${item.claim}`,
@@ -51,7 +51,7 @@ async function formatClaims(client: ClusterClient, { namespace, output }: ListOp
     storageClassName: spec.storageClassName,
     node: metadata.annotations?.[SELECTED_NODE],
   }));
-  if (output) return printableJson({ items });
+  if (output) return JSON.stringify({ items });
   if (items.length === 0) return 'No claims found.';
   const rows = items.map((item) => [
     `${item.namespace}/${item.claim}`,
@@ -76,4 +76,4 @@ async function readClaims(client: ClusterClient, namespace: string | undefined):
 }
 
 const formatTable = (rows: readonly (string | number | undefined)[][]): string =>
-  columnsOf(rows.map((row) => row.map((cell) => printable(String(cell ?? '<none>'))))).join('\n');
+  columnsOf(rows.map((row) => row.map((cell) => String(cell ?? '<none>')))).join('\n');

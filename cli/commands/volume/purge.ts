@@ -1,18 +1,18 @@
 /** `troupe volume purge`. */
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
-import { printable } from '../../output/printable.js';
 import { withClient } from '../addon/addon-client.js';
 import { type DeletedClaimOptions, findDeleted } from './find-deleted.js';
 import { DELETED_VOLUMES_PATH } from '../../../schemas/messages/deleted-volumes.js';
+import { stdout } from '../../../server/process/terminal.js';
 
 export async function purge(key: string, options: DeletedClaimOptions & { readonly yes?: boolean }): Promise<void> {
   const summary = await withClient(options, async (client) => {
     const { node, namespace, volume, deletedAt } = await findDeleted(client, key, options.volume);
-    const what = printable(`volume ${volume} of ${key} (deleted ${deletedAt})`);
+    const what = `volume ${volume} of ${key} (deleted ${deletedAt})`;
     if (!options.yes && !isInteractive()) throw new Error(`this would erase ${what}: pass --yes to confirm`);
     if (!options.yes && !(await confirm(`Erase ${what} for good?`, false))) return 'Nothing was changed.';
     await client.json('DELETE', DELETED_VOLUMES_PATH, { query: { node, namespace, volume } });
     return `Node ${node} is erasing ${what}.`;
   });
-  process.stdout.write(`${summary}\n`);
+  stdout.line(summary);
 }

@@ -1,9 +1,9 @@
 import type { ComponentProps, ReactElement } from 'react';
 import type { FaultRequest, FaultResult, KillTarget } from '../../../schemas/chaos/faults-api.js';
 import { ActionButton } from '../../actions/action-button.js';
-import { shellWord } from '../../actions/kubectl.js';
 import { request } from '../../api/request.js';
 import { toast } from '../../ui/toast.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 interface KillButtonProps extends Omit<ComponentProps<typeof ActionButton>, 'needs' | 'command' | 'run'> {
   readonly target: KillTarget;

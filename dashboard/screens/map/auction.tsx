@@ -3,7 +3,6 @@ import type { ReactElement } from 'react';
 import type { PastAuction, PoolResponse } from '../../../schemas/messages/placement.js';
 import { requestsText } from '../../../schemas/placement/amounts.js';
 import { policyFacts } from '../../../schemas/placement/policy-texts.js';
-import { shellWord } from '../../actions/kubectl.js';
 import { Age } from '../../ui/age.js';
 import { CommandLine } from '../../ui/code.js';
 import { Facts } from '../../ui/facts.js';
@@ -16,6 +15,7 @@ import { Bids, formatScore } from './bids.js';
 import { Declines } from './declines.js';
 import { type Placement, usePlacement } from './use-placement.js';
 import './auction.css';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 export function Auction({ namespace, name }: { namespace: string; name: string }): ReactElement {
   const { data: placement, error, refresh } = usePlacement(namespace, name);

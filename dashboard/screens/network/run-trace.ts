@@ -7,11 +7,11 @@ import { parseServiceReference } from '../../../networking/trace/service-referen
 import { outcomeTexts, type Step, traceConnection } from '../../../networking/trace/trace-connection.js';
 import { traceUrl } from '../../../networking/trace/trace-url.js';
 import { type Node, type Pod, splitKey } from '../../../schemas/meta/object.js';
-import { shellWord } from '../../actions/kubectl.js';
 import { ApiError } from '../../api/api-error.js';
 import { request, withQuery } from '../../api/request.js';
 import { resourcePath, resources } from '../../data/resource.js';
 import type { Tone } from '../../ui/status.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 export type TraceStep = Omit<Step, 'about'> & { readonly about: string };
 

@@ -1,8 +1,8 @@
 /** Groups Helm's Secrets and HelmCharts into releases, and judges their health. Needs only the Secrets' metadata. */
 import { type HelmChart, releaseOfChart, type ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { shellWord } from '../../actions/kubectl.js';
 import type { Tone } from '../../ui/status.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 export interface ReleaseRevision {
   readonly number: number;

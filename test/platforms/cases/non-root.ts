@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { shellWord } from '../../../server/process/command-line.js';
 import { until } from '../../harness/kubectl-session.js';
 import { noUpstream } from '../../harness/troupe-process.js';
 import { runMainJob } from '../main-job.js';
@@ -16,6 +15,7 @@ import {
 } from '../node-container-steps.js';
 import type { Platform, PlatformContext } from '../platform.js';
 import { startUserMachine, type User } from '../user-machine.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
 
 const UP = ['up', ...noUpstream];
 const INGRESS = '127.0.0.1:8080';

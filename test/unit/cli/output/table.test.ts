@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type Table, TablePrinter } from '../../../../cli/output/table.js';
+import { columnsOf, type Table, TablePrinter } from '../../../../cli/output/table.js';
 
 const columnDefinitions = [
   { name: 'Name', priority: 0 },
@@ -31,4 +31,9 @@ test('a watch prints the header once and keeps its column widths', (t) => {
   const printer = new TablePrinter({ wide: false, namespaces: false });
   printer.lines({ columnDefinitions, rows: [row('longer-name', '1/1')] });
   t.deepEqual(printer.lines({ columnDefinitions: null, rows: [row('a', '0/1')] }), ['a             0/1']);
+});
+
+test('a cell can neither forge a row nor pad all other rows to a huge length', (t) => {
+  const rows = ['a\nb', 'c', 'x'.repeat(1_000)].map((cell) => [cell, 'end']);
+  t.deepEqual(columnsOf(rows).slice(0, 2), ['a\\x0ab   end', 'c        end']);
 });

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import test from 'ava';
-import { commandLine, commandText, dataFlag, shellWord, displayPath } from '../../../../server/process/command-line.js';
+import { commandLine, commandText, dataFlag, displayPath } from '../../../../server/process/command-line.js';
+import { shellWord } from '../../../../schemas/text/shell-word.js';
 
 test('commands are formatted as npm scripts, with -- before their arguments', (t) => {
   t.is(commandLine('up'), 'npm start');
