@@ -49,13 +49,18 @@ const isAcmePath = ({ written: { path = '' } }: RuleContext): boolean =>
   path.startsWith(ACME_PATH) && /^[\w-]*$/.test(path.slice(ACME_PATH.length));
 
 function usersOf(
-  { sources }: IngressDraft,
+  draft: IngressDraft,
   ingress: OwnIngress,
   { secret: name, realm }: { readonly secret: string; readonly realm: string },
 ): BasicAuthFilter | string {
-  const secret = secretOf(sources, ingress, name);
+  const secret = secretOf(draft.sources, ingress, name);
   if (typeof secret === 'string') return secret;
-  const { users } = secret;
+  const { users, costlyUsers } = secret;
+  if (costlyUsers) {
+    const problem = `${costlyUsers.length} of the password hashes in Secret ${name} would take too long to verify (create them with \`htpasswd -B\`)`;
+    if (users.length === 0) return problem;
+    draft.warn(ingress, 'PasswordHashTooCostly', `${problem}, so their users cannot log in`);
+  }
   return users.length > 0 ? { realm, users } : `Secret ${name} contains no user in htpasswd format`;
 }
 

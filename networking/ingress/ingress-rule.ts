@@ -21,7 +21,24 @@ export interface RuleContext {
   readonly written: { readonly path?: string };
 }
 
+/** Every path repeats its Ingress's annotations and users, so two objects could make a table of gigabytes. */
+const NAMESPACE_MIB_MAX = 8;
+
+/** Once a namespace has used its share of the table, its further paths reject all requests. */
 export function ruleOf(draft: IngressDraft, context: RuleContext, backend: IIngressBackend): ProxyRule {
+  const { ingress, id, path } = context;
+  const used = draft.ruleBytes.get(ingress.namespace) ?? 0;
+  if (used > NAMESPACE_MIB_MAX * 2 ** 20) {
+    const reason = `the rules of this namespace exceed ${NAMESPACE_MIB_MAX} MiB, so further paths return 503: use fewer paths, users or source ranges`;
+    draft.warn(ingress, 'NobodyMayPass', reason);
+    return { id, source: `Ingress/${ingress.key}`, path, action: CLOSED };
+  }
+  const rule = buildRule(draft, context, backend);
+  draft.ruleBytes.set(ingress.namespace, used + JSON.stringify([rule.filters, rule.action]).length);
+  return rule;
+}
+
+function buildRule(draft: IngressDraft, context: RuleContext, backend: IIngressBackend): ProxyRule {
   const { ingress, host, policies, id, path } = context;
   const policy = policies.of(host);
   const { route, cors } = ingress.settings;

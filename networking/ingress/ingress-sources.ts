@@ -8,7 +8,7 @@ import { isHostName } from '../proxy/safe-strings.js';
 import { type ParsedCertificate, readCertificate } from '../proxy/read-certificate.js';
 import { byAge } from '../gateway-api/gateway-sources.js';
 import { type ParsedClientTrust, readClientTrust } from '../proxy/read-client-trust.js';
-import { readUsers } from '../proxy/read-users.js';
+import { isTooCostly, readUsers } from '../proxy/read-users.js';
 import { type IngressSettings, ingressSettings } from './annotations/ingress-settings.js';
 
 type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
@@ -20,13 +20,16 @@ export type RoutedService = Pick<ServiceItem, 'type' | 'ports' | 'gatewayIP' | '
 export interface ParsedSecret {
   readonly certificate: ParsedCertificate;
   readonly users: BasicAuthFilter['users'];
+  /** Users who cannot log in, because their hashes would stall the proxy. */
+  readonly costlyUsers?: BasicAuthFilter['users'];
   readonly clientTrust: ParsedClientTrust;
 }
 
 /** `data` is the Secret's base64-encoded data. */
 export const parseSecret = (data: Readonly<Record<string, string>> | undefined): ParsedSecret => ({
   certificate: readCertificate(data),
-  users: readUsers(data),
+  users: [],
+  ...Object.groupBy(readUsers(data), (user) => (isTooCostly(user) ? 'costlyUsers' : 'users')),
   clientTrust: readClientTrust(data),
 });
 
@@ -77,6 +80,8 @@ export function secretOf(
 
 export class IngressDraft {
   readonly pools: Record<string, PlannedPool> = {};
+  /** By namespace. */
+  readonly ruleBytes = new Map<string, number>();
   readonly #notes = new Map<string, RoutingWarning>();
 
   constructor(readonly sources: IngressSources) {}

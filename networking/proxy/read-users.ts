@@ -35,3 +35,20 @@ export function readUsers(data: Readonly<Record<string, string>> = {}): readonly
 
 /** Whether a base64-encoded Secret value is a password hash. */
 export const isHash = (value: string): boolean => isMarkedHash(decode(value));
+
+const BCRYPT_COST_MAX = 12;
+const SHA_ROUNDS_MAX = 200_000;
+/** yescrypt's parameters for the costs 1 to 7, which take up to 64 MiB. */
+const CHEAP_YESCRYPT = /^j[7-9AB][5T]$/;
+
+/**
+ * Whether verifying a password may take about a second or more. A hash chooses its own cost, up to days. HAProxy serves
+ * nobody on that thread meanwhile, and its watchdog soon ends the whole process.
+ */
+export function isTooCostly({ hash }: BasicAuthUser): boolean {
+  if (!CRYPT_HASH.test(hash)) return false;
+  const [, scheme = '', cost = ''] = hash.split('$', 3);
+  if (scheme === 'y') return !CHEAP_YESCRYPT.test(cost);
+  if (scheme.startsWith('2')) return Number(cost) > BCRYPT_COST_MAX;
+  return Number(/^rounds=(\d+)/.exec(cost)?.[1]) > SHA_ROUNDS_MAX;
+}

@@ -219,3 +219,33 @@ test('an annotation value cannot inject a line break into the configuration', (t
     t.deepEqual(findDefects(routingTableOf(worldOf(annotations))), [], name);
   }
 });
+
+test('a password hash that would stall the proxy admits nobody, and is reported', (t) => {
+  const worldWith = (hashes: readonly string[]): IngressObjects => ({
+    ...worldOf({ 'auth-type': 'basic', 'auth-secret': 'users' }),
+    secrets: { 'shop/users': { auth: base64(hashes.map((hash, i) => `user${i}:${hash}`).join('\n')) } },
+  });
+  const cheap = ['$2y$12$x', '$6$salt$x', '$5$rounds=200000$salt$x', '$y$j9T$salt$x'];
+  const costly = ['$2b$31$x', '$6$rounds=999999999$salt$x', '$y$jFT$salt$x', '$y$j9T/zz$salt$x'];
+  const mixed = worldWith([...cheap, ...costly]);
+  t.deepEqual(
+    rulesOf(mixed)[0]!.filters!.users!.users.map(({ hash }) => hash),
+    cheap,
+  );
+  t.regex(reasonsOf(mixed).join(), /4 of the password hashes .* cannot log in/);
+  t.regex(reasonsOf(worldWith(costly)).join(), /too long to verify .* return 503/);
+});
+
+test('a namespace whose paths multiply a large Secret loses its further paths, and no other does', (t) => {
+  const login = { 'auth-type': 'basic', 'auth-secret': 'users' };
+  const many = Array.from({ length: 50 }, (_, i) => [`shop/a${i}`, ingress(login, { path: `/${i}` })]);
+  const world: IngressObjects = {
+    ingresses: { ...Object.fromEntries(many), 'zoo/a': ingress({}) },
+    services: { ...services, 'zoo/web': aService() },
+    secrets: { 'shop/users': { auth: base64(`ann:{PLAIN}${'x'.repeat(1_000_000)}`) } },
+  };
+  const { forward = [], answer = [] } = Object.groupBy(rulesOf(world), ({ action }) => action.kind);
+  t.deepEqual([forward.length, answer.length], [10, 41]);
+  t.is(forward.at(-1)!.source, 'Ingress/zoo/a');
+  t.regex(reasonsOf(world).join(), /exceed 8 MiB, so further paths return 503/);
+});
