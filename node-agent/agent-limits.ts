@@ -20,6 +20,12 @@ export const agentLimits = {
   askBudgetMs: 10_000,
   /** Status reports per request. At 3 kB each, they stay below the bus's maximum message size. */
   reportsPerAskMax: 256,
+  /** Ends a batch of unusually large reports early. */
+  reportCharactersPerAskMax: 1_048_576,
+  /** The errors in a container's status may quote its expanded command. */
+  statusErrorCharactersMax: 2_048,
+  /** The control plane refuses a whole batch for one message of twice this length. */
+  eventCharactersMax: 16_384,
   eventsPerAskMax: 100,
   eventsWaitingMax: 1_000,
   /** Backoff for image pulls and container restarts, as in the kubelet. */
@@ -41,7 +47,13 @@ export const agentLimits = {
   terminationMessagesBytesMax: 12_288,
   fallbackLogBytesMax: 2_048,
   fallbackLogLinesMax: 80,
-  /** The limit for an env file, which equals the limit for a container's whole environment. */
+  /** For a container's environment, and for its command. Linux starts no process with more than 6 MiB of both. */
+  expandedBytesMax: 8 * 1_048_576,
+  /** For the variables in a probe's command, which may run every second, and in a container's subPaths. */
+  shortExpandedBytesMax: 262_144,
+  /** For the files that the agent writes into a pod's volumes. It builds and hashes them at every refresh. */
+  volumeContentBytesMax: 64 * 1_048_576,
+  /** An env file is read whole. */
   variableFileBytesMax: 1_048_576,
   execProbesMax: 4,
   imagesInStatusMax: 50,

@@ -59,19 +59,28 @@ export class LineJoiner {
 /** Formats lines for a client, applying `since`, `timestamps` and `limitBytes`. */
 export class LogFormatter {
   private left: number;
+  private lineCount = 0;
+  private range = { start: 0, end: Number.POSITIVE_INFINITY };
 
   constructor(private readonly options: { since?: string; timestamps: boolean; limitBytes?: number }) {
     this.left = options.limitBytes ?? Number.POSITIVE_INFINITY;
   }
 
-  /** True once `limitBytes` has been reached. */
+  /** Drops the lines before the index `start`, and those from `end` on. */
+  selectLines(start: number, end: number): void {
+    this.range = { start, end };
+  }
+
+  /** True once `limitBytes` or the last selected line has been reached. */
   get full(): boolean {
-    return this.left <= 0;
+    return this.left <= 0 || this.lineCount >= this.range.end;
   }
 
   format(lines: readonly LogLine[]): Buffer {
     const parts: Buffer[] = [];
     for (const { timestamp, data } of lines) {
+      const index = this.lineCount++;
+      if (index < this.range.start || index >= this.range.end) continue;
       if (this.options.since !== undefined && timestamp < this.options.since) continue;
       if (this.options.timestamps) parts.push(Buffer.from(`${timestamp} `));
       parts.push(data);

@@ -5,6 +5,7 @@
 import type { Turn } from '../../runtime/process/turn.js';
 import type { NodeEvent } from '../../schemas/messages/node-link.js';
 import { agentLimits } from '../agent-limits.js';
+import { truncate } from '../../schemas/text/truncate.js';
 
 export class EventOutbox {
   #waiting: NodeEvent[] = [];
@@ -18,7 +19,7 @@ export class EventOutbox {
 
   add(event: NodeEvent): void {
     if (this.#waiting.length >= agentLimits.eventsWaitingMax) this.#waiting.shift();
-    this.#waiting.push(event);
+    this.#waiting.push({ ...event, message: truncate(event.message, agentLimits.eventCharactersMax) });
     this.#schedule();
   }
 

@@ -24,6 +24,8 @@ export interface NodeAdmissionState {
 export function findRejection(pod: Pod, machine: NodeAdmissionState): PodVerdict | undefined {
   if (machine.isShuttingDown)
     return { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' };
+  const excess = findExcess(pod);
+  if (excess) return { reason: 'PodTooLarge', message: excess };
   const osLabel = pod.metadata.labels?.[OS_LABEL];
   if (osLabel !== undefined && osLabel !== 'linux')
     return {
@@ -42,6 +44,18 @@ export function findRejection(pod: Pod, machine: NodeAdmissionState): PodVerdict
   if (sysctl) return { reason: 'SysctlForbidden', message: `forbidden sysctl: ${sysctl}` };
   if (machine.hasAppArmor || !needsAppArmor(pod)) return findPressureRejection(machine.pressures, pod);
   return { reason: 'AppArmor', message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host' };
+}
+
+/** The work for a pod grows faster than these lists, and all pods share the agent's thread. */
+function findExcess({ spec }: Pod): string | undefined {
+  const counts = [
+    ['containers', spec.containers.length + (spec.initContainers?.length ?? 0), 500],
+    ['volumes', spec.volumes?.length ?? 0, 1_000],
+    ['image pull secrets', spec.imagePullSecrets?.length ?? 0, 100],
+  ] as const;
+  for (const [what, count, max] of counts)
+    if (count > max) return `the pod has ${count} ${what}, but a node accepts at most ${max}`;
+  return undefined;
 }
 
 function forbiddenSysctl({ spec }: Pod, { unsafeSysctls }: NodeAdmissionState): string | undefined {

@@ -111,8 +111,9 @@ export class StatusReporter {
 
   #collect(): Reported[] {
     const batch: Reported[] = [];
+    let characters = 0;
     for (const actor of this.#dirty) {
-      if (batch.length >= agentLimits.reportsPerAskMax) break;
+      if (batch.length >= agentLimits.reportsPerAskMax || characters >= agentLimits.reportCharactersPerAskMax) break;
       this.#dirty.delete(actor);
       if (!actor.reportable) continue;
       const status = actor.status();
@@ -126,6 +127,7 @@ export class StatusReporter {
       const report: PodReport = { namespace, name, uid, status, ...(isUnknown && { wantsNamespaceUid: true }) };
       if (stackOf(actor.pod) !== undefined && unclaimed?.isUsedBy(uid)) report.hasUnclaimedVolumes = true;
       batch.push({ actor, report });
+      characters += JSON.stringify(status).length;
     }
     return batch;
   }

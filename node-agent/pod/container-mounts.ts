@@ -11,8 +11,11 @@ import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { nameAndDomainOf } from './pod-hostname.js';
 import type { PodServices } from './pod-services.js';
 import { volumeRelabelOf } from './selinux-labels.js';
+import { agentLimits } from '../agent-limits.js';
+import { SizeBudget } from '../size-budget.js';
 
 type VolumeMount = NonNullable<Container['volumeMounts']>[number];
+type LookUp = (name: string) => string | undefined;
 
 export const terminationFile = (container: string, attempt: number): string =>
   `termination-log-${container}-${attempt}`;
@@ -39,11 +42,12 @@ export async function buildMounts(
   const { pod, container, attempt, volumePaths } = order;
   const { hasSeLinux } = services.machine;
   const mounts: Mount[] = [];
+  const budget = new SizeBudget(agentLimits.shortExpandedBytesMax, 'subPathExpr', ContainerConfigError);
   for (const mount of container.volumeMounts ?? []) {
     const path = volumePaths.get(mount.name);
     if (path === undefined)
       throw new ContainerConfigError(`cannot find volume "${mount.name}" to mount into container "${container.name}"`);
-    const subPath = subPathOf(mount, environment);
+    const subPath = subPathOf(mount, (name) => budget.count(environment.get(name)));
     const relabel = hasSeLinux && (await volumeRelabelOf(services.config, pod, container, mount.name));
     mounts.push({
       hostPath: subPath ? await services.volumes.subPath(pod, mount.name, subPath) : path,
@@ -86,18 +90,18 @@ function isRecursiveReadOnly(
 }
 
 /** Validates the path again: the API server has validated `subPathExpr`, but not the result of expanding it. */
-function subPathOf({ subPath = '', subPathExpr }: VolumeMount, environment: ReadonlyMap<string, string>): string {
-  const path = subPathExpr ? expandSubPath(subPathExpr, environment) : subPath;
+function subPathOf({ subPath = '', subPathExpr }: VolumeMount, lookUp: LookUp): string {
+  const path = subPathExpr ? expandSubPath(subPathExpr, lookUp) : subPath;
   if (path.startsWith('/')) throw new ContainerConfigError(`error SubPath \`${path}\` must not be an absolute path`);
   if (path.split('/').includes('..'))
     throw new ContainerConfigError(`unable to provision SubPath \`${path}\`: must not contain '..'`);
   return path;
 }
 
-function expandSubPath(text: string, environment: ReadonlyMap<string, string>): string {
+function expandSubPath(text: string, lookUp: LookUp): string {
   const missing = new Set<string>();
   const path = expand(text, (name) => {
-    const value = environment.get(name);
+    const value = lookUp(name);
     if (!value) missing.add(name); // An empty value would mount the whole volume.
     return value;
   });

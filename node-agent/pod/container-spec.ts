@@ -23,6 +23,8 @@ import { resourcesText } from './resizing.js';
 import { runtimeLabels } from './runtime-labels.js';
 import { seLinuxOptionsOf } from './selinux-labels.js';
 import { sysctlName } from './sysctl-name.js';
+import { agentLimits } from '../agent-limits.js';
+import { SizeBudget } from '../size-budget.js';
 
 const CPU_PERIOD_MICROS = 100_000;
 /** A runtime may truncate a larger number to that of root. */
@@ -48,7 +50,8 @@ export interface ContainerInputs {
 
 /** Throws ContainerConfigError if the security context forbids the user, or if the container's options are invalid. */
 export function containerSpec(pod: Pod, container: Container, inputs: ContainerInputs): ContainerSpec {
-  const lookUp = (name: string) => inputs.environment.get(name);
+  const budget = new SizeBudget(agentLimits.expandedBytesMax, 'the command', ContainerConfigError);
+  const lookUp = (name: string) => budget.count(inputs.environment.get(name));
   const expanded = (texts: readonly string[] | undefined) => texts?.map((text) => expand(text, lookUp));
   const command = expanded(container.command);
   const args = expanded(container.args);

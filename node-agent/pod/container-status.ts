@@ -7,6 +7,8 @@ import { willRestart, currentOf, LOST, type ObservedContainer, type PodObservati
 import { resizingOf } from './resizing.js';
 import { isOfEarlierRound, roundOf } from './restart-rounds.js';
 import { runtimeLabels } from './runtime-labels.js';
+import { truncate } from '../../schemas/text/truncate.js';
+import { agentLimits } from '../agent-limits.js';
 
 const RESTARTING_ALL = {
   reason: 'RestartingAllContainers',
@@ -104,6 +106,8 @@ const isRestartingAfterKill = (
   !restartsAfter(pod, container, kind, live.exitCode ?? 1) &&
   willRestart(pod, seen, container, kind, live);
 
+const shortError = (text: string): string => truncate(text, agentLimits.statusErrorCharactersMax);
+
 function stateOf(
   pod: Pod,
   observed: ObservedContainer | undefined,
@@ -112,7 +116,8 @@ function stateOf(
   context: StatusContext,
 ): State {
   if (live?.state === 'running') return { running: { startedAt: formatTime(live.startedAtMs ?? live.createdAtMs) } };
-  if (waiting && !context.podTerminated) return { waiting };
+  if (waiting && !context.podTerminated)
+    return { waiting: waiting.message ? { ...waiting, message: shortError(waiting.message) } : waiting };
   if (live?.state === 'exited') return { terminated: terminatedOf(live, observed?.terminationMessage, context) };
   if (context.podTerminated && observed)
     return { terminated: terminatedOf(observed.current, observed.terminationMessage, context) };
@@ -135,7 +140,7 @@ function terminatedOf(
   context: StatusContext,
 ): NonNullable<State['terminated']> {
   const exitCode = state.exitCode ?? 137;
-  const text = [state.error, message].filter(Boolean).join(': ');
+  const text = [shortError(state.error ?? ''), message].filter(Boolean).join(': ');
   return {
     exitCode,
     reason: reasonOf(state, exitCode),

@@ -6,6 +6,8 @@ import type { ConfigMap, Container, Pod, Secret } from '../../schemas/meta/objec
 import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { type ApiService, apiVariables } from './service-variables.js';
 import { readEnvFileVariable } from './env-file.js';
+import { agentLimits } from '../agent-limits.js';
+import { SizeBudget } from '../size-budget.js';
 
 /** Supplies the values that are not literal in the container's spec. */
 export interface EnvironmentSources {
@@ -27,6 +29,9 @@ export class ContainerConfigError extends Error {
   override readonly name = 'ContainerConfigError';
 }
 
+/** What a variable costs besides its text. */
+const VARIABLE_BYTES = 32;
+
 /** Throws ContainerConfigError. */
 export async function environmentOf(
   pod: Pod,
@@ -34,13 +39,20 @@ export async function environmentOf(
   sources: EnvironmentSources,
 ): Promise<Map<string, string>> {
   const variables = new Map<string, string>();
+  const budget = new SizeBudget(agentLimits.expandedBytesMax, 'the environment', ContainerConfigError);
   for (const source of container.envFrom ?? []) {
     const prefix = source.prefix ?? '';
-    for (const [key, value] of await readEnvFrom(source, sources)) variables.set(prefix + key, value);
+    for (const [key, value] of await readEnvFrom(source, sources)) {
+      budget.spend(VARIABLE_BYTES + prefix.length + key.length + value.length);
+      variables.set(prefix + key, value);
+    }
   }
   const services = new Map([...(sources.links ?? []), ...apiVariables(sources.apiService)]);
+  const lookUp = (name: string) => budget.count(variables.get(name) ?? services.get(name));
   for (const variable of container.env ?? []) {
-    const value = await valueOf(pod, variable, sources, (name) => variables.get(name) ?? services.get(name));
+    const value = variable.valueFrom
+      ? budget.count(await valueOf(pod, variable, sources))
+      : expand(variable.value ?? '', lookUp);
     if (value !== undefined) variables.set(variable.name, value);
   }
   for (const [name, value] of services) if (!variables.has(name)) variables.set(name, value);
@@ -68,14 +80,8 @@ async function readEnvFrom(source: EnvFrom, sources: EnvironmentSources): Promis
   return [];
 }
 
-async function valueOf(
-  pod: Pod,
-  variable: EnvVar,
-  sources: EnvironmentSources,
-  lookUp: (name: string) => string | undefined,
-): Promise<string | undefined> {
-  const from = variable.valueFrom;
-  if (!from) return expand(variable.value ?? '', lookUp);
+async function valueOf(pod: Pod, variable: EnvVar, sources: EnvironmentSources): Promise<string | undefined> {
+  const from = variable.valueFrom!;
   if (from.fieldRef) return withConfigError(() => sources.fieldRef(from.fieldRef!.fieldPath));
   if (from.resourceFieldRef)
     return withConfigError(() => sources.resourceFieldRef(from.resourceFieldRef as { resource: string }));

@@ -212,7 +212,7 @@ async function secretsOf(
   { metadata, spec }: Pod,
   reportMissing?: (names: readonly string[]) => void,
 ): Promise<Secret[]> {
-  const names = (spec.imagePullSecrets ?? []).map(({ name }) => name ?? '').filter(Boolean);
+  const names = [...new Set(spec.imagePullSecrets?.map(({ name }) => name ?? ''))].filter(Boolean);
   const found = await Promise.all(names.map((name) => config.secret(metadata.namespace ?? '', name)));
   const missing = names.filter((_, i) => !found[i]);
   if (missing.length > 0) reportMissing?.(missing);

@@ -1,6 +1,6 @@
 /**
- * Limits the concurrent exec probes on a node, since each costs dockerd 100 ms of CPU. The queue is FIFO and bounded by
- * the number of probes.
+ * Limits the concurrent exec probes on a node, since each costs dockerd 100 ms of CPU. Pods take turns, so that one
+ * with many slow probes cannot starve the others. The queues are bounded by the number of probes.
  */
 import type { Clock } from '../../runtime/process/clock.js';
 
@@ -8,7 +8,8 @@ import type { Clock } from '../../runtime/process/clock.js';
 const HELD_MS_MAX = 15_000;
 
 export class ExecSlots {
-  readonly #waiting: (() => void)[] = [];
+  /** By pod, in the order of their turns. */
+  readonly #waiting = new Map<string, (() => void)[]>();
   #free: number;
 
   constructor(
@@ -18,9 +19,9 @@ export class ExecSlots {
     this.#free = slots;
   }
 
-  async run<T>(work: () => Promise<T>): Promise<T> {
+  async run<T>(pod: string, work: () => Promise<T>): Promise<T> {
     if (this.#free > 0) this.#free--;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else await new Promise<void>((resolve) => this.#waiting.set(pod, [...(this.#waiting.get(pod) ?? []), resolve]));
     let isHeld = true;
     const leave = () => {
       if (isHeld) this.#leave();
@@ -36,8 +37,11 @@ export class ExecSlots {
   }
 
   #leave(): void {
-    const next = this.#waiting.shift();
-    if (next) next();
-    else this.#free++;
+    const [next] = this.#waiting;
+    if (!next) return void this.#free++;
+    const [pod, queue] = next;
+    queue.shift()!();
+    this.#waiting.delete(pod);
+    if (queue.length > 0) this.#waiting.set(pod, queue);
   }
 }

@@ -6,6 +6,8 @@ import { goDuration } from '../../schemas/go/format-duration.js';
 import type { ExecSlots } from './exec-slots.js';
 import { type HttpGet, httpRequest, portOf } from './http-request.js';
 import type { HttpProbeRequest, ProbeTransport } from './probe-transport.js';
+import { agentLimits } from '../agent-limits.js';
+import { SizeBudget } from '../size-budget.js';
 
 export type Probe = NonNullable<Container['readinessProbe']> & {
   /** The period until the first success, if it is shorter. Set by the container's options. */
@@ -51,7 +53,7 @@ async function tryOnce(probe: Probe, target: ProbeTarget, deps: ProbeMeans): Pro
   const timeoutMs = (probe.timeoutSeconds || 1) * 1_000;
   try {
     if (probe.exec)
-      return await deps.slots.run(() =>
+      return await deps.slots.run(target.podIP, () =>
         execProbe(expandedCommand(probe.exec?.command ?? [], target.container), target, deps, timeoutMs),
       );
     if (probe.httpGet) return await httpProbe(probe.httpGet, target, deps, timeoutMs);
@@ -81,9 +83,11 @@ async function attempt(work: () => Promise<void>): Promise<ProbeResult> {
  * expand to an empty string.
  */
 export function expandedCommand(command: readonly string[], { env }: Pick<Container, 'env'>): string[] {
-  const lookUp = (name: string) => {
-    const variable = env?.findLast((entry) => entry.name === name);
-    return variable && (variable.value ?? '');
+  const budget = new SizeBudget(agentLimits.shortExpandedBytesMax, "the probe's command");
+  let values: ReadonlyMap<string, string> | undefined;
+  const lookUp = (wanted: string) => {
+    values ??= new Map(env?.map(({ name, value = '' }) => [name, value]));
+    return budget.count(values.get(wanted));
   };
   return command.map((text) => expand(text, lookUp));
 }

@@ -35,7 +35,7 @@ import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
 import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
-import { WrittenVolumes } from './written-volumes.js';
+import { startWritePass, type WritePass, WrittenVolumes } from './written-volumes.js';
 
 export interface DiskVolumesOptions {
   /**
@@ -96,9 +96,10 @@ export class DiskVolumes implements PodVolumes {
   async prepare(pod: Pod, sources: VolumeSources): Promise<ReadonlyMap<string, string>> {
     await mkdir(this.root, { recursive: true, mode: 0o700 });
     const paths = new Map<string, string>();
+    const pass = startWritePass(pod);
     for (const volume of usedVolumes(pod)) {
       try {
-        paths.set(volume.name, await this.prepareOne(pod, volume, sources));
+        paths.set(volume.name, await this.prepareOne(pod, volume, sources, pass));
       } catch (error) {
         throw new VolumeError(`MountVolume.SetUp failed for volume "${volume.name}" : ${messageOf(error)}`);
       }
@@ -111,9 +112,10 @@ export class DiskVolumes implements PodVolumes {
   async refresh(pod: Pod, sources: VolumeSources): Promise<number | undefined> {
     const volumes = await this.volumesToRefresh(pod);
     const failures: string[] = [];
+    const pass = startWritePass(pod);
     for (const volume of volumes) {
       const work = hasContent(volume)
-        ? this.written.write(pod, volume, sources)
+        ? this.written.write(pod, volume, sources, pass)
         : this.drivers.refresh(pod, volume, sources);
       await work.catch((error: unknown) => {
         failures.push(`MountVolume.SetUp failed for volume "${volume.name}" : ${messageOf(error)}`);
@@ -222,7 +224,7 @@ export class DiskVolumes implements PodVolumes {
     return machineHosts();
   }
 
-  private async prepareOne(pod: Pod, volume: Volume, sources: VolumeSources): Promise<string> {
+  private async prepareOne(pod: Pod, volume: Volume, sources: VolumeSources, pass: WritePass): Promise<string> {
     const { hostPath } = volume;
     if (hostPath) {
       await this.options.plugins?.onHostPathMount(hostPath.path);
@@ -231,7 +233,7 @@ export class DiskVolumes implements PodVolumes {
     }
     const path = this.pods.volume(pod.metadata.uid, volume.name);
     if (volume.emptyDir) await this.scratch.create(pod, volume.emptyDir, path);
-    else if (hasContent(volume)) await this.written.create(pod, volume, sources);
+    else if (hasContent(volume)) await this.written.create(pod, volume, sources, pass);
     else if (claimNameOf(pod, volume)) return this.stored.setUpClaim(pod, volume, sources, path);
     else if (volume.csi) return (await this.drivers.present(path)) ?? this.drivers.mount(pod, volume, sources, path);
     else if (volume.nfs) await this.asRoot(nfsTask(volume.nfs, path));

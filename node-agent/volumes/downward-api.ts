@@ -16,12 +16,19 @@ export interface ResourceFieldSelector {
   readonly divisor?: string | number;
 }
 
+/** Any number of files may hold the same map. */
+const formatted = new WeakMap<object, string>();
+
 /** Formats labels or annotations as sorted `key="value"` lines, quoted like Go's strconv.Quote. */
 function formatMap(map: Readonly<Record<string, string>> = {}): string {
-  return Object.keys(map)
-    .sort()
-    .map((key) => `${key}=${JSON.stringify(map[key])}`)
-    .join('\n');
+  const text =
+    formatted.get(map) ??
+    Object.keys(map)
+      .sort()
+      .map((key) => `${key}=${JSON.stringify(map[key])}`)
+      .join('\n');
+  formatted.set(map, text);
+  return text;
 }
 
 const ipsOf = (list: readonly { ip?: string }[] | undefined, first: string | undefined) => {

@@ -6,6 +6,7 @@ import type { Credential } from './certificates/pod-certificates.js';
 import { fieldValue, type NodeAllocatable, resourceValue } from './downward-api.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
 import { trustAnchorsOf } from './trust-anchors.js';
+import type { SizeBudget } from '../size-budget.js';
 
 type ConfigMapSource = NonNullable<Volume['configMap']>;
 type SecretSource = NonNullable<Volume['secret']>;
@@ -17,6 +18,8 @@ type KeyToPath = NonNullable<ConfigMapSource['items']>[number];
 const DEFAULT_MODE = 0o644;
 const OTHERS_READ = 0o004;
 const TOKEN_SECONDS = 3600;
+/** What a file costs besides its content. */
+const FILE_BYTES = 1_024;
 
 export interface TokenProvider {
   /** Returns a valid token, which stays the same until it is due for renewal. */
@@ -31,21 +34,13 @@ export interface ContentContext {
   readonly node: NodeAllocatable;
   /** Without root, changing a file's owner requires a privileged container. */
   readonly isRoot: boolean;
+  /** Shared by the pod's volumes. */
+  readonly budget: SizeBudget;
 }
 
 /** Whether the volume's files come from the API, and so may change while the pod runs. */
 export function hasContent({ configMap, secret, downwardAPI, projected }: Volume): boolean {
   return Boolean(configMap ?? secret ?? downwardAPI ?? projected);
-}
-
-function dataOf(object: ConfigMap | Secret, kind: 'configMap' | 'secret'): Map<string, Uint8Array> {
-  const encoding = kind === 'secret' ? 'base64' : 'utf8';
-  const data = Object.entries((object['data'] ?? {}) as Record<string, string>);
-  const binary = Object.entries((object['binaryData'] ?? {}) as Record<string, string>);
-  return new Map([
-    ...data.map(([key, value]) => [key, Buffer.from(value, encoding)] as const),
-    ...binary.map(([key, value]) => [key, Buffer.from(value, 'base64')] as const),
-  ]);
 }
 
 interface Selection {
@@ -57,41 +52,57 @@ interface Selection {
 
 /** Selects the keys listed in `items`, under their paths, or all keys if there are no items. */
 function select(
-  data: ReadonlyMap<string, Uint8Array>,
+  object: ConfigMap | Secret,
   { items, mode, optional, noun }: Selection,
+  budget: SizeBudget,
 ): [string, VolumeFile][] {
-  if (!items?.length) return [...data].map(([key, bytes]) => [key, { data: bytes, mode }]);
+  const data = (object['data'] ?? {}) as Record<string, string>;
+  const binary = (object['binaryData'] ?? {}) as Record<string, string>;
+  const wanted: readonly KeyToPath[] = items?.length
+    ? items
+    : [...Object.keys(data), ...Object.keys(binary)].map((key) => ({ key, path: key }));
   const files: [string, VolumeFile][] = [];
-  for (const item of items) {
-    const bytes = data.get(item.key);
-    if (bytes) files.push([item.path, { data: bytes, mode: item.mode ?? mode }]);
+  for (const item of wanted) {
+    const source = [binary, data].find((map) => Object.hasOwn(map, item.key));
+    const encoding = source === data && noun === 'config' ? 'utf8' : 'base64';
+    if (source)
+      files.push([item.path, { data: bytesOf(source[item.key]!, budget, encoding), mode: item.mode ?? mode }]);
     else if (!optional) throw new VolumeError(`references non-existent ${noun} key: ${item.key}`);
   }
   return files;
 }
 
+function bytesOf(text: string, budget: SizeBudget, encoding: BufferEncoding = 'utf8'): Buffer {
+  budget.spend(FILE_BYTES + Buffer.byteLength(text, encoding));
+  return Buffer.from(text, encoding);
+}
+
 async function configMapFiles(
   source: Omit<ConfigMapSource, 'defaultMode'>,
   mode: number,
-  { pod, sources }: ContentContext,
+  { pod, sources, budget }: ContentContext,
 ) {
   const { name = '', items, optional = false } = source;
   const object = await sources.configMap(pod.metadata.namespace ?? '', name);
   if (!object && !optional) throw new VolumeError(`configmap "${name}" not found`);
-  return object ? select(dataOf(object, 'configMap'), { items, mode, optional, noun: 'config' }) : [];
+  return object ? select(object, { items, mode, optional, noun: 'config' }, budget) : [];
 }
 
-async function secretFiles(source: Omit<SecretSource, 'defaultMode'>, mode: number, { pod, sources }: ContentContext) {
+async function secretFiles(
+  source: Omit<SecretSource, 'defaultMode'>,
+  mode: number,
+  { pod, sources, budget }: ContentContext,
+) {
   const { secretName: name = '', items, optional = false } = source;
   const object = await sources.secret(pod.metadata.namespace ?? '', name);
   if (!object && !optional) throw new VolumeError(`secret "${name}" not found`);
-  return object ? select(dataOf(object, 'secret'), { items, mode, optional, noun: 'secret' }) : [];
+  return object ? select(object, { items, mode, optional, noun: 'secret' }, budget) : [];
 }
 
 function downwardFiles(
   items: readonly DownwardFile[] | undefined,
   mode: number,
-  { pod, node }: ContentContext,
+  { pod, node, budget }: ContentContext,
 ): [string, VolumeFile][] {
   return (items ?? []).map((item) => {
     const { fieldRef, resourceFieldRef } = item;
@@ -99,17 +110,17 @@ function downwardFiles(
       ? fieldValue(pod, fieldRef.fieldPath)
       : resourceFieldRef && resourceValue(pod, resourceFieldRef, node);
     if (value === undefined) throw new VolumeError(`unsupported downward API reference for path "${item.path}"`);
-    return [item.path, { data: Buffer.from(value), mode: item.mode ?? mode }];
+    return [item.path, { data: bytesOf(value, budget), mode: item.mode ?? mode }];
   });
 }
 
 /** A file with credentials belongs to the containers' user, if they have one. */
-function credentialFile(text: string, mode: number, { pod, isRoot }: ContentContext): VolumeFile {
+function credentialFile(text: string, mode: number, { pod, isRoot, budget }: ContentContext): VolumeFile {
   const hasGroup = pod.spec.securityContext?.fsGroup !== undefined;
   // Not every machine can run a privileged container, so an agent without root uses one only if the pod needs it.
   const owner = isRoot || hasGroup || (mode & OTHERS_READ) === 0 ? commonUserOf(pod) : undefined;
   // Applying the fsGroup turns 0600 into 0640.
-  return { data: Buffer.from(text), mode: owner !== undefined || hasGroup ? 0o600 : mode, owner };
+  return { data: bytesOf(text, budget), mode: owner !== undefined || hasGroup ? 0o600 : mode, owner };
 }
 
 /** Returns the paths and texts of a token, trust bundle or pod certificate, or undefined for another source. */
@@ -180,6 +191,7 @@ function validateFiles(files: readonly [string, VolumeFile][]): VolumeContent {
 /** Returns the volume's current desired files. Throws VolumeError with the kubelet's messages. */
 export async function contentOf(volume: Volume, context: ContentContext): Promise<VolumeContent> {
   const { configMap, secret, downwardAPI, projected } = volume;
+  context.budget.spend(0); // Reads nothing if earlier volumes have exhausted it.
   if (configMap) return validateFiles(await configMapFiles(configMap, configMap.defaultMode ?? DEFAULT_MODE, context));
   if (secret) return validateFiles(await secretFiles(secret, secret.defaultMode ?? DEFAULT_MODE, context));
   if (downwardAPI)

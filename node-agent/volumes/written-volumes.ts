@@ -12,6 +12,8 @@ import { type PodDirectories, VOLUME_MODE } from './pod-directories.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
 import { TokenCache } from './token-cache.js';
 import { type ContentContext, contentOf } from './volume-content.js';
+import { agentLimits } from '../agent-limits.js';
+import { SizeBudget } from '../size-budget.js';
 
 interface WrittenVolumesDependencies {
   readonly directories: PodDirectories;
@@ -20,6 +22,17 @@ interface WrittenVolumesDependencies {
   readonly asRoot: RootWork;
   readonly isRoot: boolean;
 }
+
+/** What a pod's volumes share while each of them is written once. */
+export interface WritePass {
+  readonly budget: SizeBudget;
+  readonly mountPoints: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+export const startWritePass = (pod: Pod): WritePass => ({
+  budget: new SizeBudget(agentLimits.volumeContentBytesMax, "the files of the pod's volumes", VolumeError),
+  mountPoints: mountsBelow(pod),
+});
 
 function timestampOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 19).replace(/[-T:]/g, '_');
@@ -44,17 +57,17 @@ export class WrittenVolumes {
   }
 
   /** If the content cannot be fetched, keeps the previously written files, so that the pod's containers can restart. */
-  async create(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
+  async create(pod: Pod, volume: Volume, sources: VolumeSources, pass: WritePass): Promise<void> {
     this.#digests.get(pod.metadata.uid)?.delete(volume.name);
     try {
-      await this.write(pod, volume, sources);
+      await this.write(pod, volume, sources, pass);
     } catch (error) {
       if (error instanceof VolumeError || !(await hasData(this.deps.directories.volume(pod.metadata.uid, volume.name))))
         throw error;
     }
   }
 
-  async write(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
+  async write(pod: Pod, volume: Volume, sources: VolumeSources, pass: WritePass): Promise<void> {
     const { directories, clock, allocatable, asRoot, isRoot } = this.deps;
     const { uid } = pod.metadata;
     const token = (path: string, audience: string, seconds: number) =>
@@ -70,8 +83,9 @@ export class WrittenVolumes {
       certificateOf,
       node: allocatable(),
       isRoot,
+      budget: pass.budget,
     });
-    const mountPoints = mountsBelow(pod, volume.name);
+    const mountPoints = pass.mountPoints.get(volume.name) ?? new Set<string>();
     const digest = digestOf(content, mountPoints);
     const digests = this.#digests.get(uid) ?? new Map<string, string>();
     if (digests.get(volume.name) === digest) return;

@@ -120,6 +120,14 @@ withDocker('a pod has its hostname, its own loopback, a shared PID namespace on 
   t.is(inspected.NetworkSettings.Ports['80/tcp']?.[0]?.HostPort, String(hostPort));
 });
 
+withDocker('a tail that is too large to hold has exactly the last lines', async (t) => {
+  const { id } = await started({}, script('seq 30000; exit 0'));
+  await waitFor(async () => (await logText(runtime, id, { tailLines: 1 })) === '30000\n');
+  const lines = Array.from({ length: 30_000 }, (_, i) => `${i + 1}\n`);
+  for (const options of [{ tailLines: 12_000 }, { tailLines: 12_000, follow: true }, { tailLines: 1_000_000 }])
+    t.true((await logText(runtime, id, options)) === lines.slice(-options.tailLines).join(''), JSON.stringify(options));
+});
+
 withDocker('tailLines counts a 40 kB line as one, and following a log neither drops nor repeats lines', async (t) => {
   const whenTold = 'while [ ! -e /go ]; do sleep 0.1; done';
   const long = `i=0; while [ $i -lt 4000 ]; do printf 0123456789; i=$((i+1)); done; echo`;

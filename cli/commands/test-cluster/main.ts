@@ -37,7 +37,7 @@ export async function runTestCluster(command: readonly string[], options: TestCl
   return exitAs(status);
 }
 
-const report = ({ message, stack }: Error): boolean =>
+const report = ({ message, stack }: Error): void =>
   stderr.message(`troupe: ${process.env['TROUPE_DEBUG'] ? stack : message}`);
 
 /** The kernel closes the pipe when the parent exits, for whatever reason. sdk/start-cluster.ts reads the line. */

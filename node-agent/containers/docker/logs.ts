@@ -16,6 +16,10 @@ const SINCE_MARGIN_MS = 5_000;
 const TAIL_EXTRA_ENTRIES = 16;
 const TAIL_GROWTH = 8;
 const LINES_PER_WRITE = 256;
+/** A larger window is read twice instead of held: once to count its lines, and once to send them. */
+const WINDOW_BYTES_MAX = 4 * 1_048_576;
+/** The memory of an entry besides its text. */
+const ENTRY_BYTES = 200;
 
 interface Query {
   readonly follow: boolean;
@@ -28,6 +32,16 @@ interface Query {
 interface Position {
   readonly timestamp: string;
   readonly entriesThen: number;
+}
+
+/** The last entries of a log. */
+interface Window {
+  /** The wanted lines, or undefined if the window was too large to hold. */
+  readonly tail: readonly LogLine[] | undefined;
+  readonly lineCount: number;
+  readonly firstTimestamp: string | undefined;
+  readonly position: Position | undefined;
+  readonly enough: boolean;
 }
 
 /** `2026-01-02T03:04:05.000000006Z` → `1767323045.000000006`. */
@@ -65,7 +79,11 @@ export class DockerLogs {
 
   private async writeTail(reader: LogReader, lines: number, follow: boolean, formatter: LogFormatter): Promise<void> {
     if (lines <= 0) return follow ? reader.copy({ follow, tail: 0 }, formatter) : undefined;
-    const { tail, position } = await reader.tail(lines);
+    const { tail, lineCount, firstTimestamp, position } = await reader.tail(lines);
+    if (!tail) {
+      formatter.selectLines(lineCount - lines, follow ? Number.POSITIVE_INFINITY : lineCount);
+      return reader.copy({ follow, since: firstTimestamp ? unixTimeOf(firstTimestamp) : undefined }, formatter);
+    }
     for (let i = 0; i < tail.length; i += LINES_PER_WRITE) {
       await reader.send(formatter.format(tail.slice(i, i + LINES_PER_WRITE)));
     }
@@ -119,23 +137,25 @@ class LogReader {
    * Returns the last lines. Docker counts pieces, so the request grows until it has enough whole lines or the whole
    * log.
    */
-  async tail(lines: number): Promise<{ tail: LogLine[]; position: Position | undefined }> {
+  async tail(lines: number): Promise<Window> {
     for (let entryCount = 2 * lines + TAIL_EXTRA_ENTRIES; ; entryCount *= TAIL_GROWTH) {
       const window = await this.window(lines, entryCount);
       if (window.enough || this.stopped.signal.aborted) return window;
     }
   }
 
-  private async window(lines: number, entryCount: number) {
+  private async window(lines: number, entryCount: number): Promise<Window> {
     const joiner = new LineJoiner();
-    const tail: LogLine[] = [];
+    const held: LogLine[] = [];
     let entries = 0;
     let position: Position | undefined;
     let first: LogEntry | undefined;
-    let droppedFirst = false;
+    let lineCount = 0;
+    let bytes = 0;
     for await (const batch of this.entries({ follow: false, tail: entryCount })) {
       for (const entry of batch) {
         entries++;
+        bytes += ENTRY_BYTES + entry.data.length;
         first ??= entry;
         position = {
           timestamp: entry.timestamp,
@@ -143,20 +163,16 @@ class LogReader {
         };
         const line = joiner.push(entry);
         if (!line) continue;
-        tail.push(line);
-        if (tail.length > lines) {
-          tail.shift();
-          droppedFirst = true;
-        }
+        lineCount++;
+        if (bytes <= WINDOW_BYTES_MAX) held.push(line);
       }
     }
-    tail.push(...joiner.flush());
-    while (tail.length > lines) {
-      tail.shift();
-      droppedFirst = true;
-    }
+    const unfinished = joiner.flush();
+    lineCount += unfinished.length;
+    const tail = bytes <= WINDOW_BYTES_MAX ? [...held, ...unfinished].slice(-lines) : undefined;
     // The first line of a window may be incomplete, so it counts only if the window holds the whole log.
-    return { tail, position, enough: entries < entryCount || droppedFirst };
+    const enough = entries < entryCount || lineCount > lines;
+    return { tail, lineCount, firstTimestamp: first?.timestamp, position, enough };
   }
 
   private async *entries({ follow, tail, since }: Query): AsyncGenerator<LogEntry[]> {

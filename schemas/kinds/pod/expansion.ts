@@ -4,26 +4,18 @@
  */
 export function expand(text: string, lookUp: (name: string) => string | undefined): string {
   if (!text.includes('$')) return text;
+  const lastClose = text.lastIndexOf(')');
   let out = '';
-  for (let i = 0; i < text.length; i++) {
-    if (text[i] !== '$' || i + 1 >= text.length) {
-      out += text[i];
-    } else if (text[i + 1] === '$') {
-      out += '$';
-      i++;
-    } else if (text[i + 1] === '(') {
-      const end = text.indexOf(')', i + 2);
-      if (end < 0) {
-        out += '$(';
-        i++;
-      } else {
-        out += lookUp(text.slice(i + 2, end)) ?? text.slice(i, end + 1);
-        i = end;
-      }
-    } else {
-      out += `$${text[i + 1]}`;
-      i++;
+  let done = 0;
+  for (let at = text.indexOf('$'); at >= 0; at = text.indexOf('$', Math.max(done, at + 1))) {
+    if (text[at + 1] === '$') {
+      out += text.slice(done, at + 1);
+      done = at + 2;
+    } else if (text[at + 1] === '(' && at < lastClose) {
+      const end = text.indexOf(')', at);
+      out += text.slice(done, at) + (lookUp(text.slice(at + 2, end)) ?? text.slice(at, end + 1));
+      done = end + 1;
     }
   }
-  return out;
+  return out + text.slice(done);
 }

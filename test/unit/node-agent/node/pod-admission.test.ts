@@ -57,3 +57,11 @@ test("a container's AppArmor annotation ranks below its own field and above the 
   t.deepEqual(profileOf('unconfined', { type: 'RuntimeDefault' }), { type: 'RuntimeDefault' });
   t.is(profileOf('')?.localhostProfile, 'of-pod');
 });
+
+test('a pod with too many containers, volumes or pull secrets is rejected', (t) => {
+  const named = (length: number) => Array.from({ length }, (_, i) => ({ name: `n${i}` }));
+  for (const [field, max] of Object.entries({ initContainers: 499, volumes: 1_000, imagePullSecrets: 100 })) {
+    t.is(why({ [field]: named(max) }), undefined);
+    t.is(why({ [field]: named(max + 1) })?.reason, 'PodTooLarge');
+  }
+});

@@ -5,12 +5,12 @@ import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { PodReport, ReportOutcome } from '../../../../schemas/messages/node-link.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
-const aPod = (name: string): PodWorker =>
+const aPod = (name: string, message = ''): PodWorker =>
   ({
     key: `default/${name}`,
     reportable: true,
     pod: { metadata: { namespace: 'default', name, uid: name } },
-    status: () => ({ phase: 'Running' }),
+    status: () => ({ phase: 'Running', message }),
     markReported: () => undefined,
   }) as unknown as PodWorker;
 
@@ -64,4 +64,15 @@ test('reportAll resends a report that was in flight, since the store may have lo
   );
   await batches[1]!.answer();
   t.true(isTold);
+});
+
+test('large statuses are sent in several requests, so that none exceeds the limit of the bus', async (t) => {
+  const { reporter, batches } = reporterOf();
+  for (const name of ['a', 'b', 'c']) reporter.changed(aPod(name, 'x'.repeat(600_000)));
+  await settle();
+  await batches[0]!.answer();
+  t.deepEqual(
+    batches.map(({ names }) => names),
+    [['a', 'b'], ['c']],
+  );
 });

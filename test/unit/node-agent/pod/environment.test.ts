@@ -3,6 +3,9 @@ import { environmentOf, type EnvironmentSources } from '../../../../node-agent/p
 import { apiVariables } from '../../../../node-agent/pod/service-variables.js';
 import { expand } from '../../../../schemas/kinds/pod/expansion.js';
 import type { ConfigMap, Container, Pod, Secret } from '../../../../schemas/meta/object.js';
+import { buildMounts } from '../../../../node-agent/pod/container-mounts.js';
+import { containerSpec } from '../../../../node-agent/pod/container-spec.js';
+import { expandedCommand } from '../../../../node-agent/probes/run-probe.js';
 
 const pod = { metadata: { name: 'web', namespace: 'default', uid: 'u' }, spec: { containers: [] } } as unknown as Pod;
 const sources = (more: Partial<EnvironmentSources> = {}): EnvironmentSources => ({
@@ -71,4 +74,35 @@ test('fileKeyRef reads a variable from a file in a volume', async (t) => {
 
 test('the API service is exposed through Docker link variables', (t) => {
   t.is(apiVariables({ host: '10.0.0.1', port: 443 }).get('KUBERNETES_PORT_443_TCP'), 'tcp://10.0.0.1:443');
+});
+
+test('references cannot multiply a small spec into a huge environment', async (t) => {
+  const big = 'x'.repeat(100_000);
+  const configMap = async () => ({ data: { big } }) as unknown as ConfigMap;
+  const times = <T>(item: T): T[] => Array<T>(100).fill(item);
+  const containers: Partial<Container>[] = [
+    { env: times({ name: 'A', value: '$(A)$(A)' }) },
+    { env: times({ name: 'A', valueFrom: { configMapKeyRef: { name: 'map', key: 'big' } } }) },
+    { envFrom: times({ configMapRef: { name: 'map' } }) },
+  ];
+  const refusal = { name: 'ContainerConfigError', message: /^the environment would exceed/ };
+  for (const container of containers) await t.throwsAsync(environment(container, { configMap }), refusal);
+  t.deepEqual(await environment({ envFrom: [{ configMapRef: { name: 'map' } }] }, { configMap }), { big });
+});
+
+test('references cannot multiply a value into a huge command, probe or subPath', async (t) => {
+  const [value, text] = ['x'.repeat(100_000), '$(A)'.repeat(100)];
+  const variables = new Map([['A', value]]);
+  const volumeMounts = [{ name: 'v', mountPath: '/v', subPathExpr: text }];
+  const container: Container = { name: 'c', args: [text], env: [{ name: 'A', value }], volumeMounts };
+  const refusal = { message: /would exceed \d+ bytes/ };
+  t.throws(() => containerSpec(pod, container, { environment: variables } as never), refusal);
+  t.throws(() => expandedCommand([text], container), refusal);
+  const request = { pod, container, volumePaths: new Map([['v', '/v']]) };
+  await t.throwsAsync(buildMounts({ machine: {} } as never, request as never, variables), refusal);
+});
+
+test('millions of unclosed references stay as they are', (t) => {
+  const text = '$('.repeat(4_000_000);
+  t.true(expand(`${text}$$`, () => 'x') === `${text}$`);
 });

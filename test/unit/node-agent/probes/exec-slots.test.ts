@@ -7,7 +7,7 @@ test('exec probes queue for a slot, but a hung probe blocks them for at most 15 
   const slots = new ExecSlots(1, clock);
   const begun: string[] = [];
   const probe = (name: string, ends: Promise<void>) =>
-    slots.run(() => {
+    slots.run('pod', () => {
       begun.push(name);
       return ends;
     });
@@ -27,4 +27,11 @@ test('exec probes queue for a slot, but a hung probe blocks them for at most 15 
   t.deepEqual(begun, ['hung', 'second', 'third'], 'the late completion did not free a second slot');
   third.resolve();
   await Promise.all(all);
+});
+
+test("a pod's probe does not wait for all probes of another pod", async (t) => {
+  const slots = new ExecSlots(1, new ManualClock());
+  let order = '';
+  await Promise.all(['a', 'a', 'a', 'a', 'b'].map((pod) => slots.run(pod, async () => (order += pod))));
+  t.is(order, 'aabaa');
 });

@@ -9,6 +9,7 @@ import { performRootTask } from '../../../../node-agent/root-work/root-tasks.js'
 import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
 import { VolumeError, type VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret, Volume } from '../../../../schemas/meta/object.js';
+import { mountsBelow } from '../../../../node-agent/volumes/mounts-below.js';
 
 const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounting and chgrp require root.
 
@@ -449,4 +450,33 @@ test('an image volume is unpacked once, without files added by Docker, and remov
   const folder = await readlink(join(root, 'uid-2/volumes/v'));
   await disk.remove('uid-2');
   t.false(existsSync(folder));
+});
+
+test("references cannot multiply an object into huge content, in one volume or across a pod's", async (t) => {
+  const { disk } = await aDisk(t);
+  const sources = aSource({ configMap: { data: { big: 'x'.repeat(1_000_000) } } });
+  const projected = { sources: Array.from({ length: 40 }, () => ({ configMap: { name: 'map' } })) };
+  const items = Array.from({ length: 10_000 }, (_, i) => ({ key: 'big', path: `file-${i}` }));
+  const pods = [
+    aPod([{ name: 'b', configMap: { name: 'map', items } }]),
+    aPod(['a', 'b'].map((name) => ({ name, projected }))),
+  ];
+  const refusal = { message: /^MountVolume.SetUp failed for volume "b" : the files .* would exceed/ };
+  for (const pod of pods) {
+    await t.throwsAsync(disk.prepare(pod, sources), refusal);
+    await t.throwsAsync(disk.refresh(pod, sources), refusal);
+  }
+});
+
+test('among 30,000 mounts, each nested one gets a mount point in the nearest volume above it', (t) => {
+  const volumeMounts = [
+    ...Array.from({ length: 30_000 }, (_, i) => ({ name: 'outer', mountPath: `/m${i}` })),
+    { name: 'leaf', mountPath: '/m1/a/b/c' },
+    { name: 'inner', mountPath: '/m1//a/b/' },
+    { name: 'leaf', mountPath: '/m1/a/b-c' },
+  ];
+  t.deepEqual(Object.fromEntries(mountsBelow(aPod([], { containers: [{ name: 'c', volumeMounts }] }))), {
+    outer: new Set(['a/b-c', 'a/b']),
+    inner: new Set(['c']),
+  });
 });
