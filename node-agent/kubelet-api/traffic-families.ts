@@ -1,6 +1,7 @@
 /** cAdvisor's metric families for disks and networks. Pure. */
 import { counter, detailed, gauge, type MeasuredFamily, untyped } from './measured-family.js';
 import type { DiskTraffic, DiskUsage, NetworkTraffic, PacketCounts } from '../cgroups/usage.js';
+import { labelText } from '../../runtime/metrics/prometheus-text.js';
 
 const diskFamily = (name: string, help: string, key: Exclude<keyof DiskTraffic, 'device'>): MeasuredFamily =>
   counter(
@@ -30,7 +31,7 @@ const disks: readonly MeasuredFamily[] = [
 const networkFamily = (name: string, help: string, countsOf: (traffic: NetworkTraffic) => PacketCounts) => {
   const family = (what: string, description: string, key: keyof PacketCounts): MeasuredFamily =>
     counter(`network_${name}_${what}_total`, `${description} ${help}.`, ({ network }) => {
-      return network?.map((traffic) => [`interface="${traffic.name}"`, countsOf(traffic)[key]]);
+      return network?.map((traffic) => [labelText({ interface: traffic.name }), countsOf(traffic)[key]]);
     });
   return [
     family('bytes', 'Bytes', 'bytes'),
