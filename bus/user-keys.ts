@@ -28,6 +28,15 @@ export function parseUserSeed(seed: string): UserKey {
   return { seed: seed.trim(), publicKey };
 }
 
+/** Verifies the checksum too. NATS refuses a whole configuration that has one invalid key. */
+export function isUserKey(publicKey: string): boolean {
+  try {
+    return nkeys.fromPublic(publicKey).getPublicKey().startsWith('U');
+  } catch {
+    return false;
+  }
+}
+
 /** An NKey is the base32 of one or two prefix bytes, the Ed25519 key and a 16-bit checksum. */
 function keyBytesOf(nkey: string, prefixBytes: number): Buffer {
   const bits = nkey.replace(/./g, (digit) => BASE32.indexOf(digit).toString(2).padStart(5, '0')).slice(8 * prefixBytes);

@@ -118,7 +118,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   if (risk !== undefined) progress.print(risk);
   const address = isControl ? { address: own } : nonVoting && { nonVoting };
   const processes = ensureProcessKeys(directory.directory, runsHosts, options.runtime);
-  const answer = await requestJoin(target, {
+  const answer = await requestJoin(target, directory, {
     id,
     secret,
     machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },

@@ -1,4 +1,6 @@
 /** Decides whether a machine may join, and stores its record. */
+import { isDeepStrictEqual } from 'node:util';
+import { isUserKey } from '../../bus/user-keys.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import {
@@ -21,6 +23,8 @@ interface AdmissionDependencies {
   readonly fleet: () => Fleet;
   readonly clock: Pick<Clock, 'now'>;
   readonly logger: Logger;
+  /** Whether the request proves that its sender has the machine's private key. Earlier releases send no proof. */
+  readonly hasProof: (machine: MachineRecord) => boolean;
 }
 
 interface Admitted {
@@ -66,6 +70,10 @@ export async function admitMachine(
         );
       // The machine is retrying an interrupted join, possibly with different settings.
       const again = { ...existing.value, settings: machine.settings, nonVoting: machine.nonVoting };
+      if (!deps.hasProof(existing.value) && !isDeepStrictEqual(choicesOf(again), choicesOf(existing.value)))
+        throw new JoinConflictError(
+          `machine ${machine.name} has already joined with other settings: repeat its first command, or install the version that the cluster runs`,
+        );
       const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, existing.version);
       return isStored ? { isControl, replaces, machine } : admitMachine(records, request, deps);
     }
@@ -93,7 +101,7 @@ export async function admitMachine(
     throw new JoinRejectedError(
       `the name ${machine.name} conflicts with another machine's simulated nodes: choose another name with --name`,
     );
-  const twin = others.find((other) => other.keys.agent?.bus === machine.keys.agent?.bus);
+  const twin = others.find((other) => busKeysOf(other).some((key) => busKeysOf(machine).includes(key)));
   if (twin)
     throw new JoinRejectedError(
       `machine ${twin.name} has already joined with the same key: run \`troupe reset\` here, and do not copy /etc/troupe/keys between machines`,
@@ -102,13 +110,16 @@ export async function admitMachine(
   if (refusal?.token && !(await records.replace(name, 'token', refusal.token, token.version)))
     return admitMachine(records, request, deps);
   if (refusal) throw new JoinConflictError(refusal.message);
-  const used = recordTokenUse(token.value, request.machine);
-  // Another machine may have used the token concurrently.
-  if (used && !(await records.replace(name, 'token', used, token.version))) return admitMachine(records, request, deps);
+  const used = recordTokenUse(token.value, machine) ?? token.value;
+  // Another machine may have used the token concurrently, or this one may have been removed.
+  if (!(await records.replace(name, 'token', used, token.version))) return admitMachine(records, request, deps);
   if (replaces !== undefined) await records.deleteMachine(replaces);
   if (!(await records.addMachine(machine))) return admitMachine(records, request, deps); // Lost a race for the name.
   return { isControl, replaces, machine };
 }
+
+const choicesOf = ({ settings = {}, nonVoting }: MachineRecord) => ({ settings, nonVoting });
+const busKeysOf = ({ keys }: MachineRecord): string[] => Object.values(keys).map(({ bus }) => bus);
 
 /** Whether `name` is one of the machine's simulated nodes, which its key is allowed to act for. */
 function isNodeOf(machine: MachineRecord, name: string): boolean {
@@ -129,7 +140,7 @@ function recordOf({ machine }: JoinRequest, token: TokenRecord, since: string, s
           keys,
         }
       : { ...agents, ...(site && { site }), keys: { agent: keys?.agent } };
-  if (!isMachineRecord(record as MachineRecord))
+  if (!keys?.agent || !isMachineRecord(record as MachineRecord) || !busKeysOf(record as MachineRecord).every(isUserKey))
     throw new JoinRejectedError('invalid join request: the machine name or its keys are missing or invalid');
   return record as MachineRecord;
 }

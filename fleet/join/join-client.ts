@@ -6,9 +6,11 @@ import { X509Certificate } from 'node:crypto';
 import { chooseProxy, endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
 import { hashCaKey, type JoinToken } from '../../schemas/fleet/join-token.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetFacts, JoinResult, JoinRequest } from './join-messages.js';
 import { openRequest, type RequestOptions, SLOW_LINK_TIMEOUT_MS, untrustedServerError } from '../state/open-request.js';
 import { describeExpiry } from '../../schemas/fleet/token-rules.js';
+import { createMachineProof } from './machine-proof.js';
 
 const deadlineMs = 10_000;
 /** A join request waits until all servers accept the new machine. */
@@ -115,11 +117,16 @@ async function fetchVerifiedFacts({ address, proxy }: Route, claimed: FleetFacts
 const newTokenHint = 'Run `troupe machines token` on a control-plane node to create a new token';
 
 /** Throws the server's message if the request is rejected. */
-export async function requestJoin(target: JoinTarget, wanted: JoinRequest): Promise<JoinResult> {
+export async function requestJoin(
+  target: JoinTarget,
+  directory: FleetDirectory,
+  wanted: JoinRequest,
+): Promise<JoinResult> {
   const { address, facts, proxy, tunnel } = target;
   const response = await sendRequest(address, '/join', {
     trust: { ca: facts.authorityPem },
     method: 'POST',
+    authorize: (socket) => createMachineProof(directory, socket),
     body: JSON.stringify({ ...wanted, ...(tunnel && { usesTunnel: true }) }),
     proxy,
     signal: AbortSignal.timeout(joinDeadlineMs),

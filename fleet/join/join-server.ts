@@ -125,7 +125,7 @@ export class JoinServer {
         throw new JoinConflictError(
           'this version of Troupe cannot connect through a public endpoint: install the version that the cluster runs',
         );
-      respond(200, await this.#join(wanted));
+      respond(200, await this.#join(wanted, (machine) => hasMachineProof(request, machine)));
     } catch (error) {
       const { message } = error as Error;
       if (error instanceof JoinRejectedError) return void respond(403, { message });
@@ -169,9 +169,11 @@ export class JoinServer {
     };
   }
 
-  async #join(request: JoinRequest): Promise<JoinResult> {
+  async #join(request: JoinRequest, hasProof: (machine: MachineRecord) => boolean): Promise<JoinResult> {
     const { records, joined, directory, logger } = this.deps;
-    const { isControl, replaces, machine } = await records((stored) => admitMachine(stored, request, this.deps));
+    const { isControl, replaces, machine } = await records((stored) =>
+      admitMachine(stored, request, { ...this.deps, hasProof }),
+    );
     await joined();
     const joinsVoters = isControl && replaces !== undefined && hasFailoverManagers(this.deps.fleet());
     if (joinsVoters) await addEtcdMember(machine.name, this.deps);

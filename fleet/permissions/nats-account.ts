@@ -27,15 +27,13 @@ function memberPermissions(cluster: string, member: Member, allowChaos: boolean)
     { role, name },
     ...Array.from({ length: simulated }, (_, i) => ({ role, name: `${name}-${i + 1}` })),
   ];
-  return identities
-    .map((identity) => getBusPermissions(cluster, identity, { allowChaos, isInSite }))
-    .reduce(mergePermissions);
+  const all = identities.map((identity) => getBusPermissions(cluster, identity, { allowChaos, isInSite }));
+  if (all.length === 1) return all[0]!;
+  return {
+    publish: { allow: [...new Set(all.flatMap(({ publish }) => publish.allow))] },
+    subscribe: { allow: [...new Set(all.flatMap(({ subscribe }) => subscribe.allow))] },
+  };
 }
-
-const mergePermissions = (first: BusPermissions, other: BusPermissions): BusPermissions => ({
-  publish: { allow: [...new Set([...first.publish.allow, ...other.publish.allow])] },
-  subscribe: { allow: [...new Set([...first.subscribe.allow, ...other.subscribe.allow])] },
-});
 
 function user(id: string, publicKey: string, { publish, subscribe }: BusPermissions): string {
   return `    # ${id}

@@ -9,6 +9,8 @@ import {
   nodesOf,
   RECORDS_PATH,
 } from '../../schemas/fleet/machine-record.js';
+import type { TokenRecord } from '../../schemas/fleet/token-record.js';
+import { forgetTokenUse } from '../../schemas/fleet/token-rules.js';
 
 interface Secret {
   readonly metadata: { readonly name: string; readonly resourceVersion?: string };
@@ -78,7 +80,13 @@ export class FleetRecords {
    */
   async deleteMachine(name: string): Promise<boolean> {
     const machine = await this.read<MachineRecord>(machineSecretName(name));
-    if (!machine || !(await this.remove(machineSecretName(name)))) return false;
+    if (!machine) return false;
+    // Otherwise the machine could come back with its spent token, as if it were retrying.
+    for (const [secret, { value, version }] of await this.tokens<TokenRecord>()) {
+      const spent = forgetTokenUse(value, machine.value);
+      if (spent && !(await this.replace(secret, 'token', spent, version))) return this.deleteMachine(name);
+    }
+    if (!(await this.remove(machineSecretName(name)))) return false;
     for (const node of nodesOf(machine.value))
       await this.client.json('DELETE', `/api/v1/nodes/${node}`).catch((error: unknown) => {
         if (!isCode(error, 404)) throw error;

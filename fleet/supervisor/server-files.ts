@@ -1,4 +1,5 @@
 /** Generates the NATS and Redis configuration of a control-plane node from the fleet and the machine records. Pure. */
+import { isUserKey } from '../../bus/user-keys.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { redisSettings } from '../failover/server-settings.js';
@@ -39,7 +40,10 @@ export function natsConfig(fleet: Fleet, machines: readonly MachineRecord[], dir
   const address = localControlPlaneNode(fleet)?.address ?? '127.0.0.1';
   const tls = (more = '') =>
     `tls { ca_file: "${directory}/${tlsFiles.ca}", cert_file: "${directory}/${tlsFiles.certificate}", key_file: "${directory}/${tlsFiles.key}"${more} }`;
-  const members = new Map(membersOf(machines).map((member) => [memberId(member), member]));
+  // NATS would refuse the whole file for one invalid or repeated key. Two machines can join with one key at once.
+  const byKey = Map.groupBy(membersOf(machines), ({ busKey }) => busKey);
+  const usable = [...byKey].flatMap(([key, [first]]) => (isUserKey(key) ? first! : []));
+  const members = new Map(usable.map((member) => [memberId(member), member]));
   const account = natsAccount(cluster, { members: [...members.values()], allowChaos: false }, (member) => {
     return members.get(memberId(member))!.busKey;
   });

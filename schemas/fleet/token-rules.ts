@@ -70,6 +70,12 @@ function recordEnrolment(token: TokenRecord, machine: Joiner): TokenRecord {
   };
 }
 
+/** Returns the record with which the machine can no longer retry. Undefined if it has not used the token. */
+export function forgetTokenUse(token: TokenRecord, machine: Joiner): TokenRecord | undefined {
+  if (!hasUsed(token, machine)) return undefined;
+  return { ...token, usedWith: token.usedWith!.filter((other) => other !== fingerprintOf(machine)) };
+}
+
 export const fingerprintOf = ({ name, keys }: Joiner): string => hashOf(JSON.stringify([name, keys]));
 
 const hasUsed = ({ usedWith = [] }: TokenRecord, machine: Joiner): boolean => usedWith.includes(fingerprintOf(machine));

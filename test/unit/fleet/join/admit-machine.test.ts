@@ -5,20 +5,16 @@ import { APPLICANTS_MAX, withDecision } from '../../../../fleet/join/approval-qu
 import type { Applicant, TokenRecord } from '../../../../schemas/fleet/token-record.js';
 import { createJoinToken, readTokens, type TokenOptions } from '../../../../fleet/join/join-tokens.js';
 import { hashOf } from '../../../../schemas/fleet/token-rules.js';
-import type { FleetRecords } from '../../../../fleet/state/fleet-records.js';
+import { FleetRecords } from '../../../../fleet/state/fleet-records.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { type JoinToken, parseJoinToken } from '../../../../schemas/fleet/join-token.js';
 import { type MachineRecord, machineSecretName, tokenSecretName } from '../../../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
+import { busKeyOf } from '../../../harness/bus-key.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const DAY_MS = 86_400_000;
-const keyOf = (seed: string) =>
-  `U${hashOf(seed)
-    .replace(/\d/g, (digit) => 'GHIJKLMNOP'[Number(digit)]!)
-    .toUpperCase()
-    .slice(0, 55)}`;
 
 function createCluster(controlMachines: Fleet['controlMachines'] = [{ name: 'm1', address: '10.0.0.1' }]) {
   const stored = new Map<string, unknown>();
@@ -32,7 +28,8 @@ function createCluster(controlMachines: Fleet['controlMachines'] = [{ name: 'm1'
     tokens: async () => new Map(withPrefix(tokenSecretName('')).map(([name, value]) => [name, { value }])),
     machines: async () => ({ value: withPrefix(machineSecretName('')).map(([, value]) => value) }),
     addMachine: (machine: MachineRecord) => put(machineSecretName(machine.name), '', machine),
-    deleteMachine: async (name: string) => stored.delete(machineSecretName(name)),
+    deleteMachine: (name: string): Promise<boolean> => FleetRecords.prototype.deleteMachine.call(records, name),
+    client: { json: async () => {} },
   } as unknown as FleetRecords;
   const clock = new ManualClock();
   const fleet = { controlMachines, ports: { join: 16443 } } as Fleet;
@@ -46,9 +43,10 @@ function createCluster(controlMachines: Fleet['controlMachines'] = [{ name: 'm1'
     recordOf,
     token: async (options: Partial<TokenOptions>) =>
       parseJoinToken(await createJoinToken({ isControl: false, uses: 1, hours: 1, ...options }, context, clock.now())),
-    join: async ({ id, secret }: JoinToken, name: string, seed = name, claims = {}) => {
-      const machine = { name, keys: { agent: { bus: keyOf(seed) } }, ...claims };
-      return (await admitMachine(records, { id, secret, machine, hardware: 'serial \u001b[2J' }, deps)).machine;
+    join: async ({ id, secret }: JoinToken, name: string, seed = name, claims = {}, isProven = false) => {
+      const machine = { name, keys: { agent: { bus: busKeyOf(seed) } }, ...claims };
+      const request = { id, secret, machine, hardware: 'serial \u001b[2J' };
+      return (await admitMachine(records, request, { ...deps, hasProof: () => isProven })).machine;
     },
     decide: (token: JoinToken, name: string, state: Applicant['state']) =>
       stored.set(tokenSecretName(token.id), withDecision(recordOf(token), name, state)),
@@ -130,7 +128,11 @@ test('a full approval queue refuses machines until an entry is a day old', async
 
 const nonVoting = { address: '10.0.0.4', hosts: 8 };
 const store = hashOf('password');
-const keys = { agent: { bus: keyOf('n1') }, host: { bus: keyOf('h'), store }, gateway: { bus: keyOf('g'), store } };
+const keys = {
+  agent: { bus: busKeyOf('n1') },
+  host: { bus: busKeyOf('h'), store },
+  gateway: { bus: busKeyOf('g'), store },
+};
 
 test('a non-voting node gets the keys of hosts and no address, so no release counts it as a voter', async (t) => {
   const { token, join } = createCluster();
@@ -163,4 +165,36 @@ test('a non-voting node with an invalid address or number of hosts is rejected',
     });
     await t.throwsAsync(joined, { message: /invalid join request/ });
   }
+});
+
+test("a key that NATS would refuse, or that is another process's, is rejected", async (t) => {
+  const { token, join } = createCluster();
+  await join(await token({ isNonVoting: true }), 'n1', 'n1', { keys, nonVoting });
+  const joinWith = async (agent?: object) => join(await token({}), 'w1', 'w1', { keys: { agent } });
+  await t.throwsAsync(joinWith({ bus: `U${'B'.repeat(55)}` }), { message: /invalid join request/ });
+  await t.throwsAsync(joinWith(), { message: /invalid join request/ });
+  await t.throwsAsync(joinWith({ bus: keys.host.bus }), { message: /n1 has already joined with the same key/ });
+});
+
+test("only the holder of a machine's private key changes its settings by joining again", async (t) => {
+  const { token, join, records } = createCluster();
+  const shared = await token({ uses: 5 });
+  const settings = { '--node-labels': ['troupe.dev/edge=true'] };
+  await join(shared, 'w1');
+  await t.notThrowsAsync(join(shared, 'w1'), 'the retry of an earlier release');
+  await t.throwsAsync(join(shared, 'w1', 'w1', { settings }), { message: /already joined with other settings/ });
+  t.is((await records.machines()).value[0]!.settings, undefined);
+  await join(shared, 'w1', 'w1', { settings }, true);
+  t.deepEqual((await records.machines()).value[0]!.settings, settings);
+});
+
+test('a removed machine cannot come back with its spent token', async (t) => {
+  for (const options of [{}, { site: 'shop', enrolment: {} }])
+    for (const claims of [{}, { keys }]) {
+      const { token, join, records } = createCluster();
+      const single = await token(options);
+      await join(single, 'n1', 'n1', claims);
+      await records.deleteMachine('n1');
+      await t.throwsAsync(join(single, 'n1', 'n1', claims), { message: /already used|no uses left/ });
+    }
 });

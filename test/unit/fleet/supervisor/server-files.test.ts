@@ -2,8 +2,14 @@ import test from 'ava';
 import { natsConfig, redisConfig, redisUsers } from '../../../../fleet/supervisor/server-files.js';
 import type { MachineRecord } from '../../../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
+import { busKeyOf } from '../../../harness/bus-key.js';
 
 const machine = (number: number) => ({ name: `m${number}`, address: `10.0.0.${number}` });
+const worker = (name: string, bus = busKeyOf(name)) => ({
+  name,
+  since: '2026-12-23T00:00:00Z',
+  keys: { agent: { bus } },
+});
 const fleetOf = (count: number, own: number, more: Partial<Fleet> = {}): Fleet => ({
   format: 1,
   cluster: 'prod',
@@ -29,27 +35,31 @@ test('the first node is the Redis primary until there are three nodes and a shar
 });
 
 test('only registered machines get Redis and NATS users, with the permissions of their role', (t) => {
-  const bus = `U${'A'.repeat(55)}`;
+  const bus = busKeyOf('host');
   const since = '2026-12-23T00:00:00.000Z';
   const machines: MachineRecord[] = [
-    { ...machine(1), since, keys: { host: { bus, store: 'ab'.repeat(32) }, operator: { bus } } },
-    { name: 'm4', since, keys: { agent: { bus: `U${'B'.repeat(55)}` } } },
+    { ...machine(1), since, keys: { host: { bus, store: 'ab'.repeat(32) }, operator: { bus: busKeyOf('operator') } } },
+    { name: 'm4', since, keys: { agent: { bus: busKeyOf('m4') } } },
   ];
   const users = redisUsers(fleetOf(1, 1), machines, passwords).match(/^user \S+ on/gm);
   t.deepEqual(users, ['user troupe.admin on', 'user troupe.replica on', 'user prod.host.m1 on']);
   const nats = natsConfig(fleetOf(3, 2), machines, '/f');
-  t.regex(nats, /# node\.m4\n *{ nkey: UB+, permissions: {\n *publish: { allow: \["prod\.up\.m4\.>"\] }/);
+  t.regex(
+    nats.replace(busKeyOf('m4'), 'KEY'),
+    /# node\.m4\n *{ nkey: KEY, permissions: {\n *publish: { allow: \["prod\.up\.m4\.>"\] }/,
+  );
   t.true(nats.includes('routes: ["tls://10.0.0.1:14248", "tls://10.0.0.3:14248"]'));
 });
 
 test('a machine in a site may not subscribe to the broadcast feeds', (t) => {
-  const worker = { since: '2026-12-23T00:00:00.000Z', keys: { agent: { bus: `U${'B'.repeat(55)}` } } };
-  const machines = [
-    { ...worker, name: 'm4' },
-    { ...worker, name: 'm5', site: 'shop', simulated: 1 },
-  ];
+  const machines = [worker('m4'), { ...worker('m5'), site: 'shop', simulated: 1 }];
   t.deepEqual(natsConfig(fleetOf(1, 1), machines, '/f').match(/subscribe: .*/g), [
     'subscribe: { allow: ["prod.down.m4.>","prod.nodes.>"] }',
     'subscribe: { allow: ["prod.down.m5.>","prod.down.m5-1.>"] }',
   ]);
+});
+
+test('an invalid or repeated key is left out, because NATS would not start with it', (t) => {
+  const machines = [worker('a'), worker('twin', busKeyOf('a')), worker('bad', `U${'B'.repeat(55)}`), worker('b')];
+  t.deepEqual(natsConfig(fleetOf(1, 1), machines, '/f').match(/# node.*/g), ['# node.a', '# node.b']);
 });
