@@ -1,5 +1,5 @@
 /** Serves the trust anchors of a node's pods, and makes their PodCertificateRequests. Loaded on first use. */
-import { createHash, X509Certificate } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { IClusterTrustBundleProjection, IVolumeProjection } from '../../schemas/api/core-v1.js';
@@ -37,9 +37,12 @@ function projectionOf<Kind extends keyof IVolumeProjection>(
 const digestOf = (parts: readonly unknown[]): string =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex');
 
+/** Validation has parsed the certificate. Doing so again for each projection of a large bundle would stall the host. */
+const pemOf = (der: Buffer): string =>
+  `-----BEGIN CERTIFICATE-----\n${der.toString('base64').replace(/.{1,64}/g, '$&\n')}-----END CERTIFICATE-----\n`;
+
 /** Returns each distinct certificate once, without the text that may surround PEM blocks. */
-const certificatesIn = (pem: string): string =>
-  [...new Set(pemBlocks(pem).map(({ der }) => new X509Certificate(der).toString()))].join('');
+const certificatesIn = (pem: string): string => [...new Set(pemBlocks(pem).map(({ der }) => pemOf(der)))].join('');
 
 function selectBundles(cache: ResourceCache, projection: IClusterTrustBundleProjection): readonly CacheEntry[] {
   const { name, signerName, labelSelector } = projection;

@@ -41,6 +41,7 @@ export class DnsServer {
     }
     udp.on('error', () => undefined); // An error affects a single response, and its client retries.
     udp.on('message', (message, { address: client, port: clientPort }) => {
+      if (clientPort === 0) return; // A raw socket can send from it, and replying to it throws.
       void reply(message, false, client).then(
         (answer) => answer && udp.send(answer, clientPort, client, () => undefined),
       );

@@ -20,8 +20,11 @@ interface KeyType {
 const generate = promisify(generateKeyPair);
 const NULL = element(0x05);
 
+/** One at a time, because the thread pool also does all file I/O of the process. */
+let lastRsa: Promise<unknown> = Promise.resolve();
+
 const rsa = (modulusLength: number): KeyType => ({
-  generate: () => generate('rsa', { modulusLength }),
+  generate: () => (lastRsa = lastRsa.catch(() => {}).then(() => generate('rsa', { modulusLength }))),
   digest: 'sha256',
   algorithm: sequence(oid('1.2.840.113549.1.1.11'), NULL),
 });

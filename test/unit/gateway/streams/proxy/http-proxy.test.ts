@@ -153,3 +153,10 @@ test('a backend cannot pass on a false length or control characters', async (t) 
   const odd = proxyToRaw('HTTP/1.1 200 OK\nX-A: b\u0001c\n\n');
   await t.throwsAsync(odd.pass(aCall('/')), { instanceOf: StatusError, message: /malformed HTTP response/ });
 });
+
+test('a page whose rewritten links would take gigabytes passes unchanged', async (t) => {
+  const html = '<a href=/>'.repeat(50_000);
+  const proxy = proxyTo((_request, response) => response.writeHead(200, { 'content-type': 'text/html' }).end(html));
+  const long = `/api/v1/namespaces/n/services/web:${'0'.repeat(12_000)}80/proxy`;
+  t.true((await said(proxy, { ...aCall('/'), prefix: long })).text === html);
+});
