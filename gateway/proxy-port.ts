@@ -2,6 +2,7 @@
 import type { Duplex } from 'node:stream';
 import type { Destination } from '../runtime/services/destination.js';
 import type { TlsIdentity } from '../runtime/services/https-call.js';
+import type { User } from './access/user.js';
 import type { ApiRequest, ApiResponse, ResponseHeaders } from './api-request.js';
 
 export type ProxyTarget = Destination & {
@@ -17,6 +18,8 @@ export type ProxyTarget = Destination & {
 
 export interface ProxyCall {
   readonly request: ApiRequest;
+  /** Whose share of the connections the call uses. Calls without a user have one share together. */
+  readonly user?: User;
   readonly target: ProxyTarget;
   /** The path of the proxy subresource: `/api/v1/…/proxy`. */
   readonly prefix: string;

@@ -36,3 +36,7 @@ export const accountGroups = (namespace: string): readonly string[] => [
   'system:serviceaccounts',
   `system:serviceaccounts:${namespace}`,
 ];
+
+/** In shared limits, a namespace's service accounts count as one user, because a team can create any number. */
+export const partyOf = ({ name }: Pick<User, 'name'>): string =>
+  /^system:serviceaccount:[^:]+:/.exec(name)?.[0] ?? name;

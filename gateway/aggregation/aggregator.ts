@@ -84,6 +84,13 @@ export class Aggregator {
     });
     const host = `${serverNameOf(api)}:${api.service.port}`;
     const identityHeaders = { ...userHeaders(user), host };
-    return { request, target: { ...to, isTls: true, tls, host }, prefix: '', path: request.target, identityHeaders };
+    return {
+      request,
+      user,
+      target: { ...to, isTls: true, tls, host },
+      prefix: '',
+      path: request.target,
+      identityHeaders,
+    };
   }
 }

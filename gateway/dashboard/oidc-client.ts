@@ -1,5 +1,6 @@
 /** The authorization code flow of OpenID Connect, with PKCE. The API server verifies the resulting ID token. */
 import type { Clock } from '../../runtime/process/clock.js';
+import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import type { TokenIssuerRules } from '../../schemas/access/token-issuer.js';
 import { ServiceUnavailableError, TooManyRequestsError, UnauthorizedError } from '../../schemas/errors.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
@@ -44,7 +45,8 @@ const REASON_CHARACTERS_MAX = 300;
 
 export class OidcClient {
   #discovery: { readonly sinceMs: number; readonly provider: Promise<Provider> } | undefined;
-  #exchangeCount = 0;
+  /** By grant type, so that strangers' logins cannot keep sessions from being refreshed. */
+  readonly #exchanges = new SharedSlots(EXCHANGES_MAX);
 
   constructor(
     private readonly settings: OidcSettings,
@@ -86,10 +88,10 @@ export class OidcClient {
   async #exchange(grant: Record<string, string>): Promise<OidcTokens> {
     const { document, caPem } = await this.#provider();
     const url = endpointOf(document, 'token_endpoint');
-    if (this.#exchangeCount >= EXCHANGES_MAX) throw new TooManyRequestsError('too many logins are in progress');
-    this.#exchangeCount++;
+    const free = this.#exchanges.tryTake(grant['grant_type']);
+    if (!free) throw new TooManyRequestsError('too many logins are in progress');
     const request = { url, caPem, ...this.#withClientCredentials(grant, document) };
-    const { status, json } = await this.#call(request).finally(() => this.#exchangeCount--);
+    const { status, json } = await this.#call(request).finally(free);
     const { id_token: idToken, refresh_token: refreshToken, error, error_description: description } = json;
     if (status === 200 && typeof idToken === 'string')
       return { idToken, refreshToken: typeof refreshToken === 'string' ? refreshToken : undefined };

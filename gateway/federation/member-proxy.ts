@@ -56,6 +56,7 @@ export class MemberProxy {
     const rest = request.target.startsWith(prefix) ? request.target.slice(prefix.length) : request.target;
     return {
       request,
+      user,
       target: { ...destinationOf(member, user), isTls: false, host: member },
       prefix,
       path: rest.startsWith('/') ? rest : `/${rest}`,

@@ -5,21 +5,24 @@
 import { AnswerLostError, type Ask, type Bus, type Subscription } from '../../bus/bus.js';
 import type { BusStream } from '../../bus/stream.js';
 import { memberAskSubject, memberHelloSubject, memberStreamSubject, memberUpSubject } from '../../bus/subjects.js';
+import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
-import { memberLimits } from '../../schemas/messages/member-link.js';
+import { memberLimits, type MemberStreamOpen } from '../../schemas/messages/member-link.js';
 import { isShallow } from '../../schemas/messages/message-checks.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
+import { partyOf } from '../access/user.js';
 
 /** An agent has one heartbeat and one report in flight, and may retry both. */
 const REQUESTS_MAX = 8;
-/** Proxied requests, including watches. The limit keeps a stuck member from using up those of the others. */
+/** One user's proxied requests, including watches. It keeps a stuck member from using up those of the others. */
 const STREAMS_MAX = 500;
 const BUDGET_MAX_MS = 30_000;
 const HELLO_INTERVAL_MS = 200;
 
 /** Returns a function that stops relaying. `now` is monotonic. */
 export function relayMember(name: string, member: Bus, hub: Bus, now: () => number): () => void {
-  let [requests, streams] = [0, 0];
+  const streams = new SharedSlots(STREAMS_MAX);
+  let requests = 0;
   let greetedMs = Number.NEGATIVE_INFINITY;
   const askHub = async ({ method, message, budgetMs }: Ask) => {
     if (requests >= REQUESTS_MAX) throw new TooManyRequestsError('too many requests of this member are in progress');
@@ -46,9 +49,9 @@ export function relayMember(name: string, member: Bus, hub: Bus, now: () => numb
       member.ask(memberAskSubject(name), ask).catch((error: Error) => Promise.reject(explain(error))),
     ),
     hub.serveStreams(memberStreamSubject(name), (open, near) => {
-      if (streams >= STREAMS_MAX) return near.close(new Error(`${STREAMS_MAX} requests to ${name} are in progress`));
-      streams++;
-      void near.closed.then(() => streams--);
+      const free = streams.tryTake(partyOf({ name: (open as MemberStreamOpen).user }));
+      if (!free) return near.close(new Error(`too many requests to ${name} are in progress`));
+      void near.closed.then(free);
       member.openStream(memberStreamSubject(name), open).then(
         (far) => Promise.all([copyFrames(near, far), copyFrames(far, near, explain)]),
         (error: Error) => near.close(explain(error)),

@@ -4,10 +4,13 @@
  */
 import type { Duplex } from 'node:stream';
 import type { Bus } from '../../bus/bus.js';
+import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
+import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import { openNodeStream } from '../../runtime/services/destination.js';
 import { TooManyRequestsError } from '../../schemas/errors.js';
 import type { StreamOpen } from '../../schemas/messages/node-link.js';
+import { partyOf, type User } from '../access/user.js';
 import type { ApiResponse } from '../api-request.js';
 import type { PodStreamCall, PodStreams, UpgradeSubresource } from '../pod-ports.js';
 import { bytesResponse } from '../respond.js';
@@ -44,7 +47,8 @@ interface Upgrade {
 }
 
 export class StreamGateway implements PodStreams {
-  #sessions = 0;
+  readonly #sessions = new SharedSlots(streamLimits.sessionsMax);
+  readonly #nodeStreams = new SharedSlots(streamLimits.nodeStreamsMax);
 
   constructor(
     private readonly bus: Bus,
@@ -52,11 +56,11 @@ export class StreamGateway implements PodStreams {
   ) {}
 
   /** An unbound pod has an empty log. */
-  async log({ pod, query }: PodStreamCall): Promise<ApiResponse> {
+  async log({ pod, query, user }: PodStreamCall): Promise<ApiResponse> {
     const open = logOpen({ pod, query });
     const node = nodeOf(pod);
     if (node === '') return bytesResponse(204, new Uint8Array(), 'text/plain');
-    return logResponse(await openNodeStream(this.bus, node, open), this.clock);
+    return logResponse(await this.#open(user, node, open), this.clock);
   }
 
   /**
@@ -64,24 +68,29 @@ export class StreamGateway implements PodStreams {
    * connection closes.
    */
   async upgrade(subresource: UpgradeSubresource, call: PodStreamCall, socket: Duplex, head: Uint8Array): Promise<void> {
-    if (this.#sessions >= streamLimits.sessionsMax)
-      throw new TooManyRequestsError('too many streams to pods are open, please try again later');
-    this.#sessions++;
+    const free = take(this.#sessions, call.user);
     try {
       const upgrade = { call, socket, head };
       if (subresource === 'log') await this.#logs(upgrade);
       else if (subresource === 'portforward') await this.#portForward(upgrade);
       else await this.#remoteCommand(subresource, upgrade);
     } finally {
-      this.#sessions--;
+      free();
     }
+  }
+
+  async #open(user: User, node: string, open: StreamOpen): Promise<BusStream> {
+    const free = take(this.#nodeStreams, user);
+    const opening = openNodeStream(this.bus, node, open);
+    opening.then(({ closed }) => closed).then(free, free);
+    return opening;
   }
 
   async #logs(upgrade: Upgrade): Promise<void> {
     const { call } = upgrade;
     const open = logOpen(call);
     const protocol = chooseProtocol(call.request, 'websocket', webSocketLogProtocols);
-    const node = await openNodeStream(this.bus, boundNodeOf(call.pod), open);
+    const node = await this.#open(call.user, boundNodeOf(call.pod), open);
     try {
       await logToWebSocket(node, await this.#webSocket(upgrade, protocol), protocol);
     } finally {
@@ -90,14 +99,14 @@ export class StreamGateway implements PodStreams {
   }
 
   async #remoteCommand(subresource: 'exec' | 'attach', upgrade: Upgrade): Promise<void> {
-    const { request, query, pod } = upgrade.call;
+    const { request, query, pod, user } = upgrade.call;
     const node = boundNodeOf(pod);
     const kind = upgradeKindOf(request);
     const options = streamOptionsOf(query, kind);
     const about = { ...targetOf(pod), container: containerOf(pod, query.get('container')), ...options };
     const open: StreamOpen =
       subresource === 'exec' ? { kind: 'exec', command: commandOf(query), ...about } : { kind: 'attach', ...about };
-    const openNode = () => openNodeStream(this.bus, node, open);
+    const openNode = () => this.#open(user, node, open);
     if (kind === 'websocket') {
       const protocol = chooseProtocol(request, kind, webSocketCommandProtocols);
       const format = webSocketCommandProtocol(protocol);
@@ -111,10 +120,10 @@ export class StreamGateway implements PodStreams {
   }
 
   async #portForward(upgrade: Upgrade): Promise<void> {
-    const { request, query, pod } = upgrade.call;
+    const { request, query, pod, user } = upgrade.call;
     const node = boundNodeOf(pod);
     const target = targetOf(pod);
-    const open: OpenPort = (port) => openNodeStream(this.bus, node, { kind: 'portForward', ...target, port });
+    const open: OpenPort = (port) => this.#open(user, node, { kind: 'portForward', ...target, port });
     if (upgradeKindOf(request) === 'spdy') {
       const protocol = chooseProtocol(request, 'spdy', [spdyPortProtocol]);
       return new SpdyPorts(this.#spdy(upgrade, protocol), this.clock, target, open).closed;
@@ -139,6 +148,12 @@ export class StreamGateway implements PodStreams {
     switchToSpdy(socket, protocol);
     return new SocketTransport(socket, head, this.clock);
   }
+}
+
+function take(slots: SharedSlots, user: User): () => void {
+  const free = slots.tryTake(partyOf(user));
+  if (free) return free;
+  throw new TooManyRequestsError('too many streams to pods are open, please try again later');
 }
 
 function logOpen({ pod, query }: Pick<PodStreamCall, 'pod' | 'query'>): StreamOpen {

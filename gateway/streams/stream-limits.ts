@@ -1,9 +1,11 @@
 /** Limits and intervals of streams to pods. */
 export const streamLimits = {
-  /** The maximum number of upgraded connections; further ones get 429. Each may buffer a few hundred kilobytes. */
+  /** One user's upgraded connections (see `SharedSlots`); further ones get 429. Each may buffer a few hundred kilobytes. */
   sessionsMax: 1_000,
   /** The same for requests to the members of a federation. A GitOps tool watches dozens of types in each. */
   memberSessionsMax: 5_000,
+  /** The same for logs, commands and forwarded connections. It leaves some of the bus's 10,000 streams to webhooks. */
+  nodeStreamsMax: 3_000,
   /** The input buffered per stream before reading from the client's connection pauses. */
   inputBytesMax: 256 * 1024,
   /** The output buffered for a client's socket before writers wait. */

@@ -23,7 +23,7 @@ async function proxyCallOf(call: ResourceCall): Promise<ProxyCall> {
   const { path: whole, query } = splitTarget(request.target);
   const prefix = rest === undefined ? whole : whole.slice(0, -rest.length - 1);
   const requestedPath = `/${rest ?? ''}${query === '' ? '' : `?${query}`}`;
-  return { request, target: await proxyTargetOf(call), prefix, path: requestedPath };
+  return { request, user: call.user, target: await proxyTargetOf(call), prefix, path: requestedPath };
 }
 
 /** Redirects `…/proxy` to `…/proxy/`, because relative links work only with the trailing slash. */

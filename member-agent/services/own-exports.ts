@@ -7,6 +7,21 @@ import { type OwnExport, ownExportOf } from './exported-service.js';
 
 const precedenceOf = ({ createdAt, namespace, name }: ExportedService) => `${createdAt} ${namespace} ${name}`;
 
+/** Orders by the share of the record that a namespace would use with the export and its older ones. */
+function inFairOrder(services: readonly ExportedService[]) {
+  const shares = new Map<string, number>();
+  const sized = services
+    .toSorted((a, b) => (precedenceOf(a) < precedenceOf(b) ? -1 : 1))
+    .map((service) => {
+      const size = JSON.stringify(service).length + 1;
+      const own = Math.max(size / serviceLimits.exportCharsMax, 1 / serviceLimits.exportsMax);
+      const share = (shares.get(service.namespace) ?? 0) + own;
+      shares.set(service.namespace, share);
+      return { service, size, share };
+    });
+  return sized.sort((a, b) => a.share - b.share);
+}
+
 /** Valid only once the view is loaded. */
 export class OwnExports {
   readonly #computed = new Map<ObjectKey, OwnExport>();
@@ -35,14 +50,14 @@ export class OwnExports {
     return this.view.slices.in(key).filter((slice) => !isImported(slice) && slice.addressType !== 'FQDN');
   }
 
-  /** The valid exports, as far as they fit into the member's record. The oldest come first. */
+  /** The valid exports, as far as they fit into the member's record. */
   get published(): ReadonlyMap<ObjectKey, ExportedService> {
     if (this.#published) return this.#published;
     const valid = [...this.view.exports.items.keys()].flatMap((key) => this.get(key)?.service ?? []);
     const published = new Map<ObjectKey, ExportedService>();
     let chars = 1;
-    for (const service of valid.sort((a, b) => (precedenceOf(a) < precedenceOf(b) ? -1 : 1))) {
-      const next = chars + JSON.stringify(service).length + 1;
+    for (const { service, size } of inFairOrder(valid)) {
+      const next = chars + size;
       if (published.size === serviceLimits.exportsMax || next > serviceLimits.exportCharsMax) continue;
       published.set(keyOf(service.namespace, service.name), service);
       chars = next;

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { Clock } from '../../runtime/process/clock.js';
+import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import { ROOT_CA_CONFIG_MAP } from '../../schemas/kinds/core/bootstrap-objects.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { OfflineCache } from '../offline/cache-directory.js';
@@ -17,6 +18,8 @@ const ANNOTATION = 'troupe.dev/offline-api';
 const IDENTITY_KEY = 'identity';
 /** Stands for the UID of all pods with `hostNetwork`. */
 const HOST = 'host';
+/** Half of the node's limit. */
+const NAMESPACE_CONNECTIONS_MAX = 1_024;
 
 export interface NodeIdentity {
   readonly caPem: string;
@@ -52,6 +55,7 @@ export class LocalApi {
   readonly #identity: NodeIdentity;
   readonly #enrolled: EnrolledPods;
   readonly #cache: ResponseCache;
+  readonly #connections = new SharedSlots(NAMESPACE_CONNECTIONS_MAX);
   /** By pod UID, or HOST. */
   readonly #endpoints = new Map<string, PodEndpoint>();
 
@@ -100,6 +104,9 @@ export class LocalApi {
     const owner = pods().find(({ pod, addresses }) => !pod.spec.hostNetwork && addresses.includes(address));
     const id = owner ? owner.pod.metadata.uid : HOST;
     if (owner ? !isAllowed(id) : !isNodeAddress(address)) return void socket.resetAndDestroy();
+    const free = this.#connections.tryTake(owner?.pod.metadata.namespace);
+    if (!free) return void socket.resetAndDestroy();
+    socket.once('close', free);
     const clients = this.#podsOf(id);
     const canServe = (pod: Pod) => {
       const enrolled = this.#enrolled.get(pod.metadata.uid);

@@ -11,7 +11,7 @@ import { GatewaySession, type GatewaySessionDependencies } from './gateway-sessi
 import { unavailableResponse } from './offline-response.js';
 import { ResponseRecorder } from './response-recorder.js';
 
-/** A quarter of the node's limit, so that one pod cannot lock out the others. */
+/** A quarter of a namespace's limit, so that one pod cannot lock out the others. */
 const CONNECTIONS_MAX = 256;
 /** Per connection, as in kube-apiserver. */
 const STREAMS_MAX = 1_000;

@@ -157,18 +157,19 @@ export class ResponseCache {
     this.deps.files.write(idOf(key), toSaved);
   }
 
-  /** Evicts from the service account that uses the most space, so that it cannot displace the responses of others. */
+  /** Evicts from the largest service account of the largest namespace, so that neither can displace the others. */
   #evict(): void {
-    for (;;) {
-      const accounts = new Map<string, { readonly oldest: CacheKey; bytes: number }>();
-      for (const { key, response } of this.#entries.values()) {
-        const use = accounts.get(key.account) ?? { oldest: key, bytes: 0 };
-        use.bytes += Math.max(bytesOf(response), RESPONSE_BYTES_MIN);
-        accounts.set(key.account, use);
-      }
-      const uses = [...accounts.values()].sort((a, b) => b.bytes - a.bytes);
-      if (uses.reduce((sum, { bytes }) => sum + bytes, 0) <= TOTAL_BYTES_MAX) return;
-      this.remove(uses[0]!.oldest);
+    while (spaceOf([...this.#entries.values()]) > TOTAL_BYTES_MAX) {
+      const ofNamespace = largestGroup(this.#entries.values(), ({ key }) => key.account.split('/')[0]);
+      this.remove(largestGroup(ofNamespace, ({ key }) => key.account)[0]!.key);
     }
   }
+}
+
+const spaceOf = (entries: readonly Entry[]): number =>
+  entries.reduce((sum, { response }) => sum + Math.max(bytesOf(response), RESPONSE_BYTES_MIN), 0);
+
+function largestGroup(entries: Iterable<Entry>, groupOf: (entry: Entry) => unknown): readonly Entry[] {
+  const groups = Array.from(Map.groupBy(entries, groupOf).values(), (group) => ({ group, bytes: spaceOf(group) }));
+  return groups.sort((a, b) => b.bytes - a.bytes)[0]!.group;
 }

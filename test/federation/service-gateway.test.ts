@@ -7,10 +7,10 @@ import { text } from 'node:stream/consumers';
 import test, { type ExecutionContext } from 'ava';
 import type { Backend, GatewayRules, Target } from '../../member-agent/services/service-gateway.js';
 import { TlsGateway } from '../../member-agent/transport/gateway/tls-gateway.js';
-import { newGatewayKey } from '../../member-agent/transport/gateway/tunnel-protocol.js';
+import { newGatewayKey, tunnelLimits } from '../../member-agent/transport/gateway/tunnel-protocol.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
-import type { MemberGateway } from '../../schemas/multicluster/multicluster-service.js';
+import { gatewayPorts, type MemberGateway } from '../../schemas/multicluster/multicluster-service.js';
 
 const HOST = '127.0.0.1';
 const random = new SystemRandom();
@@ -185,4 +185,33 @@ test('open connections are closed when the export or the peer is removed', async
     exporter.gateway.enforce();
     await t.throwsAsync(text(client), RESET);
   }
+});
+
+/** A gateway reads its limits when it creates its parts. */
+function lower(t: ExecutionContext, limits: object, values: object): void {
+  const before = { ...limits };
+  Object.assign(limits, values);
+  t.teardown(() => void Object.assign(limits, before));
+}
+
+test.serial("one namespace's connections leave room for another's, in both gateways", async (t) => {
+  lower(t, tunnelLimits, { connectionsMax: 4 });
+  const [exporter, importer] = await pair(t);
+  const second = Object.assign(new Member(t), { remotes: importer.remotes });
+  exporter.peers.add(second.key.fingerprint);
+  const greeter = await backend(t, (socket) => socket.write('hello'));
+  for (const service of ['team/a', 'team/b', 'shop/web']) exporter.exports.set(service, [greeter]);
+  const greet = async (member: Member, service: string) => String(await once(await member.dial(service), 'data'));
+  for (const service of ['team/a', 'team/b']) await greet(importer, service);
+  for (const member of [importer, second]) await t.throwsAsync(greet(member, 'team/a'), RESET);
+  t.is(await greet(importer, 'shop/web'), 'hello');
+});
+
+test.serial("one namespace's imports leave ports for another's", async (t) => {
+  lower(t, gatewayPorts, { count: 2 });
+  const member = new Member(t);
+  await member.portOf(targetOf('team/a'));
+  await t.throwsAsync(member.portOf(targetOf('team/b')), { message: /has used its share/ });
+  await member.gateway.listen(HOST, 'team/a', []);
+  for (const service of ['team/b', 'shop/web']) await t.notThrowsAsync(member.portOf(targetOf(service)));
 });

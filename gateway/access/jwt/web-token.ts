@@ -35,7 +35,7 @@ export function parseWebToken(text: string): WebToken | undefined {
   if (!signature || more.length > 0 || !header || !claims) return undefined;
   const { alg, kid } = header;
   return {
-    algorithm: String(alg),
+    algorithm: typeof alg === 'string' ? alg : '',
     keyId: typeof kid === 'string' && kid !== '' ? kid : undefined,
     claims,
     signed: Buffer.from(`${head}.${body}`),

@@ -3,12 +3,9 @@
  * seats in priority and fairness.
  */
 import { TooManyRequestsError } from '../../../schemas/errors.js';
-import type { User } from '../../access/user.js';
+import { partyOf, type User } from '../../access/user.js';
 
 const SYSTEM_ACCOUNTS = 'system:serviceaccount:kube-system:';
-
-/** The service accounts of a namespace count as one user, because a team can create any number of them. */
-const partyOf = ({ name }: User): string => /^system:serviceaccount:[^:]+:/.exec(name)?.[0] ?? name;
 
 export class SearchSlots {
   readonly #byUser = new Map<string, number>();

@@ -14,11 +14,13 @@ import { pipeline } from 'node:stream/promises';
 import { connect as tlsConnect } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import type { Bus } from '../../../bus/bus.js';
+import { SharedSlots } from '../../../runtime/process/shared-slots.js';
 import { connectTo } from '../../../runtime/services/destination.js';
 import { withPartialTrustChain } from '../../../runtime/services/https-call.js';
 import { InternalError, StatusError, TooManyRequestsError } from '../../../schemas/errors.js';
+import { partyOf } from '../../access/user.js';
 import type { ApiResponse, ResponseSink } from '../../api-request.js';
-import type { ProxyCall, ProxyTarget, RequestProxy } from '../../proxy-port.js';
+import type { ProxyCall, RequestProxy } from '../../proxy-port.js';
 import { streamLimits } from '../stream-limits.js';
 import { rewriteLinks } from './html-links.js';
 import { linkThrough, requestHeaders, responseHeaders } from './proxied-headers.js';
@@ -31,16 +33,18 @@ function unreachable(error: Error): StatusError {
 }
 
 export class HttpProxy implements RequestProxy {
-  #connections = 0;
+  readonly #connections: SharedSlots;
 
   constructor(
     private readonly bus: Bus,
-    private readonly connectionsMax: number = streamLimits.sessionsMax,
-  ) {}
+    connectionsMax: number = streamLimits.sessionsMax,
+  ) {
+    this.#connections = new SharedSlots(connectionsMax);
+  }
 
   async pass(call: ProxyCall): Promise<ApiResponse> {
     const { request } = call;
-    const sent = this.#begin(call, await this.#connect(call.target), {});
+    const sent = this.#begin(call, await this.#connect(call), {});
     request.live?.onDisconnect(() => sent.destroy());
     const answer = new Promise<IncomingMessage>((resolve, reject) =>
       sent.once('response', resolve).on('error', reject),
@@ -57,7 +61,7 @@ export class HttpProxy implements RequestProxy {
   }
 
   async upgrade(call: ProxyCall, socket: Duplex, head: Uint8Array): Promise<void> {
-    const backend = await this.#connect(call.target);
+    const backend = await this.#connect(call);
     if (socket.destroyed) return void backend.destroy();
     socket.once('close', () => backend.destroy());
     const { upgrade } = call.request.headers;
@@ -84,19 +88,18 @@ export class HttpProxy implements RequestProxy {
     socket.destroy();
   }
 
-  async #connect(target: ProxyTarget): Promise<Duplex> {
-    if (this.#connections >= this.connectionsMax)
-      throw new TooManyRequestsError('too many requests are being proxied, please try again later');
-    this.#connections++;
+  async #connect({ target, user }: ProxyCall): Promise<Duplex> {
+    const free = this.#connections.tryTake(user && partyOf(user));
+    if (!free) throw new TooManyRequestsError('too many requests are being proxied, please try again later');
     try {
       const socket = await connectTo(this.bus, target);
-      socket.once('close', () => this.#connections--);
+      socket.once('close', free);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
       return target.isTls
         ? tlsConnect({ socket, ...withPartialTrustChain(target.tls ?? { rejectUnauthorized: false }) })
         : socket;
     } catch (error) {
-      this.#connections--;
+      free();
       throw unreachable(error as Error);
     }
   }

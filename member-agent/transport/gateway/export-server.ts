@@ -9,7 +9,8 @@ import {
 } from 'node:http2';
 import { connect, isIPv6, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { ObjectKey } from '../../../schemas/meta/object.js';
+import { SharedSlots } from '../../../runtime/process/shared-slots.js';
+import { type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
 import type { Backend, GatewayRules, Target } from '../../services/service-gateway.js';
 import { receiveDatagrams, sendDatagram } from './datagrams.js';
 import { bindFreePort } from './free-port.js';
@@ -43,6 +44,7 @@ async function connectTo({ address, port }: Backend): Promise<Socket | undefined
 
 export class ExportServer {
   readonly #server;
+  readonly #connections = new SharedSlots(tunnelLimits.connectionsMax / 2);
   readonly #sessions = new Map<ServerHttp2Session, string>();
   readonly #streams = new Map<ServerHttp2Stream, readonly [fingerprint: string, service: ObjectKey]>();
 
@@ -100,9 +102,10 @@ export class ExportServer {
     }
     const target = targetOf(headers[':path']);
     if (!target || !this.rules.isExportedTo(fingerprint, target.service)) return refuse(404);
-    if (this.#streams.size >= tunnelLimits.connectionsMax) return refuse(429);
+    const free = this.#connections.tryTake(splitKey(target.service).namespace);
+    if (!free) return refuse(429);
     this.#streams.set(stream, [fingerprint, target.service]);
-    stream.on('close', () => this.#streams.delete(stream));
+    stream.on('close', () => this.#streams.delete(stream)).on('close', free);
     const backends = this.rules.backendsFor(fingerprint, target, String(headers[CLIENT_HEADER]));
     if (!(await this.#forward(stream, target, backends))) refuse(503);
   }

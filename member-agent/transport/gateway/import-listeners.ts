@@ -5,7 +5,9 @@ import type { ClientHttp2Stream } from 'node:http2';
 import { createServer, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
-import type { ObjectKey } from '../../../schemas/meta/object.js';
+import { SharedSlots } from '../../../runtime/process/shared-slots.js';
+import { type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
+import { gatewayPorts } from '../../../schemas/multicluster/multicluster-service.js';
 import type { GatewayRules, Target } from '../../services/service-gateway.js';
 import { receiveDatagrams, sendDatagram } from './datagrams.js';
 import { bindFreePort } from './free-port.js';
@@ -28,7 +30,8 @@ interface Listener {
 
 export class ImportListeners {
   readonly #listeners = new Map<ObjectKey, Map<string, Listener>>();
-  #connections = 0;
+  readonly #connections = new SharedSlots(tunnelLimits.connectionsMax / 2);
+  readonly #ports = new SharedSlots(gatewayPorts.count / 2);
   #unknownClients = 0;
   #isClosed = false;
 
@@ -45,11 +48,7 @@ export class ImportListeners {
     for (const [id, listener] of listeners) if (!wanted.has(id) && listeners.delete(id)) listener.close();
     if (wanted.size > 0) this.#listeners.set(service, listeners);
     else this.#listeners.delete(service);
-    for (const [id, target] of wanted) {
-      const bind = (port: number) =>
-        target.protocol === 'UDP' ? this.#bindUdp(address, port, target) : this.#bindTcp(address, port, target);
-      if (!listeners.has(id)) listeners.set(id, await bindFreePort(pathOf(target), bind));
-    }
+    for (const [id, target] of wanted) if (!listeners.has(id)) listeners.set(id, await this.#bind(address, target));
     if (this.#isClosed) this.close();
     return Array.from(wanted.keys(), (id) => listeners.get(id)!.port);
   }
@@ -58,6 +57,22 @@ export class ImportListeners {
     this.#isClosed = true;
     for (const listeners of this.#listeners.values()) for (const listener of listeners.values()) listener.close();
     this.#listeners.clear();
+  }
+
+  async #bind(address: string, target: Target): Promise<Listener> {
+    const free = this.#ports.tryTake(splitKey(target.service).namespace);
+    if (!free) throw new Error("the namespace has used its share of the gateway's ports: export fewer ports");
+    const listener = await bindFreePort(pathOf(target), (port) =>
+      target.protocol === 'UDP' ? this.#bindUdp(address, port, target) : this.#bindTcp(address, port, target),
+    ).catch((error: unknown) => {
+      free();
+      throw error;
+    });
+    const close = () => {
+      free();
+      listener.close();
+    };
+    return { port: listener.port, close };
   }
 
   async #bindTcp(address: string, port: number, target: Target): Promise<Listener> {
@@ -129,13 +144,13 @@ export class ImportListeners {
   /** Tries another cluster if one fails, since the client has sent nothing to it yet. Never rejects. */
   async #open(address: string, target: Target, client: string): Promise<ClientHttp2Stream | undefined> {
     if (client !== address && !(await this.#isLocal(client))) return undefined;
-    if (this.#connections >= tunnelLimits.connectionsMax) return undefined;
-    this.#connections++;
+    const free = this.#connections.tryTake(splitKey(target.service).namespace);
+    if (!free) return undefined;
     for (const gateway of this.rules.gatewaysFor(target, client)) {
       const stream = await this.sessions.open(gateway, target, client).catch(() => undefined);
-      if (stream && !stream.destroyed) return stream.on('close', () => this.#connections--);
+      if (stream && !stream.destroyed) return stream.on('close', free);
     }
-    this.#connections--;
+    free();
     return undefined;
   }
 

@@ -15,8 +15,8 @@ export const CLIENT_HEADER = 'troupe-client';
 const END_TRAILER = 'troupe-end';
 
 export const tunnelLimits = {
-  /** In each direction. With the window, this bounds the gateway's memory. */
-  connectionsMax: 4_096,
+  /** In each direction; one namespace gets half. With the window, this bounds the gateway's memory. */
+  connectionsMax: 8_192,
   /** Limits one connection to 100 Mbit/s at a round trip of 20 ms. */
   streamWindowBytes: 256 * 1_024,
   sessionWindowBytes: 16 * 1_024 * 1_024,

@@ -8,17 +8,19 @@ import type { Duplex } from 'node:stream';
 import type { BusStream } from '../../../bus/stream.js';
 import { toDuplex } from '../../../bus/stream-duplex.js';
 import type { Random } from '../../../runtime/process/random.js';
+import { SharedSlots } from '../../../runtime/process/shared-slots.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
 import { forward } from '../../containers/forward.js';
 
-/** The limit for all pods of the machine together. */
-const CONNECTIONS_MAX = 1_024;
+/** The limit for all pods of the machine together. One pod gets half. */
+const CONNECTIONS_MAX = 2_048;
 
 export class ApiTunnel {
   /** If set, it gets the pods' connections, and uses `dial` for those that need a gateway. */
   takeConnection: ((pod: Socket) => void) | undefined;
   /** Connections that are still waiting for a gateway. Each resolves when it is done with the stream. */
   readonly #waiting = new Map<string, (stream: BusStream) => Promise<unknown>>();
+  readonly #connections = new SharedSlots(CONNECTIONS_MAX / 2);
   #server: Server | undefined;
 
   /** `requestConnection` requests a stream and resolves once a gateway has opened it. */
@@ -76,6 +78,9 @@ export class ApiTunnel {
   async #forward(pod: Socket): Promise<void> {
     pod.on('error', () => {});
     if (this.takeConnection) return this.takeConnection(pod);
+    const free = this.#connections.tryTake(pod.remoteAddress);
+    if (!free) return void pod.resetAndDestroy();
+    pod.once('close', free);
     const id = this.random.uuid();
     this.#waiting.set(id, (stream) => forward(pod, stream));
     pod.once('close', () => this.#waiting.delete(id));

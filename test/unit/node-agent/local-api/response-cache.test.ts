@@ -84,3 +84,11 @@ test('an event is applied neither across a gap nor to a list that is newer', (t)
   );
   t.is(cache.get(keyOf('/pods'))?.version, '11');
 });
+
+test("a namespace with many service accounts does not displace another's larger response", (t) => {
+  const { cache } = openCache();
+  cache.put(keyOf('/list'), content(Buffer.alloc(RESPONSE_BYTES_MAX)));
+  for (let i = 0; i < 20; i++) cache.put(keyOf('/list', `team/a${i}`), content(Buffer.alloc(2 ** 20)));
+  t.truthy(cache.get(keyOf('/list')));
+  t.falsy(cache.get(keyOf('/list', 'team/a0')));
+});

@@ -1,5 +1,6 @@
 import test from 'ava';
 import { JwtAuthenticator } from '../../../../../gateway/access/jwt/jwt-authenticator.js';
+import { parseWebToken } from '../../../../../gateway/access/jwt/web-token.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
 import { parseAuthenticationConfiguration } from '../../../../../schemas/access/read-authentication.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
@@ -89,4 +90,9 @@ test('tokens signed by an unknown key do not each cause a request to the issuer'
   const forged = signedBy(aKey('two'), CLAIMS);
   for (let i = 0; i < 5; i++) t.is(await tokens.verify(forged), undefined);
   t.is(asked.length, 2);
+});
+
+test('an algorithm that is not a string names none', (t) => {
+  for (const alg of [{ toString: 0 }, ['RS256']])
+    t.is(parseWebToken(`${btoa(JSON.stringify({ alg }))}.e30.x`)?.algorithm, '');
 });

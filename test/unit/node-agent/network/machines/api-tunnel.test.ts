@@ -1,4 +1,6 @@
 import test from 'ava';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { ApiTunnel } from '../../../../../node-agent/network/machines/api-tunnel.js';
 import { SystemRandom } from '../../../../../runtime/process/random.js';
 
@@ -8,4 +10,20 @@ test('each API tunnel listens on its own port, never on 6443, which a gateway ma
   const ports = await Promise.all(doors.map((door) => door.open('127.0.0.1')));
   t.is(new Set(ports).size, 2);
   t.false(ports.includes(6443));
+});
+
+test("one pod's connections leave room for another's", async (t) => {
+  let requested = Promise.withResolvers<void>();
+  const tunnel = new ApiTunnel(new SystemRandom(), async () => requested.resolve());
+  t.teardown(() => tunnel.close());
+  const port = await tunnel.open('127.0.0.1');
+  const dial = (localAddress: string) => {
+    requested = Promise.withResolvers();
+    const socket = connect({ host: '127.0.0.1', port, localAddress });
+    t.teardown(() => void (socket.destroyed || socket.resetAndDestroy()));
+    return Promise.race([requested.promise, once(socket, 'close')]);
+  };
+  for (let i = 0; i < 1_024; i++) await dial('127.0.0.2');
+  await t.throwsAsync(dial('127.0.0.2'), { code: 'ECONNRESET' });
+  await t.notThrowsAsync(dial('127.0.0.3'));
 });
