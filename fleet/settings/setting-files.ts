@@ -70,10 +70,15 @@ function embedReferences(file: string, store: Store, isPluginFile = false): stri
 /** Returns a kubeconfig with its certificates and token inlined. */
 function inlineKubeconfig(file: string): string {
   readBounded(file);
-  const { url, tls, token } = readWebhookConnection(file, ['https:', 'http:']);
+  const { url, tls, token, impersonation } = readWebhookConnection(file, ['https:', 'http:']);
   const data = (text: unknown) => (typeof text === 'string' ? Buffer.from(text).toString('base64') : undefined);
   const isInsecure = tls.rejectUnauthorized === false;
   const cluster = { server: url, 'certificate-authority-data': data(tls.ca), 'insecure-skip-tls-verify': isInsecure };
-  const user = { 'client-certificate-data': data(tls.cert), 'client-key-data': data(tls.key), token };
+  const user = {
+    'client-certificate-data': data(tls.cert),
+    'client-key-data': data(tls.key),
+    token,
+    ...impersonation.fields,
+  };
   return `${JSON.stringify({ clusters: [{ cluster }], users: [{ user }] }, undefined, 2)}\n`;
 }

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TlsIdentity } from '../../runtime/services/https-call.js';
+import { type ImpersonationHeaders, impersonationHeadersOf } from '../../schemas/access/impersonation-headers.js';
 import { parseUrl } from '../../schemas/go/url.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
@@ -10,6 +11,8 @@ export interface WebhookConnection {
   readonly url: string;
   readonly tls: TlsIdentity;
   readonly token: string | undefined;
+  /** The user's `as` and related fields, as written and as headers. */
+  readonly impersonation: { readonly fields: JsonObject; readonly headers: ImpersonationHeaders | undefined };
 }
 
 /** Returns the entry called `name`, or the first entry if no name is given. */
@@ -37,8 +40,10 @@ export function readWebhookConnection(file: string, schemes: readonly string[] =
     return typeof named === 'string' ? readFileSync(path.resolve(path.dirname(file), named), 'utf8') : undefined;
   };
   const { token, tokenFile } = user;
+  const fields = Object.fromEntries(Object.entries(user).filter(([name]) => /^as(-|$)/.test(name)));
   return {
     url: server,
+    impersonation: { fields, headers: impersonationHeadersOf({ name: context['user'] ?? '', fields }) },
     tls: {
       ca: text(cluster, 'certificate-authority'),
       cert: text(user, 'client-certificate'),

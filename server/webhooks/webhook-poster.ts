@@ -12,9 +12,13 @@ export function createWebhookPoster(
   kubeconfig: string,
   schemes: readonly string[] = ['https:'],
 ): (body: Buffer, timeoutMs: number) => Promise<Buffer> {
-  const { url, tls, token } = readWebhookConnection(kubeconfig, schemes);
+  const { url, tls, token, impersonation } = readWebhookConnection(kubeconfig, schemes);
   const to = parseDestination(url, schemes);
-  const headers = { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) };
+  const headers = {
+    'content-type': 'application/json',
+    ...impersonation.headers,
+    ...(token && { authorization: `Bearer ${token}` }),
+  };
   return async (body, timeoutMs) => {
     const limits = { timeoutMs, responseBytesMax: ANSWER_BYTES_MAX };
     const answer = await httpsCall(noPodTunnels, { method: 'POST', url, to, tls, headers, body, ...limits });

@@ -62,7 +62,10 @@ test('stored settings embed the files that they reference, directly or through o
   const plugins = [{ name: 'ImagePolicyWebhook', path: 'images.yaml' }];
   const source = directoryWith(t, {
     'ca.crt': 'a CA',
-    hook: JSON.stringify({ clusters: [{ cluster }], users: [{ user: { token: 'secret' } }] }),
+    hook: JSON.stringify({
+      clusters: [{ cluster }],
+      users: [{ user: { token: 'secret', as: 'a', 'as-groups': ['b'] } }],
+    }),
     'images.yaml': 'imagePolicy: { kubeConfigFile: hook }',
     'admission.yaml': JSON.stringify({
       apiVersion: 'apiserver.config.k8s.io/v1',
