@@ -92,6 +92,12 @@ export class ServiceLink {
     const ownerReferences = [{ apiVersion, kind, name, uid: profile.metadata.uid }];
     const [key, metadata] = [profileKeyOf(name), { name, namespace: FEDERATION_NAMESPACE, ownerReferences }];
     await cache.fresh();
+    // Gateways keep one connection for each key, so a member with another's key would decide where that one is dialled.
+    const holders = value.gateway ? this.records.withGateway(value.gateway.fingerprint) : [];
+    if (holders.length > 0 && !holders.includes(name)) {
+      const message = `the member ${holders[0]} has the same gateway key: remove it, or leave and join again with ${name}`;
+      throw new StatusError(409, 'Conflict', message);
+    }
     const uid = cache.get(key)?.uid;
     if (uid === undefined) await client.create(RECORD_TYPE, { ...recordKind, metadata, spec });
     else

@@ -83,6 +83,13 @@ export class ServiceRecords {
     return profile && isCurrent && record.id === idOf(profile) ? record : undefined;
   }
 
+  /** The current members whose stored records name this gateway key. */
+  withGateway(fingerprint: string): string[] {
+    return [...this.#records].flatMap(([name, { services }]) =>
+      services.gateway?.fingerprint === fingerprint && this.objects.profile(name) ? name : [],
+    );
+  }
+
   has(member: string): boolean {
     return this.#records.has(member);
   }
