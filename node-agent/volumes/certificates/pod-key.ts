@@ -24,7 +24,11 @@ const NULL = element(0x05);
 let lastRsa: Promise<unknown> = Promise.resolve();
 
 const rsa = (modulusLength: number): KeyType => ({
-  generate: () => (lastRsa = lastRsa.catch(() => {}).then(() => generate('rsa', { modulusLength }))),
+  generate: () => {
+    const pair = lastRsa.then(() => generate('rsa', { modulusLength }));
+    lastRsa = pair.catch(() => {});
+    return pair;
+  },
   digest: 'sha256',
   algorithm: sequence(oid('1.2.840.113549.1.1.11'), NULL),
 });
