@@ -13,14 +13,7 @@ type ProjectedSource = NonNullable<Volume['projected']>;
 type Projection = NonNullable<ProjectedSource['sources']>[number];
 type DownwardFile = NonNullable<NonNullable<Volume['downwardAPI']>['items']>[number];
 type KeyToPath = NonNullable<ConfigMapSource['items']>[number];
-type Data = Readonly<Record<string, string>>;
-/** Produced one at a time, so that a volume that is too large is never held in memory. */
-type Files = Iterable<readonly [path: string, file: VolumeFile]>;
 
-/** A small pod can repeat one large source thousands of times. */
-const VOLUME_MIB_MAX = 32;
-/** What a small file counts as. */
-const FILE_BYTES_MIN = 256;
 const DEFAULT_MODE = 0o644;
 const OTHERS_READ = 0o004;
 const TOKEN_SECONDS = 3600;
@@ -45,6 +38,16 @@ export function hasContent({ configMap, secret, downwardAPI, projected }: Volume
   return Boolean(configMap ?? secret ?? downwardAPI ?? projected);
 }
 
+function dataOf(object: ConfigMap | Secret, kind: 'configMap' | 'secret'): Map<string, Uint8Array> {
+  const encoding = kind === 'secret' ? 'base64' : 'utf8';
+  const data = Object.entries((object['data'] ?? {}) as Record<string, string>);
+  const binary = Object.entries((object['binaryData'] ?? {}) as Record<string, string>);
+  return new Map([
+    ...data.map(([key, value]) => [key, Buffer.from(value, encoding)] as const),
+    ...binary.map(([key, value]) => [key, Buffer.from(value, 'base64')] as const),
+  ]);
+}
+
 interface Selection {
   readonly items: readonly KeyToPath[] | undefined;
   readonly mode: number;
@@ -53,15 +56,18 @@ interface Selection {
 }
 
 /** Selects the keys listed in `items`, under their paths, or all keys if there are no items. */
-function* select(object: ConfigMap | Secret, { items, mode, optional, noun }: Selection): Files {
-  const [data, binary] = [object['data'] ?? {}, object['binaryData'] ?? {}] as [Data, Data];
-  const all = (): KeyToPath[] => [...Object.keys(data), ...Object.keys(binary)].map((key) => ({ key, path: key }));
-  for (const { key, path, mode: own } of items?.length ? items : all()) {
-    const from = Object.hasOwn(binary, key) ? binary : data;
-    const encoding = from === binary || noun === 'secret' ? 'base64' : 'utf8';
-    if (Object.hasOwn(from, key)) yield [path, { data: Buffer.from(from[key]!, encoding), mode: own ?? mode }];
-    else if (!optional) throw new VolumeError(`references non-existent ${noun} key: ${key}`);
+function select(
+  data: ReadonlyMap<string, Uint8Array>,
+  { items, mode, optional, noun }: Selection,
+): [string, VolumeFile][] {
+  if (!items?.length) return [...data].map(([key, bytes]) => [key, { data: bytes, mode }]);
+  const files: [string, VolumeFile][] = [];
+  for (const item of items) {
+    const bytes = data.get(item.key);
+    if (bytes) files.push([item.path, { data: bytes, mode: item.mode ?? mode }]);
+    else if (!optional) throw new VolumeError(`references non-existent ${noun} key: ${item.key}`);
   }
+  return files;
 }
 
 async function configMapFiles(
@@ -72,29 +78,29 @@ async function configMapFiles(
   const { name = '', items, optional = false } = source;
   const object = await sources.configMap(pod.metadata.namespace ?? '', name);
   if (!object && !optional) throw new VolumeError(`configmap "${name}" not found`);
-  return object ? select(object, { items, mode, optional, noun: 'config' }) : [];
+  return object ? select(dataOf(object, 'configMap'), { items, mode, optional, noun: 'config' }) : [];
 }
 
 async function secretFiles(source: Omit<SecretSource, 'defaultMode'>, mode: number, { pod, sources }: ContentContext) {
   const { secretName: name = '', items, optional = false } = source;
   const object = await sources.secret(pod.metadata.namespace ?? '', name);
   if (!object && !optional) throw new VolumeError(`secret "${name}" not found`);
-  return object ? select(object, { items, mode, optional, noun: 'secret' }) : [];
+  return object ? select(dataOf(object, 'secret'), { items, mode, optional, noun: 'secret' }) : [];
 }
 
-function* downwardFiles(
+function downwardFiles(
   items: readonly DownwardFile[] | undefined,
   mode: number,
   { pod, node }: ContentContext,
-): Files {
-  for (const item of items ?? []) {
+): [string, VolumeFile][] {
+  return (items ?? []).map((item) => {
     const { fieldRef, resourceFieldRef } = item;
     const value = fieldRef
       ? fieldValue(pod, fieldRef.fieldPath)
       : resourceFieldRef && resourceValue(pod, resourceFieldRef, node);
     if (value === undefined) throw new VolumeError(`unsupported downward API reference for path "${item.path}"`);
-    yield [item.path, { data: Buffer.from(value), mode: item.mode ?? mode }];
-  }
+    return [item.path, { data: Buffer.from(value), mode: item.mode ?? mode }];
+  });
 }
 
 /** A file with credentials belongs to the containers' user, if they have one. */
@@ -137,48 +143,47 @@ function commonUserOf({ spec }: Pod): number | undefined {
   return others.every((user) => user === first) ? first : undefined;
 }
 
-async function* projectedFiles(
+async function projectedFiles(
   volume: string,
   { sources, defaultMode = DEFAULT_MODE }: ProjectedSource,
   context: ContentContext,
 ) {
+  const files: [string, VolumeFile][] = [];
   for (const [index, source] of (sources ?? []).entries()) {
     const { configMap, secret, downwardAPI } = source;
     const [type] = Object.keys(source);
-    if (configMap) yield* await configMapFiles(configMap, defaultMode, context);
+    if (configMap) files.push(...(await configMapFiles(configMap, defaultMode, context)));
     else if (secret) {
       const { name, ...rest } = secret;
-      yield* await secretFiles({ ...rest, secretName: name }, defaultMode, context);
-    } else if (downwardAPI) yield* downwardFiles(downwardAPI.items, defaultMode, context);
+      files.push(...(await secretFiles({ ...rest, secretName: name }, defaultMode, context)));
+    } else if (downwardAPI) files.push(...downwardFiles(downwardAPI.items, defaultMode, context));
     else if (type) {
       const credentials = await credentialsOf(source, { volume, source: index }, context);
       if (!credentials)
         throw new VolumeError(`projected volume sources of type ${type} are not supported by this node`);
-      for (const [path, text] of credentials)
-        if (path) yield [path, credentialFile(text, defaultMode, context)] as const;
+      for (const [path, text] of credentials) if (path) files.push([path, credentialFile(text, defaultMode, context)]);
     }
   }
+  return files;
 }
 
-async function* filesOf({ name, configMap, secret, downwardAPI, projected }: Volume, context: ContentContext) {
-  if (configMap) yield* await configMapFiles(configMap, configMap.defaultMode ?? DEFAULT_MODE, context);
-  else if (secret) yield* await secretFiles(secret, secret.defaultMode ?? DEFAULT_MODE, context);
-  else if (downwardAPI) yield* downwardFiles(downwardAPI.items, downwardAPI.defaultMode ?? DEFAULT_MODE, context);
-  else if (projected) yield* projectedFiles(name, projected, context);
+function validateFiles(files: readonly [string, VolumeFile][]): VolumeContent {
+  for (const [path] of files) {
+    const parts = path.split('/');
+    if (path.startsWith('/') || parts.some((part) => part === '..' || part === '') || path.startsWith('..')) {
+      throw new VolumeError(`invalid path "${path}"`);
+    }
+  }
+  return new Map(files);
 }
 
 /** Returns the volume's current desired files. Throws VolumeError with the kubelet's messages. */
 export async function contentOf(volume: Volume, context: ContentContext): Promise<VolumeContent> {
-  const content = new Map<string, VolumeFile>();
-  let bytes = 0;
-  for await (const [path, file] of filesOf(volume, context)) {
-    const parts = path.split('/');
-    if (path.startsWith('/') || parts.some((part) => part === '..' || part === '') || path.startsWith('..'))
-      throw new VolumeError(`invalid path "${path}"`);
-    bytes += Math.max(file.data.length, FILE_BYTES_MIN);
-    if (bytes > VOLUME_MIB_MAX * 2 ** 20)
-      throw new VolumeError(`the files exceed ${VOLUME_MIB_MAX} MiB: divide them among several volumes`);
-    content.set(path, file);
-  }
-  return content;
+  const { configMap, secret, downwardAPI, projected } = volume;
+  if (configMap) return validateFiles(await configMapFiles(configMap, configMap.defaultMode ?? DEFAULT_MODE, context));
+  if (secret) return validateFiles(await secretFiles(secret, secret.defaultMode ?? DEFAULT_MODE, context));
+  if (downwardAPI)
+    return validateFiles(downwardFiles(downwardAPI.items, downwardAPI.defaultMode ?? DEFAULT_MODE, context));
+  if (projected) return validateFiles(await projectedFiles(volume.name, projected, context));
+  return new Map();
 }

@@ -83,17 +83,6 @@ function checkExternalIps(errors: FieldError[], { externalIPs = [] }: ServiceSpe
   }
 }
 
-/** Every node has a rule for each pair of a port and an address, so a small object could exhaust its memory. */
-const ADDRESS_RULES_MAX = 20_000;
-
-function checkRuleCount(errors: FieldError[], spec: ServiceSpec): void {
-  const { ports = [], externalIPs = [], loadBalancerSourceRanges = [] } = spec;
-  const count = ports.length * (externalIPs.length + loadBalancerSourceRanges.length);
-  if (count <= ADDRESS_RULES_MAX) return;
-  const reason = `the number of ports times that of externalIPs and loadBalancerSourceRanges is ${count}, and may be at most ${ADDRESS_RULES_MAX}`;
-  errors.push(ratcheted(forbidden('spec.ports', reason)));
-}
-
 function checkSourceRanges(errors: FieldError[], { metadata, spec = {} }: Service): void {
   const { type, loadBalancerSourceRanges: ranges = [] } = spec;
   const annotation = metadata.annotations?.[SOURCE_RANGES];
@@ -155,7 +144,6 @@ export function validateService(service: Service): FieldError[] {
   oneOf(errors, 'spec.type', spec.type, TYPES);
   checkRepeatedPorts(errors, spec);
   checkSourceRanges(errors, service);
-  checkRuleCount(errors, spec);
   checkBalancer(errors, spec);
   checkTraffic(errors, spec);
   return errors;

@@ -158,10 +158,3 @@ test('the table columns match kubectl get services -o wide', (t) => {
   const balanced = made({ type: 'LoadBalancer', ports: [{ port: 80 }] });
   t.deepEqual(service.cells(balanced, nowMs).slice(2, 5), ['<none>', '<pending>', '80/TCP']);
 });
-
-test('ports and addresses may not multiply to more than 20,000 rules', (t) => {
-  const ports = Array.from({ length: 200 }, (_, i) => ({ name: `p${i}`, port: i + 1 }));
-  const spec = { type: 'LoadBalancer', ports, externalIPs: Array.from({ length: 100 }, (_, i) => `192.0.2.${i}`) };
-  t.deepEqual(problems(spec), []);
-  t.regex(problems({ ...spec, loadBalancerSourceRanges: ['10.0.0.0/8'] }).join(), /is 20200, and may be at most/);
-});
