@@ -175,6 +175,8 @@ export const events = {
   burstPerObject: 25,
   refillMs: 300_000,
   queueMax: 10_000,
+  /** Room in a full queue for namespaces with less than one batch waiting. */
+  queueReserve: 2_000,
   knownMax: 4_096,
   /** Events are written in the background, so that a rollout's Events don't delay its pods. */
   writtenPerTick: 64,

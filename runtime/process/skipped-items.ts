@@ -12,10 +12,13 @@ export function handleSkippedItems(next: SkipHandler | undefined): void {
   handler = next;
 }
 
-/** Reports an item that is left out. Without a handler it throws, so that tests and simulations hide no defect. */
-export function skipItem(loop: string, item: string, error: unknown): undefined {
-  if (!handler) throw error;
-  handler(loop, item, error instanceof Error ? error : new Error(String(error)));
+/**
+ * Reports an item that is left out. `cause` is a text if that is expected, as for a limit, and otherwise what was
+ * thrown. Without a handler, that is thrown again, so that tests and simulations hide no defect.
+ */
+export function skipItem(loop: string, item: string, cause: unknown): undefined {
+  if (!handler && typeof cause !== 'string') throw cause;
+  handler?.(loop, item, cause instanceof Error ? cause : new Error(String(cause)));
 }
 
 /** Returns the result of the synchronous `work`, or skips the item and returns undefined if it throws. */

@@ -21,6 +21,7 @@ import { FreshViews } from './fresh-views.js';
 import { type NamespaceShard, NamespaceShardViews } from './namespace-shard.js';
 import { WorkQueue } from './work-queue.js';
 import type { QueueMetrics } from '../metrics/queue-metrics.js';
+import { tryItem } from '../process/skipped-items.js';
 
 export interface ControllerDependencies {
   /** Creates a client for `controller` that records the revisions it commits in `seen`. */
@@ -111,7 +112,7 @@ export class ControllerRunner {
     const name = (item: P | undefined, key: ObjectKey) => {
       if (item !== undefined) for (const named of keys(item, key)) this.#queue.add(named);
     };
-    for (const [key, item] of view.all()) name(item, key);
+    for (const [key, item] of view.all()) tryItem('view-listener', `${view.type}/${key}`, () => name(item, key));
     this.#cleanups.push(
       view.onChange(({ key, before, after }) => {
         name(before, key);
@@ -138,6 +139,7 @@ export class ControllerRunner {
     try {
       await this.#viewsOfOneHistory();
       await this.#ownWritesVisible(key);
+      this.#views.assertReadable(key);
       const client = this.deps.clientFor(this.controller.name, seen).by(this.#guardByOwnership);
       const outcome = await this.controller.reconcile(key, client);
       this.#failures.delete(key);

@@ -61,6 +61,10 @@ class LimitedView<P> implements View<P> {
     return this.view.revision;
   }
 
+  get unreadable(): View<P>['unreadable'] {
+    return this.view.unreadable;
+  }
+
   get size(): number {
     return this.view.size;
   }

@@ -1,15 +1,17 @@
 /**
  * A deduplicating queue of keys to reconcile. A key never runs concurrently with itself: if it is added while it runs,
- * it is queued again afterwards.
+ * it is queued again afterwards. Namespaces take turns, so that one with thousands of keys does not delay the others.
  */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
 import type { QueueMetrics } from '../metrics/queue-metrics.js';
+import { RoundRobinQueue } from '../process/round-robin-queue.js';
 
 export class WorkQueue {
   /** The keys that wait for a worker, and since when. */
   readonly #ready = new Map<ObjectKey, number>();
+  readonly #order = new RoundRobinQueue<ObjectKey>();
   readonly #running = new Set<ObjectKey>();
   readonly #requeued = new Set<ObjectKey>();
   readonly #delayed = new Map<ObjectKey, { atMs: number; timer: Timer }>();
@@ -76,6 +78,7 @@ export class WorkQueue {
   #makeReady(key: ObjectKey): void {
     if (this.#stopped || this.#ready.has(key)) return;
     this.#ready.set(key, this.clock.monotonic());
+    this.#order.push(key.slice(0, key.lastIndexOf('/') + 1), key);
     if (!this.metrics) return;
     this.metrics.adds++;
     this.metrics.depth++;
@@ -91,8 +94,9 @@ export class WorkQueue {
   }
 
   #startReady(): void {
-    for (const [key, sinceMs] of this.#ready) {
-      if (this.#running.size >= this.concurrency) return;
+    while (this.#ready.size > 0 && this.#running.size < this.concurrency) {
+      const key = this.#order.shift()!;
+      const sinceMs = this.#ready.get(key)!;
       this.#ready.delete(key);
       this.#running.add(key);
       const startedMs = this.clock.monotonic();

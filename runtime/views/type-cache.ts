@@ -14,6 +14,7 @@ import {
   StoreUnavailableError,
   type StoreReads,
 } from '../snapshots/snapshot-store.js';
+import { skipItem } from '../process/skipped-items.js';
 import { type ParsedObjects, resourceVersionOf, type SlabEntry } from './cache-entry.js';
 import type { ChangeEvent } from './change.js';
 import { ChangeWindow, type WindowedChange } from './change-window.js';
@@ -139,7 +140,7 @@ export class TypeCache implements ResourceCache {
     this.#generations = generations;
     this.#window.clear();
     this.dependencies.pastLists.invalidate(this);
-    for (const listener of this.#listeners) listener(changes, true);
+    this.#notify(changes, true);
     if (this.#waiting.size > 0) this.#wake();
   }
 
@@ -319,13 +320,24 @@ export class TypeCache implements ResourceCache {
   applyCommits(commits: readonly Committed[]): (CacheEntry | undefined)[] {
     const changes = commits.map((commit) => this.#applyCommit(commit));
     if (this.#generations.at(-1)?.startedAfter === this.revision) this.#enterStoreGeneration();
-    for (const listener of this.#listeners) listener(changes);
+    this.#notify(changes);
     for (const { kind, entry } of changes)
       if (entry instanceof DetachedEntry) this.dependencies.parsed.trackCreated(entry);
       else if (kind === 'added') (entry as SlabEntry).markAnnounced();
     if (this.#waiting.size > 0) this.#wake();
     this.#compact();
     return changes.map((change) => change.entry);
+  }
+
+  /** A listener's defect must neither fail the commits, which are stored, nor hide them from other listeners. */
+  #notify(changes: readonly ChangeEvent[], isReload?: true): void {
+    for (const listener of this.#listeners) {
+      try {
+        listener(changes, isReload);
+      } catch (error) {
+        skipItem('cache-listener', changes.length === 1 ? `${this.type}/${changes[0]!.key}` : this.type, error);
+      }
+    }
   }
 
   #applyCommit(commit: Committed): WindowedChange {

@@ -8,6 +8,7 @@ import { formatTime } from '../../schemas/meta/time.js';
 import { keyOf } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import { hashOf, slotOfHash } from '../snapshots/slots.js';
+import { RoundRobinQueue } from '../process/round-robin-queue.js';
 import type { Draft, EventRecorder, ResourceClient } from './resource-client.js';
 
 type Recorded = Parameters<EventRecorder['record']>[0];
@@ -33,7 +34,7 @@ interface TokenBucket {
 export class BatchingEventRecorder {
   readonly #events = new Map<string, TrackedEvent>();
   readonly #buckets = new Map<string, TokenBucket>();
-  readonly #queue: TrackedEvent[] = [];
+  readonly #queue = new RoundRobinQueue<TrackedEvent>();
   #lastSource = '';
   #timer: Timer | undefined;
   #dropped = 0;
@@ -89,9 +90,9 @@ export class BatchingEventRecorder {
       count: 1,
       state: 'new',
     };
+    if (!this.#push(known)) return;
     this.#events.set(key, known);
     dropOldest(this.#events, limits.knownMax);
-    this.#push(known);
   }
 
   #repeat(key: string, known: TrackedEvent): void {
@@ -99,9 +100,7 @@ export class BatchingEventRecorder {
     known.lastMs = this.clock.now();
     this.#events.delete(key); // Marks the entry as most recently used.
     this.#events.set(key, known);
-    if (known.state !== 'written') return;
-    known.state = 'counted';
-    this.#push(known);
+    if (known.state === 'written' && this.#push(known)) known.state = 'counted';
   }
 
   #name(namespace: string, involved: string, nowMs: number): string {
@@ -123,22 +122,26 @@ export class BatchingEventRecorder {
     return this.#serials.toString(16).padStart(4, '0');
   }
 
-  #push(known: TrackedEvent): void {
-    if (this.#queue.length >= limits.queueMax) {
+  /** Returns false if the queue is full. */
+  #push(known: TrackedEvent): boolean {
+    const hasFew = this.#queue.sizeOf(known.namespace) < limits.writtenPerTick;
+    if (this.#queue.size >= limits.queueMax + (hasFew ? limits.queueReserve : 0)) {
       this.#dropped++;
-      return;
+      return false;
     }
-    this.#queue.push(known);
+    this.#queue.push(known.namespace, known);
     this.#timer ??= this.clock.after(limits.tickMs, () => void this.#tick());
+    return true;
   }
 
   /** Writes one batch at a time. A slower batch causes a longer pause, so that pods take priority in a busy cluster. */
   async #tick(): Promise<void> {
     const startedMs = this.clock.monotonic();
-    await Promise.all(this.#queue.splice(0, limits.writtenPerTick).map((known) => this.#write(known)));
+    const length = Math.min(this.#queue.size, limits.writtenPerTick);
+    await Promise.all(Array.from({ length }, () => this.#write(this.#queue.shift()!)));
     const restMs = limits.pausePerMs * (this.clock.monotonic() - startedMs);
     this.#timer = undefined;
-    if (this.#queue.length === 0 || this.#stopped) return;
+    if (this.#queue.size === 0 || this.#stopped) return;
     const pauseMs = Math.min(limits.pauseMaxMs, Math.max(limits.tickMs, restMs));
     this.#timer = this.clock.after(pauseMs, () => void this.#tick());
   }

@@ -71,7 +71,7 @@ export const clusterFiles = [
 ];
 
 const OWN_LOG =
-  /^(troupe|up|demo|host|gateway|node|keeper|machine|events|audit|edge-access|dockerd|containerd)(-[\dT.-]{23})?\.log(\.\d)?$/;
+  /^(troupe|up|demo|host|gateway|node|keeper|machine|events|excess-events|audit|edge-access|dockerd|containerd)(-[\dT.-]{23})?\.log(\.\d)?$/;
 
 /** Includes rotated logs, and the temporary files of atomic writes. */
 export const isClusterFile = (name: string): boolean =>

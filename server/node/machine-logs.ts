@@ -8,7 +8,7 @@ import type { OwnLog } from '../../node-agent/logs/store/disk-archive.js';
 import { type ArchiveSettings, ThreadArchive, type ThreadDependencies } from '../../node-agent/logs/thread-archive.js';
 import type { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import type { LogArchiveLimits } from '../flags/log-archive-flags.js';
-import { eventLogFile } from '../process/event-log.js';
+import { eventLogFile, excessEventLogFile } from '../process/event-log.js';
 import { ownLogLimits } from '../process/log-rotation.js';
 import type { Progress } from '../process/progress.js';
 
@@ -35,6 +35,10 @@ function ownLogsOf(dataDirectory: string): OwnLog[] {
   const none = { namespace: '', pod: '', podUid: '', attempt: 0 };
   return [
     { run: { ...none, id: 'events', source: 'events', container: 'events' }, file: fileOf('host', eventLogFile) },
+    {
+      run: { ...none, id: 'excess-events', source: 'events', container: 'events' },
+      file: fileOf('host', excessEventLogFile),
+    },
     ...PROCESSES.map(
       (name): OwnLog => ({
         run: { ...none, id: `system-${name}`, source: 'system', container: name },

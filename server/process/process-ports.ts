@@ -1,10 +1,11 @@
 /** The ports that every process has: system clock, randomness, event loop turns, the log, console output and metrics. */
 import { ProcessMetrics } from '../../runtime/metrics/metrics-registry.js';
 import { SystemClock } from '../../runtime/process/clock.js';
-import type { Logger } from '../../runtime/process/logger.js';
+import { type Logger, silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import type { Progress } from './progress.js';
+import { logSkippedItems } from './skipped-item-log.js';
 
 export interface ProcessPorts {
   readonly clock: SystemClock;
@@ -17,7 +18,9 @@ export interface ProcessPorts {
 
 export function processPorts(logger: Logger, progress: Progress): ProcessPorts {
   const metrics = new ProcessMetrics();
-  return { metrics, clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn(), logger, progress };
+  const clock = new SystemClock();
+  if (logger !== silentLogger) logSkippedItems(logger, clock); // A silent side task must not take over the process's log.
+  return { metrics, clock, random: new SystemRandom(), turn: new SystemTurn(), logger, progress };
 }
 
 /** The context of a running process. Each component that starts adds its cleanup function to it. */

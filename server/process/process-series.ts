@@ -3,6 +3,7 @@ import { versionInfo } from '../../gateway/discovery/version.js';
 import type { MetricsRegistry } from '../../runtime/metrics/metrics-registry.js';
 import { counter, gauge, point } from '../../runtime/metrics/prometheus-text.js';
 import { troupeVersion } from './version.js';
+import { skippedItemsFamily } from './skipped-item-log.js';
 
 const DELAY_BUCKETS_SECONDS = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const SAMPLE_MS = 500;
@@ -33,6 +34,7 @@ export function addProcessSeries(registry: MetricsRegistry, withResources = true
       counter('troupe_event_loop_busy_seconds_total', 'Time in which the main thread was not waiting.', [
         point(performance.eventLoopUtilization().active / 1000),
       ]),
+      skippedItemsFamily(),
       ...(withResources ? resources : []),
     ];
   });

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, closeSync, openSync, readFileSync, readSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { eventLogFile } from '../../process/event-log.js';
+import { eventLogFile, excessEventLogFile } from '../../process/event-log.js';
 import { rotateLog } from '../../process/log-rotation.js';
 
 interface LogCursor {
@@ -21,7 +21,7 @@ export interface LogPiece {
   readonly next: LogCursor;
 }
 
-const MIRRORED = ['troupe.log', eventLogFile];
+const MIRRORED = ['troupe.log', eventLogFile, excessEventLogFile];
 const PIECE_BYTES_MAX = 1_024 * 1_024;
 const CURSORS_FILE = 'mirrored-logs.json';
 

@@ -72,3 +72,11 @@ test('a stopped queue starts nothing, including delayed keys', async (t) => {
   await clock.advance(2_000);
   t.deepEqual(started, []);
 });
+
+test('namespaces take turns, each in its own order', async (t) => {
+  const { queue, started } = aQueue(6);
+  for (let i = 0; i < 1_000; i++) queue.add(`busy/${i}`);
+  for (const key of ['quiet/a', 'quiet/b', 'node']) queue.add(key);
+  await settle();
+  t.deepEqual(started, ['busy/0', 'quiet/a', 'node', 'busy/1', 'quiet/b', 'busy/2']);
+});

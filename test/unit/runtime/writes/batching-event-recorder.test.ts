@@ -73,3 +73,16 @@ test('the longer a batch of Events takes, the longer the next one waits', async 
   t.is(sentMs.length, limits.writtenPerTick + 1);
   t.is(sentMs.at(-1)! - sentMs[0]!, 200 + 200 * limits.pausePerMs);
 });
+
+test("a namespace that fills the queue neither drops nor delays another's Event", async (t) => {
+  const clock = new ManualClock();
+  const written: string[] = [];
+  const create = async (_: string, { message }: { message: string }) => written.push(message);
+  const all = new BatchingEventRecorder(clock);
+  const recorder = all.by({ create } as unknown as ResourceClient);
+  for (let i = 0; i <= limits.queueMax; i++) recorder.record(about(`pod-${i}`, 'flood'));
+  const event = about('db', 'quiet');
+  recorder.record({ ...event, involved: { ...event.involved, namespace: 'other' } });
+  await clock.advance(limits.tickMs);
+  t.deepEqual([written[1], all.dropped], ['quiet', 1]);
+});
