@@ -104,7 +104,8 @@ export interface Bus {
 
   /**
    * Publishes an event. Delivery is at most once, and ordered per publisher and subject. If the message is too large
-   * for the bus, the result of `smaller` is sent instead; without `smaller`, throws MessageTooLargeError.
+   * for one NATS message, the result of `smaller` is sent instead, or else chunks. Throws MessageTooLargeError if it
+   * exceeds the limit of requests.
    */
   publish(subject: string, message: unknown, smaller?: () => unknown): void;
   /**

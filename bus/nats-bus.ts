@@ -115,7 +115,7 @@ export class NatsBus implements Bus {
     this.#pacedReceiver = new PacedReceiver(connection, subjects, clock, incomingBytesMax);
     const receiver = new Receiver(connection, this.#pacedReceiver, clock, onProblem, incomingBytesMax);
     const subscribeToReplies = (pattern: string) => this.#subscribeToReplies(pattern);
-    const paced = new PacedSender({ connection, subjects, clock, subscribeToReplies });
+    const paced = new PacedSender({ connection, subjects, clock, subscribeToReplies, nextTransferId });
     this.#paced = paced;
     this.#local = new MemoryBus(clock);
     this.#receiver = receiver;
@@ -161,9 +161,9 @@ export class NatsBus implements Bus {
     const bytesMax = this.connection.payloadBytesMax;
     let bytes = encodeEnvelope(kinds.event, message);
     if (bytes.length > bytesMax && smaller) bytes = encodeEnvelope(kinds.event, smaller());
-    if (bytes.length > bytesMax)
+    if (bytes.length > natsLimits.messageBytesMax)
       throw new MessageTooLargeError(
-        `failed to publish on ${subject}: the event has ${bytes.length} bytes, and NATS allows ${bytesMax}`,
+        `failed to publish on ${subject}: the event has ${bytes.length} bytes, and the bus allows ${natsLimits.messageBytesMax}`,
       );
     this.#localEvents.publish(subject, message);
     this.#paced.publish(this.subjects.toWire(subject), bytes);

@@ -10,11 +10,13 @@ import type { Connection } from './connection.js';
 import { natsLimits } from './limits.js';
 import { PacedLink, type Transfer } from './paced-link.js';
 import { nodeOf, type WireSubjects } from './wire-subjects.js';
+import { splitIntoChunks } from './chunks.js';
 
 export interface PacedSenderDependencies {
   readonly connection: Pick<Connection, 'publish' | 'payloadBytesMax' | 'isConnected' | 'onConnection'>;
   readonly subjects: WireSubjects;
   readonly clock: BusClock;
+  readonly nextTransferId: () => string;
   /** Ensures that there is a subscription to the reply pattern, on which acknowledgements arrive. */
   readonly subscribeToReplies: (pattern: string) => void;
 }
@@ -78,13 +80,15 @@ export class PacedSender {
 
   /** Publishes an event. One for an agent is paced if it is large, and waits for earlier ones on its subject. */
   publish(wire: string, message: Buffer): void {
-    const { connection, subjects } = this.dependencies;
+    const { connection, subjects, nextTransferId } = this.dependencies;
     const isPaced =
       subjects.role !== 'agent' &&
       this.accepts(wire) &&
       ((message.length > natsLimits.unpacedBytesMax && this.shouldPace(wire)) || this.#oldestOn(wire) !== undefined);
     if (isPaced) this.send(wire, message, {});
-    else connection.publish(wire, message);
+    else
+      for (const chunk of splitIntoChunks(message, connection.payloadBytesMax, nextTransferId))
+        connection.publish(wire, chunk);
   }
 
   hasBacklog(wire: string): boolean {

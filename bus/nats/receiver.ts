@@ -47,7 +47,7 @@ export class Receiver {
       (bytes, wire, reply) => {
         try {
           const message = decodeEnvelope(bytes);
-          if (message.kind !== kinds.piece) return this.#open(message, wire, reply, handler);
+          if (message.kind !== kinds.piece) return this.#open(pattern, message, wire, reply, handler);
           const piece = parsePiece(message.fields);
           const complete = this.paced.add(pattern, wire, piece);
           const whole = complete && decodeEnvelope(complete);
@@ -61,9 +61,9 @@ export class Receiver {
     );
   }
 
-  #open(message: Envelope, wire: string, reply: string, handler: EnvelopeHandler): void {
+  #open(pattern: string, message: Envelope, wire: string, reply: string, handler: EnvelopeHandler): void {
     if (message.kind !== kinds.chunk) return handler(message, wire, reply, 0);
-    const whole = this.#assembler.add(`${wire} ${reply}`, parseChunk(message.fields));
+    const whole = this.#assembler.add(`${pattern} ${wire} ${reply}`, parseChunk(message.fields));
     if (whole) handler(decodeEnvelope(whole.message), wire, reply, whole.elapsedMs);
   }
 

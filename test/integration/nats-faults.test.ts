@@ -187,8 +187,9 @@ realTest('objects of 3 MiB and long batches are delivered with the smallest acce
   const texts = Array.from({ length: 300 }, (_, n) => `${n}`.repeat(400));
   t.deepEqual(await Promise.all(texts.map((text, n) => caller.ask('ask.pods.1', anAsk(`${n}`, text)))), texts);
   const event = { key: 'default/web', bytes: Buffer.alloc(70_000) };
-  t.throws(() => caller.publish('changes.pods', event), { name: 'MessageTooLargeError' });
+  caller.publish('changes.pods', event);
+  t.throws(() => caller.publish('changes.pods', Buffer.alloc(17 * 1024 * 1024)), { name: 'MessageTooLargeError' });
   caller.publish('changes.pods', event, () => ({ key: event.key }));
   await settled(caller, serving);
-  t.deepEqual(seen, [{ key: 'default/web' }]);
+  t.deepEqual(seen, [event, { key: 'default/web' }]);
 });

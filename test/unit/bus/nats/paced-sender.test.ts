@@ -12,17 +12,23 @@ const large = randomBytes(100_000);
 const small = encodeEnvelope(kinds.event, 'small');
 
 /** A host and an agent. `deliver` carries their messages, except the ones whose numbers `isLost` selects. */
-function stage(isLost: (number: number) => boolean = () => false) {
+function stage(isLost: (number: number) => boolean = () => false, payloadBytesMax = 65_536) {
   const clock = new ManualClock();
   const queue: { to: string; bytes: Uint8Array }[] = [];
   const connection = {
     isConnected: true,
-    payloadBytesMax: 65_536,
+    payloadBytesMax,
     publish: (to: string, bytes: Uint8Array) => queue.push({ to, bytes }) > 0,
     onConnection: () => ({ unsubscribe: () => {} }),
   };
   const subjects = new WireSubjects('c', { role: 'host', name: 'h' }, 'i');
-  const sender = new PacedSender({ connection, subjects, clock, subscribeToReplies: () => {} });
+  const sender = new PacedSender({
+    connection,
+    subjects,
+    clock,
+    subscribeToReplies: () => {},
+    nextTransferId: () => 'id',
+  });
   const receiver = new PacedReceiver(connection, new WireSubjects('c', { role: 'agent', name: 'a' }, 'i'), clock);
   sender.setSession(wire, 'first');
   const received: string[] = [];
@@ -56,7 +62,7 @@ test('whichever piece or acknowledgement is lost, the link is soon free for late
 });
 
 test('a link that has proved fast carries large messages whole, until it is measured again', (t) => {
-  const { clock, sender, queue, deliver } = stage();
+  const { clock, sender, queue, deliver } = stage(undefined, large.length);
   sender.publish(wire, large);
   deliver();
   sender.publish(wire, large);
