@@ -11,13 +11,15 @@ import { referencedConfig } from '../../schemas/kinds/pod/pod-config-references.
 import type { ConfigKind } from '../../schemas/messages/config-reads.js';
 import type { DesiredPods, NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import { agentFingerprint } from '../../schemas/messages/pod-status-merge.js';
-import { keyOf, type Pod } from '../../schemas/meta/object.js';
+import type { Pod } from '../../schemas/meta/object.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
+import { skipItem, tryItem } from '../../runtime/process/skipped-items.js';
 import type { ConfigWatch } from './config-watch.js';
 import { FeedPosition } from './feeds/feed-position.js';
 import { ReferencedConfig } from './referenced-config.js';
 import type { NodeListener, PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
+import { oversizedPods } from './oversized-pods.js';
 
 interface SentPod {
   readonly uid: string;
@@ -110,14 +112,23 @@ export class PodFeed {
   /** Returns a snapshot of the node's pods for the agent. Later changes are sent relative to it. */
   snapshot(cache: ResourceCache): DesiredPods {
     this.assertHeld();
-    const pods = this.pods.entries(cache, this.self.name).map((entry) => entry.object as Pod);
-    const keys = new Set(pods.map((pod) => keyOf(pod.metadata.namespace, pod.metadata.name)));
+    const entries = this.pods.entries(cache, this.self.name);
+    const keys = new Set(entries.map(({ key }) => key));
     for (const key of this.#sent.keys()) if (!keys.has(key)) this.#forget(key);
-    for (const pod of pods) this.#remember(pod);
+    const oversized = oversizedPods(entries);
+    const pods: Pod[] = [];
+    const withheld: string[] = [];
+    for (const entry of entries) {
+      const pod = entry.object as Pod;
+      if (this.#tryRemember(entry.key, pod) !== undefined && !oversized.has(entry)) pods.push(pod);
+      else withheld.push(entry.uid);
+    }
+    for (const { key } of oversized)
+      skipItem('pod-feed', `pods/${key}`, `the pods of node ${this.self.name} are too large for one snapshot`);
     const { storeGeneration, revision } = cache;
     this.#generation = storeGeneration;
     this.#position.begin(revision);
-    return { storeGeneration, revision, pods, token: this.self.token };
+    return { storeGeneration, revision, pods, token: this.self.token, ...(withheld.length > 0 && { withheld }) };
   }
 
   async resend(): Promise<void> {
@@ -139,7 +150,9 @@ export class PodFeed {
     const { pods, removed } = this.#differences(changes);
     if (pods.length === 0 && removed.length === 0) return;
     this.#position.move(revision);
-    this.#publish({ changed: { storeGeneration, after, revision, pods, removed, token: this.self.token } });
+    // If the changes are too large for the bus, the next heartbeat reveals the gap.
+    const changed = { storeGeneration, after, revision, pods, removed, token: this.self.token };
+    tryItem('pod-feed', `nodes/${this.self.name}`, () => this.#publish({ changed }));
   }
 
   #differences(changes: readonly ChangeEvent[]): Pick<Parameters<NodeDownProtocol['changed']>[0], 'pods' | 'removed'> {
@@ -151,14 +164,17 @@ export class PodFeed {
         removed.set(entry.uid, { namespace: entry.namespace ?? '', name: entry.name, uid: entry.uid });
         pods.delete(key);
         this.#forget(key);
-      } else if (this.#remember(entry.object as Pod)) pods.set(key, entry.object as Pod);
+      } else if (this.#tryRemember(key, entry.object as Pod)) pods.set(key, entry.object as Pod);
     }
     return { pods: [...pods.values()], removed: [...removed.values()] };
   }
 
+  #tryRemember(key: string, pod: Pod): boolean | undefined {
+    return tryItem('pod-feed', `pods/${key}`, () => this.#remember(key, pod));
+  }
+
   /** Records the pod. Returns true if it must be sent to the agent. */
-  #remember(pod: Pod): boolean {
-    const key = keyOf(pod.metadata.namespace, pod.metadata.name);
+  #remember(key: string, pod: Pod): boolean {
     const concern = agentFingerprint(pod, this.order.foreignReadiness(pod));
     const known = this.#sent.get(key);
     if (known?.concern === concern) return false;

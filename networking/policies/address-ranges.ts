@@ -22,8 +22,11 @@ export function rangesOf(blocks: readonly IpBlock[]): readonly string[] {
 }
 
 function spansOf({ cidr, except = [] }: IpBlock): readonly Span[] {
-  const holes = except.flatMap(spanOf);
-  return holes.reduce((spans, hole) => spans.flatMap((span) => without(span, hole)), spanOf(cidr));
+  const spans = [...spanOf(cidr)];
+  // The holes are sorted, so each can affect only the last span.
+  for (const hole of mergeSpans(except.flatMap(spanOf)))
+    if (spans.length > 0) spans.push(...without(spans.pop()!, hole));
+  return spans;
 }
 
 function spanOf(cidr: string): readonly Span[] {

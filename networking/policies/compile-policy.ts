@@ -34,7 +34,14 @@ export interface CompiledPolicy {
   readonly out?: readonly AllowRule[];
   /** Keyed by the names that the allow rules use. */
   readonly sets: ReadonlyMap<string, PodSet>;
+  /** Why the rules could not be compiled. The policy then isolates its pods and allows nothing. */
+  readonly problem?: string;
 }
+
+/** Rules grow with the product of peers and ports, and each node loads those of all namespaces together. */
+const RULES_MAX = 5_000;
+/** Address and port ranges in all rules. They must fit into one message to a node. */
+const RANGES_MAX = 100_000;
 
 /** `setName` must give different sets different names. Nodes need the one in set-name.ts. */
 export function compilePolicy({ metadata, spec }: NetworkPolicy, setName: NameOf): CompiledPolicy {
@@ -49,16 +56,26 @@ export function compilePolicy({ metadata, spec }: NetworkPolicy, setName: NameOf
     return name;
   };
   const selected = { namespace, pods: selector };
-  const comingIn = () =>
-    ingress.flatMap(({ from, ports }) => ingressRules(peersOf(from, namespace), ports, selected, nameOf));
-  const goingOut = () => egress.flatMap(({ to, ports }) => egressRules(peersOf(to, namespace), ports, nameOf));
-  return {
-    namespace,
-    selector,
-    ...(types.includes('Ingress') && { in: comingIn() }),
-    ...(types.includes('Egress') && { out: goingOut() }),
-    sets,
+  let [rules, ranges] = [0, 0];
+  const sidesOf = (peers: readonly Peer[] | undefined, ports: readonly Port[] | undefined): readonly Side[] => {
+    const [sides, groups] = [peersOf(peers, namespace), portsOf(ports).length];
+    rules += sides.length * groups;
+    for (const side of sides)
+      ranges += (ports?.length ?? 0) + (side !== 'anybody' && 'ranges' in side ? side.ranges.length * groups : 0);
+    if (rules > RULES_MAX || ranges > RANGES_MAX)
+      throw new RangeError(`its peers and ports need more than ${RULES_MAX} rules or ${RANGES_MAX} ranges`);
+    return sides;
   };
+  const comingIn = () =>
+    ingress.flatMap(({ from, ports }) => ingressRules(sidesOf(from, ports), ports, selected, nameOf));
+  const goingOut = () => egress.flatMap(({ to, ports }) => egressRules(sidesOf(to, ports), ports, nameOf));
+  const [hasIn, hasOut] = [types.includes('Ingress'), types.includes('Egress')];
+  try {
+    return { namespace, selector, ...(hasIn && { in: comingIn() }), ...(hasOut && { out: goingOut() }), sets };
+  } catch (error) {
+    const problem = `the policy allows nothing, because ${(error as Error).message}`;
+    return { namespace, selector, ...(hasIn && { in: [] }), ...(hasOut && { out: [] }), sets: new Map(), problem };
+  }
 }
 
 /** One peer: a pod set, address ranges, or any address. */

@@ -29,6 +29,8 @@ export const TTL_SECONDS = 5;
 /** The version of the specification that is implemented. */
 const SCHEMA_VERSION = '1.1.0';
 const ALIASES_MAX = 8;
+/** More than fit into a message. A Service has one for each pair of endpoint and port. */
+const SRV_RECORDS_MAX = 10_000;
 
 /** All records of a name, regardless of the query type. Undefined stands for a name that does not exist. */
 interface NameRecords {
@@ -138,11 +140,14 @@ function endpointRecords(
   full: string,
   isWanted: (port: NamedPort) => boolean,
 ): NameRecords {
+  let count = 0;
   return {
     addresses: [...new Set(endpoints.map(({ address }) => address))],
-    services: endpoints.flatMap((end) =>
-      end.ports.filter(isWanted).map(({ port }) => ({ port, address: end.address, target: `${labelOf(end)}.${full}` })),
-    ),
+    services: endpoints.flatMap((end) => {
+      const ports = count < SRV_RECORDS_MAX ? end.ports.filter(isWanted) : [];
+      count += ports.length;
+      return ports.map(({ port }) => ({ port, address: end.address, target: `${labelOf(end)}.${full}` }));
+    }),
   };
 }
 

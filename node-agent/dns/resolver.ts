@@ -1,5 +1,6 @@
 /** Answers DNS queries: cluster names from the cluster's records, all others from upstream servers. */
 import { CLUSTERSET_DOMAIN } from '../../schemas/multicluster/multicluster-service.js';
+import { skipItem } from '../../runtime/process/skipped-items.js';
 import type { AliasAnswerer } from './alias-answerer.js';
 import { answerOf, TTL_SECONDS, type Zone } from './answerer.js';
 import type { ClusterRecords } from './cluster-records.js';
@@ -45,6 +46,13 @@ export class Resolver {
     if (!query) return undefined;
     if (!('question' in query)) return codeOnly(query);
     if (query.class !== INTERNET) return codeOnly({ ...query, code: responseCodes.refused });
+    return this.#answer(query, overTcp, client).catch((error: unknown) => {
+      skipItem('dns', query.name, error);
+      return failureReply(query, 'silence');
+    });
+  }
+
+  async #answer(query: DnsQuery, overTcp: boolean, client: string): Promise<Buffer | undefined> {
     const limitBytes = overTcp ? MESSAGE_BYTES_MAX : udpLimit(query);
     const { records, zone, aliases } = this.deps;
     let own = answerOf(records, zone, query.name, query.type) ?? clusterSetAnswer(records, zone, query);

@@ -11,6 +11,7 @@ import type { ContainerState } from '../containers/container-runtime.js';
 import type { ProbeCount } from '../probes/probe-counts.js';
 import { CpuRates } from './cpu-rates.js';
 import type { DiskUsage, MeteredContainer, MeteredPod, NetworkTraffic, Usage, UsageReader } from '../cgroups/usage.js';
+import { skipItem } from '../../runtime/process/skipped-items.js';
 
 /** The node agent's view of a pod. */
 export interface KnownPod {
@@ -113,7 +114,13 @@ export class NodeSampler {
     ]);
     const node = { ...this.#sampled('', usage, startedAtMs), network, disk, machine };
     const pods: PodSample[] = [];
-    for (const pod of running) pods.push(await this.#pod(pod, withDetails));
+    for (const pod of running) {
+      const { namespace, name } = pod.pod.metadata;
+      await this.#pod(pod, withDetails).then(
+        (sample) => pods.push(sample),
+        (error: Error) => skipItem('usage', `pods/${namespace}/${name}`, error.message),
+      );
+    }
     this.#rates.forgetOthers();
     return { ...node, timeMs: this.clock.now(), pods, oomKilled: all.flatMap(({ known }) => oomKilledOf(known)) };
   }

@@ -10,7 +10,7 @@ import {
 import { isSelected } from '../../schemas/log-sinks/log-sink.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { ArchivedRun, LogReader } from '../logs/log-archive.js';
-import { type RunLines, sourceOf, takeLines, withBoundedLabels } from './run-lines.js';
+import { type RunLines, sourceOf, takeLines, boundSource } from './run-lines.js';
 import type { SinkCursors } from './sink-cursors.js';
 
 /** A smaller share of a batch would decompress the same part of the archive too often. */
@@ -78,7 +78,7 @@ export class PendingRuns {
       if (!part) continue;
       taken.set(id, part);
       if (part.lines.length === 0) continue;
-      const source = withBoundedLabels(pending.source);
+      const source = boundSource(pending.source);
       streams.push({ source, lines: part.lines });
       bytes += part.bytes + JSON.stringify(source).length;
       lineCount += part.lines.length;

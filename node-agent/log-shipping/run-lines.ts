@@ -1,5 +1,5 @@
 /** Converts what the archive holds of a run into what is sent to a sink. */
-import { isLineTime, type LogSource, type ShippedLine } from '../../schemas/log-sinks/log-batch.js';
+import { boundField, isLineTime, type LogSource, type ShippedLine } from '../../schemas/log-sinks/log-batch.js';
 import { LOG_ANNOTATION_PREFIX, type LogGap, type LogRecord, logTimeOf } from '../../schemas/logs/log-run.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { ArchivedRun, LogBatch } from '../logs/log-archive.js';
@@ -38,12 +38,18 @@ export function sourceOf(run: ArchivedRun): LogSource | undefined {
   return { kind: source, id, namespace, namespaceUid, pod, podUid, container, image, labels, owner: owners?.at(-1) };
 }
 
-export function withBoundedLabels(source: LogSource): LogSource {
+export function boundSource(source: LogSource): LogSource {
   let length = 0;
   const fitting = Object.entries(source.labels ?? {}).filter(
     ([key, value]) => (length += key.length + value.length + 8) <= LABELS_LENGTH_MAX,
   );
-  return length > LABELS_LENGTH_MAX ? { ...source, labels: Object.fromEntries(fitting) } : source;
+  const { image, owner } = source;
+  return {
+    ...source,
+    ...(length > LABELS_LENGTH_MAX && { labels: Object.fromEntries(fitting) }),
+    ...(image && { image: boundField(image) }),
+    ...(owner && { owner: { kind: boundField(owner.kind), name: boundField(owner.name) } }),
+  };
 }
 
 /** Takes the first lines of `read`: at least one, unless it is held back. A gap becomes a line that describes it. */

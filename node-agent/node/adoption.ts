@@ -121,12 +121,21 @@ export class Adoption {
     for (const [uid] of orphans) this.#found.delete(uid);
     for (const uid of this.#stale) if (!isWanted(uid)) this.#stale.delete(uid);
     for (const [uid, found] of orphans) watcher.begin(uid, found);
+    const warn = (error: Error, uid?: string): void =>
+      this.logger.warn({ uid, error: error.message }, 'failed to remove an orphaned pod');
     try {
-      await Promise.all(orphans.map(([uid, found]) => this.#remove(uid, found).finally(() => watcher.finish(uid))));
+      await Promise.all(
+        orphans.map(([uid, found]) =>
+          this.#remove(uid, found)
+            .finally(() => watcher.finish(uid))
+            .catch((error: Error) => warn(error, uid)),
+        ),
+      );
       for (const uid of await this.volumes.list())
-        if (!isWanted(uid) && !this.#removing.has(uid)) await this.volumes.remove(uid);
+        if (!isWanted(uid) && !this.#removing.has(uid))
+          await this.volumes.remove(uid).catch((error: Error) => warn(error, uid));
     } catch (error) {
-      this.logger.warn({ error: (error as Error).message }, 'failed to remove an orphaned pod');
+      warn(error as Error);
     }
   }
 

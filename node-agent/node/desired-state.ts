@@ -27,6 +27,7 @@ export class DesiredState {
   #generation = 0;
   #owner: readonly [generation: number, epoch: number] = [0, 0];
   #token: string | undefined;
+  #withheld: readonly string[] = [];
   /** Keyed by UID. The position is the revision of the pods resource. */
   readonly #copy = new FeedCopy<Pod, number>(0);
 
@@ -43,16 +44,17 @@ export class DesiredState {
   }
 
   has(uid: string): boolean {
-    return this.pods.has(uid);
+    return this.pods.has(uid) || this.#withheld.includes(uid);
   }
 
   /**
    * Applies a full list of pods. A pod that is missing from the list is removed only if the list is at least as new as
    * the known pod.
    */
-  replace({ storeGeneration, revision, pods, token }: DesiredPods): Verdict {
+  replace({ storeGeneration, revision, pods, token, withheld = [] }: DesiredPods): Verdict {
     if (this.#isStale(storeGeneration, revision) || !this.#acceptToken(token)) return ignored;
-    const wanted = new Set(pods.map((pod) => pod.metadata.uid));
+    this.#withheld = withheld;
+    const wanted = new Set([...pods.map((pod) => pod.metadata.uid), ...withheld]);
     const removed = [...this.pods.values()]
       .filter((pod) => !wanted.has(pod.metadata.uid) && isOlder(pod, storeGeneration, revision))
       .map((pod) => pod.metadata.uid);
@@ -76,6 +78,7 @@ export class DesiredState {
     if (this.#isStale(storeGeneration, revision) || !this.#acceptToken(token)) return ignored;
     const gone = removed.map(({ uid }) => uid);
     const follows = storeGeneration === this.#generation && this.#copy.follow(after, revision, pods.map(byUid), gone);
+    if (follows) this.#withheld = this.#withheld.filter((uid) => !gone.includes(uid));
     return follows ? { kind: 'obey', pods, removed: gone } : { kind: 'gap' };
   }
 

@@ -5,6 +5,11 @@
 import type { Turn } from '../../runtime/process/turn.js';
 import type { NodeEvent } from '../../schemas/messages/node-link.js';
 import { agentLimits } from '../agent-limits.js';
+import { skipItem } from '../../runtime/process/skipped-items.js';
+import { sendApart } from './send-apart.js';
+
+/** The most that a node link accepts. A message may quote a pod's fields, which have no limit. */
+const MESSAGE_LENGTH_MAX = 32 * 1_024;
 
 export class EventOutbox {
   #waiting: NodeEvent[] = [];
@@ -18,7 +23,7 @@ export class EventOutbox {
 
   add(event: NodeEvent): void {
     if (this.#waiting.length >= agentLimits.eventsWaitingMax) this.#waiting.shift();
-    this.#waiting.push(event);
+    this.#waiting.push({ ...event, message: event.message.slice(0, MESSAGE_LENGTH_MAX) });
     this.#schedule();
   }
 
@@ -42,7 +47,9 @@ export class EventOutbox {
     if (batch.length === 0) return;
     this.#sending = true;
     try {
-      await this.send(batch);
+      await sendApart(batch, this.send, ({ namespace, involved }, cause) =>
+        skipItem('node-events', `${involved.kind} ${namespace}/${involved.name}`, cause),
+      );
       this.#waiting = this.#waiting.slice(batch.length);
       this.#sending = false;
       this.#schedule();

@@ -20,6 +20,7 @@ import { findRejection } from './pod-admission.js';
 import { podsToPreempt, remainingShortfalls } from './preemption.js';
 import type { PodServices } from '../pod/pod-services.js';
 import { withAllocatedResources, withResourcesOf } from '../pod/resizing.js';
+import { tryItem } from '../../runtime/process/skipped-items.js';
 import { ResourceLedger } from './resource-ledger.js';
 import type { StateSaver } from './state-saver.js';
 import type { StatusReporter } from './status-reporter.js';
@@ -42,6 +43,9 @@ export interface NodePodsDependencies {
    */
   readonly services: PodServices;
 }
+
+const tryPod = ({ metadata: { namespace, name } }: Pod, work: () => void): void =>
+  tryItem('pod-sync', `pods/${namespace}/${name}`, work);
 
 export class NodePods {
   readonly #workers = new Map<string, PodWorker>();
@@ -81,11 +85,13 @@ export class NodePods {
   apply(pods: readonly Pod[], removed: readonly string[]): void {
     for (const uid of removed) this.#workers.get(uid)?.remove();
     for (const pod of pods) {
-      const actor = this.#workers.get(pod.metadata.uid);
-      if (actor) {
-        this.#update(actor, pod);
-        this.deps.reporter.stored(actor, pod.status);
-      } else this.#admit(pod);
+      tryPod(pod, () => {
+        const actor = this.#workers.get(pod.metadata.uid);
+        if (actor) {
+          this.#update(actor, pod);
+          this.deps.reporter.stored(actor, pod.status);
+        } else this.#admit(pod);
+      });
     }
     this.#admitWaiting(); // A later pod may have adopted containers that an earlier one was waiting on as unclaimed.
   }
@@ -186,9 +192,11 @@ export class NodePods {
     for (const uid of waiting) {
       const pod = this.deps.desired.pods.get(uid);
       if (!pod) continue;
-      if (!this.#workers.has(uid)) this.#admit(pod);
-      const actor = this.#workers.get(uid); // Undefined if the pod is still waiting.
-      if (actor) this.#update(actor, pod);
+      tryPod(pod, () => {
+        if (!this.#workers.has(uid)) this.#admit(pod);
+        const actor = this.#workers.get(uid); // Undefined if the pod is still waiting.
+        if (actor) this.#update(actor, pod);
+      });
     }
   }
 

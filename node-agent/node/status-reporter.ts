@@ -15,6 +15,8 @@ import type { PodWorker } from '../pod/pod-worker.js';
 import type { NamespaceUids } from './namespace-uids.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import type { UnclaimedVolumes } from '../volumes/unclaimed-volumes.js';
+import { skipItem, tryItem } from '../../runtime/process/skipped-items.js';
+import { sendApart } from './send-apart.js';
 
 export interface StatusReporterOptions {
   readonly clock: Clock;
@@ -115,7 +117,8 @@ export class StatusReporter {
       if (batch.length >= agentLimits.reportsPerAskMax) break;
       this.#dirty.delete(actor);
       if (!actor.reportable) continue;
-      const status = actor.status();
+      const status = tryItem('pod-status', `pods/${actor.key}`, () => actor.status());
+      if (!status) continue;
       if (deepEqual(this.#acknowledged.get(actor), status)) {
         actor.markReported(status);
         continue;
@@ -135,9 +138,15 @@ export class StatusReporter {
     if (batch.length === 0) return this.#settleQuiet();
     this.#sending = true;
     const round = this.#round;
+    const send = async (some: readonly Reported[]): Promise<void> => {
+      const { outcomes } = await this.options.report({ reports: some.map(({ report }) => report) });
+      if (round === this.#round) for (const [index, sent] of some.entries()) this.#settle(sent, outcomes[index]);
+    };
     try {
-      const { outcomes } = await this.options.report({ reports: batch.map(({ report }) => report) });
-      if (round === this.#round) for (const [index, sent] of batch.entries()) this.#settle(sent, outcomes[index]);
+      await sendApart(batch, send, (sent, message) => {
+        skipItem('pod-status', `pods/${sent.actor.key}`, message);
+        this.#settle(sent, { kind: 'refused', code: 400, reason: 'BadRequest', message });
+      });
     } catch (error) {
       for (const { actor } of batch) this.#dirty.add(actor);
       this.#connected = false;

@@ -128,3 +128,8 @@ export interface SinkReport {
 const TIME = /^(?:19[7-9]|2[01]\d)\d-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?Z$/;
 
 export const isLineTime = (text: string): boolean => TIME.test(text);
+
+const FIELD_LENGTH_MAX = 1_024;
+
+/** For a source's fields that are free text. A host or an engine would refuse the whole batch for one of them. */
+export const boundField = (text: string): string => text.slice(0, FIELD_LENGTH_MAX).toWellFormed();

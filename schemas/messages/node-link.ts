@@ -237,6 +237,8 @@ export interface DesiredPods {
   storeGeneration: number;
   revision: number;
   pods: Pod[];
+  /** The UIDs of further desired pods that could not be sent. The agent keeps what it has of them. */
+  withheld?: string[];
   /**
    * The owner token of the sending node link: `<generation>.<epoch>.<incarnation>`. Messages from an earlier owner are
    * ignored.

@@ -7,6 +7,7 @@ import { NO_ADDRESS, type ServiceSpec } from '../kinds/networking/service-spec.j
 import type { KubeObject, Service } from '../meta/object.js';
 import { announcerOf, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
 import { IMPORT_LABEL, SOURCE_CLUSTER_LABEL } from '../multicluster/multicluster-service.js';
+import { ipText, parseIp } from '../go/ip-address.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
@@ -94,11 +95,20 @@ export const endpointSliceFeed: NodeFeed<EndpointSliceItem> = {
   project: toEndpointSliceItem,
 };
 
+/** Two spellings of an address would be two rules with one key, for which the kernel refuses all Services' rules. */
+function canonical(text: string): string {
+  const ip = parseIp(text);
+  return ip ? ipText(ip) : text;
+}
+
+/** The API accepts any number in an EndpointSlice, and the kernel does not. */
+const isUsablePort = ({ port = 0 }: { readonly port?: number | undefined }): boolean => port >= 0 && port <= 65_535;
+
 function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: string | undefined): ServiceItem {
   const { type = 'ClusterIP', clusterIPs = [], externalIPs = [], loadBalancerSourceRanges = [] } = spec;
   const ingress = type === 'LoadBalancer' ? (status?.loadBalancer?.ingress ?? []) : [];
   const isOwn = ({ ipMode }: { ipMode?: string }) => ipMode === 'Proxy';
-  const ipsOf = (list: typeof ingress) => list.flatMap(({ ip }) => (ip ? [ip] : []));
+  const ipsOf = (list: typeof ingress) => list.flatMap(({ ip }) => (ip ? [canonical(ip)] : []));
   const [nodeIPs, balancerIPs] = [ipsOf(ingress.filter(isOwn)), ipsOf(ingress.filter((entry) => !isOwn(entry)))];
   const affinity = spec.sessionAffinity === 'ClientIP' && spec.sessionAffinityConfig?.clientIP?.timeoutSeconds;
   return {
@@ -112,7 +122,7 @@ function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: st
       ...(appProtocol && { appProtocol }),
     })),
     ...(type === 'ExternalName' && { externalName: spec.externalName ?? '' }),
-    ...(externalIPs.length > 0 && { externalIPs }),
+    ...(externalIPs.length > 0 && { externalIPs: externalIPs.map(canonical) }),
     ...(balancerIPs.length > 0 &&
       (spec.loadBalancerClass === GATEWAY_BALANCER ? { gatewayIP: balancerIPs[0] } : { balancerIPs })),
     ...(nodeIPs.length > 0 && { nodeIPs }),
@@ -138,7 +148,7 @@ function toEndpointSliceItem({
   return {
     service: `${metadata.namespace}/${service}`,
     family: addressType,
-    ports: (ports ?? []).map(({ name = '', protocol = 'TCP', port }) => ({
+    ports: (ports ?? []).filter(isUsablePort).map(({ name = '', protocol = 'TCP', port }) => ({
       name,
       protocol: protocol as Protocol,
       ...(port && { port }),

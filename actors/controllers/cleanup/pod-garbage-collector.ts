@@ -16,10 +16,11 @@ import {
 } from '../../../runtime/reconcile/controller.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
-import { inBatches } from '../in-batches.js';
+import { concernsOneObject, inBatches } from '../in-batches.js';
 import { type NodeItem, nodesView } from '../node-view.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
+import { skipItem } from '../../../runtime/process/skipped-items.js';
 
 /** Cannot collide with a pod's key, which always includes a namespace. */
 const SWEEP = 'sweep';
@@ -82,7 +83,7 @@ export class PodGarbageCollector implements Controller {
       if (pod.nodeName) nodes.add(pod.nodeName);
       if (this.#isAbandoned(pod)) left.push(pod);
     }
-    await inBatches([...this.#surplusOf(finished), ...left], (pod) => this.#remove(pod, client));
+    await this.#removeAll([...this.#surplusOf(finished), ...left], client);
     await this.#removeOrphans(nodes, client);
     return again(PERIOD_MS);
   }
@@ -104,8 +105,18 @@ export class PodGarbageCollector implements Controller {
       if (since === undefined) this.#missing.set(node, now);
       // A view can be stale, so confirm the node's absence in the store.
       else if (now - since >= QUARANTINE_MS && !(await client.read('nodes', node)))
-        await inBatches([...this.#pods.by('node', node)], (pod) => this.#remove(pod, client, NODE_GONE));
+        await this.#removeAll([...this.#pods.by('node', node)], client, NODE_GONE);
     }
+  }
+
+  /** A pod that cannot be deleted waits for the next sweep, which it must not delay. */
+  #removeAll(pods: readonly PodItem[], client: ResourceClient, reason?: Partial<Condition>): Promise<void> {
+    return inBatches(pods, (pod) =>
+      this.#remove(pod, client, reason).catch((error: unknown) => {
+        if (!concernsOneObject(error)) throw error;
+        skipItem('pod-garbage-collector', `pods/${pod.key}`, error.message);
+      }),
+    );
   }
 
   async #remove(pod: PodItem, client: ResourceClient, reason?: Partial<Condition>): Promise<void> {

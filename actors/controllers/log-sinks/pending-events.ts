@@ -3,7 +3,7 @@
  * resourceVersion than the sink's status names is pending again. Only Events that expire meanwhile are kept in memory.
  */
 import type { CacheEntry, ResourceCache } from '../../../runtime/views/resource-cache.js';
-import { isLineTime, type LogStream } from '../../../schemas/log-sinks/log-batch.js';
+import { boundField, isLineTime, type LogStream } from '../../../schemas/log-sinks/log-batch.js';
 import { decodeResourceVersion, type ResourceVersion } from '../../../schemas/meta/resource-version.js';
 import { formatMicroTime, parseTime } from '../../../schemas/meta/time.js';
 
@@ -120,13 +120,13 @@ function toStream({ object, uid, namespace }: CacheEntry, resourceVersion: strin
   const { involvedObject: { kind = '', name = '', uid: objectUid = '' } = {}, series } = event;
   const facts = {
     uid,
-    type: event.type ?? 'Normal',
-    reason: event.reason ?? '',
+    type: boundField(event.type ?? 'Normal'),
+    reason: boundField(event.reason ?? ''),
     count: Math.max(1, series?.count ?? event.count ?? 1),
-    reporter: event.reportingComponent || (event.source?.component ?? ''),
-    object: { kind, name, uid: objectUid },
+    reporter: boundField(event.reportingComponent || (event.source?.component ?? '')),
+    object: { kind: boundField(kind), name: boundField(name), uid: boundField(objectUid) },
   };
-  const pod = kind === 'Pod' && { pod: name, podUid: objectUid };
+  const pod = kind === 'Pod' && { pod: facts.object.name, podUid: facts.object.uid };
   const text = (event.message ?? '').slice(0, MESSAGE_LENGTH_MAX);
   return {
     source: { kind: 'event', id: uid, namespace, ...pod, event: facts },

@@ -14,6 +14,9 @@ const GATHER_MS = 1_000;
 /** A sink without Events is checked this often, so that its status shows an outage before logs pile up. */
 const CHECK_MS = 60_000;
 const RETRY_MAX_MS = 30_000;
+/** Each request has a timeout, but a batch may need hundreds of them, or wait for the store. */
+const SILENT_MS = 120_000;
+const noBacklog = { lagMs: 0, batchBytes: 0, remainingBytes: 0, gaps: 0 };
 
 export class SinkMonitor {
   readonly uid: string;
@@ -25,6 +28,7 @@ export class SinkMonitor {
   /** The timer is that of the next check, which a new Event may cut short. */
   #isIdle = false;
   #isSending = false;
+  #startedMs = 0;
   #isStopped = false;
 
   /** `onFirstResult` is called when the status should be written without waiting for the next interval. */
@@ -51,7 +55,13 @@ export class SinkMonitor {
   }
 
   snapshot(): HealthSnapshot {
-    const snapshot = this.#health.snapshot(this.clock.monotonic(), this.clock.now());
+    const nowMs = this.clock.monotonic();
+    if (this.#isSending && nowMs - this.#startedMs > SILENT_MS)
+      this.#health.record(
+        { backlog: noBacklog, result: toFailure(new Error(`no result within ${SILENT_MS / 1_000} s`)) },
+        nowMs,
+      );
+    const snapshot = this.#health.snapshot(nowMs, this.clock.now());
     const position = this.#events?.position;
     if (position === undefined) return snapshot;
     return { ...snapshot, applyTo: (sink) => ({ ...snapshot.applyTo(sink), eventsResourceVersion: position }) };
@@ -74,7 +84,7 @@ export class SinkMonitor {
     this.#isIdle = false;
     this.#isSending = true;
     const { sink } = this;
-    const noBacklog = { lagMs: 0, batchBytes: 0, remainingBytes: 0, gaps: 0 };
+    this.#startedMs = this.clock.monotonic();
     const report = await this.#send(sink).catch((error: unknown) => ({ backlog: noBacklog, result: toFailure(error) }));
     this.#isSending = false;
     if (sink.metadata.generation !== this.sink.metadata.generation) return this.#schedule(0);

@@ -53,14 +53,13 @@ import type { PoolSpan } from '../../../schemas/addresses/balancer-pool.js';
 import { createClassOnce } from '../built-in-class.js';
 import { unlessGone } from '../write-errors.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
+import { concernsOneObject } from '../in-batches.js';
 import { secretsView, servicesView } from './ingress-proxy-views.js';
 import { reconcileService, type OwnedService, ownedServicesView } from './gateway-services.js';
 import { GatewayWarnings } from './gateway-warnings.js';
 import { proxyNodesView } from './ingress-view.js';
 
 const CLASS_RECORD = 'cluster/gateway-class';
-/** Status codes that affect only one object: a policy may reject its status, or its type may have other fields. */
-const REFUSED: readonly number[] = [400, 403, 422];
 
 /** An object with its projection for the ingress proxy. */
 interface Seen<Item> {
@@ -261,7 +260,7 @@ export class GatewayStatuses {
         : undefined,
     );
     await unlessGone(updated).catch((error: unknown) => {
-      if (!(error instanceof StatusError && REFUSED.includes(error.code))) throw error;
+      if (!concernsOneObject(error)) throw error;
       this.#rejections.push(error);
     });
   }

@@ -61,7 +61,11 @@ export class TaintEvictionController implements Controller {
       }
     }
     this.#reportCancellations(key, later, due);
-    await inBatches(due, (pod) => this.#evict(pod, client));
+    await inBatches(due, (pod) => this.#evict(pod, client)).catch((error: unknown) => {
+      // The back-off for one pod must not postpone the eviction of the others.
+      if (Number.isFinite(soonest)) this.#context.enqueue(key, soonest - nowMs);
+      throw error;
+    });
     return Number.isFinite(soonest) ? again(soonest - nowMs) : done;
   }
 

@@ -2,6 +2,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { CacheEntry, ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
+import { tryItem } from '../../../runtime/process/skipped-items.js';
 import { FeedState } from './feed-state.js';
 import { followType, loadOnce } from './follow-type.js';
 
@@ -43,8 +44,11 @@ export class FeedContent<Item = unknown> extends FeedState {
   #project(entries: Iterable<readonly [string, CacheEntry | undefined]>): void {
     const items = new Map<string, Item | undefined>();
     for (const [key, entry] of entries) {
-      const item = entry && this.feed.project(entry.object);
-      items.set(key, item !== undefined && this.#filter ? this.#filter(item, key) : item);
+      // After a failure, nodes keep the item that they have.
+      tryItem('node-feed', `${this.feed.type}/${key}`, () => {
+        const item = entry && this.feed.project(entry.object);
+        items.set(key, item !== undefined && this.#filter ? this.#filter(item, key) : item);
+      });
     }
     this.update(items);
   }

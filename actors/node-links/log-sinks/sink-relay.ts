@@ -76,10 +76,16 @@ export class SinkRelay {
     const sink = [...this.sinks.values()].find(({ metadata }) => metadata.uid === uid);
     // The node's next heartbeat corrects its list of sinks.
     if (!sink || (sink.spec.delivery === 'Direct') !== (streams === undefined)) return { kind: 'failed' };
-    const outcome = streams ? await this.#send(sink, node, streams) : result && sanitize(result);
+    const report = (sent: SendResult): void =>
+      this.deps.bus.publish(sinkReportsSubject, { sink: uid, node, backlog, result: sent } satisfies SinkReport);
+    const fail = (error: unknown): never => {
+      report(toFailure(error)); // Otherwise the sink would stay Ready while this node's lines wait.
+      throw error;
+    };
+    const outcome = streams ? await this.#send(sink, node, streams).catch(fail) : result && sanitize(result);
     if (outcome === 'busy') return { kind: 'busy' };
     if (!outcome) throw new BadRequestError('shipLogs needs streams or a result');
-    this.deps.bus.publish(sinkReportsSubject, { sink: uid, node, backlog, result: outcome } satisfies SinkReport);
+    report(outcome);
     return { kind: outcome.kind };
   }
 

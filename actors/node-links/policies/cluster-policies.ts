@@ -10,11 +10,16 @@ import { type NodeRules, nodeRules } from '../../../networking/policies/node-rul
 import { type NetworkPolicy, compilePolicy, type CompiledPolicy } from '../../../networking/policies/compile-policy.js';
 import { setName } from '../../../networking/policies/set-name.js';
 import { policyPod, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
+import { skipItem } from '../../../runtime/process/skipped-items.js';
 import { SetMembers } from './set-members.js';
 
 export const policySpec: ViewSpec<CompiledPolicy> = {
   type: 'networkpolicies.networking.k8s.io',
-  project: (object) => compilePolicy(object as NetworkPolicy, setName),
+  project(object, key) {
+    const policy = compilePolicy(object as NetworkPolicy, setName);
+    if (policy.problem) skipItem('network-policies', `${policySpec.type}/${key}`, policy.problem);
+    return policy;
+  },
 };
 
 const podSpec: ViewSpec<PolicyPod> = {

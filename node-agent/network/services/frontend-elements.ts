@@ -44,9 +44,10 @@ export function elementsOf(frontend: Frontend, driver: ServiceDriver, numberOf: 
 /** Drops ranges that are contained in others, because an nftables set rejects overlapping ranges. */
 function widest(sources: readonly string[]): readonly string[] {
   const ranges = [...new Set(sources)].flatMap((source) => parseIpRange(source) ?? []);
-  const isInside = (range: IpRange) =>
-    ranges.some((other) => other.bits < range.bits && containsIp(other, { ...range, value: range.base }));
-  return [...new Set(ranges.filter((range) => !isInside(range)).map(ipRangeText))];
+  const kept: IpRange[] = [];
+  for (const range of ranges.sort((a, b) => Number(a.base - b.base) || a.bits - b.bits))
+    if (kept.length === 0 || !containsIp(kept.at(-1)!, { ...range, value: range.base })) kept.push(range);
+  return kept.map(ipRangeText);
 }
 
 /** Returns the chains that select the frontend's endpoints, keyed by the verdict map that jumps to each. */

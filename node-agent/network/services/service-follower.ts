@@ -21,6 +21,8 @@ import { SlicesByService } from '../../../networking/services/slices-by-service.
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { ExposedFrontend } from '../firewall/node-rules.js';
+import { findSizeProblem } from '../../../networking/services/service-size.js';
+import { skipItem, tryItem } from '../../../runtime/process/skipped-items.js';
 import type { HealthChecks } from './health-checks.js';
 import { endpointText } from './stable-slots.js';
 import type { MachinePorts } from './machine-ports.js';
@@ -223,13 +225,17 @@ export class ServiceFollower {
   }
 
   async #claimAll(keys: readonly string[]): Promise<void> {
-    for (const key of keys) this.#claim(key);
-    for (const key of await this.deps.ports.refresh()) this.#claim(key);
+    const claim = (key: string): void => tryItem('service-rules', `services/${key}`, () => this.#claim(key));
+    for (const key of keys) claim(key);
+    for (const key of await this.deps.ports.refresh()) claim(key);
   }
 
   #claim(key: string): void {
-    const service = this.#services.items.get(key);
+    const item = this.#services.items.get(key);
     const slices = this.#slicesOf.of(key);
+    const problem = item && findSizeProblem(item, slices);
+    if (problem) skipItem('service-rules', `services/${key}`, problem);
+    const service = problem ? undefined : item;
     const { ports, checks, context } = this.deps;
     ports.record(key, service, slices);
     checks.record(key, service, slices);

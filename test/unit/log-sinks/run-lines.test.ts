@@ -1,5 +1,5 @@
 import test from 'ava';
-import { takeLines, withBoundedLabels } from '../../../node-agent/log-shipping/run-lines.js';
+import { takeLines, boundSource } from '../../../node-agent/log-shipping/run-lines.js';
 import { MemoryLogs } from '../../harness/memory-logs.js';
 
 const NOW_MS = Date.UTC(2026, 0, 1);
@@ -34,7 +34,7 @@ test('the cursor stops at the first line that does not fit into the batch', asyn
 
 test("a pod's labels cannot make its source too large for a host", (t) => {
   const labels = Object.fromEntries(Array.from({ length: 5_000 }, (_, i) => [`k${i}`, '']));
-  const bounded = withBoundedLabels({ kind: 'container', id: 'run', labels });
+  const bounded = boundSource({ kind: 'container', id: 'run', labels });
   t.true(JSON.stringify(bounded).length < 9_000);
   t.true(Object.keys(bounded.labels!).length < 1_024);
 });

@@ -11,6 +11,8 @@ import { BadRequestError } from '../../../schemas/errors.js';
 import type { LogSink } from '../../../schemas/log-sinks/log-sink.js';
 import type { Secret } from '../../../schemas/meta/object.js';
 import { ManualClock } from '../../harness/manual-clock.js';
+import { sinkReportsSubject } from '../../../bus/subjects.js';
+import { boundSource } from '../../../node-agent/log-shipping/run-lines.js';
 
 const backlog = { lagMs: 0, batchBytes: 1, remainingBytes: 0, gaps: 0 };
 const line = ['0', '2026-01-01T00:00:00.000000000Z', 0, 'text'];
@@ -28,16 +30,17 @@ function relayTo(http: EngineHttp, more: object = {}) {
     };
     return [name, { metadata: { name, uid: name }, spec } as unknown as LogSink] as const;
   };
+  const bus = new MemoryBus();
   const relay = new SinkRelay(new Map([sinkOf('a'), sinkOf('b')]), {
     caches: {} as ResourceCaches,
-    bus: new MemoryBus(),
+    bus,
     clock: new ManualClock(),
     random: new SystemRandom(),
     connectEngine: (target, _credentials, { clock }) => createEngine(target, http, clock),
   });
   const ship = async (streams: unknown, sink = 'a') =>
     (await relay.ship('node-1', { sink, backlog, streams: zstdCompressSync(JSON.stringify(streams)) })).kind;
-  return { relay, ship };
+  return { relay, ship, bus };
 }
 
 const itemsOf = (...create: object[]) => ({
@@ -156,4 +159,15 @@ test('a Secret that would be misread or leak a token is refused, without quoting
   t.throws(() => credentialsOf({ token: 'a' }, 'kubernetes.io/service-account-token'), {
     message: /token for this cluster/,
   });
+});
+
+test("a refused batch is reported as a failure, and a pod's long owner or image causes none", async (t) => {
+  const { ship, bus } = relayTo(async () => itemsOf({ status: 201 }));
+  const reports: unknown[] = [];
+  bus.subscribe(sinkReportsSubject, (report) => reports.push(report));
+  const text = 'x'.repeat(40_000);
+  const long = { ...source, kind: 'container', image: text, owner: { kind: text, name: text } } as const;
+  await t.throwsAsync(ship([{ source: long, lines: [line] }]));
+  await ship([{ source: boundSource(long), lines: [line] }]);
+  t.like(reports, [{ result: { kind: 'failed' } }, { result: { kind: 'delivered' } }]);
 });

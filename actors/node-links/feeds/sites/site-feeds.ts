@@ -1,6 +1,7 @@
 /** Keeps a view for each site that has a node-link in this process, and updates those that a change affects. */
 import type { FeedContent } from '../feed-content.js';
 import type { SharedFeedsDependencies } from '../shared-feeds.js';
+import { tryItem } from '../../../../runtime/process/skipped-items.js';
 import { OutsideView } from './outside-view.js';
 import { SiteIndex } from './site-index.js';
 import { SiteView } from './site-view.js';
@@ -80,7 +81,10 @@ export class SiteFeeds {
     this.#isScheduled = true;
     this.deps.clock.after(delayMs, () => {
       this.#isScheduled = false;
-      for (const view of [...this.#stale].slice(0, VIEWS_PER_TURN)) this.#update(view);
+      for (const view of [...this.#stale].slice(0, VIEWS_PER_TURN))
+        tryItem('site-feeds', view instanceof SiteView ? `sites/${view.site}` : 'nodes outside sites', () =>
+          this.#update(view),
+        );
       if (this.#stale.size > 0) this.#updateAfter(0);
     });
   }

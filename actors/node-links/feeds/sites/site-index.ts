@@ -13,6 +13,7 @@ import type { Node, Service } from '../../../../schemas/meta/object.js';
 import { siteOfNode } from '../../../../schemas/sites/site.js';
 import type { PodsByNode } from '../../pods-by-node.js';
 import { followType } from '../follow-type.js';
+import { tryItem } from '../../../../runtime/process/skipped-items.js';
 import { type Filing, filings, labelGroups } from './filings.js';
 import { groups, type NodeRow, SiteTables } from './site-tables.js';
 
@@ -38,7 +39,7 @@ export class SiteIndex {
     const index = new SiteIndex(pods, await pods.cache(), await caches.of(endpointSliceFeed.type));
     const follow = (type: Pick<NodeFeed<unknown>, 'type' | 'isCustom'>, file: FileEntry) =>
       followType(caches, type, (entries) => {
-        for (const [key, entry] of entries) file(key, entry);
+        for (const [key, entry] of entries) tryItem('site-feeds', `${type.type}/${key}`, () => file(key, entry));
       });
     await follow({ type: 'nodes' }, (key, entry) => index.#fileNode(key, entry));
     await follow(serviceFeed, (key, entry) => index.#fileService(key, entry));

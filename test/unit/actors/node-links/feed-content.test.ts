@@ -3,18 +3,19 @@ import { FeedContent } from '../../../../actors/node-links/feeds/feed-content.js
 import type { ChangeListener, ResourceCaches } from '../../../../runtime/views/resource-cache.js';
 import type { FeedDifference, NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
+import { recordSkippedItems } from '../../../harness/skipped-items.js';
 
 const texts: NodeFeed<string> = { name: 'texts', type: 'texts', project: ({ text }) => text as string | undefined };
 
 type Texts = Readonly<Record<string, string | undefined>>;
 
-async function contentOf(objects: Texts) {
+async function contentOf(objects: Texts, feed = texts) {
   let listener: ChangeListener = () => {};
   const entries = Object.entries(objects).map(([key, text]) => ({ key, object: { text } }));
   const cache = { list: () => entries, subscribe: (one: ChangeListener) => (listener = one) };
   const caches = { of: () => Promise.resolve(cache) } as unknown as ResourceCaches;
   const clock = new ManualClock();
-  const content = new FeedContent(texts, caches, clock);
+  const content = new FeedContent(feed, caches, clock);
   await content.load();
   const differences: FeedDifference[] = [];
   content.onDifference((difference) => differences.push(difference));
@@ -106,4 +107,11 @@ test('the feed of a custom resource is empty until its CRD is served', async (t)
   t.deepEqual(changed, [['a', '1']]);
   await tell(follow, { kind: 'created', key: 'b', entry: { key: 'b', object: { text: '2' } } });
   t.deepEqual(changed.at(-1), ['b', '2']);
+});
+
+test.serial('an object that cannot be projected keeps its item, and the others change', async (t) => {
+  const skipped = recordSkippedItems(t);
+  const { change } = await contentOf({ a: '1', b: '1' }, { ...texts, project: ({ text }) => String(BigInt(text)) });
+  t.like(change({ a: 'bad', b: '2' }), [{ changed: [['b', '2']], gone: [] }]);
+  t.deepEqual([...skipped], ['node-feed: texts/a']);
 });

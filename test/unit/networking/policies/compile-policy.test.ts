@@ -105,3 +105,15 @@ test('an except list applies only to its own ipBlock', (t) => {
     ['10.0.0.8-10.0.0.15', '10.0.0.128-10.0.0.255', 'fd00::-fd00::3'],
   );
 });
+
+test('a policy that needs millions of rules isolates its pods and allows nothing', (t) => {
+  const ports = Array.from({ length: 3_000 }, (_, i) => ({ port: `p${i}` }));
+  const from = ports.map(({ port }) => ({ podSelector: { matchLabels: { port } } }));
+  t.deepEqual(compiled({ ingress: [{ from, ports }] }), { in: [] });
+});
+
+test('a block with tens of thousands of exceptions in any order is compiled', (t) => {
+  const except = Array.from({ length: 30_000 }, (_, i) => `10.${i % 256}.${i >> 8}.1/32`);
+  const ranges = rangesOf([{ cidr: '10.0.0.0/8', except }]);
+  t.deepEqual([ranges.length, ranges[1]], [30_001, '10.0.0.2-10.0.1.0']);
+});

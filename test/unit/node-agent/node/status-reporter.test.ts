@@ -4,6 +4,8 @@ import { StatusReporter } from '../../../../node-agent/node/status-reporter.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { PodReport, ReportOutcome } from '../../../../schemas/messages/node-link.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { validateUpMessage } from '../../../../schemas/messages/node-link-check.js';
 
 const aPod = (name: string): PodWorker =>
   ({
@@ -64,4 +66,26 @@ test('reportAll resends a report that was in flight, since the store may have lo
   );
   await batches[1]!.answer();
   t.true(isTold);
+});
+
+test.serial('a status that is refused or cannot be computed holds back no other', async (t) => {
+  const skipped = recordSkippedItems(t);
+  const stored: string[] = [];
+  const reporter = new StatusReporter({
+    clock: new ManualClock(),
+    turn: { afterThisTurn: queueMicrotask } as never,
+    logger: silentLogger,
+    onLost: ({ message }) => t.fail(message),
+    async report(message) {
+      const { reports } = validateUpMessage('report', message);
+      stored.push(...reports.map(({ name }) => name));
+      return { outcomes: reports.map(() => ({ kind: 'ok' })) };
+    },
+  });
+  const broken = Object.assign(aPod('broken'), { status: () => JSON.parse('{') });
+  for (const pod of [aPod('a'), aPod('INVALID'), broken, aPod('b')]) reporter.changed(pod);
+  reporter.resume();
+  await settle();
+  t.deepEqual(stored, ['a', 'b']);
+  t.deepEqual([...skipped], ['pod-status: pods/default/broken', 'pod-status: pods/default/INVALID']);
 });

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { PodGarbageCollector } from '../../../../../actors/controllers/cleanup/pod-garbage-collector.js';
 import { Stage } from '../fakes.js';
+import { BadRequestError } from '../../../../../schemas/errors.js';
 
 const FINALIZER = 'batch.kubernetes.io/job-tracking';
 
@@ -90,4 +91,18 @@ test('above the limit of terminated pods, evicted pods are deleted first, then t
   finished('evicted', 3, 'Evicted');
   await collectorOn(stage, 2);
   t.deepEqual(names(stage), ['old', 'new']);
+});
+
+test('a pod whose deletion is refused does not keep the pods of another deleted node', async (t) => {
+  const stage = new Stage();
+  stage.store.put('pods', aPod('protected'));
+  stage.store.put('pods', aPod('lost', { node: 'n2' }));
+  const remove = stage.client.delete.bind(stage.client);
+  stage.client.delete = (...call) =>
+    call[1] === 'default/protected' ? Promise.reject(new BadRequestError('denied')) : remove(...call);
+  const collector = await collectorOn(stage);
+  stage.clock.jump(40_000);
+  stage.queue.add('sweep');
+  await stage.run(collector);
+  t.deepEqual([names(stage), stage.errors], [['protected'], []]);
 });

@@ -15,6 +15,7 @@ import {
 import { zoneFeed } from '../../../../../schemas/messages/zone-feed.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
+import { recordSkippedItems } from '../../../../harness/skipped-items.js';
 
 const web: ServiceItem = {
   type: 'ClusterIP',
@@ -252,4 +253,30 @@ test('a follower that starts after the feeds have synced loads their contents', 
   late.setRemotePodRanges(new Set(['10.208.1.0/24']));
   await settled();
   t.deepEqual(Object.fromEntries(fronts), { '10.96.0.5': ['10.200.0.2'] });
+});
+
+test.serial('a Service with millions of frontends is skipped, and the others are served', async (t) => {
+  const skipped = recordSkippedItems(t);
+  const { services, ends, snapshot, fronts } = startFollower();
+  const ports = Array.from({ length: 3_000 }, (_, i) => ({ name: `p${i}`, protocol: 'TCP' as const, port: i + 1 }));
+  const huge = { ...web, clusterIPs: ['10.96.0.6'], ports, externalIPs: ports.map(({ port }) => `2001:db8::${port}`) };
+  snapshot(services, [
+    ['a/huge', huge],
+    ['b/web', web],
+  ]);
+  snapshot(ends, []);
+  await settled();
+  t.deepEqual([[...fronts.keys()], [...skipped]], [['10.96.0.5'], ['service-rules: services/a/huge']]);
+});
+
+test('nodes receive neither a port that the kernel refuses nor two spellings of an address', (t) => {
+  const metadata = { namespace: 'a', labels: { 'kubernetes.io/service-name': 'web' } };
+  const ports = [-1, 80, 70_000].map((port) => ({ port }));
+  t.deepEqual(
+    endpointSliceFeed.project({ metadata, addressType: 'IPv4', ports } as never)?.ports.map(({ port }) => port),
+    [80],
+  );
+  t.deepEqual(serviceFeed.project({ metadata, spec: { externalIPs: ['2001:DB8:0::1'] } } as never)?.externalIPs, [
+    '2001:db8::1',
+  ]);
 });
