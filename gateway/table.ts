@@ -1,10 +1,12 @@
 /**
  * Formats objects as meta.k8s.io Table, for `kubectl get`, and as PartialObjectMetadata, for metadata-only informers.
  */
-import type { KindDefinition } from '../schemas/kinds/kind.js';
+import type { Cell, KindDefinition } from '../schemas/kinds/kind.js';
 import { readManagedFields } from '../schemas/meta/canonical.js';
 import type { CacheEntry } from '../runtime/views/resource-cache.js';
 import { bufferOf } from '../schemas/meta/buffer-of.js';
+import { tryItem } from '../runtime/process/skipped-items.js';
+import type { KubeObject } from '../schemas/meta/object.js';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
 
@@ -56,7 +58,7 @@ export function tableRow(
   nowMs: number,
 ): string {
   const { object } = entry;
-  const cells = JSON.stringify(definition.cells(object, nowMs));
+  const cells = JSON.stringify(cellsOf(definition, object, nowMs));
   const shown =
     include === 'None' ? 'null' : include === 'Object' ? textOf(entry.bytes) : partialEntry(entry, metaVersion);
   return `{"cells":${cells},"object":${shown}}`;
@@ -66,4 +68,13 @@ export function tableRow(
 export function tableHead(metadata: string, columns: string | undefined, metaVersion: string): string {
   const definitions = columns === undefined ? 'null' : columns;
   return `{"kind":"Table","apiVersion":"${metaVersion}","metadata":${metadata},"columnDefinitions":${definitions},"rows":[`;
+}
+
+/** An object that cannot be printed shows only its name, so that it fails no list of all namespaces. */
+export function cellsOf({ columns, cells }: TableView, object: KubeObject, nowMs: number): readonly Cell[] {
+  const { namespace = '', name } = object.metadata;
+  return (
+    tryItem('table', `${object.kind} ${namespace}/${name}`, () => cells(object, nowMs)) ??
+    columns.map((column) => (column.name === 'Name' ? name : '<unknown>'))
+  );
 }

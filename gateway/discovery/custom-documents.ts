@@ -13,6 +13,7 @@ import { customSchemas } from '../../schemas/openapi/custom-schemas.js';
 import { type OpenApiDocument, openApiDocument } from '../../schemas/openapi/documents.js';
 import { documentProtobuf } from '../../schemas/openapi/document-protobuf.js';
 import type { Dialect, Json } from '../../schemas/openapi/paths/document-schemas.js';
+import { tryItem } from '../../runtime/process/skipped-items.js';
 import { type DocumentPart, withMentioned } from './document-part.js';
 
 const pack = promisify(gzip);
@@ -86,7 +87,11 @@ export class CustomDocuments {
     const base = openApiDocument('v2.protobuf');
     const custom = this.catalog.kinds.filter((kind) => kind.custom);
     if (!base || (custom.length === 0 && others.length === 0)) return base;
-    const parts = [base, ...custom.map((kind) => this.#protobufOf(kind)), ...others.map(toProtobuf)];
+    const parts = [
+      base,
+      ...custom.flatMap((kind) => tryItem('openapi', kind.type, () => this.#protobufOf(kind)) ?? []),
+      ...others.map(toProtobuf),
+    ];
     return {
       gzipped: Buffer.concat(parts.map(({ gzipped }) => gzipped)),
       hash: hashOf(...parts.map(({ hash }) => hash)),
@@ -131,9 +136,15 @@ const isSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
   a.length === b.length && a.every((item, i) => item === b[i]);
 
 function contentsOf(kinds: readonly KindDefinition[], dialect: Dialect): DocumentPart {
+  const parts = kinds.map((kind) =>
+    tryItem('openapi', kind.type, () => ({
+      paths: customPaths(kind, dialect),
+      definitions: customSchemas(kind, dialect),
+    })),
+  );
   return {
-    paths: Object.assign({}, ...kinds.map((kind) => customPaths(kind, dialect))) as Json,
-    definitions: Object.assign({}, ...kinds.map((kind) => customSchemas(kind, dialect))) as Json,
+    paths: Object.assign({}, ...parts.map((part) => part?.paths)) as Json,
+    definitions: Object.assign({}, ...parts.map((part) => part?.definitions)) as Json,
   };
 }
 
@@ -158,7 +169,9 @@ const definitionsStart = Buffer.from('},"definitions":{');
 async function mergeDocuments(parts: readonly DocumentPart[]): Promise<OpenApiDocument> {
   const base = openApiDocument('v2')!;
   const all = (['paths', 'definitions'] as const).map((name) => Object.assign({}, ...parts.map((part) => part[name])));
-  const more = all.map((members) => Buffer.from(`,${JSON.stringify(members).slice(1, -1)}`));
+  const more = all.map((members) =>
+    Buffer.from(Object.keys(members).length > 0 ? `,${JSON.stringify(members).slice(1, -1)}` : ''),
+  );
   const text = await unpack(base.gzipped);
   const at = text.indexOf(definitionsStart);
   const end = text.lastIndexOf('}}');

@@ -7,7 +7,8 @@ import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
-import { GoneError } from '../../schemas/errors.js';
+import { GoneError, InternalError } from '../../schemas/errors.js';
+import { skipItem } from '../../runtime/process/skipped-items.js';
 import { errorLine } from './watch-format.js';
 import type { Watcher } from './watcher.js';
 
@@ -155,8 +156,19 @@ export class WatchHub {
       for (const watcher of watchers) {
         const hasLost = bumped.storeGeneration > watcher.storeGeneration && bumped.revision <= watcher.revision;
         if (hasLost) this.#expire(watcher);
-        else this.#deliver(watcher, shared, last);
+        else this.#tryDeliver(watcher, shared, last);
       }
+    }
+  }
+
+  /** A watch that cannot encode a change ends with an error, because its client must not miss the change unaware. */
+  #tryDeliver(watcher: Watcher, shared: SharedBytes, last: ChangeEvent): void {
+    try {
+      this.#deliver(watcher, shared, last);
+    } catch (error) {
+      watcher.write(errorLine(new InternalError((error as Error).message).toStatus()));
+      this.#closeWatcher(watcher);
+      skipItem('watch', this.cache.type, error);
     }
   }
 
@@ -207,8 +219,8 @@ class SharedBytes {
     const isOwn = watcher.revision > this.before || (watcher.isFirst && watcher.options.format.hasFirst);
     if (isOwn) return watcher.encode(this.changes);
     if (!this.#isEncoded) {
-      this.#isEncoded = true;
       this.#bytes = watcher.encode(this.changes);
+      this.#isEncoded = true;
     }
     return this.#bytes;
   }

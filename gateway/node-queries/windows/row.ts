@@ -7,6 +7,7 @@ import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { NodeFacts, ResourceAmounts } from '../../../schemas/windows/node-sums.js';
 import { type ObjectStatus, objectStatus } from '../../../schemas/windows/object-status.js';
 import type { WindowCell } from '../../../schemas/windows/window.js';
+import { cellsOf } from '../../table.js';
 
 export interface Row extends ObjectStatus {
   readonly key: string;
@@ -55,7 +56,7 @@ export class RowFactory {
 
   create(key: string, object: KubeObject): Row {
     const { type } = this.definition;
-    const cells = this.definition.cells(object, DEFERRED_NOW).map((cell, column) => this.#share(cell, column));
+    const cells = cellsOf(this.definition, object, DEFERRED_NOW).map((cell, column) => this.#share(cell, column));
     const printed = cells[this.#statusColumn];
     const { status, health } = objectStatus(type, object, typeof printed === 'string' ? printed : '');
     const node = type === 'pods' ? this.#texts.get(object['spec'].nodeName ?? '', String) : undefined;

@@ -2,6 +2,8 @@ import { gunzipSync } from 'node:zlib';
 import test from 'ava';
 import { CustomDocuments } from '../../../gateway/discovery/custom-documents.js';
 import { ApiStage } from '../../harness/api-stage.js';
+import { recordSkippedItems } from '../../harness/skipped-items.js';
+import { cellsOf } from '../../../gateway/table.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const SHOPS = '/apis/market.example.com/v1/namespaces/default/shops';
@@ -426,4 +428,18 @@ test('apply creates an object through a version that requires a field the storag
   const path = `${SHOPS.replace('/v1/', '/v2/')}/corner?fieldManager=owner`;
   const applied = { 'content-type': 'application/apply-patch+yaml' };
   t.is((await api.request('PATCH', path, aShop('corner', { size: 3 }, 'v2'), applied)).status, 201);
+});
+
+test.serial('a kind that cannot be described or printed fails no document or table', async (t) => {
+  const skipped = recordSkippedItems(t);
+  const api = await started(t, shops());
+  const good = api.core.server.deps.catalog.byType('shops.market.example.com')!;
+  const fail = (): never => {
+    throw new Error('defect');
+  };
+  const bad = Object.defineProperty({ ...good, type: 'bad', cells: fail }, 'kind', { get: fail });
+  const { gzipped } = await new CustomDocuments({ kinds: [bad, good] } as never).v2([])!;
+  t.true(gunzipSync(gzipped).includes('com.example.market.v1.Shop'));
+  t.like(cellsOf(bad, { kind: 'Shop', metadata: { namespace: 'a', name: 'web' } } as never, 0), ['web', '<unknown>']);
+  t.deepEqual([...skipped], ['openapi: bad', 'table: Shop a/web']);
 });

@@ -1,10 +1,11 @@
 import test from 'ava';
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
-import type { Watcher } from '../../../../gateway/watch/watcher.js';
+import { Watcher } from '../../../../gateway/watch/watcher.js';
 import { WatchHubs } from '../../../../gateway/watch/watch-hubs.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/manual-clock.js';
 import { aConfigMap, FakeCache, FakeSink, GatewayStage } from '../fakes.js';
+import { recordSkippedItems } from '../../../harness/skipped-items.js';
 
 test('a watch without a resourceVersion sends existing objects, then each change once', async (t) => {
   const stage = new GatewayStage();
@@ -205,4 +206,19 @@ test('a watcher that joins a cache that was just closed is closed too, so that i
   let ends = 0;
   hubs.of(cache).join({ close: () => ends++ } as unknown as Watcher);
   t.is(ends, 1);
+});
+
+test.serial('watches that cannot encode a change end with an error, and another receives it', async (t) => {
+  recordSkippedItems(t);
+  const cache = new FakeCache();
+  const hub = new WatchHubs(new ManualClock(), new SystemTurn()).of(cache);
+  const sinks = ['{', '{', '{"type":"ADDED"}'].map((id) => {
+    const sink = new FakeSink();
+    const format = { id, event: () => [Buffer.from(`${JSON.stringify(JSON.parse(id))}\n`)] };
+    hub.join(new Watcher({ format, selection: { id: '', eventOf: () => 'ADDED' } } as never, sink, () => {}));
+    return sink;
+  });
+  cache.put(aConfigMap('a'));
+  await settle();
+  t.deepEqual([sinks.map(({ events }) => events[0]?.type), hub.watchers], [['ERROR', 'ERROR', 'ADDED'], 1]);
 });
