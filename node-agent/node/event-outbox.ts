@@ -6,6 +6,8 @@ import type { Turn } from '../../runtime/process/turn.js';
 import type { NodeEvent } from '../../schemas/messages/node-link.js';
 import { agentLimits } from '../agent-limits.js';
 import { truncate } from '../../schemas/text/truncate.js';
+import { skipItem } from '../../runtime/process/skipped-items.js';
+import { sendApart } from './send-apart.js';
 
 export class EventOutbox {
   #waiting: NodeEvent[] = [];
@@ -43,7 +45,9 @@ export class EventOutbox {
     if (batch.length === 0) return;
     this.#sending = true;
     try {
-      await this.send(batch);
+      await sendApart(batch, this.send, ({ namespace, involved }, cause) =>
+        skipItem('node-events', `${involved.kind} ${namespace}/${involved.name}`, cause),
+      );
       this.#waiting = this.#waiting.slice(batch.length);
       this.#sending = false;
       this.#schedule();

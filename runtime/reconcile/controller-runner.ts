@@ -23,6 +23,7 @@ import { WorkQueue } from './work-queue.js';
 import type { QueueMetrics } from '../metrics/queue-metrics.js';
 import { attribute, contain, type Contained, RECHECK_MS, SetAsideError } from '../containment/containment.js';
 import { reconcileWork, viewWork } from '../containment/work.js';
+import { tryItem } from '../process/skipped-items.js';
 
 export interface ControllerDependencies extends Contained {
   /** Creates a client for `controller` that records the revisions it commits in `seen`. */
@@ -113,7 +114,10 @@ export class ControllerRunner {
     const name = (item: P | undefined, key: ObjectKey) => {
       if (item !== undefined) for (const named of keys(item, key)) this.#queue.add(named);
     };
-    for (const [key, item] of view.all()) attribute(this.deps, viewWork(view.type, key), () => name(item, key));
+    for (const [key, item] of view.all())
+      tryItem('view-listener', `${view.type}/${key}`, () =>
+        attribute(this.deps, viewWork(view.type, key), () => name(item, key)),
+      );
     this.#cleanups.push(
       view.onChange(({ key, before, after }) => {
         name(before, key);
@@ -140,6 +144,7 @@ export class ControllerRunner {
     try {
       await this.#viewsOfOneHistory();
       await this.#ownWritesVisible(key);
+      this.#views.assertReadable(key);
       const client = this.deps.clientFor(this.controller.name, seen).by(this.#guardByOwnership);
       const work = reconcileWork(this.controller.name, key, this.#views.types);
       const outcome = await contain(this.deps, work, () => this.controller.reconcile(key, client));

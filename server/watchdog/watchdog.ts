@@ -11,6 +11,7 @@ import { durationText } from '../process/durations.js';
 import { AsyncWorkTracker } from './async-work-tracker.js';
 import type { IncidentFile } from './incident-file.js';
 import { restartProcess } from './restart-process.js';
+import { printableText } from '../../schemas/text/printable.js';
 
 export interface WatchdogWorkerData {
   readonly heartbeats: Int32Array;
@@ -151,7 +152,7 @@ function currentStack(): string {
 
 function announceRestart(cause: string, stack: string): void {
   try {
-    writeSync(2, `\ntroupe: ${cause}; restarting. See docs/operations/set-aside.md\n${stack}\n`);
+    writeSync(2, printableText(`\ntroupe: ${cause}; restarting. See docs/operations/set-aside.md\n${stack}\n`));
   } finally {
     restartProcess();
   }

@@ -81,14 +81,15 @@ test.serial('a loop of microtasks, an uncaught exception and a kill for memory a
 
 test.serial('a pod that stalls a view, a bidder or the agent is set aside alone, and can be deleted', async (t) => {
   const cluster = await startSingle(t);
+  const pods = '/api/v1/namespaces/kube-public/pods';
   const places = { view: 'The view of pods', bidder: 'The scheduler', agent: 'The node agent' };
   for (const [place, component] of Object.entries(places)) {
-    await cluster.create(PODS, podOf(place, `${place}.pattern`));
+    await cluster.create(pods, podOf(place, `${place}.pattern`));
     t.true((await cluster.isSetAside(place)).cause.startsWith(component));
     await cluster.deploy(`beside-${place}`);
-    await cluster.send('DELETE', `${PODS}/${place}`);
+    await cluster.send('DELETE', `${pods}/${place}`);
     await cluster.until('deleted', async () =>
-      /not found/.test(await cluster.send('GET', `${PODS}/${place}`).catch(String)),
+      /not found/.test(await cluster.send('GET', `${pods}/${place}`).catch(String)),
     );
   }
   t.deepEqual([await cluster.problems(), cluster.restarts.length], [[], 6]);

@@ -91,7 +91,8 @@ export async function up(options: UpOptions): Promise<void> {
   const scheduler = await schedulerOf(options);
   const progress = new Progress();
   const dataDirectory = path.resolve(options.data);
-  const running = runningCluster(dataDirectory);
+  const found = runningCluster(dataDirectory);
+  const running = found?.pid === process.pid ? undefined : found; // The watchdog restarts a process under its PID.
   // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataDirectory, options, progress);
