@@ -26,6 +26,7 @@ const namedSecrets: ViewSpec<readonly ObjectKey[]> = {
     const keys = item ? referencedSecrets(key, item) : [];
     return keys.length > 0 ? keys : undefined;
   },
+  fallback: () => undefined,
   indexes: { secret: (keys) => keys },
 };
 
@@ -37,6 +38,7 @@ const namedIn = <Item>(feed: NodeFeed<Item>, namedBy: NamedBy<Item>): ViewSpec<r
     const item = feed.project(object);
     return item && namedBy(key, item);
   },
+  fallback: () => undefined,
   indexes: { secret: (keys) => keys },
 });
 
@@ -64,8 +66,11 @@ export class IngressProxySecrets {
   /** Whether the node serves routes and is in no site. */
   async #isOutsideProxy(node: string): Promise<boolean> {
     if (!(await this.siteFeeds.loadFor(node))) return false;
-    const labelled = [...(await this.views.of<true>(ingressProxyNodeFeed)).all()];
+    const view = await this.views.of<true>(ingressProxyNodeFeed);
+    const labelled = [...view.all()].filter(([name]) => !view.unreadable?.has(name));
     const outside = new Map(labelled.filter(([name]) => this.sites.isOutside(name)));
+    // Every node is a proxy while none is labelled, but an unreadable one may be.
+    if (view.unreadable?.size) return outside.has(node);
     return this.sites.isOutside(node) && isIngressProxyNode(outside, node);
   }
 

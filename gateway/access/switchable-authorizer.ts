@@ -18,6 +18,7 @@ const SWITCH: ViewSpec<{ readonly isOn: boolean }> = {
   type: 'namespaces',
   concerns: (key) => key === ENFORCED.namespace,
   project: (namespace, key) => (key === ENFORCED.namespace ? { isOn: isEnforced(namespace) } : undefined),
+  fallback: () => ({ isOn: true }),
 };
 
 /** Bounds the reported path, which the client controls. */

@@ -144,9 +144,9 @@ export class ControllerRunner {
     try {
       await this.#viewsOfOneHistory();
       await this.#ownWritesVisible(key);
-      this.#views.assertReadable(key);
       const client = this.deps.clientFor(this.controller.name, seen).by(this.#guardByOwnership);
       const work = reconcileWork(this.controller.name, key, this.#views.types);
+      this.#views.assertReadable(work.objectKey ?? key);
       const outcome = await contain(this.deps, work, () => this.controller.reconcile(key, client));
       this.#failures.delete(key);
       if (outcome.kind === 'again') this.#queue.addAfter(key, outcome.afterMs);

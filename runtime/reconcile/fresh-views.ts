@@ -4,6 +4,7 @@
  */
 import { type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import { type View, Views, type ViewSpec } from '../views/view.js';
+import { findUnreadable } from '../views/unreadable.js';
 
 export class FreshViews extends Views {
   /** The resource types of all requested views. */
@@ -25,14 +26,14 @@ export class FreshViews extends Views {
 
   /**
    * Throws if a view has an unreadable object in the key's namespace. A controller would overlook that object, and so
-   * create it again, free its quota or delete what it uses.
+   * create it again, free its quota or delete what it uses. It must check other namespaces and cluster-scoped types itself.
    */
   assertReadable(key: ObjectKey): void {
     for (const unreadable of this.#unreadable) {
       if (unreadable.size === 0) continue;
       const { namespace } = splitKey(key);
-      for (const [other, error] of unreadable)
-        if (other === key || (namespace && other.startsWith(`${namespace}/`))) throw error;
+      const error = namespace ? findUnreadable({ unreadable }, namespace) : unreadable.get(key);
+      if (error) throw error;
     }
   }
 }

@@ -241,7 +241,7 @@ class LiveView<P> implements View<P> {
     this.#setAside = undefined;
     for (const key of keys) {
       const entry = this.cache.get(key);
-      if (entry && this.unreadable.has(key) && !this.#refusalOf(key))
+      if (entry && (this.spec.fallback || this.unreadable.has(key)) && !this.#refusalOf(key))
         this.#attribute(key, () => this.#apply({ kind: 'modified', key, entry, revision: this.revision }));
     }
   }
@@ -270,8 +270,9 @@ class LiveView<P> implements View<P> {
       if (refusal) throw refusal;
       return spec.ofTies ? spec.ofTies(entry.ties) : spec.project(objectOf(entry), entry.key);
     } catch (error) {
-      this.#markUnreadable(key, error as Error);
-      return undefined;
+      if (spec.fallback) skipItem('view', `${this.type}/${key}`, error);
+      else this.#markUnreadable(key, error as Error);
+      return spec.fallback?.(entry);
     }
   }
 

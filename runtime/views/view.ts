@@ -3,6 +3,7 @@
  * from the cache's changes.
  */
 import type { KubeObject, ObjectKey, OwnershipInfo } from '../../schemas/meta/object.js';
+import type { CacheEntry } from './resource-cache.js';
 
 export interface ViewSpec<P> {
   readonly type: string;
@@ -18,6 +19,11 @@ export interface ViewSpec<P> {
    * parsing the object. A host then follows only the type's metadata.
    */
   readonly ofTies?: (ties: OwnershipInfo) => P | undefined;
+  /**
+   * Makes a guard fail closed: returns what the view keeps, if anything, of an object that is set aside or whose
+   * projection threw. Such an object then does not count as `unreadable`. Must not throw.
+   */
+  readonly fallback?: (entry: Pick<CacheEntry, 'namespace' | 'name' | 'uid' | 'labels' | 'fields'>) => P | undefined;
   /** True if `concerns` selects only objects that the metadata feed carries whole (metadata-feed.ts). */
   readonly isInMetadataFeed?: boolean;
   /** Index functions by name. Each returns the values under which an item is indexed. */
@@ -39,7 +45,7 @@ export interface View<P> {
   readonly size: number;
   /**
    * The objects whose projection or index function threw, until they change. The view keeps an object's last good
-   * projection if it has one, so `all` and `by` may be stale or incomplete for these keys.
+   * projection if it has one, so `all` and `by` may be stale or incomplete for these keys (see unreadable.ts).
    */
   readonly unreadable?: ReadonlyMap<ObjectKey, Error> | undefined;
   /** Throws for an unreadable object that has no projection, so that it is never taken for deleted. */

@@ -11,6 +11,7 @@ import { SystemTurn } from '../../runtime/process/turn.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import { createContainer } from '../../server/wiring/wiring.js';
 import { ManualClock } from './manual-clock.js';
+import type { Contained } from '../../runtime/containment/containment.js';
 
 export interface Stage {
   readonly container: DependencyContainer;
@@ -20,7 +21,7 @@ export interface Stage {
   readonly store: MemoryStore;
 }
 
-interface StageOptions {
+interface StageOptions extends Contained {
   readonly logger?: Logger;
   /** These run after the built-in plugins. */
   readonly plugins?: readonly AdmissionPlugin[] | undefined;
@@ -45,7 +46,13 @@ export async function startStage(options: StageOptions & { cidrs?: readonly stri
 }
 
 /** Does not start the control plane. */
-export function emptyStage({ logger = silentLogger, plugins = [], pluginSelection, after }: StageOptions = {}): Stage {
+export function emptyStage({
+  logger = silentLogger,
+  plugins = [],
+  pluginSelection,
+  after,
+  containment,
+}: StageOptions = {}): Stage {
   const clock = after?.clock ?? new ManualClock();
   const turn = new SystemTurn();
   const bus = new MemoryBus();
@@ -62,6 +69,7 @@ export function emptyStage({ logger = silentLogger, plugins = [], pluginSelectio
     incarnation,
     plugins,
     pluginSelection,
+    containment,
   });
   const controlPlane = container.resolve(ControlPlane);
   return { container, clock, controlPlane, bus, store };

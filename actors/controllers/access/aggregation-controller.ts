@@ -20,6 +20,7 @@ type Rule = NonNullable<IClusterRole['rules']>[number];
 const rolesView: ViewSpec<ClusterRole> = {
   type: TYPE,
   project: (object) => object as ClusterRole,
+  fallback: () => undefined,
   indexes: { aggregates: ({ aggregationRule }) => (aggregationRule ? [''] : []) },
 };
 

@@ -19,6 +19,8 @@ import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { inBatches } from '../in-batches.js';
 import { unlessGone } from '../write-errors.js';
 import { isUnused, podSecretsView, type TokenSecret, tokenSecretsView, isInvalidated } from './unused-tokens.js';
+import { findUnreadable } from '../../../runtime/views/unreadable.js';
+import { splitKey } from '../../../schemas/meta/object.js';
 
 const SWEEP = 'sweep';
 const DAY_MS = 86_400_000;
@@ -64,7 +66,7 @@ export class UnusedTokensController implements Controller {
 
   async #isUsedByPod(secret: ObjectKey): Promise<boolean> {
     const pods = await this.#context.views.of(podSecretsView);
-    return !pods.by('secret', secret).next().done;
+    return !pods.by('secret', secret).next().done || findUnreadable(pods, splitKey(secret).namespace) !== undefined;
   }
 }
 

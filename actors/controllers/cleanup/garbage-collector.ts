@@ -23,6 +23,7 @@ import {
 } from './ownership.js';
 import { deleteIfUnchanged, type Dependent, dropFinalizer, dropOwners, unblockOwners } from './dependent-writes.js';
 import { OwnerStates } from './owner-states.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 /** All types except Events, which neither own nor are owned. */
 const isCollected = ({ type }: KindDefinition): boolean => type !== 'events';
@@ -139,14 +140,16 @@ export class GarbageCollector implements Controller {
   // Terminating owners.
 
   /** Brings all views up to date, then opens views for any types that were defined in the meantime. */
-  async #allFresh(): Promise<void> {
+  async #allFresh(owner: Dependent): Promise<void> {
     await Promise.all([...this.#views.values()].map((view) => view.fresh()));
     await this.#openAll();
+    // An overlooked dependent would be collected after the owner, even if it was to be orphaned.
+    for (const view of this.#views.values()) assertReadable(view, owner.item.namespace);
   }
 
   /** Removes the owner's reference from all dependents, then removes its orphan finalizer. */
   async #orphan(owner: Dependent, client: ResourceClient): Promise<void> {
-    await this.#allFresh();
+    await this.#allFresh(owner);
     const lost = new Set([owner.item.uid]);
     await inBatches([...this.#dependentsOf(owner.item.uid)], (dependent) => dropOwners(client, dependent, lost));
     await dropFinalizer(client, owner, ORPHAN);
@@ -154,7 +157,7 @@ export class GarbageCollector implements Controller {
 
   /** Removes the owner's foreground finalizer once no blocking dependent is left. */
   async #awaitDependents(owner: Dependent, client: ResourceClient): Promise<void> {
-    await this.#allFresh();
+    await this.#allFresh(owner);
     const { uid } = owner.item;
     const blocking = [...this.#dependentsOf(uid)].filter(({ item }) => blocksOwnerDeletion(item, uid));
     if (blocking.length === 0) await dropFinalizer(client, owner, FOREGROUND);

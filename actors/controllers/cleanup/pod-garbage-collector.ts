@@ -79,6 +79,8 @@ export class PodGarbageCollector implements Controller {
     const left: PodItem[] = [];
     const nodes = new Set<string>();
     for (const [, pod] of this.#pods.all()) {
+      // A node's last good state may still be out of service.
+      if (this.#nodes.unreadable?.has(pod.nodeName)) continue;
       if (isFinished(pod) && !pod.terminating) finished.push(pod);
       if (pod.nodeName) nodes.add(pod.nodeName);
       if (this.#isAbandoned(pod)) left.push(pod);

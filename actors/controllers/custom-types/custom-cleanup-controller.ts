@@ -18,6 +18,7 @@ import { definitionsView } from './definition-view.js';
 import { inBatches } from '../in-batches.js';
 import { objectsView } from '../object-view.js';
 import { unlessGone } from '../write-errors.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 const RECHECK_MS = 250;
 const RECHECK_MAX_MS = 30_000;
@@ -71,6 +72,7 @@ export class CustomCleanupController implements Controller {
       unlessGone(client.delete(type, key, { preconditions: { uid: item.uid } })),
     );
     await view.fresh();
+    assertReadable(view);
     return view.size === 0;
   }
 

@@ -19,6 +19,7 @@ import { replicaSetsView } from '../workloads/replica-set-workload.js';
 import { type Member, membersView, selectionOf } from './members.js';
 import { worksView } from './objects/work-view.js';
 import { Selection } from './selection.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 export const AUTOSCALER_TYPE = 'horizontalpodautoscalers.autoscaling';
 
@@ -107,6 +108,18 @@ export class HubViews {
     ]);
     this.forgetSelections();
     return { named: replaceAll(this.#named, named), types: replaceAll(this.objects, objects) };
+  }
+
+  /**
+   * Throws if an object of the namespace, or a cluster-scoped one, could be withdrawn or placed twice because something
+   * outside its namespace is unreadable.
+   */
+  assertComplete(namespace: string | undefined): void {
+    assertReadable(this.view('members'));
+    assertReadable(this.view('works'));
+    assertReadable(this.view('placements'), namespace);
+    const error = namespace && this.view('namespaces')?.unreadable?.get(namespace);
+    if (error) throw error;
   }
 
   view<N extends ViewName>(name: N): View<ItemOf<N>> | undefined {

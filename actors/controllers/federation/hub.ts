@@ -96,6 +96,7 @@ export class Hub {
 
   async reconcile(id: string, client: ResourceClient): Promise<Outcome> {
     const { type, key, namespace } = addressOf(id);
+    this.#views.assertComplete(type === 'namespaces' ? key : namespace);
     if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
     const source = await this.#sources.read(id, client);
     await this.#forgetDeparted(id, client);

@@ -22,6 +22,7 @@ import { type HelmSlots, type Purpose, QUEUED_MS } from './helm-slots.js';
 import { newestFirst, ReleaseHistory } from './release-history.js';
 import type { ReleaseLocks } from './release-locks.js';
 import { type SecretFacts, secretsView } from './secrets-view.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 /** Returns the keys of the HelmCharts that an index of their view has under a value. */
 export type FindCharts = (index: 'release' | 'secret', value: ObjectKey) => ObjectKey[];
@@ -82,6 +83,7 @@ export class ChartReconciler {
   #gather(chart: HelmChart, charts: View<HelmChart>, secrets: View<SecretFacts>): ChartFacts {
     const { namespace } = chart.metadata;
     const release = keyOf(releaseOfChart(chart).namespace, releaseOfChart(chart).name);
+    assertReadable(secrets, releaseOfChart(chart).namespace);
     // Timestamps have whole seconds, so a HelmChart that has started keeps its release against one of the same age.
     const rankOf = (one: HelmChart) =>
       `${one.metadata.creationTimestamp} ${(one.status?.revision ?? one.status?.failures) ? 0 : 1} ${keyOfObject(one)}`;

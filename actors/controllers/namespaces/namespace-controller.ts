@@ -23,6 +23,7 @@ import type { RemoteContent } from './remote-content.js';
 import { TRACKING } from '../workloads/job/job-pod.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
+import { findUnreadable, assertReadable } from '../../../runtime/views/unreadable.js';
 
 const FINALIZER = 'kubernetes';
 const RECHECK_MS = 500;
@@ -93,6 +94,7 @@ export class NamespaceController implements Controller {
    */
   async #waitsForPods(name: string): Promise<boolean> {
     const left = await this.#context.views.of(objectsView('pods'));
+    if (findUnreadable(left, name)) return true;
     return [...left.by('namespace', name)].some(({ key, finalizers = [] }) => {
       const pod = this.#pods.get(key);
       const isHeldByJob = finalizers.length === 1 && finalizers[0] === TRACKING;
@@ -116,6 +118,7 @@ export class NamespaceController implements Controller {
         const doomed = [...view.by('namespace', name)].filter(({ deletionTimestamp }) => !deletionTimestamp);
         await inBatches(doomed, (item) => remove(client, kind.type, item));
         await view.fresh();
+        assertReadable(view, name);
       } catch (error) {
         failures.push(error instanceof Error ? error.message : String(error));
       }

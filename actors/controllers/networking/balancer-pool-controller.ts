@@ -32,6 +32,7 @@ import {
 import { unlessGone } from '../write-errors.js';
 import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 interface SeenNode extends PoolNode {
   readonly hasEdgeLabel: boolean;
@@ -101,6 +102,7 @@ export class BalancerPoolController implements Controller {
     }
     const others = Array.from(this.#services.all(), ([, other]) => other).filter((other) => other.key !== key);
     const address = choosePoolAddress(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
+    if (address !== service.address) assertReadable(this.#services);
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
     const endpointNodes = service.isForGateway ? proxyNodesAmong(nodes) : this.#nodesWithEndpoints(service);
     const announcer = address === undefined ? undefined : chooseAnnouncer(service, nodes, endpointNodes);

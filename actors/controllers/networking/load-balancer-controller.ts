@@ -27,6 +27,7 @@ import { otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 interface SeenNode {
   readonly isSimulated: boolean;
@@ -101,6 +102,7 @@ export class LoadBalancerController implements Controller {
     const { addresses, obstacles } = this.#plan(service, service.isLocal ? await this.#servedBy(key) : undefined);
     if (obstacles.length > 0) this.#warn(service, addresses.length > 0, obstacles);
     if (deepEqual(addresses, service.addresses)) return done;
+    if (service.addresses.length === 0) assertReadable(this.#services); // One may hold these ports.
     await this.#contention.assign(service, addresses, () => writeAddresses(client, service, addresses));
     await this.#services.fresh(); // The next Service must see which ports this one has.
     if (service.addresses.length === 0)

@@ -14,6 +14,7 @@ import {
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 const TYPE = 'servicecidrs.networking.k8s.io';
 const FINALIZER = 'networking.k8s.io/service-cidr-finalizer';
@@ -84,6 +85,7 @@ export class ServiceCidrController implements Controller {
     const own = rangesOf(cidr);
     const others = [...this.#cidrs.all()].filter(([key]) => key !== cidr.metadata.name);
     const otherRanges = others.flatMap(([, other]) => rangesOf(other));
+    assertReadable(this.#addresses);
     for (const [, ip] of this.#addresses.all()) if (isInside(ip, own) && !isInside(ip, otherRanges)) return true;
     return false;
   }

@@ -27,6 +27,7 @@ import {
   defaultPodRanges,
 } from '../../../schemas/addresses/pod-ranges.js';
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 const REASON = 'CIDRNotAvailable';
 /** Retry interval when no range is free. Another node may be deleted in the meantime. */
@@ -107,6 +108,7 @@ export class NodeIpamController implements Controller {
     const families = this.#families.get(DEFAULT_SERVICE_CIDR);
     // A node's ranges are immutable, so wait until the IP families are known. The first gateway publishes them.
     if (!node || families === undefined || !this.#needsRange(node)) return done;
+    assertReadable(this.#nodes);
     const free = this.#findFree();
     if (!free) {
       const about = { apiVersion: 'v1', kind: 'Node', metadata: { name, uid: node.uid } };

@@ -25,6 +25,7 @@ import { type Attachment, attachmentSteps, mayBeInUse } from './attachment-decis
 import { AttachmentEvents, type AttachmentState } from './attachment-events.js';
 import { type ClaimUser, usersView } from './storage-protection-controller.js';
 import { claimsView, volumesView } from './volume-views.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 /** Poll interval. A node reports within one heartbeat that it has released a volume. */
 const RECHECK_MS = 2_000;
@@ -104,6 +105,8 @@ export class AttachDetachController implements Controller {
   async reconcile(name: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const volume = this.#volumes.get(name);
     if (!isCsi(volume)) return done;
+    assertReadable(this.#attachments);
+    if (volume.spec.claimRef) assertReadable(this.#users, volume.spec.claimRef.namespace);
     const known = [...this.#attachments.by('volume', name)];
     const isShared = volume.spec.accessModes?.some((mode) => SHARED.includes(mode)) ?? false;
     const { attach, detach, waiting } = attachmentSteps(this.#nodesOf(volume), known, isShared);

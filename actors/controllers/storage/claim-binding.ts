@@ -8,6 +8,7 @@ import { ClaimProvisioning, type RecordClaimEvent } from './claim-provisioning.j
 import { boundClaim, boundStatus, withClaimRef, isCompleted } from './volume-binding.js';
 import { isHeldFor, isMatch, bestMatch, checkVolumeSatisfiesClaim, checkVolumeMatchesClaim } from './volume-match.js';
 import { CLAIMS, type StorageViews, VOLUMES } from './volume-views.js';
+import { assertReadable } from '../../../runtime/views/unreadable.js';
 
 const NO_VOLUME_NAME = 'Bound claim has lost reference to PersistentVolume. Data on the volume is lost!';
 const NO_VOLUME = 'Bound claim has lost its PersistentVolume. Data on the volume is lost!';
@@ -84,6 +85,7 @@ export class ClaimBinding {
     const { volumes } = this.views;
     const held = [...volumes.by('claim', keyOfObject(claim))].filter((volume) => isHeldFor(volume, claim));
     let volume = held.find((each) => !checkVolumeSatisfiesClaim(each, claim));
+    if (!volume) assertReadable(volumes); // One may be reserved for this claim.
     const storageClass = await this.#provisioning.classOf(claim, client);
     if (!volume && !waitsForConsumer(storageClass)) {
       const matching = [...volumes.by('free', storageClassOf(claim))].filter((each) => isMatch(each, claim));

@@ -20,16 +20,31 @@ export const policySpec: ViewSpec<CompiledPolicy> = {
     if (policy.problem) skipItem('network-policies', `${policySpec.type}/${key}`, policy.problem);
     return policy;
   },
+  // It may select any pod of its namespace, in either direction.
+  fallback: ({ namespace = '' }) => ({ namespace, selector: {}, in: [], out: [], sets: new Map() }),
 };
 
 const podSpec: ViewSpec<PolicyPod> = {
   type: 'pods',
   concerns: (_, fields) => Boolean(fields['spec.nodeName']),
   project: (object) => policyPod(object as Pod),
+  // Policies still select it, but no rule allows it as a peer.
+  fallback: ({ uid, namespace = '', labels = {}, fields }) => ({
+    uid,
+    namespace,
+    labels,
+    node: fields?.['spec.nodeName'] ?? '',
+    addresses: [],
+    ports: [],
+  }),
   indexes: { node: ({ node }) => [node] },
 };
 
-const namespaceSpec: ViewSpec<Labels> = { type: 'namespaces', project: ({ metadata }) => metadata.labels ?? {} };
+const namespaceSpec: ViewSpec<Labels> = {
+  type: 'namespaces',
+  project: ({ metadata }) => metadata.labels ?? {},
+  fallback: ({ labels = {} }) => labels,
+};
 
 /**
  * The nodes whose pods can be members of a set, or undefined for all. Sets only allow traffic, so leaving out the pods

@@ -15,7 +15,11 @@ import type { SetMembers } from './set-members.js';
 const COLLECT_MS = 20;
 const RETRY_MS = 1_000;
 
-const countSpec: ViewSpec<true> = { type: 'networkpolicies.networking.k8s.io', project: () => true };
+const countSpec: ViewSpec<true> = {
+  type: 'networkpolicies.networking.k8s.io',
+  project: () => true,
+  fallback: () => true,
+};
 
 export interface PolicyFeedsDependencies {
   readonly views: Views;

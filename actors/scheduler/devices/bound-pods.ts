@@ -12,6 +12,7 @@ import type { DeviceState } from './device-state.js';
 import { idOfResult } from './device-usage.js';
 import type { NodeSurvey } from './node-survey.js';
 import { isReservedFor } from './pod-needs.js';
+import { findUnreadable } from '../../../runtime/views/unreadable.js';
 
 const RETRY_MS = 5_000;
 
@@ -103,7 +104,7 @@ export class BoundPods {
         .some(({ spec, metadata }) => spec.nodeName && !metadata.deletionTimestamp);
     const stored = [...claims.by('uid', claim.uid)][0]?.status?.allocation;
     const conflict = !stored && findConflict(state, claim, (use) => use.source === 'stored' && isWanted(use.claim));
-    if (!conflict) return;
+    if (!conflict || findUnreadable(claims)) return;
     const message = `the store lost this pod's allocation, and ${idOfResult(conflict)} is allocated to another pod`;
     for (const { name, uid } of claim.pods) {
       const pod = pods.get(keyOf(claim.namespace, name));

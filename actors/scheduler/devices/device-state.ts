@@ -17,11 +17,13 @@ import { Inventory } from './inventory.js';
 import { type AllocatedNeed, findClaims, needsOf, NOT_AVAILABLE, type PodNeeds } from './pod-needs.js';
 import { BudgetExhausted, Selectors, WorkBudget } from './selectors.js';
 import { type NodeVerdicts, type Verdict, VerdictCache } from './verdict-cache.js';
+import { findUnreadable } from '../../../runtime/views/unreadable.js';
 
 /** The work for one pod on all nodes: a few tenths of a second. Results are cached, so the next attempt gets further. */
 const WORK_MAX = 2_000_000;
 /** The largest number of alternatives in `firstAvailable`. */
 const RANKS = 8;
+const UNREADABLE = 'cannot allocate devices while a ResourceClaim, ResourceSlice or DeviceTaintRule is unreadable';
 const OLDER_HOSTS = 'cannot allocate devices until all control-plane hosts are upgraded';
 
 /** The allocations that a pod needs on one node. They count as used until the plan is forgotten. */
@@ -103,6 +105,8 @@ export class DeviceState {
     if (allocated.length + wanted.length === 0) return undefined;
     if (!node.features.includes(runtimeFeature.resourceClaims)) return OLD_AGENT;
     if (!allocated.every(({ allocation }) => isAvailableOn(allocation, node))) return NOT_AVAILABLE;
+    const { claims, slices, taintRules } = this.views;
+    if (wanted.length > 0 && [claims, slices, taintRules].some((view) => findUnreadable(view))) return UNREADABLE;
     return this.hasOlderHosts() ? OLDER_HOSTS : undefined;
   }
 

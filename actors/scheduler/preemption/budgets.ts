@@ -8,6 +8,9 @@ import type { Occupant } from './choose-victims.js';
 export const budgetsView: ViewSpec<PodDisruptionBudget> = {
   type: BUDGETS,
   project: (object) => object as PodDisruptionBudget,
+  // Covers its whole namespace, and allows no disruption.
+  fallback: ({ namespace, name, uid }) =>
+    ({ metadata: { namespace, name, uid }, spec: { selector: {} } }) as PodDisruptionBudget,
   indexes: { namespace: ({ metadata }) => [metadata.namespace ?? ''] },
 };
 

@@ -14,6 +14,8 @@ import {
   TAKEN_DISK,
   TOO_MANY_VOLUMES,
 } from './volume-sharing.js';
+import { findUnreadable } from '../../../runtime/views/unreadable.js';
+import { splitKey } from '../../../schemas/meta/object.js';
 
 /** The pod whose volumes are being checked. */
 export interface VolumePod {
@@ -65,6 +67,7 @@ export class VolumeUsers {
   }
 
   #isUsed(claim: ObjectKey, except: string): boolean {
+    if (findUnreadable(this.bound, splitKey(claim).namespace)) return true;
     // As in Kubernetes, pods on a deleted node do not count as users.
     for (const { uid, node } of this.bound.by('claim', claim)) if (uid !== except && this.nodes.get(node)) return true;
     for (const { uid, request } of this.#awarded.values())

@@ -24,6 +24,7 @@ const PODS: ViewSpec<BoundPod> = {
     const isMirror = pod.metadata.annotations?.[MIRROR] !== undefined;
     return { node: pod.spec.nodeName ?? '', references: isMirror ? [] : podReferences(pod) };
   },
+  fallback: () => undefined,
   indexes: { node: ({ node }) => [node] },
 };
 
@@ -38,10 +39,15 @@ const VOLUMES: ViewSpec<ClaimedVolume> = {
     const claim = volume['spec']?.claimRef;
     return claim && { claim: `${claim.namespace}/${claim.name}`, secrets: volumeSecrets(volume) };
   },
+  fallback: () => undefined,
   indexes: { claim: ({ claim }) => [claim] },
 };
 
-const nodeNameView = (type: string): ViewSpec<string> => ({ type, project: (object) => object['spec']?.nodeName });
+const nodeNameView = (type: string): ViewSpec<string> => ({
+  type,
+  project: (object) => object['spec']?.nodeName,
+  fallback: () => undefined,
+});
 const ATTACHMENTS = nodeNameView('volumeattachments.storage.k8s.io');
 const SLICES = nodeNameView('resourceslices.resource.k8s.io');
 const CERTIFICATE_REQUESTS = nodeNameView('podcertificaterequests.certificates.k8s.io');

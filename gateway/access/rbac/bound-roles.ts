@@ -33,6 +33,8 @@ export interface Grants {
 const rulesSpec = (plural: string): ViewSpec<readonly IPolicyRule[]> => ({
   type: `${plural}.${RBAC_GROUP}`,
   project: (role) => role['rules'] ?? [],
+  // Not an empty list, since anyone may bind a role that grants nothing.
+  fallback: () => undefined,
 });
 
 function bindingOf(object: KubeObject): Binding {
@@ -45,6 +47,7 @@ const SUBJECT = 'subject';
 const bindingsSpec = (plural: string): ViewSpec<Binding> => ({
   type: `${plural}.${RBAC_GROUP}`,
   project: bindingOf,
+  fallback: () => undefined,
   indexes: {
     [SUBJECT]: ({ subjects, namespace }) =>
       subjects.flatMap((subject) => indexKeys(namespace, wordOf(subject, namespace) ?? [])),

@@ -68,6 +68,7 @@ export class SitePlacer {
       this.#triggers.enqueueOriginals(key);
       return done;
     }
+    this.#views.assertComplete(address.namespace);
     if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
     const stored = await client.read(type, key);
     // A deleted claim remains while its copies are in use, which is reported.

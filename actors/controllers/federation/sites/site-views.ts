@@ -11,6 +11,7 @@ import { SITE_LABEL, SITE_TYPE, siteOfNode } from '../../../../schemas/sites/sit
 import { type Autoscaler, AUTOSCALER_TYPE, HubViews, memberSpecs } from '../hub-views.js';
 import type { Member } from '../members.js';
 import { type CopiedTypeItem, copiedTypeView, type Copy, isOriginal, withoutOwners } from './copy-view.js';
+import { assertReadable } from '../../../../runtime/views/unreadable.js';
 
 interface SiteNode {
   readonly site: string;
@@ -75,6 +76,11 @@ export class SiteViews extends HubViews {
     this.nodes = await this.source.of(nodes);
     for (const type of COPIED_TYPES) this.copied.set(type, await this.source.of(copiedTypeView(type)));
     return super.open();
+  }
+
+  override assertComplete(namespace: string | undefined): void {
+    super.assertComplete(namespace);
+    assertReadable(this.nodes);
   }
 
   /** A site is online while one of its nodes is ready. */

@@ -77,6 +77,7 @@ export class FakeStore {
 }
 
 export class FakeView<P> {
+  readonly unreadable = new Map<ObjectKey, Error>();
   readonly #listeners = new Set<Listener>();
 
   constructor(

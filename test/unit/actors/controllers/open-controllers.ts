@@ -6,13 +6,18 @@ import { FIXED_CA, frontProxy, inertCa } from '../../../../simulator/cluster/sta
 import { noApis, noServers } from '../../../harness/remote-servers.js';
 import { startStage } from '../../../harness/stage.js';
 import { aNode } from '../scheduler/auction/hall.js';
+import type { Contained } from '../../../../runtime/containment/containment.js';
 
 /**
  * Runs all controllers, those in `more` and the scheduler on the real runtime with an in-memory store. There is no node
  * agent, so pods are bound but never start.
  */
-export async function openControllers(t: { teardown(fn: () => void): void }, more: readonly Controller[] = []) {
-  const { clock, controlPlane, bus, store } = await startStage();
+export async function openControllers(
+  t: { teardown(fn: () => void): void },
+  more: readonly Controller[] = [],
+  options: Contained = {},
+) {
+  const { clock, controlPlane, bus, store } = await startStage(options);
   t.teardown(() => controlPlane.stop());
   const client = controlPlane.clientFor('test');
   const dependencies = {
@@ -52,5 +57,5 @@ export async function openControllers(t: { teardown(fn: () => void): void }, mor
     await client.replace('nodes', { ...object, status: node.status }, { target: 'status' });
   };
   await until(() => objects('serviceaccounts').length === 2);
-  return { client, objects, until, addNode };
+  return { client, objects, until, addNode, clock, controlPlane };
 }

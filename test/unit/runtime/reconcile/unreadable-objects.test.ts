@@ -31,7 +31,7 @@ test.serial('a controller pauses only in the namespace of an unreadable object, 
           return key;
         },
       });
-      watch(view, (key) => [key]);
+      watch(view, (key) => [`configmaps|${key}`, key]);
     },
     async reconcile(key) {
       runs.push(key);
@@ -51,8 +51,11 @@ test.serial('a controller pauses only in the namespace of an unreadable object, 
     logger: silentLogger,
   });
   await runner.start();
-  await until(() => runs.length > 0);
-  t.deepEqual([runs, runner.lastError], [['b/web'], 'a/web: cannot read configmaps a/bad: malformed']);
+  await until(() => runs.length > 1);
+  t.deepEqual(
+    [runs, runner.lastError],
+    [['configmaps|b/web', 'b/web'], 'a/web: cannot read configmaps a/bad: malformed'],
+  );
   await client.delete('configmaps', 'a/bad');
   await until(() => runs.includes('a/web'));
 });

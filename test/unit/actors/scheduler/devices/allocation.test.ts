@@ -277,3 +277,12 @@ test('a pod with thousands of claims is rejected without overflowing the stack',
   const pod = store.put('pods', aPod('greedy', {}, { resourceClaims })) as Pod;
   t.is(state.plan(pod, [], nodeA), 'cannot allocate all claims (they need more than 512 devices)');
 });
+
+test('no device is allocated while a claim that may hold it is unreadable', async (t) => {
+  const { state, pick } = await stateWith(local('x'));
+  const unreadable = state.views.claims.unreadable as Map<string, Error>;
+  unreadable.set('other/claim', new Error('set aside'));
+  t.regex(pick(one()), /is unreadable$/);
+  unreadable.clear();
+  t.is(pick(one()), 'x');
+});
