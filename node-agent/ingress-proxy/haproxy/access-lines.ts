@@ -9,6 +9,7 @@ import { hexOf, isSet, quoted, errorResponseRule } from './config-text.js';
 import { authHeaderLines, authDenialLines, IS_AUTHENTICATED, subrequestLines } from './forward-auth-lines.js';
 import type { SharedSections } from './shared-sections.js';
 import { templateFormat } from './template-format.js';
+import { patternCondition } from './pattern-conditions.js';
 
 const FORBIDDEN = errorResponseRule(403, 'forbidden', 'Access is denied.');
 
@@ -23,7 +24,7 @@ export function clientCertificateLines({ mode, subject, errorPage, isForwarded }
   return [
     ...(mode === 'required' ? [`${refuse} unless ${isPresent}`] : []),
     ...(mode === 'unverified' ? [] : [`${refuse} if ${isPresent} !${isValid}`]),
-    ...(subject ? [`${FORBIDDEN} unless { ${name('s')} -m reg -- ${quoted(`(?:${subject})`)} }`] : []),
+    ...(subject ? [`${FORBIDDEN} unless ${patternCondition(name('s'), 'search', subject)}`] : []),
     'http-request del-header ssl-client- -m beg',
     'http-request set-header ssl-client-verify NONE',
     `http-request set-header ssl-client-verify FAILED:%[ssl_c_verify] if ${isPresent}`,

@@ -141,7 +141,7 @@ export function compileTable(
       ]),
     ];
   });
-  const used = ['paths.lua', 'headers.lua', ...[...registry.shared.scripts].sort()] as const;
+  const used = ['patterns.lua', 'paths.lua', 'headers.lua', ...[...registry.shared.scripts].sort()] as const;
   const scripts = new Map([...used.map((file) => [file, sources[file]] as const), ...guards.scripts]);
   const global = globalLines(nodeContext, {
     missing: registry.answer({ status: 404, reason: 'no-route' }),

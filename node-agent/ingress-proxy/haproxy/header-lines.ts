@@ -34,13 +34,16 @@ export function corsLines({ origins, labels, exposed = [], allowsCredentials }: 
   ];
 }
 
+/** A scheme, the longest host name and a port. Each of thousands of wildcards would otherwise scan a whole header. */
+const ORIGIN_CHARS_MAX = 300;
+
 function isOrigin(origin: string, labels: CorsPolicy['labels']): string {
   if (origin === '*') return '{ req.fhdr(origin) -m found }';
   const pattern = origin
     .split('*')
     .map(escapeRegex)
     .join(labels === 'one' ? '[a-z0-9-]+' : '[a-z0-9.-]+');
-  return `{ req.fhdr(origin) -m reg -i -- ${quoted(`^${pattern}$`)} }`;
+  return `{ req.fhdr(origin,-1),length le ${ORIGIN_CHARS_MAX} } { req.fhdr(origin,-1) -m reg -i -- ${quoted(`^${pattern}$`)} }`;
 }
 
 /** Preflight requests carry no credentials, so the proxy answers them all, and none reaches an endpoint. */

@@ -7,6 +7,7 @@ import { hash } from 'node:crypto';
 import type { VirtualHost, ProxyListener } from '../../../networking/proxy/routing-table.js';
 import { guardOf } from '../../../networking/proxy/guarded-rules.js';
 import { linesText } from './proxy-files.js';
+import { costText } from './pattern-conditions.js';
 
 export interface PathGuards {
   /** The hosts whose requests are checked. */
@@ -26,7 +27,7 @@ function registration({ rules }: VirtualHost): string {
   const guards = rules.map(guardOf);
   const entries = rules.map(({ id, path: { kind, value, ignoresCase = false } }, index) => {
     const guard = guards[index] === undefined ? 'nil' : guards.indexOf(guards[index]);
-    return `{ id = ${luaString(id)}, kind = ${luaString(kind)}, value = ${luaString(value)}, ignores_case = ${ignoresCase}, guard = ${guard} }`;
+    return `{ id = ${luaString(id)}, kind = ${luaString(kind)}, value = ${luaString(value)}, ignores_case = ${ignoresCase}, guard = ${guard}${kind === 'regex' ? `, cost = '${costText(value)}'` : ''} }`;
   });
   return `register_guarded_host({ ${entries.join(', ')} })`;
 }

@@ -5,6 +5,7 @@
 import type { VirtualHost, HostPattern, ProxyRule } from '../../../networking/proxy/routing-table.js';
 import { DICE, drawnBy, type Split } from './drawn-backends.js';
 import { ruleConditions } from './rule-conditions.js';
+import { REFUSE_UNDECIDED } from './pattern-conditions.js';
 
 /**
  * The routing result that a map stores for a rule: its backend, and the status and port of an HTTPS redirect, if any.
@@ -73,6 +74,7 @@ export function requestRules(
             `${pathLine('str(-)', file('path'))} ${notFound('hit')} !{ req.hdr(host) -m found }`,
           ]),
       ...chain,
+      ...(chain.length > 0 ? [REFUSE_UNDECIDED] : []),
       ...(drawn!.size > 0 ? drawLines(file('drawn')) : []),
     ],
     maps: new Map([

@@ -5,10 +5,12 @@ import { isSet, literalFormat, plainFormat, quoted, errorResponseRule } from './
 import { REQUESTED_HOST } from './request-rules.js';
 import { pathCondition } from './rule-conditions.js';
 import { templateFormat } from './template-format.js';
+import { REFUSE_UNDECIDED } from './pattern-conditions.js';
 
 /** Rewrites keep the client's escapes, such as `%2F`, if the rule matches that spelling too. */
 export const spellingLines = (matched: PathMatch): string[] => [
   `http-request set-var(txn.path) var(txn.spelled) if ${pathCondition(matched, 'var(txn.spelled)')}`,
+  ...(matched.kind === 'regex' ? [REFUSE_UNDECIDED] : []),
 ];
 
 /** `matched` is the path of the rule. */

@@ -1,10 +1,8 @@
-/**
- * Generates the HAProxy conditions for a rule, apart from its host. User patterns are hex-encoded, or enclosed in a
- * group if they are regular expressions.
- */
+/** Generates the HAProxy conditions for a rule, apart from its host. */
 import type { ProxyValueMatch } from '../../../networking/proxy/proxy-filters.js';
 import type { PathMatch, ProxyRule } from '../../../networking/proxy/routing-table.js';
 import { hexOf, quoted } from './config-text.js';
+import { patternCondition } from './pattern-conditions.js';
 
 const NEVER = '{ always_false }';
 
@@ -21,12 +19,11 @@ export function ruleConditions({ path, method, headers = [], query = [], cookies
 
 /** `path`: the expression that yields the request's path. */
 export function pathCondition({ kind, value, ignoresCase }: PathMatch, path = 'var(txn.path)'): string {
+  if (kind === 'regex') return patternCondition(path, ignoresCase ? 'start_any_case' : 'start', value);
+  // A path begins with a slash, so it needs no hex form, which would be slow for long paths and many rules.
   const flag = ignoresCase ? '-i ' : '';
-  if (kind === 'regex') return `{ ${path} -m reg ${flag}-- ${quoted(`^(?:${value})`)} }`;
-  const lower = ignoresCase ? ',lower' : '';
-  const text = ignoresCase ? value.toLowerCase() : value;
-  if (kind === 'exact') return `{ ${path}${lower},hex -m str ${hexOf(text)} }`;
-  return `{ ${path},concat(/)${lower},hex -m beg ${hexOf(text.endsWith('/') ? text : `${text}/`)} }`;
+  if (kind === 'exact') return `{ ${path} -m str ${flag}-- ${quoted(value)} }`;
+  return `{ ${path},concat(/) -m beg ${flag}-- ${quoted(value.endsWith('/') ? value : `${value}/`)} }`;
 }
 
 /** Printable ASCII that needs no escape inside the double quotes of an argument. */
@@ -34,7 +31,8 @@ const isFetchable = (name: string): boolean => /^[!#-[\]-~]+$/.test(name);
 
 function valueCondition(fetch: string, { name, kind, value }: ProxyValueMatch, converters = ''): string {
   if (!isFetchable(name)) return NEVER;
-  const found = quoted(`${fetch}("${name}")${converters}`);
-  if (kind === 'regex') return `{ ${found} -m reg -- ${quoted(`(?:${value})`)} }`;
+  const sample = `${fetch}("${name}")${converters}`;
+  if (kind === 'regex') return patternCondition(sample, 'search', value);
+  const found = quoted(sample);
   return value === '' ? `{ ${found} -m len 0 }` : `{ ${found},hex -m str ${hexOf(value)} }`;
 }

@@ -15,6 +15,7 @@ import type { BackendPool } from '../../../networking/proxy/backend-pool.js';
 import { isHostName, isLine, isToken } from '../../../networking/proxy/safe-strings.js';
 import { failClosed } from '../../../networking/proxy/guarded-rules.js';
 import { isName } from './config-text.js';
+import { stepCostOf } from './pattern-cost.js';
 
 export interface SanitizedTable {
   readonly table: RoutingTable;
@@ -24,6 +25,7 @@ export interface SanitizedTable {
 
 export function sanitizeTable(table: RoutingTable): SanitizedTable {
   const refused: string[] = [];
+  const unbounded = new Set<string>();
   const keep = <Part>(parts: readonly Part[], isSafe: (part: Part) => boolean, nameOf: (part: Part) => string) =>
     parts.filter((part) => {
       if (isSafe(part)) return true;
@@ -35,8 +37,9 @@ export function sanitizeTable(table: RoutingTable): SanitizedTable {
       ...host,
       rules: host.rules.flatMap((rule) => {
         const [safe] = keep([rule], isSafeRule, ({ source, path }) => `${source} ${path.value}`);
-        if (safe) return [{ ...safe, path: canonicalPathMatch(safe.path) }];
-        return isName(rule.id) ? failClosed(rule, false) : [];
+        if (safe && patternsOf(safe).every(stepCostOf)) return [{ ...safe, path: canonicalPathMatch(safe.path) }];
+        if (safe) unbounded.add(safe.source);
+        return isName(rule.id) ? failClosed(rule, safe !== undefined && safe.path.kind !== 'regex') : [];
       }),
     }));
   const listeners = keep(
@@ -58,13 +61,18 @@ export function sanitizeTable(table: RoutingTable): SanitizedTable {
   );
   return {
     table: { listeners, pools: Object.fromEntries(pools), certificates: Object.fromEntries(certificates) },
-    refused,
+    refused: [...refused, ...unbounded],
   };
 }
 
 const isSafeHost = ({ name }: { readonly name: string }): boolean => name === '' || isHostName(name);
 
 const isSafeRule = (rule: ProxyRule): boolean => isName(rule.id) && isSafePath(rule.path) && hasOnlyLines(rule);
+
+const patternsOf = ({ path, headers = [], query = [], cookies = [], filters }: ProxyRule): string[] =>
+  [path, ...headers, ...query, ...cookies]
+    .flatMap(({ kind, value }) => (kind === 'regex' ? value : []))
+    .concat(filters?.clientCertificate?.subject ?? []);
 
 const isSafePath = ({ kind, value }: PathMatch): boolean =>
   isToken(value) && (kind === 'regex' || value.startsWith('/'));

@@ -48,11 +48,15 @@ const SCRATCH_HEADER = 'x-troupe-capture';
 /** Stores the groups of the rule's path that the templates use. */
 export function captureLines({ kind, value, ignoresCase }: PathMatch, templates: readonly string[]): string[] {
   const groups = kind === 'regex' ? [...new Set(templates.flatMap(variablesOf).filter(isCapture))] : [];
+  if (groups.length === 0) return [];
+  // This repeats, once, the match that lua/patterns.lua has finished within its budget. No path contains `?`.
   const regex = quoted(`${ignoresCase ? '(?i)' : ''}^(?:${value}).*`);
-  return groups.flatMap((group) => [
+  return [
     `http-request set-header ${SCRATCH_HEADER} %[var(txn.path)]`,
-    `http-request replace-header ${SCRATCH_HEADER} ${regex} '=\\${group}'`,
-    `http-request set-var(txn.capture${group}) req.fhdr(${SCRATCH_HEADER}),bytes(1)`,
+    `http-request replace-header ${SCRATCH_HEADER} ${regex} '${groups.map((group) => `=\\${group}`).join('?')}'`,
+    ...groups.map(
+      (group, i) => `http-request set-var(txn.capture${group}) req.fhdr(${SCRATCH_HEADER}),field(${i + 1},?),bytes(1)`,
+    ),
     `http-request del-header ${SCRATCH_HEADER}`,
-  ]);
+  ];
 }

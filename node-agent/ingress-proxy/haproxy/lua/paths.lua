@@ -95,11 +95,14 @@ end
 local function without_last_slash(path) return path:sub(-1) == '/' and path:sub(1, -2) or path end
 
 -- A lenient server ignores case and a trailing slash, as Express and ASP.NET do. `path` is then in lower case.
+-- Returns nil if a pattern takes too long.
 local function matches(rule, path, is_lenient)
   if rule.kind == 'regex' then
-    local key = (is_lenient or rule.ignores_case) and 'folding' or 'strict'
-    rule[key] = rule[key] or select(2, assert(Regex.new('^(?:' .. rule.value .. ')', key == 'strict')))
-    return rule[key]:exec(path) or (is_lenient and rule[key]:exec(without_last_slash(path)))
+    local mode = (is_lenient or rule.ignores_case) and 'start_any_case' or 'start'
+    rule[mode] = rule[mode] or new_pattern(rule.value, mode, rule.cost)
+    local is_match = test_pattern(rule[mode], path)
+    if is_match ~= false or not is_lenient or path:sub(-1) ~= '/' then return is_match end
+    return test_pattern(rule[mode], without_last_slash(path))
   end
   local value = is_lenient and rule.lower or rule.value
   if rule.kind == 'exact' then
@@ -111,7 +114,9 @@ end
 -- Whether this path would match a rule whose access rules differ from those of `chosen`.
 local function is_guarded_otherwise(chosen, path, is_lenient)
   for _, rule in ipairs(chosen.siblings) do
-    if matches(rule, path, is_lenient) then
+    local is_match = matches(rule, path, is_lenient)
+    if is_match == nil then return true end
+    if is_match then
       -- Rules that differ only in case or a trailing slash show that their backends tell the two apart.
       local is_twin = without_last_slash(rule.lower) == without_last_slash(chosen.lower)
       return rule.guard ~= nil and rule.guard ~= chosen.guard and not (is_lenient and is_twin)
