@@ -5,11 +5,10 @@ import { HostPolicies } from './host-policies.js';
 import { hostsOf } from './ingress-hosts.js';
 import { IngressDraft, type IngressSources, ownIngresses } from './ingress-sources.js';
 import { tlsOf } from './ingress-tls.js';
-import { closeIfOversized } from './ingress-size.js';
 
 export function planIngresses(sources: IngressSources): RoutingPlan {
   const draft = new IngressDraft(sources);
-  const ingresses = ownIngresses(sources).map((ingress) => closeIfOversized(sources, ingress));
+  const ingresses = ownIngresses(sources);
   if (ingresses.length === 0) return { listeners: [], pools: {}, certificates: {}, notes: [] };
   for (const ingress of ingresses)
     for (const problem of ingress.settings.problems)

@@ -1,8 +1,9 @@
 import test from 'ava';
 import { planIngresses } from '../../../../networking/ingress/ingress-plan.js';
+import type { HttpService } from '../../../../networking/proxy/routing-table.js';
 import type { IngressItem } from '../../../../schemas/messages/ingress-feeds.js';
 
-test('an Ingress whose paths would repeat a large annotation is closed, and another is served', (t) => {
+test('an Ingress whose paths would repeat a large annotation loses its further paths, and another is served', (t) => {
   const backend = { service: { name: 'web', port: { number: 80 } } };
   const annotations = {
     'whitelist-source-range': Array.from({ length: 2_000 }, (_, i) => `10.${i % 256}.${i >> 8}.0/24`).join(),
@@ -21,12 +22,12 @@ test('an Ingress whose paths would repeat a large annotation is closed, and anot
     secrets: new Map(),
     ports: { http: 80, https: 443 },
   });
-  t.like(listeners[0]!.serves, {
-    hosts: [
-      { name: '' },
-      { name: 'large', rules: [{ action: { reason: 'closed' }, filters: undefined }] },
-      { name: 'small', rules: [{ action: { kind: 'forward' } }] },
-    ],
-  });
-  t.regex(notes[0]!.message, /whitelist-source-range is too large for 500 paths/);
+  const [, large, small] = (listeners[0]!.serves as HttpService).hosts;
+  t.like(
+    large!.rules.find(({ path }) => path.value === '/499'),
+    { action: { reason: 'closed' }, filters: undefined },
+  );
+  t.true(JSON.stringify(large).length < 9 * 2 ** 20);
+  t.like(small, { name: 'small', rules: [{ action: { kind: 'forward' } }] });
+  t.regex(notes.map(({ message }) => message).join(), /exceed 8 MiB/);
 });
