@@ -45,6 +45,7 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--bus-password-file': ownServers,
   '--bus-nkey-file': ownServers,
   '--bus-creds-file': ownServers,
+  '--control-plane-endpoints': ownServers,
   '--ca-file': ownServers,
   '--store': ownServers,
   '--store-password-file': ownServers,

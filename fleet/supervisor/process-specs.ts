@@ -196,6 +196,16 @@ function proxyEnvironment(directory: FleetDirectory): Readonly<Record<string, st
   return { HTTPS_PROXY: httpsProxy, https_proxy: httpsProxy, NO_PROXY: noProxy, no_proxy: noProxy };
 }
 
+/** The agent reserves the same ports on the other control-plane nodes, which it knows as the API's endpoints. */
+function controlPlaneEndpoints({ ports, storeAddress, apiAddress }: Fleet, servers: Fleet['controlMachines']): string {
+  const all = [ports.api, ports.join, ports.nats, ports.natsRoutes, ports.redis, ports.keeper, ports.keeper + 1];
+  return [
+    ...servers.flatMap(({ address }) => all.map((port) => `${hostIn(address)}:${port}`)),
+    ...(storeAddress ? [`${hostIn(storeAddress.address)}:${ports.redis}`] : []),
+    ...(apiAddress ? [`${hostIn(apiAddress.address)}:${ports.api}`] : []),
+  ].join(',');
+}
+
 type TroupeRole = Exclude<MachineRole, 'operator'>;
 
 const commandOf = (role: TroupeRole) => (role === 'agent' ? 'node' : role);
@@ -236,7 +246,7 @@ function troupeSpec(
     bus,
     'bus-nkey-file': file('bus.nkey'),
     'ca-file': file(tlsFiles.ca),
-    ...(isAgent ? {} : toStore),
+    ...(isAgent ? { 'control-plane-endpoints': controlPlaneEndpoints(fleet, servers) } : toStore),
   };
   const settings = processSettings(withApiAddress(all, fleet), command, location);
   const flagArgs = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);

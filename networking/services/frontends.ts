@@ -45,6 +45,8 @@ export interface NodeNetworkContext extends NodeLocation {
   readonly listening?: ReadonlySet<string> | undefined;
   /** Where this node's pods reach the API server, instead of the endpoints of the `kubernetes` Service. */
   readonly api?: ApiRoute | undefined;
+  /** The servers whose traffic external IPs must not capture, besides the API's endpoints. */
+  readonly controlPlane?: readonly { readonly host: string; readonly port: number }[] | undefined;
   /** The node runs no DNS server, so only pods serve the DNS Service. */
   readonly isDnsExternal?: boolean;
 }

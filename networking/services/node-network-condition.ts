@@ -14,6 +14,11 @@ const SERVED = 'ServicesAreServed';
 const UNSERVED = 'OnlyPodsAreConnected';
 // Released versions parse this part of the message, so its wording must not change.
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
+const REFUSED = '; external IPs are not routed where the control plane listens: ';
+const AT = ' at ';
+
+/** An entry of `taken` for an external IP, such as `6443/TCP at 192.0.2.1`. */
+export const refusedEndpointText = (port: string, address: string): string => `${port}${AT}${address}`;
 
 export interface NetworkCondition {
   /** They default to NetworkUnavailable and False. */
@@ -29,7 +34,8 @@ export interface NetworkCondition {
  */
 export function toNetworkCondition(taken: readonly string[] | undefined): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
-  const exceptions = taken.length > 0 ? `; ${TAKEN}${taken.join(', ')}` : '';
+  const { refused, ports } = Object.groupBy(taken, (entry) => (entry.includes(AT) ? 'refused' : 'ports'));
+  const exceptions = (refused ? REFUSED + refused.join(', ') : '') + (ports ? `; ${TAKEN}${ports.join(', ')}` : '');
   return { reason: SERVED, message: `Service addresses are routed to their pods${exceptions}` };
 }
 
@@ -41,10 +47,20 @@ export const toServicesCondition = (taken: readonly string[] | undefined): Netwo
   ...(!taken && { message: 'Troupe does not route Service addresses on this node' }),
 });
 
-/** Reads back the ports that were passed to `toNetworkCondition`. */
-export function takenPortsOf(node: Node): readonly string[] | undefined {
+function servedMessageOf(node: Node): string | undefined {
   const wanted = hasExternalNetwork(node) ? SERVICES_CONDITION : NETWORK_CONDITION;
   const condition = node.status?.conditions?.find(({ type }) => type === wanted);
-  if (condition?.reason !== SERVED) return undefined;
-  return condition.message?.split(TAKEN)[1]?.split(', ') ?? [];
+  return condition?.reason === SERVED ? (condition.message ?? '') : undefined;
+}
+
+/** Reads back the ports that were passed to `toNetworkCondition`. */
+export function takenPortsOf(node: Node): readonly string[] | undefined {
+  const message = servedMessageOf(node);
+  return message === undefined ? undefined : (message.split(TAKEN)[1]?.split(', ') ?? []);
+}
+
+/** Reads back its entries for external IPs. */
+export function refusedEndpointsOf(node: Node): readonly { readonly port: string; readonly address: string }[] {
+  const entries = servedMessageOf(node)?.split(REFUSED)[1]?.split(';')[0]?.split(', ') ?? [];
+  return entries.map((entry) => entry.split(AT)).map(([port = '', address = '']) => ({ port, address }));
 }

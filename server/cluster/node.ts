@@ -22,11 +22,13 @@ import { resolveServiceRange, warnIfServiceRangeChanged } from './node-service-r
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 import { stderr } from '../process/terminal.js';
+import { busEndpoints } from './bus-endpoints.js';
 
 const waitForBusMs = 2_000;
 
 export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistrationFlags {
   readonly data: string;
+  readonly controlPlaneEndpoints?: readonly { readonly host: string; readonly port: number }[] | undefined;
   readonly network?: NetworkSwitch;
 }
 
@@ -72,6 +74,10 @@ export function runNode(options: NodeOptions): Promise<void> {
       serviceRange,
       network,
       isMultiNode: true,
+      controlPlaneEndpoints: [
+        ...busEndpoints(options.bus, process.env['HTTPS_PROXY'] || process.env['https_proxy']),
+        ...(options.controlPlaneEndpoints ?? []),
+      ],
       registration: { labels: options.nodeLabels, taints: options.nodeTaints },
     });
     context.cleanups.push(() => machine.stop());

@@ -228,6 +228,11 @@ export function defineNode(program: Command): Command {
       parseDirectory,
       './.troupe/node',
     )
+    .option(
+      '--control-plane-endpoints <list>',
+      "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
+      (list: string) => list.split(',').map(parseHostAndPort),
+    )
     .addOption(runtimeOption('docker if available'))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')

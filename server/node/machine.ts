@@ -100,6 +100,8 @@ export interface MachineDependencies extends Contained {
   readonly isMultiNode?: boolean;
   /** Where the ingress proxy listens. `host` defaults to the machine's address. */
   readonly ingressProxy?: { readonly host?: string; readonly isOff?: boolean };
+  /** The servers whose traffic a Service's external IPs must not capture. */
+  readonly controlPlaneEndpoints?: readonly { readonly host: string; readonly port: number }[] | undefined;
   /** Whether NetworkPolicies are enforced. */
   readonly policies?: boolean;
   /** Absent if this process has no gateway to serve the kubelet port. */

@@ -240,6 +240,7 @@ export async function startRealMachine(
       addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
       api: api && localApi ? localApi.adaptRoute(api) : api,
       isDnsExternal,
+      controlPlane: deps.controlPlaneEndpoints,
     };
   });
   guarded?.follow(agent.feeds);

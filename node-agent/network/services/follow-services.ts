@@ -1,4 +1,5 @@
 /** Keeps a node's Service rules, health checks, load balancer addresses and firewall in step with the control plane. */
+import { lookup } from 'node:dns/promises';
 import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { announceOnDemand } from '../balancers/announce-on-demand.js';
@@ -8,6 +9,7 @@ import { listeningPorts } from './listening-ports.js';
 import { MachinePorts } from './machine-ports.js';
 import { ServiceFollower, type ServiceFollowerDependencies } from './service-follower.js';
 import { StaleFlows } from './stale-flows.js';
+import { ControlPlanePorts } from './control-plane-ports.js';
 
 interface Dependencies extends Pick<ServiceFollowerDependencies, 'rules' | 'clock' | 'logger' | 'metrics'> {
   readonly feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered'>;
@@ -16,6 +18,9 @@ interface Dependencies extends Pick<ServiceFollowerDependencies, 'rules' | 'cloc
   /** Receives the Service ports on which processes of the machine listen. */
   readonly onConflictsChanged: (taken: readonly string[]) => void;
 }
+
+const resolve = async (name: string): Promise<string[]> =>
+  (await lookup(name, { all: true })).map(({ address }) => address);
 
 export function followServices(deps: Dependencies): ServiceFollower {
   const { location, firewall, onConflictsChanged } = deps;
@@ -26,6 +31,7 @@ export function followServices(deps: Dependencies): ServiceFollower {
     ...deps,
     context: location,
     ports: new MachinePorts({ addresses, listening: () => listeningPorts(addresses), onConflictsChanged }),
+    controlPlane: new ControlPlanePorts(deps.clock, location.controlPlane, resolve),
     checks,
     onExposed: (frontends) => void firewall.update({ frontends, healthChecks: checks.endpoints }),
     flows: new StaleFlows(deps.clock, deps.logger),

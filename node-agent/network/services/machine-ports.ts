@@ -58,8 +58,9 @@ export class MachinePorts {
     this.#conflictsByService.set(key, taken.filter((port) => !isOwn(port)).map(portText));
   }
 
-  report(): void {
-    const taken = [...new Set([...this.#conflictsByService.values()].flat())].sort();
+  /** `refused` are reported along with the conflicts. */
+  report(refused: readonly string[] = []): void {
+    const taken = [...new Set([...this.#conflictsByService.values(), refused].flat())].sort();
     if (taken.join() === this.#lastReported) return;
     this.#lastReported = taken.join();
     this.deps.onConflictsChanged(taken);

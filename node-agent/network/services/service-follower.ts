@@ -15,7 +15,12 @@ import { API_SERVICE_KEY } from '../../../schemas/addresses/service-ranges.js';
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 import { type ClaimChange, FrontendClaims, frontendName } from '../../../networking/services/frontend-claims.js';
-import { type Frontend, frontendsOf, type NodeNetworkContext } from '../../../networking/services/frontends.js';
+import {
+  portText,
+  type Frontend,
+  frontendsOf,
+  type NodeNetworkContext,
+} from '../../../networking/services/frontends.js';
 import { zoneFeed } from '../../../schemas/messages/zone-feed.js';
 import { SlicesByService } from '../../../networking/services/slices-by-service.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
@@ -23,11 +28,13 @@ import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import type { ExposedFrontend } from '../firewall/node-rules.js';
 import { findSizeProblem } from '../../../networking/services/service-size.js';
 import { skipItem, tryItem } from '../../../runtime/process/skipped-items.js';
+import type { ControlPlanePorts } from './control-plane-ports.js';
 import type { HealthChecks } from './health-checks.js';
 import { endpointText } from './stable-slots.js';
 import type { MachinePorts } from './machine-ports.js';
 import type { ServiceRules } from './service-rules.js';
 import type { StaleFlows } from './stale-flows.js';
+import { refusedEndpointText } from '../../../networking/services/node-network-condition.js';
 
 const CHECK_MS = 30_000;
 const SYNC_BUCKETS_SECONDS = [0.001, 0.004, 0.016, 0.064, 0.256, 1.024, 4.096, 16.384];
@@ -37,6 +44,7 @@ export interface ServiceFollowerDependencies {
   readonly rules: ServiceRules;
   readonly context: NodeNetworkContext;
   readonly ports: MachinePorts;
+  readonly controlPlane?: ControlPlanePorts;
   readonly checks: Pick<HealthChecks, 'isHealthy' | 'record' | 'stop'>;
   /** Receives the frontends for external clients after each update of the rules. */
   readonly onExposed?: (frontends: readonly ExposedFrontend[]) => void;
@@ -66,6 +74,8 @@ export class ServiceFollower {
   #claims = new FrontendClaims();
   /** Those of them that are not cluster IPs, by name. */
   readonly #exposed = new Map<string, ExposedFrontend>();
+  /** The Services with external IPs, each with its frontends that would capture the control plane's traffic. */
+  readonly #refused = new Map<string, readonly string[]>();
   readonly #changed = new Set<string>();
   /** Pending updates of the pod addresses outside this machine's pod range. */
   readonly #others = new Map<'setBridged' | 'setRemotePodRanges', ReadonlySet<string>>();
@@ -151,7 +161,7 @@ export class ServiceFollower {
       this.#isCheckDue = false;
       if (this.#isLoaded && isCheckDue) await rules.check();
       await (this.#isLoaded ? this.#change() : this.#load());
-      this.deps.ports.report();
+      this.deps.ports.report([...this.#refused.values()].flat());
       const others = [...this.#others];
       this.#others.clear();
       for (const [set, addresses] of others) await rules[set](addresses);
@@ -183,6 +193,7 @@ export class ServiceFollower {
 
   async #load(): Promise<void> {
     this.#changed.clear();
+    this.#refused.clear();
     this.#claims = new FrontendClaims();
     await this.#claimAll([...this.#services.items.keys()]);
     const changes = this.#claims.changes();
@@ -228,6 +239,8 @@ export class ServiceFollower {
     const claim = (key: string): void => tryItem('service-rules', `services/${key}`, () => this.#claim(key));
     for (const key of keys) claim(key);
     for (const key of await this.deps.ports.refresh()) claim(key);
+    if (this.#refused.size > 0 && (await this.deps.controlPlane?.refresh(this.#slicesOf.of(API_SERVICE_KEY))))
+      for (const key of this.#refused.keys()) claim(key);
   }
 
   #claim(key: string): void {
@@ -236,13 +249,22 @@ export class ServiceFollower {
     const problem = item && findSizeProblem(item, slices);
     if (problem) skipItem('service-rules', `services/${key}`, problem);
     const service = problem ? undefined : item;
-    const { ports, checks, context } = this.deps;
+    const { ports, checks, context, controlPlane } = this.deps;
     ports.record(key, service, slices);
     checks.record(key, service, slices);
-    this.#claims.put(
-      key,
-      service ? frontendsOf(service, slices, { ...context, zone: this.zone, listening: ports.listening }) : [],
+    const all = service
+      ? frontendsOf(service, slices, { ...context, zone: this.zone, listening: ports.listening })
+      : [];
+    const { served = [], refused = [] } = Object.groupBy(all, (one) =>
+      controlPlane?.isCapturedBy(one) ? 'refused' : 'served',
     );
+    this.#claims.put(key, served);
+    if (service?.externalIPs)
+      this.#refused.set(
+        key,
+        refused.map((one) => refusedEndpointText(portText(one), one.address)),
+      );
+    else this.#refused.delete(key);
   }
 
   #check(): void {

@@ -16,6 +16,8 @@ import { zoneFeed } from '../../../../../schemas/messages/zone-feed.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 import { recordSkippedItems } from '../../../../harness/skipped-items.js';
+import { busEndpoints } from '../../../../../server/cluster/bus-endpoints.js';
+import { ControlPlanePorts } from '../../../../../node-agent/network/services/control-plane-ports.js';
 
 const web: ServiceItem = {
   type: 'ClusterIP',
@@ -87,8 +89,20 @@ function startFollower() {
     onConflictsChanged: (taken) => void (machine.taken = taken),
   });
   const checks = new HealthChecks({ location: { ...place, addresses: ['127.0.0.1'] }, logger: silentLogger });
+  const servers = busEndpoints('tls://192.0.2.9:14222,wss://hub.example', 'http://[2001:DB8:0::1]:3128');
+  const controlPlane = new ControlPlanePorts(clock, servers, async () => ['192.0.2.10']);
   const follow = () =>
-    new ServiceFollower({ feeds, rules, context: place, ports, checks, flows, clock, logger: silentLogger });
+    new ServiceFollower({
+      feeds,
+      rules,
+      context: place,
+      ports,
+      controlPlane,
+      checks,
+      flows,
+      clock,
+      logger: silentLogger,
+    });
   const follower = follow();
   const snapshot = <Item>(feed: SubscribedFeed<Item>, items: FeedSnapshot<Item>['items']) =>
     feed.receive({
@@ -279,4 +293,27 @@ test('nodes receive neither a port that the kernel refuses nor two spellings of 
   t.deepEqual(serviceFeed.project({ metadata, spec: { externalIPs: ['2001:DB8:0::1'] } } as never)?.externalIPs, [
     '2001:db8::1',
   ]);
+});
+
+test("external IPs never capture the control plane's ports, and work everywhere else", async (t) => {
+  const { services, ends, snapshot, change, follower, machine } = startFollower();
+  const at = (address: string, port: number): [string, ServiceItem] => [
+    `a/${address}-${port}`,
+    { ...web, clusterIPs: [], externalIPs: [address], ports: [{ name: '', protocol: 'TCP', port }] },
+  ];
+  const served = () => Array.from(follower.applied.claims.all(), ({ service }) => service);
+  const capturing = [at('192.0.2.9', 14_222), at('192.0.2.10', 443), at('2001:db8::1', 3_128)];
+  snapshot(services, [...capturing, at('192.0.2.9', 80), at('192.0.2.11', 14_222)]);
+  snapshot(ends, []);
+  await settled();
+  t.deepEqual(served(), ['a/192.0.2.9-80', 'a/192.0.2.11-14222']);
+  t.deepEqual(machine.taken, ['14222/TCP at 192.0.2.9', '3128/TCP at 2001:db8::1', '443/TCP at 192.0.2.10']);
+  change(ends, [['default/kubernetes', endsOf('default/kubernetes', '192.0.2.11')]]);
+  change(
+    services,
+    [],
+    capturing.map(([key]) => key),
+  );
+  await settled();
+  t.deepEqual([served(), machine.taken], [['a/192.0.2.9-80'], ['14222/TCP at 192.0.2.11']]);
 });
