@@ -3,12 +3,15 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { LogSource, ProblemReason } from '../../schemas/problems/problem.js';
 import { shellWord } from '../../schemas/text/shell-word.js';
+import type { CacheEntry } from '../views/resource-cache.js';
 
 export const SECOND = 1_000;
 export const MINUTE = 60 * SECOND;
 
 /** Reads another object. The result may hide a finding, but must not appear in it: the user may lack the permission. */
 export type Lookup = (type: string, key: string) => Promise<KubeObject | undefined>;
+/** The same for all objects of a type. */
+export type ListLookup = (type: string, namespace?: string) => Promise<readonly CacheEntry[]>;
 
 export interface EventQuery {
   /** The latest Event with one of these reasons, or of `clearedBy`, counts. */
@@ -36,7 +39,7 @@ export interface Finding {
   readonly log?: LogSource | undefined;
   /** It is normal while a pod of the same owner is terminating, and so about to free its resources. */
   readonly mayAwaitTermination?: boolean;
-  readonly unless?: (lookup: Lookup) => Promise<boolean>;
+  readonly unless?: (lookup: Lookup, list: ListLookup) => Promise<boolean>;
 }
 
 /** The fields that the conditions of all kinds share. */

@@ -140,7 +140,7 @@ async function reportsOf(
     const { reason, sinceMs, graceMs = 0, untilMs = Number.POSITIVE_INFINITY } = finding;
     if (nowMs < sinceMs + graceMs || nowMs > untilMs || reports.some((report) => report.finding.reason === reason))
       continue;
-    if (await finding.unless?.(scope.lookup)) continue;
+    if (await finding.unless?.(scope.lookup, scope.listLookup)) continue;
     const event = finding.event && (await scope.eventOf(entry, finding.event, nowMs));
     if (finding.event?.isRequired && event === undefined) continue;
     const { object, namespace, name } = entry;

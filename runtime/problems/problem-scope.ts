@@ -5,7 +5,7 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { ProblemObject } from '../../schemas/problems/problem.js';
 import type { KindCatalog } from '../kinds/kind-catalog.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../views/resource-cache.js';
-import { type EventQuery, type Lookup, MINUTE } from './finding.js';
+import { type EventQuery, type ListLookup, type Lookup, MINUTE } from './finding.js';
 
 export interface ProblemQuery {
   /** Cluster-scoped objects are searched only without it. */
@@ -68,6 +68,7 @@ export class ProblemScope {
   }
 
   readonly lookup: Lookup = async (type, key) => (await this.#cacheOf(type)).get(key)?.object;
+  readonly listLookup: ListLookup = async (type, namespace) => (await this.#cacheOf(type)).list(namespace);
 
   /** Follows controller references as far as the user may read them. */
   async ownerOf(kind: string, { namespace, name, ties }: CacheEntry): Promise<ProblemObject> {

@@ -10,6 +10,7 @@ import { findInPod } from './pod-findings.js';
 import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
 import { findInStatefulSet, findReplicaFailure } from './workload-findings.js';
+import { findInNetworkPolicy, findUnservedService } from './network-findings.js';
 
 export interface Rule {
   readonly type: string;
@@ -48,7 +49,8 @@ export const rules: readonly Rule[] = [
   { type: 'horizontalpodautoscalers.autoscaling', find: findInAutoscaler },
   { type: 'persistentvolumeclaims', find: findInClaim },
   { type: 'persistentvolumes', find: findInVolume },
-  { type: 'services', find: findInService },
+  { type: 'services', find: (service) => [...findInService(service), ...findUnservedService(service)] },
+  { type: 'networkpolicies.networking.k8s.io', find: findInNetworkPolicy },
   { type: 'secrets', find: findInSecret, concerns: ({ fields }) => fields?.['type'] === 'kubernetes.io/tls' },
   { type: 'namespaces', find: findInNamespace },
   {

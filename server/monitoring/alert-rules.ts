@@ -37,6 +37,7 @@ const crashLoop = (name: string) =>
 const hpa = (name: string, matchers?: string) => kube(`horizontalpodautoscaler_${name}`, matchers);
 const isSteady = (series: string) => `changes(${kube(series)}[2m]) == 0`;
 const uncordoned = `and on (node) ${kube('node_spec_unschedulable')} == 0`;
+const skipped = 'troupe_skipped_items_total{job=~"apiserver|troupe-host|kubelet"}';
 const fileSystems = 'fstype!~"tmpfs|overlay|squashfs|ramfs"';
 
 // biome-ignore format: one rule per paragraph
@@ -115,6 +116,9 @@ const controlPlane = [
     'The process of <job> at <instance> is busy more than 90% of the time.'),
   rule('TroupeControllerBacklog', 'warning', '15m', `histogram_quantile(0.9, rate(${of('kube-controller-manager')('workqueue_queue_duration_seconds_bucket')}[5m])) > 10`,
     'Keys wait more than 10 seconds for <name> on host <instance>.'),
+  // The series begins with the first skip, which `increase` would miss.
+  rule('TroupeItemsSkipped', 'warning', '', `increase(${skipped}[15m]) > 0 or (${skipped} unless last_over_time(${skipped}[1h] offset 15m))`,
+    'The loop <loop> of <job> at <instance> has skipped an object. See `troupe problems`, or `skipped an item` in its log.'),
   rule('TroupeLogsDropped', 'warning', '', `increase(${kubelet('troupe_log_gaps_total', 'reason=~"rotated|damaged|disk-pressure"')}[10m]) > 0`,
     'Node <node> has lost log lines (<reason>). `troupe logs` shows the gaps.'),
   rule('LogSinkFailing', 'warning', '5m', `${state('troupe_log_sink_ready')} == 0`,
