@@ -79,7 +79,7 @@ proxyTest('header patterns have the same budget, and ordinary ones search long v
 
 proxyTest('hundreds of ordinary patterns route and rewrite long paths', async (t) => {
   const rewrite = regex('/(?!no)(v)?(b)/(.*)', { 'rewrite-target': '/$3/$1$2' });
-  const ingresses = [...many((i) => `/some-service-${i}(/|$)(.*)`), rewrite, regex('/.*\\.(css|js)$')];
+  const ingresses = [...many((i) => `/(some)-service-${i}(/|$)(.*)`), rewrite, regex('/.*\\.(css|js)$')];
   const { ask, status } = await serveSite(t, { ingresses });
   t.is(echoOf(await ask(`/b/${run(8_000)}`)).url, `/${run(8_000)}/b`);
   t.is(await status(`/${run(8_000)}.js`), 200);

@@ -53,6 +53,14 @@ export function stepCostOf(pattern: string): StepCost | undefined {
   return reader.isComplete && total.every((term) => term <= COST_MAX) ? total : undefined;
 }
 
+/** Returns a text with which all paths that match begin, in any case. */
+export function requiredPrefixOf(pattern: string): string | undefined {
+  const inner = /^\(\?:(.*)\)\$$/.exec(pattern)?.[1] ?? pattern; // As the Gateway API's patterns are compiled.
+  const reader = new PatternReader(inner);
+  reader.sequence(0);
+  return reader.isComplete ? /^\^?(\/[\w/-]+)(?![*?{])/.exec(inner)?.[1] : undefined;
+}
+
 function repeat({ ways, cost, canReread, isAssertion }: Part, quantifier: string): Part {
   const copies = (quantifier.match(/\d+/g) ?? []).reduce((max, bound) => Math.max(max, Number(bound)), 1);
   const isUnbounded = !/^(?:\?|\{\d+(?:,\d+)?\})/.test(quantifier);
@@ -80,7 +88,7 @@ class PatternReader {
     const parts: Part[] = [];
     do {
       const start = LITERAL_START.exec(this.source.slice(this.#position))?.[0].toLowerCase() ?? '';
-      parts.push(this.#sequence(depth));
+      parts.push(this.sequence(depth));
       waysByStart.set(start, (waysByStart.get(start) ?? 0) + parts.at(-1)!.ways);
     } while (this.#take(/\|/y));
     const waysOf = (start: string): number => (waysByStart.get(start) ?? 0) + (start ? waysOf(start.slice(0, -1)) : 0);
@@ -89,7 +97,7 @@ class PatternReader {
     return { ways, cost, canReread: canReread || parts.length > 1 };
   }
 
-  #sequence(depth: number): Part {
+  sequence(depth: number): Part {
     let all = EMPTY;
     for (let atom = this.#atom(depth); atom; atom = this.#atom(depth)) {
       const quantifier = this.#take(QUANTIFIER);

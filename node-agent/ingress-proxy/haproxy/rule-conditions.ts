@@ -3,6 +3,7 @@ import type { ProxyValueMatch } from '../../../networking/proxy/proxy-filters.js
 import type { PathMatch, ProxyRule } from '../../../networking/proxy/routing-table.js';
 import { hexOf, quoted } from './config-text.js';
 import { patternCondition } from './pattern-conditions.js';
+import { requiredPrefixOf } from './pattern-cost.js';
 
 const NEVER = '{ always_false }';
 
@@ -19,7 +20,12 @@ export function ruleConditions({ path, method, headers = [], query = [], cookies
 
 /** `path`: the expression that yields the request's path. */
 export function pathCondition({ kind, value, ignoresCase }: PathMatch, path = 'var(txn.path)'): string {
-  if (kind === 'regex') return patternCondition(path, ignoresCase ? 'start_any_case' : 'start', value);
+  if (kind === 'regex') {
+    // Spares most rules the much slower call to Lua.
+    const prefix = requiredPrefixOf(value);
+    const matches = patternCondition(path, ignoresCase ? 'start_any_case' : 'start', value);
+    return prefix ? `{ ${path} -m beg -i -- ${prefix} } ${matches}` : matches;
+  }
   // A path begins with a slash, so it needs no hex form, which would be slow for long paths and many rules.
   const flag = ignoresCase ? '-i ' : '';
   if (kind === 'exact') return `{ ${path} -m str ${flag}-- ${quoted(value)} }`;

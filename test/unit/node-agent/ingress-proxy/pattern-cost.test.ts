@@ -1,5 +1,5 @@
 import test from 'ava';
-import { stepCostOf } from '../../../../node-agent/ingress-proxy/haproxy/pattern-cost.js';
+import { requiredPrefixOf, stepCostOf } from '../../../../node-agent/ingress-proxy/haproxy/pattern-cost.js';
 
 test('ordinary patterns cost a few readings of the text', (t) => {
   for (const pattern of [
@@ -22,4 +22,10 @@ test('patterns whose backtracking PCRE would not count have no bound', (t) => {
   const unsupported = ['(*napla:a)', '(a(?1))', '(a)\\g<1>', '(?x)a', '(a)(?#)*', '(a)\\E*', '(a)\\Q\\E*', '[[:<:]]?'];
   for (const pattern of [...repeated, ...unsupported, '(((((a|a){2}){2}){2}){2}){2}', 'a)|(b', '('.repeat(100_000)])
     t.is(stepCostOf(pattern), undefined, pattern.slice(0, 40));
+});
+
+test('a required prefix holds for every alternative, and omits optional characters', (t) => {
+  for (const pattern of ['/api(/|$)', '/apis?', '/apis{0}', '(?:^/api.*)$']) t.is(requiredPrefixOf(pattern), '/api');
+  for (const pattern of ['/a|/b', '/a[(]|/b[)]', '(?:/a|/b)$', '(?:/a)?(/b)$'])
+    t.is(requiredPrefixOf(pattern), undefined);
 });
