@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { HelmError } from '../../runtime/reconcile/helm-runner.js';
 import { UNTRUSTED } from '../../schemas/helm/record-writers.js';
+import { terminateOnRestart } from '../watchdog/restart-process.js';
 
 export interface HelmInvocation {
   readonly executable: string;
@@ -50,6 +51,7 @@ export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
       killSignal: 'SIGKILL',
       stdio: ['ignore', 'pipe', 'pipe'],
     });
+    terminateOnRestart(child, 'SIGKILL'); // Nothing would enforce its limits.
     const output: Buffer[] = [];
     let [outputBytes, errors] = [0, ''];
     let failure: HelmError | undefined;

@@ -6,12 +6,17 @@
  */
 const sameKeyMs = 500;
 
+let hasStopSignal = false;
+
+export const isStopping = (): boolean => hasStopSignal;
+
 /** Calls `stop` on the first SIGINT or SIGTERM. A later signal exits with code 130. */
 export function onStopSignal(stop: (signal: string) => Promise<void>): void {
   let firstAt: number | undefined;
   const take = (signal: string) => {
     if (firstAt !== undefined) return void (performance.now() - firstAt > sameKeyMs && process.exit(130));
     firstAt = performance.now();
+    hasStopSignal = true;
     void stop(signal);
   };
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => take(signal));

@@ -125,10 +125,10 @@ export class Haproxy {
   }
 }
 
+/** After the agent has restarted under its PID, nothing reaps HAProxy. It then stays a zombie. */
 function isAlive(pid: number): boolean {
   try {
-    process.kill(pid, 0);
-    return true;
+    return !/^State:\tZ/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
   } catch {
     return false;
   }
