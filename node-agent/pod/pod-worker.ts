@@ -27,11 +27,13 @@ import type { PodVerdict } from './pod-status.js';
 import { PrePull } from './pre-pull.js';
 import { ResizeEvents } from './resize-events.js';
 import { resizeInProgress } from './resizing.js';
-import { attribute, RECHECK_MS } from '../../runtime/containment/containment.js';
+import { RECHECK_MS } from '../../runtime/containment/containment.js';
 import type { Work } from '../../runtime/containment/work.js';
 
 export class PodWorker {
   readonly uid: string;
+  /** The same for all steps and tasks, so that an endless chain of short ones adds up. */
+  readonly #work: Work;
   readonly #services: PodServices;
   readonly #tasks: PodTasks;
   readonly #containers: PodContainers;
@@ -58,10 +60,11 @@ export class PodWorker {
     this.uid = pod.metadata.uid;
     this.#services = services;
     this.#pod = pod;
+    this.#work = { component: 'the node agent', key: this.key, types: ['pods'] };
     this.#tasks = new PodTasks({
       clock: services.clock,
       wake: () => this.wake(),
-      track: services.containment && ((task) => services.containment!.tracker.track(this.#work(), task)),
+      track: services.containment && ((task) => services.containment!.tracker.track(this.#work, task)),
       onFailed: (what, error) => this.#handleFailure(what, error),
     });
     this.#containers = new PodContainers(services, this, this.#tasks);
@@ -252,18 +255,16 @@ export class PodWorker {
   wake(): void {
     if (this.#scheduled || this.closed) return;
     this.#scheduled = true;
-    queueMicrotask(() => {
+    const { containment, clock } = this.#services;
+    const step = (): void => {
       this.#scheduled = false;
       if (this.closed) return;
-      const work = this.#work();
-      if (this.#services.containment?.refusalOf(work))
-        this.#tasks.wakeAt(this.#services.clock.monotonic() + RECHECK_MS);
-      else attribute(this.#services, work, () => this.#step());
-    });
-  }
-
-  #work(): Work {
-    return { component: 'the node agent', key: this.key, types: ['pods'] };
+      if (containment?.refusalOf(this.#work)) this.#tasks.wakeAt(clock.monotonic() + RECHECK_MS);
+      else this.#step();
+    };
+    // An uncaught exception is attributed to the work that queued the microtask.
+    if (containment) containment.tracker.track(this.#work, () => queueMicrotask(step));
+    else queueMicrotask(step);
   }
 
   /** The pod is terminating, so nothing more is started. */

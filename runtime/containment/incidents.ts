@@ -35,6 +35,8 @@ export interface SetAside {
 const INCIDENTS_PER_KEY = 2;
 /** Otherwise each of a workload's pods, or each change of an object, would get its own two. */
 const INCIDENTS_PER_GROUP = 6;
+/** For a policy or a user. Otherwise one namespace could have a policy set aside for all. */
+const KEYS_PER_GROUP = 3;
 const INCIDENTS_MAX = 200;
 /** Incidents that are further apart are unrelated. */
 const WINDOW_MS = 24 * 3_600_000;
@@ -43,11 +45,11 @@ const PAUSE_MAX_MS = 3_600_000;
 
 export const NAMESPACE_GROUP = 'namespace ';
 
-/** Leaves out the status, which other controllers keep writing. */
+/** Leaves out the status, which other controllers keep writing. The generation makes a rollback a change. */
 export function digestOf({ metadata, status: _, ...content }: KubeObject): string {
-  const { uid, labels, annotations, ownerReferences, deletionTimestamp } = metadata;
-  const text = JSON.stringify([uid, labels, annotations, ownerReferences, deletionTimestamp, content], sortKeys);
-  return hash('sha256', text).slice(0, 12);
+  const { uid, generation, labels, annotations, ownerReferences, deletionTimestamp } = metadata;
+  const state = [uid, generation, labels, annotations, ownerReferences, deletionTimestamp, content];
+  return hash('sha256', JSON.stringify(state, sortKeys)).slice(0, 12);
 }
 
 const sortKeys = (_: string, value: unknown): unknown =>
@@ -76,7 +78,10 @@ export function decideSetAside(incidents: readonly Incident[]): SetAside[] {
 
 function decide(incidents: readonly Incident[], isGroup: boolean): SetAside[] {
   const latest = incidents.at(-1)!;
-  const count = incidents.filter(({ atMs }) => latest.atMs - atMs < WINDOW_MS).length;
+  const recent = incidents.filter(({ atMs }) => latest.atMs - atMs < WINDOW_MS);
+  const spansNamespaces = isGroup && !latest.group!.startsWith(NAMESPACE_GROUP);
+  if (spansNamespaces && new Set(recent.map(({ key }) => key)).size < KEYS_PER_GROUP) return [];
+  const count = recent.length;
   const excess = count - (isGroup ? INCIDENTS_PER_GROUP : INCIDENTS_PER_KEY);
   if (excess < 0) return [];
   const objects = isGroup ? [] : latest.objects;

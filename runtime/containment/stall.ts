@@ -27,25 +27,28 @@ const SUSPECT_BYTES = 64 * 1_048_576;
 export const HUNG_FACTOR = 30;
 
 export class Stall {
-  readonly #usages = new Map<Work, { cpuMs: number; readonly firstHeapBytes: number }>();
+  readonly #usages = new Map<Work, { cpuMs: number; grownBytes: number }>();
   #previousCpuMs: number | undefined;
+  #previousHeapBytes = 0;
   #totalMs = 0;
 
   constructor(private readonly limitMs: number) {}
 
   judge({ work, cpuMs, heapBytes, heapLimitBytes }: Sample): Judgement {
     const usedMs = Math.min(cpuMs - (this.#previousCpuMs ?? cpuMs), SAMPLE_MS_MAX);
+    const addedBytes = heapBytes - this.#previousHeapBytes;
     this.#previousCpuMs = cpuMs;
+    this.#previousHeapBytes = heapBytes;
     this.#totalMs += usedMs;
     if (this.#totalMs >= HUNG_FACTOR * this.limitMs) return 'hung';
     const usage = work && this.#usages.get(work);
     if (!usage) {
       // The time before its first sample may have been another's.
-      if (work) this.#usages.set(work, { cpuMs: 0, firstHeapBytes: heapBytes });
+      if (work) this.#usages.set(work, { cpuMs: 0, grownBytes: 0 });
       return 'busy';
     }
     usage.cpuMs += usedMs;
-    const grownBytes = heapBytes - usage.firstHeapBytes;
+    const grownBytes = (usage.grownBytes += addedBytes);
     if (usage.cpuMs >= this.limitMs || grownBytes >= heapLimitBytes / 2) return 'stalled';
     return usage.cpuMs >= SUSPECT_SHARE * this.limitMs || grownBytes >= SUSPECT_BYTES ? 'suspect' : 'busy';
   }
