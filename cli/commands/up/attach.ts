@@ -23,10 +23,13 @@ export async function attach(
 ): Promise<void> {
   const attached = options.detach || process.connected ? '.' : '; following its log. Ctrl-C leaves it running.';
   progress.print(`Troupe is already running (process ${run.pid}, ${run.runtime} runtime)${attached}`);
+  const stop = commandLine('down', [...dataFlag(dataDirectory), '--keep-pods']);
+  if (run.flags?.['--no-controllers'] && options.controllers !== false)
+    progress.print(`Its controllers are still off. To start them, stop it first (pods keep running): ${stop}`);
   const others = ignoredFlags(options, run);
   if (others.length > 0)
     progress.print(
-      `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${commandLine('down', [...dataFlag(dataDirectory), '--keep-pods'])}`,
+      `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${stop}`,
     );
   if (!isOwnBuild(run))
     progress.print(

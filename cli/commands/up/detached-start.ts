@@ -62,15 +62,23 @@ function spawnUntilReady(log: string, flags: readonly string[]): Promise<number 
   });
   closeSync(output);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => child.kill(signal));
-  return new Promise((resolve, reject) => {
+  let polling: NodeJS.Timeout | undefined;
+  return new Promise<number | undefined>((resolve, reject) => {
     child.once('error', reject);
     child.once('exit', (code) => resolve(code ?? 1));
-    child.once('message', () => {
-      child.disconnect();
-      child.unref();
-      resolve(undefined);
-    });
+    child.once('message', () => resolve(undefined));
+    // A child that its watchdog restarts loses the channel.
+    polling = setInterval(() => isReadyAfterRestart(readLog(log)) && resolve(undefined), PROGRESS_POLL_MS);
+  }).finally(() => {
+    clearInterval(polling);
+    if (child.connected) child.disconnect();
+    child.unref();
   });
+}
+
+function isReadyAfterRestart(output: string): boolean {
+  const restart = output.lastIndexOf('; restarting.');
+  return restart >= 0 && output.includes('\nTroupe is ready', restart);
 }
 
 /** Notifies the parent process, if one is waiting, that this process is ready. */
