@@ -1,6 +1,6 @@
 /** Reports the work that is set aside, and a process that runs without controllers. */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
-import type { ProblemObject } from '../../schemas/problems/problem.js';
+import { CONTROL_PLANE_KIND, type ProblemObject } from '../../schemas/problems/problem.js';
 import type { Contained } from '../containment/containment.js';
 import { readControllersOff } from '../containment/controllers-off.js';
 import { describeSetAside, NAMESPACE_GROUP, type SetAside } from '../containment/incidents.js';
@@ -16,7 +16,7 @@ export interface ContainmentSources extends Contained {
 const REPORT_IT = 'This is a defect of Troupe: please report it with the stack that the process printed.';
 
 const ofControlPlane = (name: string, finding: Finding, command: string, namespace?: string): Report => {
-  const object: ProblemObject = { kind: 'ControlPlane', namespace, name };
+  const object: ProblemObject = { kind: CONTROL_PLANE_KIND, namespace, name };
   return { finding, object, owner: object, event: undefined, command };
 };
 
@@ -32,7 +32,10 @@ export async function findSetAside({ containment }: Contained, scope: ProblemSco
 async function reportsOf(setAside: SetAside, scope: ProblemScope): Promise<Report[]> {
   const { latest, objects, isGroup } = setAside;
   const cause = `${describeSetAside(setAside).replace(/^the /, 'The ')}.`;
-  const advice = objects.length > 0 ? `Correct or delete it. To try it again, annotate it. ${REPORT_IT}` : REPORT_IT;
+  // A StatefulSet's claim may have its name, and must not be deleted on this advice.
+  const remedy =
+    objects.length > 1 ? 'Several objects have this name, so this one may not be the cause.' : 'Correct or delete it.';
+  const advice = objects.length > 0 ? `${remedy} To try it again, annotate it. ${REPORT_IT}` : REPORT_IT;
   const finding: Finding = { reason: 'SetAside', sinceMs: latest.atMs, cause, advice };
   if (objects.length === 0) {
     const { group = '', component } = latest;

@@ -46,6 +46,9 @@ export const problemReasons = {
 
 export type ProblemReason = keyof typeof problemReasons;
 
+/** The kind of an owner that is a component or process, not an API object. */
+export const CONTROL_PLANE_KIND = 'ControlPlane';
+
 export interface ProblemObject {
   readonly kind: string;
   readonly namespace?: string | undefined;

@@ -1,7 +1,12 @@
 /** The next steps for a problem, most useful first. */
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import type { Problem, ProblemObject, ProblemReason } from '../../../schemas/problems/problem.js';
+import {
+  CONTROL_PLANE_KIND,
+  type Problem,
+  type ProblemObject,
+  type ProblemReason,
+} from '../../../schemas/problems/problem.js';
 import { ActionButton } from '../../actions/action-button.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { useKind } from '../../data/use-discovery.js';
@@ -64,9 +69,11 @@ export function ProblemActions({
           Edit
         </ActionButton>
       )}
-      <Button size="small" onClick={() => openDetails(toRef(first))}>
-        {first.kind === 'Pod' ? 'Pod details' : 'Details'}
-      </Button>
+      {first.kind !== CONTROL_PLANE_KIND && (
+        <Button size="small" onClick={() => openDetails(toRef(first))}>
+          {first.kind === 'Pod' ? 'Pod details' : 'Details'}
+        </Button>
+      )}
     </Row>
   );
 }

@@ -1,7 +1,7 @@
 /** Problems, each with its cause, the evidence and the next steps. */
 import { type ReactElement, useId, useState } from 'react';
 import { Link } from 'wouter';
-import type { Problem } from '../../../schemas/problems/problem.js';
+import { CONTROL_PLANE_KIND, type Problem } from '../../../schemas/problems/problem.js';
 import { useObject } from '../../data/use-object.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Age } from '../../ui/age.js';
@@ -57,6 +57,8 @@ function ProblemItem({ problem }: { problem: Problem }): ReactElement {
             <Link className="wrap" href={workloadPath(owner)}>
               {name}
             </Link>
+          ) : owner.kind === CONTROL_PLANE_KIND ? (
+            name
           ) : (
             <ObjectLink className="wrap" to={toRef(owner)}>
               {name}
