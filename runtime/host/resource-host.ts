@@ -357,11 +357,11 @@ export class ResourceHost {
         const missing = states.loadIfMissing?.(keyOfAsk(states, ask));
         if (missing) await missing;
         const context = new LiveResourceContext(this.dependencies, shard, ask);
-        // It names no type, because an object whose writes are refused cannot change.
+        const handle = () => this.dependencies.behaviour.handle(ask.method, ask.message, context);
+        if (ask.method === 'read') return await handle(); // It only passes on bytes.
+        // The work names no type, because an object whose writes are refused cannot change.
         const work = { component: `the ${ask.method} of ${states.type}`, key: context.key };
-        return await contain(this.dependencies, work, () =>
-          this.dependencies.behaviour.handle(ask.method, ask.message, context),
-        );
+        return await contain(this.dependencies, work, handle);
       } catch (error) {
         if (!(error instanceof StaleStateError) || !states.reload || reloads >= reloadsMax)
           throw this.#toCallerError(shard, ask, error as Error);

@@ -12,6 +12,7 @@ import { AsyncWorkTracker } from './async-work-tracker.js';
 import type { IncidentFile } from './incident-file.js';
 import { restartProcess } from './restart-process.js';
 import { printableText } from '../../schemas/text/printable.js';
+import { splitKey } from '../../schemas/meta/object.js';
 
 export interface WatchdogWorkerData {
   readonly heartbeats: Int32Array;
@@ -37,8 +38,11 @@ const SAMPLE_FUNCTION = 'troupeWatchdogSample';
 const STACK_FRAMES = 25;
 
 /** What a cluster does for its nodes and itself never pauses. */
-const isRoutine = ({ key, group }: Work): boolean =>
-  group === undefined && (!key.includes('/') || key.includes('kube-node-lease/'));
+function isRoutine({ key, objectKey = key, group }: Work): boolean {
+  const { namespace } = splitKey(objectKey);
+  // The allocators' keys begin with a type, which has a dot.
+  return group === undefined && (!namespace || namespace === 'kube-node-lease' || namespace.includes('.'));
+}
 
 export class Watchdog {
   readonly containment: Containment;
