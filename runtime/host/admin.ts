@@ -16,6 +16,7 @@ import { AdminReports, type ReportedHost } from './admin-reports.js';
 import type { RunningHost } from './start-host.js';
 import type { Transitions } from './transitions.js';
 import type { Incident } from '../containment/incidents.js';
+import type { IncidentRecord } from '../containment/incident-record.js';
 
 export interface HostAdminDependencies {
   readonly bus: Bus;
@@ -26,7 +27,7 @@ export interface HostAdminDependencies {
   readonly pid: number;
   readonly transitions?: Transitions;
   /** Stores the incidents of a gateway. */
-  readonly addIncidents?: ((incidents: readonly Incident[]) => void) | undefined;
+  readonly incidents?: Pick<IncidentRecord, 'add'> | undefined;
   /** Whether the host currently accepts faults other than killed actors. */
   readonly allowsChaos?: () => boolean;
   /** When the host started, by the monotonic clock, if that was before this object was created. */
@@ -104,7 +105,7 @@ export class HostAdmin {
     const { host, resourceTypes } = this.dependencies;
     if (ask.method === 'overview') return this.#overview();
     if (ask.method === 'killActor') return this.faults.killActor(parseAddress(ask.message));
-    if (ask.method === 'addIncidents') return this.dependencies.addIncidents?.(ask.message as Incident[]);
+    if (ask.method === 'addIncidents') return this.dependencies.incidents?.add(ask.message as Incident[]);
     if (ask.method !== 'search') return this.#answer(ask);
     return { ...this.#identity(), ...searchActors(host, this.reports, resourceTypes(), parseSearch(ask.message)) };
   }

@@ -144,8 +144,8 @@ export async function startHostProcess(
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);
   let { ca } = certificates;
   const watched = { ...options, store, name: `host.${name}` };
-  const { containment, addIncidents } = await retryUntilAvailable(context, () => startContainment(watched, context));
-  const ports = { ...context, bus, store, format, layout, incarnation, tracing, containment };
+  const { containment, incidents } = await retryUntilAvailable(context, () => startContainment(watched, context));
+  const ports = { ...context, bus, store, format, layout, incarnation, tracing, containment, incidents };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
   const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));
@@ -190,7 +190,7 @@ export async function startHostProcess(
     resourceTypes,
     pid: process.pid,
     transitions: container.resolve(Transitions),
-    addIncidents,
+    incidents,
     allowsChaos: () => chaos?.isOpen ?? false,
   });
   admin.start();

@@ -138,7 +138,7 @@ async function startComponents(
   const store = await openStore(options, context, incarnation);
   keepMachineAddress(options.dataDirectory, hasRun); // Only now is the directory known to be this process's.
   loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
-  const watched = { ...options, store, name: 'local', sleepsWhenIdle: true };
+  const watched = { ...options, store, name: 'local', sleepsWhenIdle: true, isNew: !hasRun };
   const { containment } = await startContainment(watched, context);
   const areControllersOff = reportControllersOff(watched, context);
   await persistIngressProxySwitch(store, options.edge);

@@ -1,7 +1,6 @@
 /** Starts a control-plane process's watchdog, and loads what is set aside. */
 import type { Contained } from '../../runtime/containment/containment.js';
 import { IncidentRecord, type IncidentRecordDependencies } from '../../runtime/containment/incident-record.js';
-import type { Incident } from '../../runtime/containment/incidents.js';
 import { type ContainmentFlags, parseStallLimitMs } from '../flags/containment-flags.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import { IncidentFile } from './incident-file.js';
@@ -14,19 +13,20 @@ export interface ContainmentOptions
   /** Unique in the cluster, and stable across restarts. */
   readonly name: string;
   readonly sleepsWhenIdle?: boolean;
+  readonly isNew?: boolean;
 }
 
 /** Call it before any view opens. If the store is unavailable, it throws and has started nothing. */
 export async function startContainment(
   options: ContainmentOptions,
   { clock, logger, dataDirectory, cleanups }: ProcessContext,
-): Promise<Contained & { readonly addIncidents?: (incidents: readonly Incident[]) => void }> {
-  const { name, store, sendToHosts, sleepsWhenIdle = false } = options;
+): Promise<Contained & { readonly incidents?: IncidentRecord }> {
+  const { name, store, sendToHosts, sleepsWhenIdle = false, isNew = false } = options;
   const limitMs = parseStallLimitMs(options);
   if (limitMs === 0) return {};
   const file = new IncidentFile(dataDirectory, name);
   const { earlier } = file;
-  const watchdog = new Watchdog({ name, limitMs, sleepsWhenIdle, file, clock, logger });
+  const watchdog = new Watchdog({ name, limitMs, sleepsWhenIdle, isNew, file, clock, logger });
   const { containment } = watchdog;
   const record = new IncidentRecord({ store, clock, containment, sendToHosts, onStored: () => file.forgetEarlier() });
   record.add(earlier);
@@ -39,7 +39,7 @@ export async function startContainment(
     () => record.stop(),
     () => watchdog.stop(),
   );
-  return { containment, addIncidents: (incidents) => record.add(incidents) };
+  return { containment, incidents: record };
 }
 
 /** Returns whether the controllers are off, and if so, keeps saying so until the process stops. */

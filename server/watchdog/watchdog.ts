@@ -27,6 +27,8 @@ export interface WatchdogOptions {
   readonly limitMs: number;
   /** Ends the thread, which takes 10 MB, while there is no request and no work for a namespace. */
   readonly sleepsWhenIdle: boolean;
+  /** A new cluster has only Troupe's own objects, so the thread starts with the first request. */
+  readonly isNew: boolean;
   readonly file: IncidentFile;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -51,17 +53,19 @@ export class Watchdog {
   #thread: Worker | undefined;
   #timer: Timer | undefined;
   #idleHeartbeats = 0;
+  #isUnused: boolean;
   #stall: Stall | undefined;
   #suspect: Work | undefined;
 
   constructor(private readonly options: WatchdogOptions) {
     this.containment = new Containment(this.#tracker, options.clock);
+    this.#isUnused = options.isNew;
   }
 
   start(): void {
     Object.assign(globalThis, { [SAMPLE_FUNCTION]: () => this.#sample() });
     process.on('uncaughtExceptionMonitor', this.#handleCrash);
-    this.#startThread();
+    if (!this.#isUnused) this.#startThread();
     this.#beat();
   }
 
@@ -74,7 +78,8 @@ export class Watchdog {
   }
 
   #wakeFor(work: Work): void {
-    if (this.#idleHeartbeats === 0 || isRoutine(work)) return;
+    if (this.#idleHeartbeats === 0 || isRoutine(work) || (this.#isUnused && work.group === undefined)) return;
+    this.#isUnused = false;
     this.#idleHeartbeats = 0;
     if (this.#timer && !this.#thread) this.#startThread();
   }
