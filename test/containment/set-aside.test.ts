@@ -113,6 +113,7 @@ test.serial('a policy that is set aside fails closed, in the namespace that stal
 
 async function deletesWithoutControllers(t: ExecutionContext, cluster: DefectiveCluster) {
   await cluster.create(DEPLOYMENTS, deploymentOf('bad', 'controller.throw'));
+  await cluster.create('/api/v1/namespaces/default/serviceaccounts', { metadata: { name: 'default' } });
   await cluster.create(PODS, podOf('bad', 'bidder.loop'));
   await cluster.until('reported', async () => (await cluster.problems('ControllersOff')).length);
   t.is((await cluster.send('DELETE', `${PODS}/bad`)).spec.nodeName, undefined);
