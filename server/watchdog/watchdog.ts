@@ -12,6 +12,7 @@ import { AsyncWorkTracker } from './async-work-tracker.js';
 import type { IncidentFile } from './incident-file.js';
 import { restartProcess } from './restart-process.js';
 import { printableText } from '../../schemas/text/printable.js';
+import { splitKey } from '../../schemas/meta/object.js';
 
 export interface WatchdogWorkerData {
   readonly heartbeats: Int32Array;
@@ -26,6 +27,8 @@ export interface WatchdogOptions {
   readonly limitMs: number;
   /** Ends the thread, which takes 10 MB, while there is no request and no work for a namespace. */
   readonly sleepsWhenIdle: boolean;
+  /** A new cluster has only Troupe's own objects, so the thread starts with the first request. */
+  readonly isNew: boolean;
   readonly file: IncidentFile;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -37,8 +40,11 @@ const SAMPLE_FUNCTION = 'troupeWatchdogSample';
 const STACK_FRAMES = 25;
 
 /** What a cluster does for its nodes and itself never pauses. */
-const isRoutine = ({ key, group }: Work): boolean =>
-  group === undefined && (!key.includes('/') || key.includes('kube-node-lease/'));
+function isRoutine({ key, objectKey = key, group }: Work): boolean {
+  const { namespace } = splitKey(objectKey);
+  // The allocators' keys begin with a type, which has a dot.
+  return group === undefined && (!namespace || namespace === 'kube-node-lease' || namespace.includes('.'));
+}
 
 export class Watchdog {
   readonly containment: Containment;
@@ -47,17 +53,19 @@ export class Watchdog {
   #thread: Worker | undefined;
   #timer: Timer | undefined;
   #idleHeartbeats = 0;
+  #isUnused: boolean;
   #stall: Stall | undefined;
   #suspect: Work | undefined;
 
   constructor(private readonly options: WatchdogOptions) {
     this.containment = new Containment(this.#tracker, options.clock);
+    this.#isUnused = options.isNew;
   }
 
   start(): void {
     Object.assign(globalThis, { [SAMPLE_FUNCTION]: () => this.#sample() });
     process.on('uncaughtExceptionMonitor', this.#handleCrash);
-    this.#startThread();
+    if (!this.#isUnused) this.#startThread();
     this.#beat();
   }
 
@@ -70,7 +78,8 @@ export class Watchdog {
   }
 
   #wakeFor(work: Work): void {
-    if (this.#idleHeartbeats === 0 || isRoutine(work)) return;
+    if (this.#idleHeartbeats === 0 || isRoutine(work) || (this.#isUnused && work.group === undefined)) return;
+    this.#isUnused = false;
     this.#idleHeartbeats = 0;
     if (this.#timer && !this.#thread) this.#startThread();
   }
