@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { HelmError } from '../../runtime/reconcile/helm-runner.js';
 import { UNTRUSTED } from '../../schemas/helm/record-writers.js';
 import { terminateOnRestart } from '../watchdog/restart-process.js';
+import { hideStore } from '../../runtime/process/hide-store.js';
 
 export interface HelmInvocation {
   readonly executable: string;
@@ -49,7 +50,7 @@ export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
       env,
       signal,
       killSignal: 'SIGKILL',
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: hideStore(['ignore', 'pipe', 'pipe']),
     });
     terminateOnRestart(child, 'SIGKILL'); // Nothing would enforce its limits.
     const output: Buffer[] = [];

@@ -8,6 +8,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import { backOffMs } from '../../schemas/back-off.js';
 import { findExecutable } from '../dependencies/inspect-dependency.js';
 import { terminateOnRestart } from '../watchdog/restart-process.js';
+import { hideStore } from '../../runtime/process/hide-store.js';
 
 export interface LocalServerOptions {
   /** Also the name of its Debian package. */
@@ -82,7 +83,10 @@ export class LocalServer {
     const { program, asNobody, clock, logger } = this.options;
     const user = asNobody && process.getuid?.() === 0 ? ['--reuid=65534', '--regid=65534', '--clear-groups'] : [];
     const limits = ['--pdeathsig=TERM', '--no-new-privs', ...user];
-    const child = spawn('setpriv', [...limits, path, ...args], { stdio: ['ignore', 'ignore', 'pipe'], cwd: '/' });
+    const child = spawn('setpriv', [...limits, path, ...args], {
+      stdio: hideStore(['ignore', 'ignore', 'pipe']),
+      cwd: '/',
+    });
     const startedMs = clock.monotonic();
     let output = '';
     terminateOnRestart(child);

@@ -10,6 +10,7 @@ import { sleep } from '../../../runtime/process/clock.js';
 import { CONFIG_FILE } from './proxy-files.js';
 import { ProxySockets } from './proxy-sockets.js';
 import { openForWriter } from '../requests/request-pipe.js';
+import { hideStore } from '../../../runtime/process/hide-store.js';
 
 const START_DEADLINE_MS = 30_000;
 const POLL_MS = 50;
@@ -66,7 +67,7 @@ export class Haproxy {
     const requests = await openForWriter(this.directory);
     const log = openSync(logFile, 'w', 0o600);
     const flags = ['-W', '-q', '-S', 'unix@master.sock,mode,600', '-C', this.directory, '-f', CONFIG_FILE];
-    const child = spawn(this.executable, flags, { detached: true, stdio: ['ignore', log, log, requests] });
+    const child = spawn(this.executable, flags, { detached: true, stdio: hideStore(['ignore', log, log, requests]) });
     for (const fd of [log, requests]) closeSync(fd);
     let hasEnded = false;
     child.on('error', () => (hasEnded = true));

@@ -1,5 +1,8 @@
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import path from 'node:path';
 import test from 'ava';
+import { open } from 'lmdb';
 import { type HelmInvocation, runHelmProcess } from '../../../../server/helm/helm-process.js';
 
 const run = (script: string, options: Partial<HelmInvocation> = {}) =>
@@ -19,6 +22,16 @@ test("Helm gets none of the process's environment", async (t) => {
   process.env['TROUPE_PRIVATE'] = 'private';
   t.is(String(await run('echo "$TROUPE_PRIVATE,$HOME,$PATH"')), `,${tmpdir()},${tmpdir()}\n`);
 });
+
+(process.platform === 'linux' ? test : test.skip)(
+  'Helm inherits no descriptor of the store (needs /proc)',
+  async (t) => {
+    const directory = mkdtempSync(path.join(tmpdir(), 'troupe-store-'));
+    const store = open({ path: directory });
+    t.teardown(() => store.close().then(() => rmSync(directory, { recursive: true })));
+    t.notRegex(String(await run('/bin/ls -l /proc/self/fd/')), /data\.mdb/);
+  },
+);
 
 test('a lost API is an interruption, and an unavailable webhook is a failure', async (t) => {
   const reasonOf = (message: string) => failing(message).catch(({ reason }) => reason);
