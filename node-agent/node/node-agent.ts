@@ -351,6 +351,7 @@ export class NodeAgent {
       },
       allowsCachedImages: () => this.site.settings?.allowCachedImages === true,
       isInSite: () => this.#machine.isInSite,
+      isSynced: () => this.#adoption.isSynced,
       readPullSecret: (namespace, name) => config.pullSecret(namespace, name),
       event: this.recordPodEvent,
       recordPull: async (...image) => this.#housekeeping?.recordPull(...image),

@@ -108,6 +108,8 @@ export interface PodServices extends Contained {
   allowsCachedImages?(): boolean;
   /** Whether the node is in a site, where images are pulled before running containers stop. */
   isInSite?(): boolean;
+  /** False while the agent has only its saved copies of the pods. */
+  isSynced?(): boolean;
   /** Reads the registry credentials in a Secret that a pod's image request names. They are not cached. */
   readPullSecret?(namespace: string, name: string): Promise<Secret | undefined>;
   /** See `Housekeeping.requiredCredentials`. */

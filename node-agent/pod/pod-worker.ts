@@ -259,7 +259,9 @@ export class PodWorker {
     const step = (): void => {
       this.#scheduled = false;
       if (this.closed) return;
-      if (containment?.refusalOf(this.#work)) this.#tasks.wakeAt(clock.monotonic() + RECHECK_MS);
+      // The pod may have been corrected since it was saved, and would be blamed for its old copy.
+      const mayBeStale = this.#services.isSynced?.() === false && containment?.hasIncident(this.#work);
+      if (mayBeStale || containment?.refusalOf(this.#work)) this.#tasks.wakeAt(clock.monotonic() + RECHECK_MS);
       else this.#step();
     };
     // An uncaught exception is attributed to the work that queued the microtask.

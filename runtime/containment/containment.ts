@@ -61,6 +61,10 @@ export class Containment {
     );
   }
 
+  hasIncident({ component, key }: Work): boolean {
+    return this.#incidents.some((incident) => incident.component === component && incident.key === key);
+  }
+
   /** Includes what no longer applies. */
   get all(): SetAside[] {
     return [...this.#setAside.values()].flat();
