@@ -20,6 +20,11 @@ const kinds: Record<string, () => unknown> = {
     for (;;) await Promise.resolve();
   },
   throw: () => void Promise.reject(new Error('planted')),
+  exception() {
+    throw new Error('planted');
+  },
+  /** The agent takes one short step after another. */
+  steps: () => 'again',
   /** Ends as the kernel ends a process that takes too much memory. */
   memory() {
     for (let i = 0; i < 30; i++, spin(50)) kept.push(new Array(2_000_000).fill(0));
@@ -44,7 +49,10 @@ const places: readonly [RegExp, string][] = [
   [/function findOffers\(\w+, ?(\w+), ?\w+\) ?\{/, `defect('bidder', $1.request.images);`],
   [/async function violationsOf\d*\((policy\d*),[^)]*\) ?\{/, `defect('policy', $1.metadata.labels);`],
   [/async function listProblems\((\w+)\) ?\{/, `defect('request', $1.request.target);`],
-  [/#advance\(\) ?\{(?=[^}]{0,30}this.#pod\b)/, `defect('agent', this.#pod.metadata.labels);`],
+  [
+    /#advance\(\) ?\{(?=[^}]{0,30}this.#pod\b)/,
+    `if (defect('agent', this.#pod.metadata.labels) === 'again') this.wake();`,
+  ],
 ];
 
 const build = new URL('../../', import.meta.url).href;

@@ -234,3 +234,24 @@ on('lines that were purged are shown as a gap', async (t, cluster) => {
   await tab.go('/applications/shop/db?tab=logs');
   t.regex(await tab.page.getByRole('log').innerText(), /2 lines missing from .*: purged by an administrator/);
 });
+
+on('a problem of the control plane links to no object', async (t, cluster) => {
+  const { page } = await cluster.admin();
+  const owner = { kind: 'ControlPlane', name: 'the API' };
+  const texts = { cause: 'It stalled.', advice: 'Report it.', command: 'troupe support-bundle' };
+  const problem = {
+    ...texts,
+    owner,
+    objects: [owner],
+    count: 1,
+    reason: 'SetAside',
+    severity: 'critical',
+    since: '2020-01-01T00:00:00Z',
+  };
+  await page.route(/\/troupe\/v1\/problems/, (route) =>
+    route.fulfill({ json: { problems: [problem], omitted: 0, forbidden: [], time: problem.since } }),
+  );
+  const article = page.getByRole('article', { name: 'the API Set aside' });
+  await article.waitFor();
+  t.deepEqual([await article.getByRole('link').count(), await button(article, 'Details').count()], [0, 0]);
+});

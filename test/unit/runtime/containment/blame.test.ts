@@ -4,19 +4,17 @@ import { Stall } from '../../../../runtime/containment/stall.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 
 function isGroupSetAside(group: string, keys: string): boolean {
-  const incidents = keys
-    .split('')
-    .map(
-      (key, atMs): Incident => ({
-        component: 'admission',
-        key,
-        group,
-        objects: [],
-        cause: 'stalled',
-        process: 'a',
-        atMs,
-      }),
-    );
+  const incidents = keys.split('').map(
+    (key, atMs): Incident => ({
+      component: 'admission',
+      key,
+      group,
+      objects: [],
+      cause: 'stalled',
+      process: 'a',
+      atMs,
+    }),
+  );
   return decideSetAside(incidents).some(({ isGroup }) => isGroup);
 }
 

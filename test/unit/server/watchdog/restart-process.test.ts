@@ -16,10 +16,11 @@ function run(t: ExecutionContext, before: string, after: string): string {
     import { spawn } from 'node:child_process';
     import { existsSync, readFileSync } from 'node:fs';
     import { setTimeout as pause } from 'node:timers/promises';
-    import { Haproxy } from '${build}node-agent/ingress-proxy/haproxy/haproxy.js';
-    import { runHelmProcess } from '${build}server/helm/helm-process.js';
-    import { onStopSignal } from '${build}server/process/stop-signals.js';
-    import { restartProcess } from '${build}server/watchdog/restart-process.js';
+    const load = (file) => import(new URL(file, '${build}'));
+    const { Haproxy } = await load('node-agent/ingress-proxy/haproxy/haproxy.js');
+    const { runHelmProcess } = await load('server/helm/helm-process.js');
+    const { onStopSignal } = await load('server/process/stop-signals.js');
+    const { restartProcess } = await load('server/watchdog/restart-process.js');
     const { env } = process;
     const childExits = async () => {
       while (!readFileSync('/proc/' + env.CHILD + '/stat', 'utf8').includes(') Z ')) await pause(10);
