@@ -55,9 +55,10 @@ export class Containment {
     this.#setAside = Map.groupBy(decideSetAside(incidents), ({ latest }) => latest.component);
   }
 
-  hasRecentIncident(component: string): boolean {
+  /** Without `key`, any key counts. */
+  hasRecentIncident(component: string, key?: string): boolean {
     return this.#incidents.some(
-      (incident) => incident.component === component && this.clock.now() - incident.atMs < RECENT_MS,
+      (one) => one.component === component && one.key === (key ?? one.key) && this.clock.now() - one.atMs < RECENT_MS,
     );
   }
 

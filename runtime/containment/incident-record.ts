@@ -24,7 +24,6 @@ const POLL_MS = 2_000;
 export class IncidentRecord {
   #pending: readonly Incident[] = [];
   #text = '[]';
-  #refreshing: Promise<void> | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -36,11 +35,7 @@ export class IncidentRecord {
   }
 
   /** Throws if the store cannot be read. A failed write is repeated by the next refresh. */
-  refresh(): Promise<void> {
-    return (this.#refreshing ??= this.#refresh().finally(() => (this.#refreshing = undefined)));
-  }
-
-  async #refresh(): Promise<void> {
+  async refresh(): Promise<void> {
     const { store, containment, sendToHosts, onStored } = this.deps;
     const bytes = await store.getRecord(RECORD);
     const text = bytes ? Buffer.from(bytes).toString() : '[]';

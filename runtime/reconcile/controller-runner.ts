@@ -41,6 +41,8 @@ export interface ControllerDependencies extends Contained {
 }
 
 const viewWaitMs = 30_000;
+/** Long enough for a host to restart and record an incident. */
+const SUSPECT_HOLD_MS = 15_000;
 
 export class ControllerRunner {
   readonly #queue: WorkQueue;
@@ -51,6 +53,7 @@ export class ControllerRunner {
   /** The sum of the views' store generations when all views were last refreshed together. */
   #settledAt = -1;
   #isStopped = false;
+  #startedMs = 0;
   #runs = 0;
   #lastError: string | undefined;
 
@@ -96,6 +99,7 @@ export class ControllerRunner {
       watch: (...source) => this.#watch(...source),
       watchChanges: (...source) => this.#watchChanges(...source),
     };
+    this.#startedMs = deps.clock.monotonic();
     this.#queue.hold();
     await controller.start(context);
     await this.#viewsOfOneHistory();
@@ -139,6 +143,7 @@ export class ControllerRunner {
 
   async #run(key: ObjectKey): Promise<void> {
     if (this.deps.shard?.has(key) === false) return;
+    if (this.#isHeld(key)) return this.#queue.addAfter(key, RECHECK_MS);
     this.#runs++;
     const seen: RevisionsSeen = new Map();
     try {
@@ -156,6 +161,13 @@ export class ControllerRunner {
       // Retained only while a view is behind, because most keys never run again.
       if (this.#isBehind(seen)) this.#ownWrites.set(key, seen);
     }
+  }
+
+  /** A key that has caused one incident may just have caused the second, on the host from which this one took over. */
+  #isHeld(key: ObjectKey): boolean {
+    const { containment, clock } = this.deps;
+    if (!containment?.hasRecentIncident(this.controller.name, key)) return false;
+    return clock.monotonic() - this.#startedMs < SUSPECT_HOLD_MS;
   }
 
   /**

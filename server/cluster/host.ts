@@ -145,7 +145,7 @@ export async function startHostProcess(
   let { ca } = certificates;
   const watched = { ...options, store, name: `host.${name}` };
   const { containment, incidents } = await retryUntilAvailable(context, () => startContainment(watched, context));
-  const ports = { ...context, bus, store, format, layout, incarnation, tracing, containment, incidents };
+  const ports = { ...context, bus, store, format, layout, incarnation, tracing, containment };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
   const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));

@@ -30,10 +30,8 @@ export class ControllerRunners {
   createGroup(controllers: readonly Controller[], shard: NamespaceShard | undefined): RunningController {
     const views = new ScopedViews(this.views, shard?.routes);
     const runners = controllers.map((controller) => this.create(controller, views, shard));
-    const { incidents } = this.ports;
     return {
       async start() {
-        if (incidents) await incidents.refresh(); // The shard's previous owner may just have stalled.
         for (const runner of runners) await runner.start();
       },
       stop() {

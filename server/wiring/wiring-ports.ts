@@ -21,7 +21,6 @@ import type { EventLog } from '../process/event-log.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Tracing } from '../process/tracing.js';
 import type { Contained } from '../../runtime/containment/containment.js';
-import type { IncidentRecord } from '../../runtime/containment/incident-record.js';
 
 /** The injection token of the process's WiringPorts. */
 export const PORTS = Symbol('ports');
@@ -44,8 +43,6 @@ export interface WiringPorts extends Contained {
   readonly metrics?: ProcessMetrics | undefined;
   /** Keeps Events for the log archive. Absent in the simulation and in gateways. */
   readonly eventLog?: Pick<EventLog, 'record'> | undefined;
-  /** Set in a host that has a watchdog. */
-  readonly incidents?: Pick<IncidentRecord, 'refresh'> | undefined;
   /** A random ID for this run of the process. */
   readonly incarnation: string;
   /** The cluster has no scheduler, so nothing accounts for the nodes' capacity. */
