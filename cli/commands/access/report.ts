@@ -23,11 +23,8 @@ export async function report(options: ReportOptions): Promise<void> {
   try {
     const enforces = isEnforced(await client.get<KubeObject>(`/api/v1/namespaces/${namespace}`));
     const found = await fetchAccessReport(client);
-    const lines =
-      options.output === 'json'
-        ? [JSON.stringify({ enforces, ...found }, null, 2)]
-        : formatReport(enforces, found, options);
-    stdout.lines(lines);
+    if (options.output === 'json') stdout.json({ enforces, ...found });
+    else stdout.lines(formatReport(enforces, found, options));
   } finally {
     client.close();
   }

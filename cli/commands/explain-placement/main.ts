@@ -61,7 +61,7 @@ async function explain(
   const object = { type: (await ResourceTypes.of(client)).named(type), name, namespace };
   if (cluster !== undefined) {
     const explained = await readMemberManifest(client, cluster, object);
-    return { explained, lines: [yamlText(explained).trimEnd()] };
+    return { explained, lines: yamlText(explained).trimEnd().split('\n') };
   }
   const explained = await readClusterPlacement(client, object);
   if (explained) return { explained, lines: clusterLines(explained) };

@@ -32,9 +32,8 @@ const clockHint =
 export async function certs(options: CertsOptions): Promise<void> {
   const lines = (await collectCertificates(options)).map((seen) => getCertificateStatus(seen, Date.now()));
   const head = ['CERTIFICATE', 'WHERE', 'EXPIRES', 'LEFT', 'RENEWED BY'];
-  const text =
-    options.output === 'json' ? [JSON.stringify(lines, undefined, 2)] : columnsOf([head, ...lines.map(formatCells)]);
-  stdout.lines(text);
+  if (options.output === 'json') stdout.json(lines);
+  else stdout.lines(columnsOf([head, ...lines.map(formatCells)]));
   if (lines.some(isNotYetValid)) stderr.line(clockHint);
   if (lines.some(needsAttention)) process.exitCode = 1;
 }

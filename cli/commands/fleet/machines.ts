@@ -20,17 +20,15 @@ import { readControlPlane } from '../../../fleet/maintenance/control-plane-membe
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export async function listMachines(options: MachinesOptions): Promise<void> {
-  const lines = await withCluster(options, async (records, client) => {
-    const rows = await readMachines(records, client);
-    if (options.output === 'json') return [JSON.stringify(rows, undefined, 2)];
-    const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'];
-    const hasSites = rows.some(({ site }) => site !== undefined);
-    const withSite = (cells: string[], site = '<none>') => (hasSites ? [...cells, site] : cells);
-    return columnsOf([
-      withSite(head, 'SITE'),
-      ...rows.map((row) => withSite([row.name, row.role, row.address, row.node, row.version, row.since], row.site)),
-    ]);
-  });
+  const rows = await withCluster(options, readMachines);
+  if (options.output === 'json') return stdout.json(rows);
+  const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'];
+  const hasSites = rows.some(({ site }) => site !== undefined);
+  const withSite = (cells: string[], site = '<none>') => (hasSites ? [...cells, site] : cells);
+  const lines = columnsOf([
+    withSite(head, 'SITE'),
+    ...rows.map((row) => withSite([row.name, row.role, row.address, row.node, row.version, row.since], row.site)),
+  ]);
   stdout.lines(lines);
 }
 

@@ -144,7 +144,7 @@ function conditionLines({ status }: ApiObject): string[] {
   }[];
   if (conditions.length === 0) return [];
   const rows = conditions.map(({ type, status: state, reason, message }) => [type, state, reason ?? '', message ?? '']);
-  return ['Conditions:', ...indented(columnsOf([['Type', 'Status', 'Reason', 'Message'], ...rows]))];
+  return ['Conditions:', ...messageTable([['Type', 'Status', 'Reason', 'Message'], ...rows])];
 }
 
 async function eventsOf({ client, types }: Session, { metadata, kind }: ApiObject): Promise<readonly Event[]> {
@@ -173,7 +173,18 @@ function eventLines(events: readonly Event[]): string[] {
     event.source?.component || event.reportingComponent || '',
     event.message?.trim() ?? '',
   ]);
-  return ['Events:', ...indented(columnsOf([['Type', 'Reason', 'Age', 'From', 'Message'], ...rows]))];
+  return ['Events:', ...messageTable([['Type', 'Reason', 'Age', 'From', 'Message'], ...rows])];
+}
+
+/** The last column may have several lines, such as a probe's output. They stay in that column. */
+function messageTable(rows: readonly (readonly string[])[]): string[] {
+  const split = rows.flatMap((row) =>
+    row
+      .at(-1)!
+      .split(/\r?\n/)
+      .map((line, i) => [...row.slice(0, -1).map((cell) => (i === 0 ? cell : '')), line]),
+  );
+  return indented(columnsOf(split));
 }
 
 function timeOf({ series, lastTimestamp, eventTime, metadata }: Event): string {

@@ -46,8 +46,8 @@ export async function showStatus({ output, data }: StatusOptions): Promise<void>
   );
   const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
   const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
-  const lines = output === 'json' ? [JSON.stringify(clusters, undefined, 2)] : linesOf(clusters, wanted);
-  for (const line of lines) stdout.line(line);
+  if (output === 'json') stdout.json(clusters);
+  else stdout.lines(linesOf(clusters, wanted));
 }
 
 function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined): string[] {

@@ -43,8 +43,8 @@ export async function showTop(target: readonly string[], options: TopOptions): P
     const list = await client
       .get<UsageHistoryList>(`/troupe/v1/history/${isNodes ? 'nodes' : 'pods'}`, query)
       .catch(explainOldServer('top'));
-    const lines = options.output ? [JSON.stringify(list, null, 2)] : topLines(list, options, isNodes);
-    if (lines.length > 0) stdout.lines(lines);
+    if (options.output) stdout.json(list);
+    else stdout.lines(topLines(list, options, isNodes));
     for (const note of notesOf(list, options)) stderr.line(note);
   } finally {
     client.close();

@@ -11,9 +11,8 @@ export async function listUsers(options: ConnectOptions & { readonly output?: st
     const users = [...(await readUsers(client)).values()]
       .flatMap(({ name, groups, until }) => (until === undefined ? [] : [{ name, groups, until }]))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    const lines =
-      options.output === 'json' ? [JSON.stringify(users, undefined, 2)] : linesOf(users, Date.now(), options);
-    for (const line of lines) stdout.line(line);
+    if (options.output === 'json') stdout.json(users);
+    else stdout.lines(linesOf(users, Date.now(), options));
   } finally {
     client.close();
   }
