@@ -13,12 +13,13 @@ import type { ConfigAnswer } from '../../schemas/messages/config-reads.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { validateUpMessage, parseUpMethod } from '../../schemas/messages/node-link-check.js';
-import type {
-  ApiCall,
-  Heartbeat,
-  HeartbeatReply,
-  NodeLinkProtocol,
-  ReportOutcome,
+import {
+  type ApiCall,
+  type Heartbeat,
+  type HeartbeatReply,
+  type NodeLinkProtocol,
+  type ReportOutcome,
+  WITHHELD_PODS_FEATURE,
 } from '../../schemas/messages/node-link.js';
 import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
@@ -86,7 +87,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const order = new ReportOrder();
     this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#labels = new ProtectedLabels(self, deps);
-    this.#pods = new PodFeed(self, deps.pods, deps.configs, order);
+    this.#pods = new PodFeed(self, deps.pods, deps.configs, order, () => this.#node.declares(WITHHELD_PODS_FEATURE));
     this.#reports = new PodReports(self, deps.pods, order, deps.caches);
     this.#volumes = new VolumeObjects(self, deps, () => this.#pods.notify('Volumes'));
     this.#reads = new PodReads(self, deps, this.#pods.config, this.#volumes);

@@ -13,6 +13,7 @@ export class NodeObject {
   /** The Node's revision when it was last read. */
   #seenRevision = -1;
   #leaseMs = Number.NEGATIVE_INFINITY;
+  #storedFeatures: readonly string[] | undefined;
 
   constructor(
     private readonly self: ActorContext,
@@ -35,6 +36,11 @@ export class NodeObject {
     return Boolean((cache.get(this.self.name)?.object as Node | undefined)?.status?.nodeInfo?.kubeletVersion);
   }
 
+  /** False until the agent has registered or sent a heartbeat to this link. */
+  declares(feature: string): boolean {
+    return (this.#status ? this.#status.declaredFeatures : this.#storedFeatures)?.includes(feature) ?? false;
+  }
+
   /** Like a heartbeat without a status, but it checks the Node again, because the last check may have failed. */
   resume(): Promise<boolean> {
     this.#seenRevision = -1;
@@ -46,6 +52,7 @@ export class NodeObject {
     const isLeaseDue = this.self.clock.monotonic() - this.#leaseMs >= leaseRenewMs;
     const node = await this.#cached(status !== undefined || isLeaseDue);
     if (!node) return false;
+    this.#storedFeatures = node.status?.declaredFeatures;
     const isInDoubt = needsStatusRefresh(node);
     if (status) await this.#commitStatus(node, status);
     else if (isInDoubt && this.#status) await this.#commitStatus(node, this.#status);

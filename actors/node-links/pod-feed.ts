@@ -49,6 +49,8 @@ export class PodFeed {
     private readonly pods: PodsByNode,
     configs: ConfigWatch,
     private readonly order: ReportOrder,
+    /** An earlier agent would take a withheld pod for a deleted one, and remove it. */
+    private readonly mayWithhold: () => boolean,
   ) {
     this.#position = new FeedPosition(self.clock);
     this.configSerial = Math.floor(self.clock.now());
@@ -115,12 +117,14 @@ export class PodFeed {
     const entries = this.pods.entries(cache, this.self.name);
     const keys = new Set(entries.map(({ key }) => key));
     for (const key of this.#sent.keys()) if (!keys.has(key)) this.#forget(key);
-    const oversized = oversizedPods(entries);
+    const mayWithhold = this.mayWithhold();
+    const oversized = oversizedPods(mayWithhold ? entries : []);
     const pods: Pod[] = [];
     const withheld: string[] = [];
     for (const entry of entries) {
       const pod = entry.object as Pod;
-      if (this.#tryRemember(entry.key, pod) !== undefined && !oversized.has(entry)) pods.push(pod);
+      const isSendable = this.#tryRemember(entry.key, pod) !== undefined && !oversized.has(entry);
+      if (isSendable || !mayWithhold) pods.push(pod);
       else withheld.push(entry.uid);
     }
     for (const { key } of oversized)
@@ -133,7 +137,9 @@ export class PodFeed {
 
   async resend(): Promise<void> {
     const cache = await this.pods.cache();
-    if (!this.#stopped) this.#publish({ desired: this.snapshot(cache) });
+    if (this.#stopped) return;
+    const desired = this.snapshot(cache);
+    tryItem('pod-feed', `nodes/${this.self.name}`, () => this.#publish({ desired }));
   }
 
   readonly #listener: NodeListener = {

@@ -15,6 +15,7 @@ import { release } from '../../schemas/release.js';
 import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { agentLimits } from '../agent-limits.js';
 import { type Pressure, pressureConditions, type ConditionTuple } from './pressure.js';
+import { WITHHELD_PODS_FEATURE } from '../../schemas/messages/node-link.js';
 import { KEEPS_VOLUMES_FEATURE } from '../../schemas/stacks/undeclared-volumes.js';
 
 export interface NodeOptions {
@@ -142,7 +143,12 @@ export function nodeStatus(
       nowMs,
     ) as NonNullable<Node['status']>['conditions'],
     addresses: (options.addresses ?? []) as NonNullable<Node['status']>['addresses'],
-    declaredFeatures: [...DECLARED_FEATURES, KEEPS_VOLUMES_FEATURE, ...(isInSite ? [PRE_PULL_FEATURE] : [])].sort(),
+    declaredFeatures: [
+      ...DECLARED_FEATURES,
+      KEEPS_VOLUMES_FEATURE,
+      WITHHELD_PODS_FEATURE,
+      ...(isInSite ? [PRE_PULL_FEATURE] : []),
+    ].sort(),
     daemonEndpoints: { kubeletEndpoint: { Port: options.agentPort ?? 0 } },
     nodeInfo: {
       machineID: options.machineId ?? '',

@@ -229,6 +229,9 @@ export interface NodeLinkProtocol extends NodeUpProtocol {
   describe(message: Record<string, never>): Promise<LinkReport>;
 }
 
+/** Declared by an agent that knows `DesiredPods.withheld`. */
+export const WITHHELD_PODS_FEATURE = 'TroupeWithheldPods';
+
 /**
  * All pods bound to the node, in full, at one revision of pods. The agent ignores messages older than the highest
  * (generation, revision) that it has seen.
