@@ -47,7 +47,8 @@ export function findRejection(pod: Pod, machine: NodeAdmissionState): PodVerdict
 }
 
 /** The work for a pod grows faster than these lists, and all pods share the agent's thread. */
-function findExcess({ spec }: Pod): string | undefined {
+function findExcess({ spec, status }: Pod): string | undefined {
+  if (status?.containerStatuses?.length) return undefined; // An agent without these limits has accepted it.
   const counts = [
     ['containers', spec.containers.length + (spec.initContainers?.length ?? 0), 500],
     ['volumes', spec.volumes?.length ?? 0, 1_000],

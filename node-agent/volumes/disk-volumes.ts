@@ -30,12 +30,12 @@ import { StoredVolumes } from './stored-volumes.js';
 import { unclaimedVolumes } from './unclaimed-names.js';
 import { UnclaimedVolumes } from './unclaimed-volumes.js';
 import { mayHaveDriver, usedVolumes } from './used-volumes.js';
-import { hasContent } from './volume-content.js';
+import { hasContent, hasCredentials } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
 import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
-import { startWritePass, type WritePass, WrittenVolumes } from './written-volumes.js';
+import { ContentTooLargeError, startWritePass, type WritePass, WrittenVolumes } from './written-volumes.js';
 
 export interface DiskVolumesOptions {
   /**
@@ -113,14 +113,18 @@ export class DiskVolumes implements PodVolumes {
     const volumes = await this.volumesToRefresh(pod);
     const failures: string[] = [];
     const pass = startWritePass(pod);
-    for (const volume of volumes) {
+    let tooLarge: string | undefined;
+    // Credentials come first, because the other volumes may exhaust the budget.
+    for (const volume of volumes.toSorted((a, b) => Number(hasCredentials(b)) - Number(hasCredentials(a)))) {
       const work = hasContent(volume)
         ? this.written.write(pod, volume, sources, pass)
         : this.drivers.refresh(pod, volume, sources);
       await work.catch((error: unknown) => {
         failures.push(`MountVolume.SetUp failed for volume "${volume.name}" : ${messageOf(error)}`);
+        if (error instanceof ContentTooLargeError) tooLarge ??= failures.at(-1);
       });
     }
+    if (tooLarge) sources.warn('FailedMount', tooLarge);
     const isPublished = (await this.options.published?.publish(pod.metadata.uid)) ?? true;
     if (failures.length > 0) throw new VolumeError(failures.join('; '));
     return volumes.length > 0 || !isPublished ? agentLimits.configRefreshMs : undefined;

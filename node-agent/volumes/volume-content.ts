@@ -43,6 +43,10 @@ export function hasContent({ configMap, secret, downwardAPI, projected }: Volume
   return Boolean(configMap ?? secret ?? downwardAPI ?? projected);
 }
 
+/** Whether the volume has content that expires. */
+export const hasCredentials = ({ projected }: Volume): boolean =>
+  projected?.sources?.some(({ serviceAccountToken, podCertificate }) => serviceAccountToken ?? podCertificate) ?? false;
+
 interface Selection {
   readonly items: readonly KeyToPath[] | undefined;
   readonly mode: number;

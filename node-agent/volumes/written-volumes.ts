@@ -29,8 +29,11 @@ export interface WritePass {
   readonly mountPoints: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
+/** Not a VolumeError, so that a pod that has outgrown the limit restarts with the files that it has. */
+export class ContentTooLargeError extends Error {}
+
 export const startWritePass = (pod: Pod): WritePass => ({
-  budget: new SizeBudget(agentLimits.volumeContentBytesMax, "the files of the pod's volumes", VolumeError),
+  budget: new SizeBudget(agentLimits.volumeContentBytesMax, "the files of the pod's volumes", ContentTooLargeError),
   mountPoints: mountsBelow(pod),
 });
 

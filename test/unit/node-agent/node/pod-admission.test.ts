@@ -3,8 +3,8 @@ import { appArmorOf } from '../../../../node-agent/pod/container-spec.js';
 import { findRejection } from '../../../../node-agent/node/pod-admission.js';
 import type { Container, Pod } from '../../../../schemas/meta/object.js';
 
-const why = (spec: object, hasAppArmor = true, labels = {}) =>
-  findRejection({ metadata: { labels }, spec: { containers: [{ name: 'c' }], ...spec } } as unknown as Pod, {
+const why = (spec: object, hasAppArmor = true, labels = {}, status = {}) =>
+  findRejection({ metadata: { labels }, spec: { containers: [{ name: 'c' }], ...spec }, status } as unknown as Pod, {
     hasAppArmor,
     unsafeSysctls: ['kernel.sem', 'net.core.*'],
     pressures: [],
@@ -58,10 +58,11 @@ test("a container's AppArmor annotation ranks below its own field and above the 
   t.is(profileOf('')?.localhostProfile, 'of-pod');
 });
 
-test('a pod with too many containers, volumes or pull secrets is rejected', (t) => {
+test('a pod with too many containers, volumes or pull secrets is rejected, unless it has run before', (t) => {
   const named = (length: number) => Array.from({ length }, (_, i) => ({ name: `n${i}` }));
   for (const [field, max] of Object.entries({ initContainers: 499, volumes: 1_000, imagePullSecrets: 100 })) {
     t.is(why({ [field]: named(max) }), undefined);
     t.is(why({ [field]: named(max + 1) })?.reason, 'PodTooLarge');
+    t.is(why({ [field]: named(max + 1) }, true, {}, { containerStatuses: named(1) }), undefined);
   }
 });

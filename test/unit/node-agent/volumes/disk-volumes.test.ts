@@ -468,6 +468,27 @@ test("references cannot multiply an object into huge content, in one volume or a
   }
 });
 
+test('a pod whose files outgrow the limit keeps them, gets an Event, and still has its token renewed', async (t) => {
+  const { disk } = await aDisk(t);
+  const pod = aPod([
+    { name: 'map', projected: { sources: Array.from({ length: 70 }, () => ({ configMap: { name: 'map' } })) } },
+    { name: 'v', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } },
+  ]);
+  const warnings: string[] = [];
+  const sourcesWith = (key: string, token: string): VolumeSources => ({
+    ...aSource({ configMap: { data: { key } } }),
+    token: async () => ({ token, expiresAtMs: clock.now() - 1 }),
+    warn: (reason) => void warnings.push(reason),
+  });
+  await disk.prepare(pod, sourcesWith('small', 'old'));
+  const grown = sourcesWith('x'.repeat(1_000_000), 'new');
+  const paths = await disk.prepare(pod, grown);
+  await t.throwsAsync(disk.refresh(pod, grown), { message: /would exceed/ });
+  t.is(await readFile(join(paths.get('map')!, 'key'), 'utf8'), 'small');
+  t.is(await readFile(join(paths.get('v')!, 'token'), 'utf8'), 'new');
+  t.deepEqual(warnings, ['FailedMount']);
+});
+
 test('among 30,000 mounts, each nested one gets a mount point in the nearest volume above it', (t) => {
   const volumeMounts = [
     ...Array.from({ length: 30_000 }, (_, i) => ({ name: 'outer', mountPath: `/m${i}` })),
