@@ -70,14 +70,20 @@ function embedReferences(file: string, store: Store, isPluginFile = false): stri
 /** Returns a kubeconfig with its certificates and token inlined. */
 function inlineKubeconfig(file: string): string {
   readBounded(file);
-  const { url, tls, token, impersonation } = readWebhookConnection(file, ['https:', 'http:']);
+  const { url, tls, token, login, impersonation } = readWebhookConnection(file, ['https:', 'http:']);
   const data = (text: unknown) => (typeof text === 'string' ? Buffer.from(text).toString('base64') : undefined);
   const isInsecure = tls.rejectUnauthorized === false;
-  const cluster = { server: url, 'certificate-authority-data': data(tls.ca), 'insecure-skip-tls-verify': isInsecure };
+  const cluster = {
+    server: url,
+    'certificate-authority-data': data(tls.ca),
+    'insecure-skip-tls-verify': isInsecure,
+    'tls-server-name': tls.servername,
+  };
   const user = {
     'client-certificate-data': data(tls.cert),
     'client-key-data': data(tls.key),
     token,
+    ...login,
     ...impersonation.fields,
   };
   return `${JSON.stringify({ clusters: [{ cluster }], users: [{ user }] }, undefined, 2)}\n`;

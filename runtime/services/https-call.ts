@@ -10,7 +10,7 @@ import type { ConnectionPool } from './connection-pool.js';
 import { parseRequestUrl } from './request-url.js';
 
 /** PEM-encoded TLS settings for both sides. If `ca` is absent, the system's root CAs are used. */
-export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized'>;
+export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'servername'>;
 
 /** Go trusts every certificate of a CA bundle, also an intermediate or the server's own. OpenSSL trusts only roots. */
 export const withPartialTrustChain = (tls: TlsIdentity): ConnectionOptions => ({
@@ -22,7 +22,7 @@ export interface HttpsCall {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /**
    * The configured URL, which error messages show. The server's certificate is verified against its host, even if `to`
-   * is a different address.
+   * is a different address, unless `tls` has a `servername`.
    */
   readonly url: string;
   readonly to: Destination;
@@ -95,13 +95,14 @@ async function requestWithFallbacks(
  */
 async function openConnection(to: Destination, { bus, call, timeoutSignal }: CallContext): Promise<Duplex> {
   const { hostname, scheme } = parseRequestUrl(call.url);
-  const name = hostname.replace(/%.*/, ''); // A certificate does not name the zone of an IPv6 address.
+  // A certificate does not name the zone of an IPv6 address.
+  const name = call.tls.servername ?? hostname.replace(/%.*/, '');
   const servername = isIP(name) ? '' : name; // SNI does not allow IP addresses.
   const socket = await connectedBefore(timeoutSignal, connectTo(bus, to));
   socket.on('error', () => undefined); // The TLS socket reports the error.
   if (scheme === 'http') return socket;
   // `host` makes Node verify the certificate against the IP address when there is no server name.
-  const secured = tlsConnect({ socket, host: name, servername, ...withPartialTrustChain(call.tls) });
+  const secured = tlsConnect({ socket, ...withPartialTrustChain(call.tls), host: name, servername });
   secured.on('error', () => undefined); // An idle pooled connection may have no other error listener.
   try {
     await once(secured, 'secureConnect', { signal: timeoutSignal });

@@ -6,11 +6,14 @@ import { type ImpersonationHeaders, impersonationHeadersOf } from '../../schemas
 import { parseUrl } from '../../schemas/go/url.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
+import { stderr } from '../process/terminal.js';
 
 export interface WebhookConnection {
   readonly url: string;
   readonly tls: TlsIdentity;
   readonly token: string | undefined;
+  /** Used if there is no token. */
+  readonly login: { readonly username: string; readonly password: string } | undefined;
   /** The user's `as` and related fields, as written and as headers. */
   readonly impersonation: { readonly fields: JsonObject; readonly headers: ImpersonationHeaders | undefined };
 }
@@ -21,6 +24,17 @@ function entryOf(config: JsonObject, list: string, part: string, name: unknown):
   const entry = name ? all.find((candidate) => candidate['name'] === name) : all[0];
   const value = entry?.[part];
   return isJsonObject(value) ? value : {};
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+
+/** Earlier releases start with these fields, so they are no error. */
+function warnOfIgnored(file: string, cluster: JsonObject, user: JsonObject): void {
+  const warn = (field: string, advice: string) => stderr.line(`Warning: ${file}: ${field} is ignored: ${advice}.`);
+  if (cluster['proxy-url']) warn('proxy-url', 'webhooks are called directly');
+  for (const field of ['exec', 'auth-provider'])
+    if (user[field]) warn(field, 'give the webhook a token, a password or a client certificate');
+  if (user['username'] && (user['token'] || user['tokenFile'])) warn('username', 'the token is sent instead');
 }
 
 /** Throws an Error that says what the kubeconfig lacks. */
@@ -39,16 +53,20 @@ export function readWebhookConnection(file: string, schemes: readonly string[] =
     if (typeof data === 'string') return Buffer.from(data, 'base64').toString();
     return typeof named === 'string' ? readFileSync(path.resolve(path.dirname(file), named), 'utf8') : undefined;
   };
+  warnOfIgnored(file, cluster, user);
   const { token, tokenFile } = user;
+  const [username, password] = [textOf(user['username']), textOf(user['password'])];
   const fields = Object.fromEntries(Object.entries(user).filter(([name]) => /^as(-|$)/.test(name)));
   return {
     url: server,
+    login: username ? { username, password } : undefined,
     impersonation: { fields, headers: impersonationHeadersOf({ name: context['user'] ?? '', fields }) },
     tls: {
       ca: text(cluster, 'certificate-authority'),
       cert: text(user, 'client-certificate'),
       key: text(user, 'client-key'),
       rejectUnauthorized: skipsVerification !== true,
+      servername: textOf(cluster['tls-server-name']) || undefined,
     },
     token:
       typeof token === 'string'

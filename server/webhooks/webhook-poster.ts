@@ -12,11 +12,12 @@ export function createWebhookPoster(
   kubeconfig: string,
   schemes: readonly string[] = ['https:'],
 ): (body: Buffer, timeoutMs: number) => Promise<Buffer> {
-  const { url, tls, token, impersonation } = readWebhookConnection(kubeconfig, schemes);
+  const { url, tls, token, login, impersonation } = readWebhookConnection(kubeconfig, schemes);
   const to = parseDestination(url, schemes);
   const headers = {
     'content-type': 'application/json',
     ...impersonation.headers,
+    ...(login && { authorization: `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}` }),
     ...(token && { authorization: `Bearer ${token}` }),
   };
   return async (body, timeoutMs) => {

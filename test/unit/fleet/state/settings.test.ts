@@ -58,13 +58,17 @@ test('each process gets the flags that its command defines, and only their files
 });
 
 test('stored settings embed the files that they reference, directly or through other files', async (t) => {
-  const cluster = { server: 'https://127.0.0.1:9/review', 'certificate-authority': 'ca.crt' };
+  const cluster = {
+    server: 'https://127.0.0.1:9/review',
+    'certificate-authority': 'ca.crt',
+    'tls-server-name': 'hook',
+  };
   const plugins = [{ name: 'ImagePolicyWebhook', path: 'images.yaml' }];
   const source = directoryWith(t, {
     'ca.crt': 'a CA',
     hook: JSON.stringify({
       clusters: [{ cluster }],
-      users: [{ user: { token: 'secret', as: 'a', 'as-groups': ['b'] } }],
+      users: [{ user: { token: 'secret', username: 'u', password: 'p', as: 'a', 'as-groups': ['b'] } }],
     }),
     'images.yaml': 'imagePolicy: { kubeConfigFile: hook }',
     'admission.yaml': JSON.stringify({
