@@ -103,7 +103,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     helmRollbackRequester,
     helmChartPermissions(authorizer),
     helmDataProtection(caches, kinds),
-    helmRecordWriters,
+    helmRecordWriters(authorizer),
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,

@@ -10,7 +10,7 @@ export interface Writer {
   readonly groups: readonly string[];
 }
 
-/** The annotation. Clients can only set it to `ACCEPT`, which makes them the only writer. */
+/** The annotation. An update can only set it to `ACCEPT`, which makes them the only writer. */
 export const HELM_WRITERS = `${HELM_GROUP}/writers`;
 export const ACCEPT = 'accept';
 export const RECORD_PREFIX = 'sh.helm.release.v1.';

@@ -141,3 +141,23 @@ test('a Helm that upgrades keeps the direct and indirect owners of a claim', asy
     t.is((await ns.api('GET', path)).status, path.endsWith('db') ? 200 : 404, path);
   }
 });
+
+test('a Secret that becomes a record loses the writers that it has claimed', async (t) => {
+  const claimed = writersSetTo('[{"name":"jane","groups":["system:masters"]}]');
+  await create('jane', { metadata: { name: 'plain', ...claimed.metadata } });
+  const options = { ...as('jane'), type: 'application/merge-patch+json' };
+  const { metadata } = await ns.send(
+    'PATCH',
+    ns.path('secrets/plain'),
+    { metadata: { labels: { owner: 'helm' } } },
+    options,
+  );
+  t.deepEqual(JSON.parse(metadata.annotations[HELM_WRITERS]), [{ name: 'jane', groups: ['system:authenticated'] }]);
+});
+
+test('a record that a cluster administrator restores keeps its writers', async (t) => {
+  const { metadata } = await create('jane', recordOf('restored'));
+  await ns.send('DELETE', pathOf('restored'));
+  await ns.send('POST', ns.path('secrets'), recordOf('restored', metadata.annotations));
+  t.deepEqual([await readAs('root', 'restored'), await readAs('jane', 'restored')], ['refused', '200']);
+});

@@ -8,11 +8,20 @@ const recordBy = (...names: string[]) => ({
     annotations: { [HELM_WRITERS]: formatWriters(names.map((name) => ({ name, groups: [] }))) },
   },
 });
-const secondRound = (object: object, oldObject?: object) =>
-  helmRecordWriters.change!({ object, oldObject, originator: { username: 'jane', groups: [] } } as never, 2) ?? object;
+const plugin = helmRecordWriters({ authorize: () => ({ allowed: false, reason: '' }) });
+const secondRound = async (object: object, oldObject?: object, warnings: string[] = []) =>
+  (await plugin.change!({ object, oldObject, warnings, originator: { username: 'jane', groups: [] } } as never, 2)) ??
+  object;
 
-test('the second round notes the writer of a record that a webhook has labelled or changed, and keeps an acceptance', (t) => {
-  t.like(secondRound(recordBy('root')), recordBy('jane'));
-  t.like(secondRound({ ...recordBy('root'), data: { release: '' } }, recordBy('root')), recordBy('root', 'jane'));
-  t.like(secondRound(recordBy('jane'), recordBy('bob')), recordBy('jane'));
+test('the second round notes the writer of a record that a webhook has labelled or changed, and keeps an acceptance', async (t) => {
+  t.like(await secondRound(recordBy('root')), recordBy('jane'));
+  t.like(await secondRound({ ...recordBy('root'), data: { release: '' } }, recordBy('root')), recordBy('root', 'jane'));
+  t.like(await secondRound(recordBy('jane'), recordBy('bob')), recordBy('jane'));
+});
+
+test('a mistyped acceptance changes nothing, and gets a warning', async (t) => {
+  const warnings: string[] = [];
+  const mistyped = { metadata: { ...recordBy().metadata, annotations: { [HELM_WRITERS]: 'acept' } } };
+  t.like(await secondRound(mistyped, recordBy('bob'), warnings), recordBy('bob'));
+  t.deepEqual(warnings, ['helm.troupe.dev/writers can only be set to "accept"']);
 });
