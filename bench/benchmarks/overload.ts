@@ -5,7 +5,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
-import { CpuQuota } from '../harness/cpu-quota.js';
+import { CpuQuota } from '../../test/harness/cpu-quota.js';
 import { distributionOf } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { countLostLeases } from '../harness/lost-leases.js';

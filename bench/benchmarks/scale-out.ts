@@ -5,7 +5,7 @@
  */
 import { whyNoCluster } from '../../test/harness/cluster-processes.js';
 import { median } from '../harness/distribution.js';
-import { CpuQuota } from '../harness/cpu-quota.js';
+import { CpuQuota } from '../../test/harness/cpu-quota.js';
 import { type Figure, perSecond } from '../harness/report.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { ObjectCounter } from '../load/object-counter.js';

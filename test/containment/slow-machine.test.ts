@@ -1,7 +1,7 @@
 /** Each reconcile takes 0.7 CPU seconds, which here lasts longer than the stall limit. */
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { CpuQuota } from '../../bench/harness/cpu-quota.js';
+import { CpuQuota } from '../harness/cpu-quota.js';
 import { isLong } from '../harness/test-size.js';
 import { type DefectiveCluster, DEPLOYMENTS, startSingle, startThreeHosts } from './defective-cluster.js';
 

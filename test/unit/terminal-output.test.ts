@@ -23,6 +23,7 @@ const ALLOWED: Readonly<Record<string, number>> = {
   'sdk/process/line-logger.ts': 1,
   'sdk/start-cluster.ts': 2,
   'server/process/prompt.ts': 1,
+  'server/watchdog/watchdog.ts': 1,
 };
 
 test('the product prints only through server/process/terminal.ts', (t) => {

@@ -50,7 +50,7 @@ export class CpuQuota {
     } catch (error) {
       quota?.remove();
       const reason = (error as Error).message;
-      throw new Error(`failed to set a CPU quota of ${cores} cores (${reason}): run the benchmark as root on Linux`, {
+      throw new Error(`failed to set a CPU quota of ${cores} cores (${reason}): run this as root on Linux`, {
         cause: error,
       });
     }
