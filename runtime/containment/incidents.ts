@@ -46,9 +46,17 @@ const PAUSE_MAX_MS = 3_600_000;
 export const NAMESPACE_GROUP = 'namespace ';
 
 /** Leaves out the status, which other controllers keep writing. The generation makes a rollback a change. */
-export function digestOf({ metadata, status: _, ...content }: KubeObject): string {
+export function digestOf({ metadata, ...content }: KubeObject): string {
   const { uid, generation, labels, annotations, ownerReferences, deletionTimestamp } = metadata;
-  const state = [uid, generation, labels, annotations, ownerReferences, deletionTimestamp, content];
+  const state = [
+    uid,
+    generation,
+    labels,
+    annotations,
+    ownerReferences,
+    deletionTimestamp,
+    { ...content, status: null },
+  ];
   return hash('sha256', JSON.stringify(state, sortKeys)).slice(0, 12);
 }
 

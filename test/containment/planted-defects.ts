@@ -27,7 +27,7 @@ const kinds: Record<string, () => unknown> = {
   steps: () => 'again',
   /** Ends as the kernel ends a process that takes too much memory. */
   memory() {
-    for (let i = 0; i < 30; i++, spin(50)) kept.push(new Array(2_000_000).fill(0));
+    for (let i = 0; i < 30; i++, spin(50)) kept.push(Array(2_000_000).fill(0));
     process.kill(process.pid, 'SIGKILL');
   },
 };
