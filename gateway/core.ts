@@ -60,7 +60,7 @@ export class ApiServer implements RequestHandler {
     let type = '';
     let routedPath: ResourcePath | undefined;
     const warnings: string[] = [];
-    const visit = this.deps.fairness?.visit();
+    const visit = this.deps.fairness?.visit(request.body?.length ?? 0);
     try {
       const { path, query } = splitTarget(request.target);
       const { accessLease } = this.deps;

@@ -15,6 +15,7 @@ import { FairSeats } from './fair-seats.js';
 import { FlowCounts } from './flow-counts.js';
 import { type LevelLimits, type PriorityLevel, seatLimits } from './seat-limits.js';
 import { FlowTicket } from './flow-ticket.js';
+import { TeamPacing } from './team-pacing.js';
 
 export interface FairnessDependencies {
   readonly caches: ResourceCaches & { readonly isSoleWriter?: boolean };
@@ -31,6 +32,7 @@ export class Fairness {
   readonly seats: FairSeats;
   /** Absent in an embedded cluster, where a busy process simply reads fewer requests. */
   readonly exemptWrites: ExemptWrites | undefined;
+  readonly pacing: TeamPacing;
   readonly counts = new FlowCounts();
   #classifier: Classifier | undefined;
   #limits: ReadonlyMap<string, LevelLimits> = new Map();
@@ -41,12 +43,13 @@ export class Fairness {
     private readonly seatsMax = SEATS_MAX,
   ) {
     this.seats = new FairSeats(deps.clock);
+    this.pacing = new TeamPacing(deps.clock, deps.turn);
     this.exemptWrites = deps.caches.isSoleWriter ? undefined : new ExemptWrites(deps.clock);
   }
 
   /** Call once per request. */
-  visit(): FlowTicket {
-    return new FlowTicket(this);
+  visit(bodyBytes: number): FlowTicket {
+    return new FlowTicket(this, bodyBytes);
   }
 
   /** Returns undefined if `load` must be called first. */

@@ -8,6 +8,7 @@ import { queueNameOf } from './exempt-writes.js';
 import type { Flow } from './classifier.js';
 import type { Fairness } from './fairness.js';
 import type { RejectionReason } from './flow-counts.js';
+import { teamOf } from './team-pacing.js';
 import type { SeatRequest } from './waiting-queues.js';
 
 /** The longest that a response to a slow client holds its seats. */
@@ -23,7 +24,10 @@ export class FlowTicket implements SeatRequest {
   #exemptQueue: string | undefined;
   #decide: ((rejection: 'time-out' | undefined) => void) | undefined;
 
-  constructor(private readonly fairness: Fairness) {}
+  constructor(
+    private readonly fairness: Fairness,
+    readonly bodyBytes: number,
+  ) {}
 
   get level(): string {
     return this.#flow!.level;
@@ -34,11 +38,18 @@ export class FlowTicket implements SeatRequest {
   }
 
   /** Resolves when the request may start, or returns undefined if it may start now. Throws TooManyWaitingError. */
-  enter(attributes: AccessAttributes, query?: Query): void | Promise<void> {
+  enter(attributes: AccessAttributes, query?: Query, hasWaited = false): void | Promise<void> {
     if (isLongRunning(attributes)) return;
     const flow = this.fairness.flowOf(attributes);
-    if (!flow) return this.fairness.load().then((isLoaded) => (isLoaded ? this.enter(attributes, query) : undefined));
+    if (!flow)
+      return this.fairness.load().then((isLoaded) => (isLoaded ? this.enter(attributes, query, hasWaited) : undefined));
     this.#flow = flow;
+    const pace = hasWaited
+      ? 'go'
+      : this.fairness.pacing.enter(flow.isExempt ? undefined : teamOf(attributes.user.name), this);
+    if (pace === 'refuse') return this.#reject(flow, 'queue-full');
+    // It is classified again, because its priority level may be gone by then.
+    if (pace === 'wait') return this.#decision(flow).then(() => this.enter(attributes, query, true));
     if (flow.isExempt) return this.#enterExempt(attributes, flow);
     const { distinguisher } = flow;
     if (distinguisher)
@@ -82,9 +93,13 @@ export class FlowTicket implements SeatRequest {
   }
 
   async #wait(flow: Flow): Promise<void> {
+    await this.#decision(flow);
+    flow.count.dispatched++;
+  }
+
+  async #decision(flow: Flow): Promise<void> {
     const rejection = await new Promise((resolve) => (this.#decide = resolve));
     if (rejection) this.#reject(flow, 'time-out');
-    flow.count.dispatched++;
   }
 
   #reject({ count }: Flow, reason: RejectionReason): never {
