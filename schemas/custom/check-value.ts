@@ -1,5 +1,7 @@
 /** Validates a value against a schema, with the same errors in the same order as Kubernetes' validator. */
+import { OverBudget } from '../cel/values/failure.js';
 import type { FieldError } from '../errors.js';
+import { forbidden } from '../meta/field-errors.js';
 import type { JsonObject } from '../patch/json-value.js';
 import { checkJunctions } from './check-junctions.js';
 import { BOOLEAN, kindOf, LIST, OBJECT, TEXT } from './json-kind.js';
@@ -11,30 +13,37 @@ import { wrongTypeText } from './value-types.js';
 
 /** `prefix` is the path of the field that holds the value, unless it is the whole object. */
 export function validateValue(value: unknown, node: SchemaNode, prefix = ''): FieldError[] {
-  const path = new ValidationPath(prefix);
-  const first = new ValidationReport(path, true);
-  checkValue(value, node, first);
-  if (first.isValid) return [];
-  const report = new ValidationReport(path);
-  checkValue(value, node, report);
-  return report.errors;
+  const first = new ValidationReport(new ValidationPath(prefix), true);
+  const errors = errorsOf(value, node, first, NONE);
+  if (first.isValid || errors.length > 0) return errors;
+  return errorsOf(value, node, new ValidationReport(new ValidationPath(prefix)), NONE);
 }
 
 /** Like `validateValue`, but omits errors in parts that are unchanged since `previous` (ratcheting). */
 export function validateChange(value: unknown, previous: unknown, node: SchemaNode, prefix = ''): FieldError[] {
   const errors = validateValue(value, node, prefix);
   if (errors.length === 0) return errors; // The common case needs no comparison with `previous`.
-  const report = new ValidationReport(new ValidationPath(prefix));
-  checkPart(value, node, report, previous);
-  return report.errors;
+  return errorsOf(value, node, new ValidationReport(new ValidationPath(prefix)), previous);
+}
+
+/** An exhausted budget ends the whole validation, so that `not` and `anyOf` cannot turn it into a success. */
+function errorsOf(value: unknown, node: SchemaNode, report: ValidationReport, previous: unknown): FieldError[] {
+  try {
+    checkPart(value, node, report, previous);
+    return report.errors;
+  } catch (error) {
+    if (!(error instanceof OverBudget)) throw error;
+    return [forbidden(report.path.field, "matching the schema's patterns exceeds the cost budget; use shorter values")];
+  }
 }
 
 /** `previous` is the old value of this part, or NONE if the part is new. */
 function checkPart(value: unknown, node: SchemaNode, report: ValidationReport, previous: unknown): void {
   if (previous === NONE) return checkValue(value, node, report);
+  if (isUnchanged(value, previous, node)) return;
   const own = new ValidationReport(report.path);
   checkValue(value, node, own, previous);
-  if (!own.isValid && !isUnchanged(value, previous, node)) report.merge(own);
+  if (!own.isValid) report.merge(own);
 }
 
 function checkValue(value: unknown, node: SchemaNode, report: ValidationReport, previous: unknown = NONE): void {

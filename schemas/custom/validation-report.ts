@@ -1,16 +1,21 @@
 /** Collects the result of validating a value: deduplicated errors with Kubernetes' messages, and a match score. */
+import { Meter } from '../cel/values/meter.js';
 import type { FieldError } from '../errors.js';
 import { invalid, notSupported, required, tooLong, tooMany, typeInvalid } from '../meta/field-errors.js';
 import { quoted } from '../go/quote.js';
 
 /** Without a limit, a body of a few megabytes could produce millions of errors. */
 const ERRORS_MAX = 1_000;
+/** About 0.1 s. Only new states of a pattern's automaton cost anything, and usual patterns have few. */
+const PATTERN_COST_MAX = 100_000;
 /** The field of errors that Kubernetes reports without a path. */
 const NO_FIELD = '<nil>';
 
 /** The path being validated. `name` is relative to the schema's root value, and `field` to the whole object. */
 export class ValidationPath {
   readonly steps: (string | number)[] = [];
+  /** Shared by all patterns along the way. */
+  readonly patternMeter = new Meter(PATTERN_COST_MAX);
 
   constructor(readonly prefix = '') {}
 

@@ -42,7 +42,7 @@ export class ValueChecks {
     this.#formatRule = formatRuleOf(format);
   }
 
-  /** Kubernetes reports the first violation of length or pattern, and additionally the format. */
+  /** Kubernetes reports the first violation of length or pattern, and additionally the format. Throws OverBudget. */
   text(text: string, report: ValidationReport): void {
     const { minLength = 0, maxLength = Number.POSITIVE_INFINITY, pattern } = this.keywords;
     if (isLonger(text, maxLength)) report.tooLong(maxLength);
@@ -50,7 +50,7 @@ export class ValueChecks {
       report.invalid(text, `should be at least ${minLength} chars long`);
     } else if (pattern) {
       this.#pattern ??= Pattern.of(pattern);
-      if (!this.#pattern.test(text)) report.invalid(text, `should match '${pattern}'`);
+      if (!this.#pattern.test(text, report.path.patternMeter)) report.invalid(text, `should match '${pattern}'`);
     }
     if (!this.#formatRule) return;
     report.matches++;

@@ -16,6 +16,7 @@ interface State {
 const CACHE_SIZE_MAX = 20_000;
 const STEP_COST = 0.1;
 const STATE_COST = 1;
+const NO_TRANSITIONS: readonly undefined[] = Array.from({ length: 128 });
 
 /** Tests whether a text contains a match, using a lazily built DFA. The time is proportional to the text length. */
 export class Tester {
@@ -93,6 +94,6 @@ export class Tester {
   }
 
   private stateOf(at: readonly number[], before: number): State {
-    return { at, before, ascii: Array.from({ length: 128 }, () => undefined), others: new Map() };
+    return { at, before, ascii: NO_TRANSITIONS.slice(), others: new Map() };
   }
 }

@@ -115,3 +115,11 @@ test('allOf is validated again when any field of the object changes', (t) => {
   t.deepEqual(change(schema, { name: 'x', size: 4 }, { name: 'x', size: 4 }), []);
   t.is(change(schema, { name: 'x', size: 4 }, { name: 'y', size: 4 }).length, 2);
 });
+
+test('an expensive pattern match is refused, also below `not`, unless the value is already stored', (t) => {
+  const pattern = '1[01]{100}x';
+  const a = Array.from({ length: 10_000 }, (_, i) => i.toString(2)).join('');
+  for (const schema of [{ pattern }, { not: { pattern } }])
+    t.regex(textsFor({ ...text, ...schema }, a).join(), /^a: Forbidden: .* exceeds the cost budget/);
+  t.deepEqual(validateChange({ a, b: 1 }, { a }, nodeOf({ ...text, pattern })), []);
+});
