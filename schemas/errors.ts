@@ -159,9 +159,25 @@ export interface FieldError {
   message: string;
 }
 
+/** A long list can have several errors for each item, and each can quote a long value. Further errors are omitted. */
+const CAUSES_MAX = 1_000;
+const CAUSES_LENGTH_MAX = 1024 * 1024;
+
+function distinctErrors(errors: readonly FieldError[]): Map<string, FieldError> {
+  const distinct = new Map<string, FieldError>();
+  let length = 0;
+  for (const error of errors) {
+    const text = `${error.field}: ${error.message}`;
+    distinct.set(text, error);
+    length += text.length;
+    if (distinct.size === CAUSES_MAX || length > CAUSES_LENGTH_MAX) break;
+  }
+  return distinct;
+}
+
 export class InvalidError extends StatusError {
   constructor(about: { group: string; kind: string; name: string | undefined }, errors: readonly FieldError[]) {
-    const distinct = new Map(errors.map((error) => [`${error.field}: ${error.message}`, error]));
+    const distinct = distinctErrors(errors);
     const texts = [...distinct.keys()];
     const kind = about.group ? `${about.kind}.${about.group}` : about.kind;
     const list = texts.length === 1 ? texts[0] : `[${texts.join(', ')}]`;

@@ -178,6 +178,8 @@ export const events = {
   /** Room in a full queue for namespaces with less than one batch waiting. */
   queueReserve: 2_000,
   knownMax: 4_096,
+  /** A message can quote a field of any length. This is enough for a probe's output. */
+  messageLengthMax: 16_384,
   /** Events are written in the background, so that a rollout's Events don't delay its pods. */
   writtenPerTick: 64,
   tickMs: 50,
@@ -217,9 +219,24 @@ export const log = {
   markerIntervalMs: 5 * 60_000,
 } as const;
 
-/** Size limits of requests and objects. They match kube-apiserver's, so Troupe accepts whatever Kubernetes accepts. */
+/** Size limits of requests and objects. They match kube-apiserver's, except for those on values and containers. */
 export const api = {
   requestBytesMax: 3 * 1024 * 1024,
+  /**
+   * Fields and list items at any depth. A body could hold a million, and the work for them would block the thread that
+   * all namespaces share. A request may also contain the object's status and managedFields.
+   */
+  requestValuesMax: 100_000,
+  /** As many values of 30 bytes as fit into etcd's limit for an object. */
+  objectValuesMax: 50_000,
+  /** The items of all of an object's long lists and maps. An apply takes about 30 microseconds for each. */
+  longItemsMax: 10_000,
+  /** For pods and workloads. A pod is written several times while it starts, and once more for each init container. */
+  podValuesMax: 10_000,
+  podLongItemsMax: 3_000,
+  podContainersMax: 128,
+  /** Pod affinity terms and spread constraints. For each, the scheduler scans all pods. */
+  podTopologyTermsMax: 128,
   /**
    * Lifetime of a continue token: etcd's compaction interval. It equals the marker interval, so that the next list has
    * a new revision.

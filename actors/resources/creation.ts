@@ -9,9 +9,10 @@ import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
+import { checkObjectSize } from './object-size.js';
 import type { Change } from './update.js';
 
-/** Throws InvalidError. */
+/** Throws InvalidError or RequestEntityTooLargeError. */
 export function newObject(
   draft: KubeObject,
   definition: KindDefinition,
@@ -22,6 +23,7 @@ export function newObject(
   object.metadata = newMetadata(draft.metadata, definition, rules);
   definition.prepareForCreate?.(object, rules);
   definition.applyDefaults(object);
+  checkObjectSize(object, undefined, definition);
   if (!isAllocated(object, undefined, settled, definition)) return { object, warnings: [], isUnallocated: true };
   const errors = definition.validate(object);
   if (definition.validateCreate) errors.push(...definition.validateCreate(object));

@@ -43,6 +43,7 @@ import {
   managedFieldsForCreate,
   writerOf,
 } from '../../schemas/apply/managers.js';
+import { checkManagersSize } from './object-size.js';
 import { bindPod, markPodEvicted } from './pod.js';
 import { checkDeletePreconditions, checkPreconditions } from './preconditions.js';
 import { replicasWarnings } from './replicas-warning.js';
@@ -127,6 +128,7 @@ export class ResourceActor implements ResourceBehaviour {
   async #create(message: Create, context: ResourceContext): Promise<Written> {
     const { current, definition } = context;
     const sentManagers = message.object.metadata['managedFields'];
+    checkManagersSize(sentManagers, '');
     // Validate before checking the name, as Kubernetes does: an invalid duplicate is Invalid, not AlreadyExists.
     const { object, warnings, isUnallocated } = message.isJudged
       ? { object: message.object, warnings: [], isUnallocated: undefined }
@@ -267,6 +269,7 @@ export class ResourceActor implements ResourceBehaviour {
     if (change.isUnallocated) return unsettled(object, existing.resourceVersion);
     const { definition } = context;
     const before = readManagedFields(existing.bytes);
+    checkManagersSize(change.sentManagers, before);
     const warnings = [...change.warnings, ...replicasWarnings(object, existing.object, before, fieldManager)];
     const managers =
       change.managers ??

@@ -11,6 +11,7 @@ import type { Patch } from '../../schemas/messages/resource.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { writerOf } from '../../schemas/apply/managers.js';
+import { checkManagersSize } from './object-size.js';
 import { type Change, changeTo } from './update.js';
 
 /** `managers` is the current managedFields list. Throws ApplyConflictError and the errors of `patchedObject`. */
@@ -41,10 +42,9 @@ export function appliedObject(
     object === previous
       ? { object, warnings: [] }
       : changeTo(object, previous, { ...message, target: targetOf(message) }, previous, definition, about, rules);
-  return {
-    ...change,
-    managers: serializeManagedFields(isScale ? fromWriterReplicasPath(entries, definition) : entries),
-  };
+  const after = serializeManagedFields(isScale ? fromWriterReplicasPath(entries, definition) : entries);
+  checkManagersSize(after, managers);
+  return { ...change, managers: after };
 }
 
 /** An applied Scale has already been merged into the object, so the write now targets the main resource. */

@@ -16,6 +16,7 @@ import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { shareEqualParts } from '../../schemas/meta/structural-sharing.js';
 import { type NormalizedObject, normalizeObject } from '../../schemas/openapi/structural.js';
 import { applyPatch, touchesManagedFields, type PatchType } from '../../schemas/patch/apply-patch.js';
+import { checkObjectSize } from './object-size.js';
 import { checkPreconditions } from './preconditions.js';
 import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
@@ -188,6 +189,7 @@ function finished(
   // Defaulting fills an empty list with the new storage version.
   if (isTakeover) next['status'] = { ...next['status'], storedVersions: [] };
   definition.applyDefaults(next);
+  if (target !== 'status') checkObjectSize(next, previous, definition);
   shareParts(next, previous);
   if (!isAllocated(next, previous, settled, definition)) return { object: next, warnings: [], isUnallocated: true };
   // Compare after defaulting, so that omitting a default value is not a change.
@@ -248,12 +250,9 @@ function allViolations(
     anyFinalizer: definition.custom !== undefined || definition.group === 'apiextensions.k8s.io',
   });
   const rules = definition.targetRules?.[target];
-  if (target === 'status') errors.push(...(definition.validateStatusUpdate?.(next, previous, context) ?? []));
-  else if (rules) errors.push(...rules.validate(next, previous));
-  else errors.push(...(definition.validateUpdate?.(next, previous) ?? []), ...definition.validate(next));
-  if (errors.length < 2) return errors;
-  // Remove duplicates: object validation and update validation often report the same error.
-  return [...new Map(errors.map((error) => [`${error.field}: ${error.message}`, error])).values()];
+  if (target === 'status') return errors.concat(definition.validateStatusUpdate?.(next, previous, context) ?? []);
+  if (rules) return errors.concat(rules.validate(next, previous));
+  return errors.concat(definition.validateUpdate?.(next, previous) ?? [], definition.validate(next));
 }
 
 function prepare(

@@ -2,7 +2,7 @@
  * GET nodes/network and nodes/edge, Troupe extensions that report a node's Service rules and ingress routes. Unlike
  * nodes/proxy, they reach only one path of the agent. The responses are plain JSON without a kind.
  */
-import { StatusError, TimeoutError } from '../../schemas/errors.js';
+import { BadRequestError, StatusError, TimeoutError } from '../../schemas/errors.js';
 import type { ApiResponse, ResponseSink } from '../api-request.js';
 import { NotImplementedError } from '../http-errors.js';
 import type { ProxyTarget } from '../proxy-port.js';
@@ -14,9 +14,12 @@ import { readEntry } from './get.js';
 const TIMEOUT_MS = 30_000;
 /** Several times the size of 5,000 frontends or 10,000 routes. */
 const BODY_BYTES_MAX = 64 * 1024 ** 2;
+const NAME_LENGTH_MAX = 253;
 
 export function readNodeNetwork(call: ResourceCall): Promise<ApiResponse> {
   const filters = ['namespace', 'service'].map((name): [string, string] => [name, call.query.get(name) ?? '']);
+  const long = filters.find(([, value]) => value.length > NAME_LENGTH_MAX);
+  if (long) throw new BadRequestError(`${long[0]} must have at most ${NAME_LENGTH_MAX} characters`);
   if (call.query.get('test') === 'true') filters.push(['test', 'true']);
   return readStatus(call, `/network?${new URLSearchParams(filters).toString()}`, 'does not route Service addresses');
 }

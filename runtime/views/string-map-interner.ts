@@ -1,13 +1,17 @@
 /** Interns label sets and selectable fields, so that objects with equal ones share a single copy. */
+import { TextCache } from '../../schemas/meta/text-cache.js';
+
 type StringMap = Readonly<Record<string, string>>;
 
 export class StringMapInterner {
-  readonly #interned = new Map<string, StringMap>();
+  readonly #interned: TextCache<StringMap>;
   /** Consecutive sets are often equal, and a comparison is cheaper than a lookup. */
   #last: StringMap = {};
 
   /** The table is cleared when it reaches `setsMax` sets. */
-  constructor(private readonly setsMax: number) {}
+  constructor(setsMax: number) {
+    this.#interned = new TextCache(setsMax);
+  }
 
   /** Returns an equal set that was seen earlier, or else `map` itself. */
   intern(map: StringMap | undefined): StringMap | undefined {
@@ -20,7 +24,6 @@ export class StringMapInterner {
     const id = idOf(map);
     const existing = this.#interned.get(id);
     if (existing) return existing;
-    if (this.#interned.size >= this.setsMax) this.#interned.clear();
     this.#interned.set(id, map);
     return map;
   }

@@ -3,6 +3,7 @@
  * that a flood does not crowd out other Events.
  */
 import { events as limits } from '../../schemas/limits.js';
+import { truncate } from '../../schemas/text/truncate.js';
 import { dropOldest } from '../../schemas/meta/drop-oldest.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { keyOf } from '../../schemas/meta/object.js';
@@ -58,7 +59,7 @@ export class BatchingEventRecorder {
    * Returns a recorder that writes with a component's own client, so that admission and the audit log see its identity.
    */
   by(client: ResourceClient): EventRecorder {
-    return { record: (event) => this.#record(event, client) };
+    return { record: (event) => this.#record(shortened(event), client) };
   }
 
   #record(event: Recorded, client: ResourceClient): void {
@@ -195,4 +196,9 @@ function eventObject({ event, name, namespace, firstMs, lastMs, count }: Tracked
     reportingComponent: component,
     reportingInstance: host ?? '',
   };
+}
+
+function shortened(event: Recorded): Recorded {
+  if (event.message.length <= limits.messageLengthMax) return event;
+  return { ...event, message: truncate(event.message, limits.messageLengthMax) };
 }

@@ -2,6 +2,8 @@
  * Converts field sets to and from `fieldsV1` JSON. Both directions are cached, since most objects of a type share a few
  * sets.
  */
+import { TextCache } from '../meta/text-cache.js';
+import { api } from '../limits.js';
 import { dropOldest } from '../meta/drop-oldest.js';
 import { EMPTY, type FieldSet, fieldSet, LEAF, union } from './field-set.js';
 import { compareElements, isOrderedAsText, readElement } from './path-element.js';
@@ -47,15 +49,14 @@ function inOrder(fields: FieldSet['fields']): readonly string[] {
 
 const compareTexts = (a: string, b: string): number => (a < b ? -1 : 1);
 
-/** Caches each path element as a JSON key with its colon. Objects of a type mostly share a few elements. */
-const quotedTexts = new Map<string, string>();
 const QUOTED_MAX = 4_096;
+/** Caches each path element as a JSON key with its colon. Objects of a type mostly share a few elements. */
+const quotedTexts = new TextCache<string>(QUOTED_MAX);
 
 function quoted(element: string): string {
   let text = quotedTexts.get(element);
   if (text === undefined) {
     text = `${JSON.stringify(element)}:`;
-    if (quotedTexts.size >= QUOTED_MAX) quotedTexts.clear();
     quotedTexts.set(element, text);
   }
   return text;
@@ -80,7 +81,7 @@ export function setOfFields(value: unknown): FieldSet {
 }
 
 /** Greater than the maximum depth of an object. */
-const DEPTH_MAX = 256;
+const DEPTH_MAX = 2 * api.anyDepthMax;
 
 function readSet(value: unknown, depth: number): FieldSet {
   if (typeof value !== 'object' || value === null || Array.isArray(value))

@@ -2,8 +2,8 @@
  * Parses and serializes `metadata.managedFields`. In stored and transmitted objects the list is one contiguous JSON
  * string (meta/canonical.ts), which is parsed only by code that changes it.
  */
+import { TextCache } from '../meta/text-cache.js';
 import { type FieldSet, isEmpty } from './field-set.js';
-import { dropOldest } from '../meta/drop-oldest.js';
 import { setOfFields, setOfText, textOfSet } from './field-set-text.js';
 
 export interface ManagedEntry {
@@ -95,13 +95,12 @@ export function parseManagedFields(text: string): readonly ManagedEntry[] {
   if (entries) return entries;
   entries = read(text);
   lists.set(text, entries);
-  dropOldest(lists, LISTS_MAX);
   return entries;
 }
 
-/** Caches parsed lists. Objects that were created together have the same list. */
-const lists = new Map<string, readonly ManagedEntry[]>();
 const LISTS_MAX = 64;
+/** Caches parsed lists. Objects that were created together have the same list. */
+const lists = new TextCache<readonly ManagedEntry[]>(LISTS_MAX);
 
 function read(text: string): ManagedEntry[] {
   const entries: ManagedEntry[] = [];

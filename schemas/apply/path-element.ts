@@ -2,6 +2,7 @@
  * Path elements as `managedFields` spells them: `f:name` for a field or map key, `k:{"name":"web"}` for a list item
  * identified by its keys, and `v:"a"` for a value in a set. Equal elements are equal strings.
  */
+import { TextCache } from '../meta/text-cache.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { parseExactly } from '../json/slow-json.js';
 import { isJsonObject } from '../patch/json-value.js';
@@ -43,7 +44,7 @@ export function itemElement(item: unknown, list: ValueSchema): string | undefine
 }
 
 /** Caches elements by key name and value. Conditions and containers use only a few distinct names. */
-const keyElements = new Map<string, Map<unknown, string>>();
+const keyElements = new Map<string, TextCache<string>>();
 
 function keyElement(item: Readonly<Record<string, unknown>>, { name, default: byDefault }: Key): string | undefined {
   const own = Object.hasOwn(item, name) ? item[name] : undefined;
@@ -51,11 +52,10 @@ function keyElement(item: Readonly<Record<string, unknown>>, { name, default: by
   if (value === undefined) return undefined;
   if (typeof value !== 'string') return `k:{${goJson(name)}:${goJson(value)}}`;
   let known = keyElements.get(name);
-  if (!known) keyElements.set(name, (known = new Map()));
+  if (!known) keyElements.set(name, (known = new TextCache(CACHED_KEYS_MAX)));
   let element = known.get(value);
   if (element === undefined) {
     element = `k:{${goJson(name)}:${goJson(value)}}`;
-    if (known.size >= CACHED_KEYS_MAX) known.clear();
     known.set(value, element);
   }
   return element;

@@ -2,10 +2,11 @@
 import type { FieldValidation } from '../messages/resource.js';
 import { normalizeObject } from '../openapi/structural.js';
 import { cannotBeHandled } from './body-errors.js';
+import { checkDecodedSize, checkJsonSize } from '../json/body-size.js';
 import type { BodyType } from './body-type.js';
 import { type Decoded, listFieldProblems, applyFieldValidation, unknownFields } from './field-validation.js';
 import { isLossless } from '../json/json-losses.js';
-import { type BodyFormat, json } from './media-types.js';
+import { type BodyFormat, json, yaml } from './media-types.js';
 import { parseFast } from './parse-json.js';
 import { hasTypeMeta, withTypeMeta } from './type-meta.js';
 
@@ -14,9 +15,11 @@ import { hasTypeMeta, withTypeMeta } from './type-meta.js';
  * wrong types, and in `Strict` mode for unknown and duplicate fields.
  */
 export function decodeObject(bytes: Uint8Array, format: BodyFormat, type: BodyType, mode: FieldValidation): Decoded {
+  if (format === json) checkJsonSize(bytes);
   const decoded = format === json && !type.custom ? decodeFast(bytes, type, mode) : undefined;
   if (decoded) return decoded;
   const { value, duplicates } = format.read(bytes, type);
+  checkDecodedSize(value, format === yaml ? undefined : bytes);
   const typed = withTypeMeta(value, type);
   const normalized = type.custom ? type.custom.prune(typed) : normalizeObject(typed, type.schema, mode);
   const { unknown, error } = normalized;
@@ -31,6 +34,7 @@ export function decodeObject(bytes: Uint8Array, format: BodyFormat, type: BodyTy
 function decodeFast(bytes: Uint8Array, type: BodyType, mode: FieldValidation): Decoded | undefined {
   const value = parseFast(bytes);
   if (!hasTypeMeta(value, type)) return undefined;
+  checkDecodedSize(value, bytes);
   const normalized = normalizeObject(value, type.schema, mode);
   if (!isLossless(normalized.quoted, bytes)) return undefined;
   return applyFieldValidation(normalized, type, mode, unknownFields(normalized.unknown));

@@ -28,7 +28,7 @@ export const json: BodyFormat = {
       .map((path) => `duplicate field ${JSON.stringify(path)}`),
 };
 
-const yaml: BodyFormat = {
+export const yaml: BodyFormat = {
   read: (bytes, type) => readText(bytes, type, parseYaml),
   describeDuplicates: (duplicates) =>
     duplicates.length ? [`yaml: unmarshal errors:\n${duplicates.map((text) => `  ${text}`).join('\n')}`] : [],

@@ -1,7 +1,8 @@
 /** Reads the body of a server-side apply request: YAML, which includes JSON. */
-import { BadRequestError } from '../errors.js';
+import { BadRequestError, RequestEntityTooLargeError } from '../errors.js';
 import { droppedFieldWarnings } from '../kinds/pod/pod-unsupported-fields.js';
 import type { FieldValidation } from '../messages/resource.js';
+import { checkDecodedSize, checkJsonSize } from '../json/body-size.js';
 import type { Decoded } from './field-validation.js';
 import { parseJson } from './parse-json.js';
 import { parseYaml } from './yaml/parse-yaml.js';
@@ -18,6 +19,7 @@ export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
     throw new BadRequestError(
       'error decoding YAML: error unmarshaling JSON: json: cannot unmarshal into Go value of type map[string]interface {}',
     );
+  checkDecodedSize(value, bytes[0] === OPEN_BRACE ? bytes : undefined);
   if (isDeeper(value, DEPTH_MAX)) throw new BadRequestError('error decoding YAML: exceeded max depth');
   const object = value ?? {};
   const dropped = droppedFieldWarnings(object);
@@ -33,8 +35,9 @@ const repeatedKey = (text: string): string =>
 
 function parseBytes(bytes: Uint8Array): ParsedText {
   try {
-    return bytes[0] === OPEN_BRACE ? parseJson(bytes) : parseYaml(bytes);
+    return bytes[0] === OPEN_BRACE ? parseJson(checkJsonSize(bytes)) : parseYaml(bytes);
   } catch (error) {
+    if (error instanceof RequestEntityTooLargeError) throw error;
     throw new BadRequestError(`error decoding YAML: ${(error as Error).message}`);
   }
 }

@@ -2,6 +2,7 @@
 import { BadRequestError } from '../errors.js';
 import type { PatchType } from '../patch/apply-patch.js';
 import { checkOperationCount } from '../patch/json-patch.js';
+import { checkDecodedSize, checkJsonSize } from '../json/body-size.js';
 import type { BodyType } from './body-type.js';
 import { parseExactly, parseSlowly } from '../json/slow-json.js';
 import { bufferOf } from '../meta/buffer-of.js';
@@ -32,14 +33,15 @@ export const patchMediaTypesOf = (kind: BodyType): readonly string[] => [
   APPLY,
 ];
 
-/** Throws BadRequestError for a malformed patch, and RequestEntityTooLargeError for too many operations. */
+/** Throws BadRequestError for a malformed patch, and RequestEntityTooLargeError for too many operations or values. */
 export function readPatch(bytes: Uint8Array, patchType: PatchType): unknown {
-  const patch = parseJson(bufferOf(bytes).toString());
+  const patch = parseJson(bufferOf(checkJsonSize(bytes)).toString());
   if (patchType === 'json') {
     if (!Array.isArray(patch)) throw undecodable('json: cannot unmarshal object into Go value of type jsonpatch.Patch');
     checkOperationCount(patch);
   } else if (typeof patch !== 'object' || patch === null || Array.isArray(patch))
     throw undecodable('json: cannot unmarshal into Go value of type map[string]interface {}');
+  checkDecodedSize(patch, bytes);
   return patch;
 }
 

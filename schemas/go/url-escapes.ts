@@ -16,8 +16,14 @@ function bytesOf(text: string): string {
 }
 
 /** Invalid UTF-8 becomes U+FFFD. The text must have passed `escapeError`. */
-export const unescapeText = (text: string): string =>
-  text.includes('%') ? Buffer.from(bytesOf(text), 'latin1').toString() : text;
+export function unescapeText(text: string): string {
+  if (!text.includes('%')) return text;
+  try {
+    return decodeURIComponent(text.toWellFormed()); // Much faster, but it refuses invalid UTF-8.
+  } catch {
+    return Buffer.from(bytesOf(text), 'latin1').toString();
+  }
+}
 
 /** The text with exactly the escapes that Go would write in that part of a URL. */
 export function normalizeEscapes(text: string, part: keyof typeof ESCAPED): string {

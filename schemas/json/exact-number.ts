@@ -28,6 +28,7 @@ const INT64_END = 2 ** 63;
 
 /** Whether the value is an integer that fits Go's int64. Near the limits, only the exact digits can decide. */
 export function isInt64(value: unknown): boolean {
-  if (value instanceof ExactNumber) return BigInt.asIntN(64, BigInt(value.digits)) === BigInt(value.digits);
+  if (value instanceof ExactNumber)
+    return Math.abs(Number(value)) <= INT64_END && BigInt.asIntN(64, BigInt(value.digits)) === BigInt(value.digits);
   return Number.isInteger(value) && (value as number) < INT64_END && (value as number) >= -INT64_END;
 }

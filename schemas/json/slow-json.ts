@@ -13,7 +13,9 @@ export interface ParsedText {
 /** Malformed JSON; the message is Go's (`invalid character 'x' looking for beginning of value`). */
 export class JsonSyntaxError extends SyntaxError {}
 
-const depthMax = 10_000;
+export const JSON_DEPTH_MAX = 10_000;
+/** As in Kubernetes' decoder. Each path can be as long as the text. */
+const duplicatesMax = 100;
 const tooDeep = 'exceeded max depth';
 
 export function parseSlowly(text: string): ParsedText {
@@ -48,6 +50,8 @@ const mayBeRounded = (text: string): boolean => LONG_NUMBER.test(text);
  */
 export const parseExactly = (text: string): unknown =>
   mayBeRounded(text) ? parseSlowly(text).value : (JSON.parse(text) as unknown);
+
+const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
 class Parser {
   readonly duplicates = new Set<string>();
@@ -90,7 +94,7 @@ class Parser {
   }
 
   #nested<T>(parse: () => T): T {
-    if (++this.#depth > depthMax) throw new JsonSyntaxError(tooDeep);
+    if (++this.#depth > JSON_DEPTH_MAX) throw new JsonSyntaxError(tooDeep);
     this.#at++;
     this.#space();
     const value = parse();
@@ -106,12 +110,12 @@ class Parser {
       if (this.text[this.#at] !== '"') this.#invalid('looking for beginning of object key string');
       const key = this.#string();
       const inner = path ? `${path}.${key}` : key;
-      if (Object.hasOwn(object, key)) this.duplicates.add(inner);
+      if (Object.hasOwn(object, key) && this.duplicates.size < duplicatesMax) this.duplicates.add(inner);
       this.#space();
       if (!this.#take(':')) this.#invalid('after object key');
       const value = this.#value(inner);
-      // __proto__ too.
-      Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+      if (key !== '__proto__') object[key] = value;
+      else Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
       this.#space();
       if (this.#take('}')) return object;
       if (!this.#take(',')) this.#invalid('after object key:value pair');
@@ -173,7 +177,7 @@ class Parser {
 
   #digits(): boolean {
     const start = this.#at;
-    while (/[0-9]/.test(this.text[this.#at] ?? '')) this.#at++;
+    while (isDigit(this.text.charCodeAt(this.#at))) this.#at++;
     return this.#at > start;
   }
 

@@ -1,16 +1,28 @@
 /** Constructors for field errors with Kubernetes' messages. As `FieldError` requires, the messages exclude the path. */
 import type { FieldError } from '../errors.js';
 import { quoted } from '../go/quote.js';
+import { truncate } from '../text/truncate.js';
 import { goFloat } from './go-float.js';
 
 /** A string, or a cheap object that is converted to a string only when an error is reported. */
 export type FieldPath = string | { toString(): string };
 
+/** A long value can have an error for each of its parts, and each error quotes it. */
+const SHOWN_LENGTH_MAX = 4_096;
+
+const longTexts = new WeakMap<object, string>();
+
+function formatObject(value: object): string {
+  const text = longTexts.get(value) ?? truncate(JSON.stringify(value), SHOWN_LENGTH_MAX);
+  if (text.length > SHOWN_LENGTH_MAX) longTexts.set(value, text);
+  return text;
+}
+
 function formatValue(value: unknown): string {
   if (value === undefined || value === null) return 'null';
-  if (typeof value === 'string') return quoted(value);
+  if (typeof value === 'string') return quoted(truncate(value, SHOWN_LENGTH_MAX));
   if (typeof value === 'number') return Number.isInteger(value) ? String(value) : goFloat(value);
-  return typeof value === 'object' ? JSON.stringify(value) : String(value as number | bigint | boolean);
+  return typeof value === 'object' ? formatObject(value) : String(value as number | bigint | boolean);
 }
 
 function fieldError(reason: string, path: FieldPath, head: string, detail: string): FieldError {

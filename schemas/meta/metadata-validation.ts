@@ -145,7 +145,8 @@ export function validateObjectMeta(meta: ObjectMeta, rules: MetadataRules, path 
 }
 
 function validateNoNewFinalizers(errors: FieldError[], next: ObjectMeta, previous: ObjectMeta, path: string): void {
-  const extra = (next.finalizers ?? []).filter((finalizer) => !previous.finalizers?.includes(finalizer));
+  const known = new Set(previous.finalizers);
+  const extra = (next.finalizers ?? []).filter((finalizer) => !known.has(finalizer));
   if (extra.length === 0) return;
   const list = `[]string{${[...new Set(extra)].sort().map(quoted).join(', ')}}`;
   const text = `no new finalizers can be added if the object is being deleted, found new finalizers ${list}`;

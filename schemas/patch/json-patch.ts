@@ -1,5 +1,6 @@
 /** JSON patch (RFC 6902). Each operation sees the results of earlier ones. The input is never mutated. */
 import { BadRequestError, RequestEntityTooLargeError } from '../errors.js';
+import { sizeOf } from '../json/value-size.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import { api } from '../limits.js';
 import { cloneJson } from '../meta/clone.js';
@@ -22,7 +23,9 @@ const ABSENT = Symbol('absent');
  */
 function pointer(path: string): string[] | undefined {
   const tokens = path.split('/').slice(1);
-  return tokens.length === 0 ? undefined : tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'));
+  return tokens.length === 0
+    ? undefined
+    : tokens.map((token) => (token.includes('~') ? token.replaceAll('~1', '/').replaceAll('~0', '~') : token));
 }
 
 function indexIn(list: readonly unknown[], token: string, max: number): number {
@@ -128,10 +131,10 @@ function replace(document: PatchedDocument, operation: Operation): void {
 }
 
 function source(document: unknown, { op, from = '' }: Operation): unknown {
-  const value = find(document, from);
+  const value = typeof from === 'string' ? find(document, from) : ABSENT;
   if (value === ABSENT) {
     throw new UnprocessablePatchError(
-      `${op} operation does not apply: doc is missing from path: ${from}: missing value`,
+      `${op} operation does not apply: doc is missing from path: ${JSON.stringify(from)}: missing value`,
     );
   }
   return value;
@@ -169,6 +172,7 @@ function decodeOperations(patch: unknown): Operation[] {
 class JsonPatcher {
   readonly #document: PatchedDocument;
   #copied = 0;
+  #copiedValues = 0;
 
   constructor(root: unknown) {
     this.#document = new PatchedDocument(root);
@@ -206,9 +210,11 @@ class JsonPatcher {
 
   /** Deep-copies the value, because this patch mutates its own containers. */
   #cloned(value: unknown): unknown {
+    this.#copiedValues += sizeOf(value).values;
     const json = JSON.stringify(value);
     this.#copied += json.length;
-    if (this.#copied <= api.jsonPatchCopiedCharactersMax) return cloneJson(value);
+    if (this.#copied <= api.jsonPatchCopiedCharactersMax && this.#copiedValues <= api.requestValuesMax)
+      return cloneJson(value);
     throw new UnprocessablePatchError(`Unable to complete the copy, the accumulated size is ${this.#copied}`);
   }
 }

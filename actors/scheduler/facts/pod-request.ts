@@ -1,4 +1,5 @@
 /** Derives what a pod requires of a node. Requests are interned: equivalent pods share one object. */
+import { TextCache } from '../../../schemas/meta/text-cache.js';
 import type { Container, Pod, PodSpec } from '../../../schemas/meta/object.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { hostPortsOf, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
@@ -26,7 +27,7 @@ function nodeRules({
     ...(nodeSelector ? { nodeSelector: nodeSelector as Record<string, string> } : {}),
     ...(required ? { requiredTerms: required as NodeTerm[] } : {}),
     ...(preferred?.length
-      ? { preferredTerms: preferred.map(({ weight, preference }) => ({ weight, term: preference as NodeTerm })) }
+      ? { preferredTerms: preferred.map(({ weight, preference = {} }) => ({ weight, term: preference as NodeTerm })) }
       : {}),
   };
 }
@@ -58,7 +59,7 @@ function makeRequest(pod: Pod): RequestFields {
   };
 }
 
-const known = new Map<string, PodRequest>();
+const known = new TextCache<PodRequest>(CLASSES_MAX);
 
 const schedulingFields = ({ resources, ports, restartPolicy, image }: Container) => [
   resources?.requests,
@@ -112,7 +113,6 @@ function intern(pod: Pod): PodRequest {
   ]);
   let request = known.get(key);
   if (!request) {
-    if (known.size >= CLASSES_MAX) known.clear();
     request = { class: key, ...makeRequest(pod) };
     known.set(key, request);
   }

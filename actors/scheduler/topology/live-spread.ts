@@ -1,4 +1,5 @@
 /** Builds the PodTopologySpread rules from `PodLocations`: filters for hard constraints and scores for soft ones. */
+import { hash } from 'node:crypto';
 import type { SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { matchesSelector } from '../../../schemas/meta/label-selector.js';
@@ -17,6 +18,14 @@ export interface LiveSkew extends Skew {
 
 const NAME = 'PodTopologySpread';
 
+const ID_LENGTH_MAX = 1_024;
+
+/** A long text is replaced by its digest, because each constraint's tally keeps a copy. */
+function idOf(values: readonly unknown[]): string {
+  const text = JSON.stringify(values);
+  return text.length > ID_LENGTH_MAX ? hash('sha256', text) : text;
+}
+
 interface Counting {
   readonly constraint: SpreadConstraint;
   readonly tally: SpreadTally;
@@ -27,20 +36,22 @@ interface Counting {
  * Builds a tally per constraint. Excludes nodes that lack a topology key or fail the node affinity or taints policy.
  */
 function buildTallies(locations: PodLocations, pod: IncomingPod, constraints: readonly SpreadConstraint[]): Counting[] {
+  if (constraints.length === 0) return [];
   const { request } = pod;
   const identity = (request.spread && request.self) ?? pod.identity;
   const keys = constraints.map(({ topologyKey }) => topologyKey);
+  const [ofKeys, ofAffinity, ofTaints] = [
+    keys,
+    [request.nodeSelector, request.requiredTerms],
+    [request.tolerations],
+  ].map(idOf);
   return constraints.map((constraint) => {
     const { topologyKey, labelSelector, honorsAffinity, honorsTaints } = constraint;
     const counts = (node: NodeFacts): boolean =>
       keys.every((key) => node.labels[key] !== undefined) &&
       !(honorsAffinity && checkRequiredNodeAffinity(node, request)) &&
       !(honorsTaints && checkTaints(node, request));
-    const which = JSON.stringify([
-      keys,
-      honorsAffinity && [request.nodeSelector, request.requiredTerms],
-      honorsTaints && request.tolerations,
-    ]);
+    const which = `${ofKeys} ${honorsAffinity && ofAffinity} ${honorsTaints && ofTaints}`;
     const selection = { namespaces: [identity.namespace], ...(labelSelector ? { labelSelector } : {}) };
     const tally = locations.selected([selection], true).spread(topologyKey, which, counts);
     return { constraint, tally, self: matchesSelector(labelSelector, identity.labels) ? 1 : 0 };

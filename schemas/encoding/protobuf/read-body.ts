@@ -1,6 +1,7 @@
 /**
  * Decodes `application/vnd.kubernetes.protobuf` request bodies to the value that the same Go object would have as JSON.
  */
+import { checkValueCount } from '../../json/body-size.js';
 import { cannotBeHandled, unrecognized } from '../body-errors.js';
 import type { BodyType } from '../body-type.js';
 import type { BodyValue } from '../media-types.js';
@@ -23,7 +24,10 @@ export function readProtobuf(bytes: Uint8Array, type: BodyType): BodyValue {
   const { typeMeta, raw } = envelopeOf(bytes, type);
   const object = withTypeMeta({ ...typeMeta }, type); // Checked first: another kind's fields would be misread.
   try {
-    return { value: readMessage(new WireReader(raw), type.schema, object), duplicates: [] };
+    let fields = 0;
+    // A map's entry takes three fields, and Go also sends empty ones.
+    const reader = new WireReader(raw, () => checkValueCount(++fields / 3));
+    return { value: readMessage(reader, type.schema, object), duplicates: [] };
   } catch (error) {
     if (error instanceof WireError) throw cannotBeHandled(object, type, error.message);
     // Some types are recursive.

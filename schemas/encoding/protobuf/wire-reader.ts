@@ -27,7 +27,11 @@ export class WireReader {
   #low = 0;
   #high = 0;
 
-  constructor(bytes: Uint8Array) {
+  /** `onField` is called for each field, and may throw to end the reading. */
+  constructor(
+    bytes: Uint8Array,
+    private readonly onField?: () => void,
+  ) {
     this.#bytes = bufferOf(bytes);
     this.#end = bytes.byteLength;
   }
@@ -38,6 +42,7 @@ export class WireReader {
 
   /** Reads the number and wire type of the next field. `message` is the type name for errors. */
   tag(message: string): { number: number; type: number } {
+    this.onField?.();
     this.#varint();
     const type = this.#low & 7;
     const number = (this.#low >>> 3) | (this.#high << 29);

@@ -9,12 +9,19 @@ export class NodeSource {
   readonly #anchors = new Map<string, YamlNode>();
   #depth = 0;
 
-  constructor(text: string, firstLine: number, dialect?: YamlDialect) {
+  /** `onNode` is called for each node, and may throw to end the parsing. */
+  constructor(
+    text: string,
+    firstLine: number,
+    dialect?: YamlDialect,
+    private readonly onNode?: () => void,
+  ) {
     this.cursor = new Cursor(text, firstLine, dialect);
   }
 
   /** Registers the node's anchor, if it has one. */
   registerAnchor<N extends YamlNode>(node: N, properties: Properties | undefined): N {
+    this.onNode?.();
     if (properties?.anchor !== undefined) this.#anchors.set(properties.anchor, node);
     return node;
   }
@@ -40,6 +47,7 @@ export class NodeSource {
   }
 
   alias(name: string): YamlNode {
+    this.onNode?.();
     const target = this.#anchors.get(name);
     if (!target) this.cursor.fail(`unknown anchor '${name}' referenced`);
     return { kind: 'alias', name, target, line: this.cursor.line };

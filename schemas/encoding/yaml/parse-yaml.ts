@@ -1,5 +1,6 @@
 /** Parses YAML as Kubernetes does. */
 import type { ParsedText } from '../../json/slow-json.js';
+import { checkValueCount } from '../../json/body-size.js';
 import { blockNode } from './block-nodes.js';
 import { decodeText } from './decode-text.js';
 import { NodeSource } from './node-source.js';
@@ -15,18 +16,27 @@ const none: ReadonlySet<string> = new Set();
 
 /**
  * Parses the first document of a body; null if there is none. `duplicates` holds complete messages. Throws
- * YamlSyntaxError.
+ * YamlSyntaxError or RequestEntityTooLargeError.
  */
-export const parseYaml = (bytes: Uint8Array): ParsedText => parseYamlText(decodeText(bytes));
+export function parseYaml(bytes: Uint8Array): ParsedText {
+  let nodes = 0;
+  // Most values have a key, which is a node too.
+  return parseYamlText(decodeText(bytes), none, 1, () => checkValueCount(++nodes / 2));
+}
 
 /**
  * Parses the first document of text from `decodeText`. For `texts`, see NodeValues. Line numbers start at `firstLine`.
  */
-export function parseYamlText(text: string, texts: ReadonlySet<string> = none, firstLine = 1): ParsedText {
+export function parseYamlText(
+  text: string,
+  texts: ReadonlySet<string> = none,
+  firstLine = 1,
+  onNode?: () => void,
+): ParsedText {
   rejectControlCharacters(text, firstLine);
   const values = new NodeValues(texts);
   try {
-    const value = values.valueOf(documentNode(new NodeSource(text, firstLine)));
+    const value = values.valueOf(documentNode(new NodeSource(text, firstLine, undefined, onNode)));
     return { value, duplicates: values.duplicates };
   } catch (error) {
     if (error instanceof RangeError) throw new YamlSyntaxError('yaml: exceeded max depth'); // Deeply nested aliases.

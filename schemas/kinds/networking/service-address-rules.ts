@@ -21,10 +21,12 @@ function checkBothFields(errors: FieldError[], { clusterIP, clusterIPs = [] }: S
 }
 
 function checkFamilies(errors: FieldError[], { ipFamilies = [], ipFamilyPolicy }: ServiceSpec): void {
+  const seen = new Set<string>();
   for (const [i, family] of ipFamilies.entries()) {
     if (!SUPPORTED_FAMILIES.includes(family))
       errors.push(notSupported(`${FAMILIES}[${i}]`, family, SUPPORTED_FAMILIES));
-    if (ipFamilies.indexOf(family) < i) errors.push(duplicate(`${FAMILIES}[${i}]`, family));
+    if (seen.has(family)) errors.push(duplicate(`${FAMILIES}[${i}]`, family));
+    seen.add(family);
   }
   if (ipFamilyPolicy !== undefined && !SUPPORTED_POLICIES.includes(ipFamilyPolicy)) {
     errors.push(notSupported(POLICY, ipFamilyPolicy, SUPPORTED_POLICIES));

@@ -8,11 +8,10 @@ import type { Input } from '../input.js';
 type Labels = Readonly<Record<string, string>> | undefined;
 
 function extend(selector: SelectorInput, keys: readonly string[] | undefined, operator: string, labels: Labels): void {
-  for (const key of keys ?? []) {
-    const value = labels?.[key];
-    if (value === undefined) continue;
-    selector.matchExpressions = [...(selector.matchExpressions ?? []), { key, operator, values: [value] }];
-  }
+  const added = keys?.flatMap((key) =>
+    labels && Object.hasOwn(labels, key) ? { key, operator, values: [labels[key]!] } : [],
+  );
+  if (added?.length) selector.matchExpressions = [...(selector.matchExpressions ?? []), ...added];
 }
 
 function extendTerm(term: Input<IPodAffinityTerm> | undefined, labels: Labels): void {

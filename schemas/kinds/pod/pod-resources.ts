@@ -145,16 +145,19 @@ function checkClaims(
   known: readonly string[],
 ): void {
   const names = new Set<string>();
+  const withRequest = new Set<string>();
+  let choice: string | undefined;
   claims.forEach(({ name, request }, i) => {
     const item = path.index(i);
     if (!name) return void errors.push(required(item));
     const key = request ? `${name}/${request}` : name;
     if (names.has(name) || names.has(key)) errors.push(duplicate(item, names.has(name) ? name : key));
     else if (request) pushInvalid(errors, item.child('request'), request, dns1123Label(request));
-    else if ([...names].some((other) => other.startsWith(`${name}/`))) errors.push(duplicate(item, name));
+    else if (withRequest.has(name)) errors.push(duplicate(item, name));
     names.add(key);
+    if (request) withRequest.add(name);
     if (known.includes(name)) return;
-    const choice = known.length === 0 ? ' which is empty' : `: ${[...known].sort().join(', ')}`;
+    choice ??= known.length === 0 ? ' which is empty' : `: ${[...known].sort().join(', ')}`;
     const message = `Not found: ${JSON.stringify(name)}: must be one of the names in pod.spec.resourceClaims${choice}`;
     errors.push({ reason: 'FieldValueNotFound', field: String(item), message });
   });

@@ -180,6 +180,10 @@ export function checkTopologySpread(
   path: Path,
   constraints: readonly Input<ITopologySpreadConstraint>[],
 ): void {
+  const pairs = constraints.map(
+    ({ topologyKey = '', whenUnsatisfiable = '' }) => `{${topologyKey}, ${whenUnsatisfiable}}`,
+  );
+  const lastIndexes = new Map(pairs.map((pair, i) => [pair, i]));
   constraints.forEach((constraint, i) => {
     const at = path.index(i);
     const { maxSkew = 0, topologyKey = '', whenUnsatisfiable = '', labelSelector } = constraint;
@@ -188,10 +192,8 @@ export function checkTopologySpread(
     if (!UNSATISFIABLE.includes(whenUnsatisfiable)) {
       errors.push(notSupported(at.child('whenUnsatisfiable'), whenUnsatisfiable, UNSATISFIABLE));
     }
-    const isSame = (other: Input<ITopologySpreadConstraint>) =>
-      (other.topologyKey ?? '') === topologyKey && (other.whenUnsatisfiable ?? '') === whenUnsatisfiable;
-    if (constraints.slice(i + 1).some(isSame)) {
-      errors.push(duplicate(at.child('{topologyKey, whenUnsatisfiable}'), `{${topologyKey}, ${whenUnsatisfiable}}`));
+    if (lastIndexes.get(pairs[i]!) !== i) {
+      errors.push(duplicate(at.child('{topologyKey, whenUnsatisfiable}'), pairs[i]));
     }
     checkMinDomains(errors, at, constraint);
     checkOneOf(errors, at, 'nodeAffinityPolicy', constraint.nodeAffinityPolicy, INCLUSION);

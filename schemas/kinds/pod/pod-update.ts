@@ -63,14 +63,12 @@ function checkTolerationsKept(
   previous: readonly Input<IToleration>[] = [],
 ): void {
   if (next === previous) return;
-  for (const old of previous) {
-    const { tolerationSeconds: _, ...rest } = old;
-    const isKept = next.some(({ tolerationSeconds: _seconds, ...other }) => deepEqual(rest, other));
-    if (isKept) continue;
-    const reason = 'existing toleration can not be modified except its tolerationSeconds';
-    errors.push(forbidden(SPEC.child('tolerations'), reason));
-    return;
-  }
+  const identityOf = ({ key, operator, value, effect }: Input<IToleration>) =>
+    JSON.stringify([key, operator, value, effect]);
+  const kept = new Set(next.map(identityOf));
+  if (previous.every((old) => kept.has(identityOf(old)))) return;
+  const reason = 'existing toleration can not be modified except its tolerationSeconds';
+  errors.push(forbidden(SPEC.child('tolerations'), reason));
 }
 
 function checkGatesOnlyRemoved(
@@ -78,8 +76,9 @@ function checkGatesOnlyRemoved(
   next: readonly Input<IPodSchedulingGate>[] = [],
   previous: readonly Input<IPodSchedulingGate>[] = [],
 ): void {
+  const names = new Set(previous.map(({ name }) => name));
   next.forEach(({ name }, i) => {
-    if (previous.some((gate) => gate.name === name)) return;
+    if (names.has(name)) return;
     const reason = `only deletion is allowed, but found new scheduling gate '${name}'`;
     errors.push(forbidden(SPEC.child('schedulingGates').index(i).child('name'), reason));
   });

@@ -105,11 +105,8 @@ const checkQuobyte: Rule<IQuobyteVolumeSource> = (errors, path, source) => {
   if (!source.registry) errors.push(required(path.child('registry'), pairs));
   else if ((source.tenant?.length ?? 0) >= 65) {
     errors.push(required(path.child('tenant'), 'must be a UUID and may not exceed a length of 64 characters'));
-  } else {
-    for (const pair of source.registry.split(',')) {
-      if (!/^([^:[\]]*|\[[^\]]*\]):[^:]*$/.test(pair))
-        errors.push(invalid(path.child('registry'), source.registry, pairs));
-    }
+  } else if (!source.registry.split(',').every((pair) => /^([^:[\]]*|\[[^\]]*\]):[^:]*$/.test(pair))) {
+    errors.push(invalid(path.child('registry'), source.registry, pairs));
   }
   checkRequired(errors, path, 'volume', source.volume);
 };

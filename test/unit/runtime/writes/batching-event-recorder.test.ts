@@ -86,3 +86,10 @@ test("a namespace that fills the queue neither drops nor delays another's Event"
   await clock.advance(limits.tickMs);
   t.deepEqual([written[1], all.dropped], ['quiet', 1]);
 });
+
+test('a long message is shortened', async (t) => {
+  const { clock, recorder, written } = await aRecorder();
+  recorder.record(about('web', 'a'.repeat(100_000)));
+  await clock.advance(1_000);
+  t.deepEqual(await written(), [[`${'a'.repeat(limits.messageLengthMax)}...`, 1]]);
+});

@@ -241,3 +241,9 @@ test('constraints hold across several pools, and every pod that fits is schedule
   t.is(of('f').length, 50);
   t.is(new Set(of('f').map(({ spec }: any) => Number(spec.nodeName.slice(1)) % 3)).size, 1);
 });
+
+test('a pod whose preferred node affinity lacks the preference is scheduled', async (t) => {
+  const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1 } as never] };
+  const hall = await open(threeZones(3), labelled('a', {}, { affinity: { nodeAffinity } }));
+  t.deepEqual(Object.values(perZone(hall)), [1]);
+});
