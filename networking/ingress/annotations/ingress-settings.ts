@@ -33,7 +33,7 @@ export interface AnnotationProblem {
   readonly closes?: 'ingress' | 'host' | undefined;
 }
 
-const supported: ReadonlySet<string> = new Set([
+export const supportedAnnotations: ReadonlySet<string> = new Set([
   ...poolAnnotations,
   ...accessAnnotations,
   ...forwardAuthAnnotations,
@@ -55,7 +55,7 @@ export function ingressSettings(item: Pick<IngressItem, 'annotations' | 'foreign
     cors: corsSettings(values),
     canary: canarySettings(values),
   };
-  flagUnsupported(values, supported);
+  flagUnsupported(values, supportedAnnotations);
   const problems = Array.from(values.problems, ([name, reason]): AnnotationProblem => {
     return { name: `${NGINX_PREFIX}${name}`, reason, closes: scopeToClose(values, name, reason) };
   });
