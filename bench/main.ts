@@ -30,6 +30,7 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   redis: async () => (await import('./benchmarks/redis.js')).redis,
   cluster: async () => (await import('./benchmarks/cluster.js')).cluster,
   overload: async () => (await import('./benchmarks/overload.js')).overload,
+  neighbour: async () => (await import('./benchmarks/neighbour.js')).neighbour,
   'scale-out': async () => (await import('./benchmarks/scale-out.js')).scaleOut,
   reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
   federation: async () => (await import('./benchmarks/federation.js')).federation,
