@@ -6,8 +6,8 @@ const STANDARD: readonly string[] = ['kubernetes', 'orphan', 'foregroundDeletion
 
 /** Returns warnings for the finalizers that `previous` did not have. */
 export function finalizerWarnings({ metadata }: KubeObject, previous?: KubeObject): string[] {
-  const known = previous?.metadata.finalizers ?? [];
-  const added = [...new Set(metadata.finalizers ?? [])].filter((name) => !known.includes(name)).sort();
+  const known = new Set(previous?.metadata.finalizers);
+  const added = [...new Set(metadata.finalizers ?? [])].filter((name) => !known.has(name)).sort();
   return added.flatMap((name) => {
     const quoted = JSON.stringify(name);
     const messages = [...qualifiedName(name)];

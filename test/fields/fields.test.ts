@@ -116,7 +116,8 @@ onLinux(
       const fields = sampled(fieldsBelow(root), 40);
       fieldCount += fields.length;
       invalid.push(...(await sweepFields(sweep, surroundings, fields, seen)));
-      if (!root.target.subresource && !refusal) await sweepMetadata(sweep, cluster, root, keys);
+      if (!root.target.subresource && !refusal && wanted.test(root.path))
+        await sweepMetadata(sweep, cluster, root, keys);
       progress(root.path);
     }
     for (const input of selected([...sampled(secretInputs(), 20), ...sampled([...bodyInputs, ...combinedInputs], 8)]))
