@@ -18,6 +18,7 @@ const SHORT_MANAGERS_LENGTH = 8 * MANAGERS_MAX.longItems;
 const OLDER_FACTOR = 1.01;
 
 export function checkObjectSize(next: KubeObject, previous: KubeObject | undefined, definition: KindDefinition): void {
+  if (!definition.namespaced) return; // No team writes these, and real CRDs can exceed the limits.
   const pod = definition.custom ? undefined : podSpecOf(next);
   if (pod) {
     const old = previous && podSpecOf(previous);

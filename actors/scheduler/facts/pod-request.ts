@@ -27,7 +27,12 @@ function nodeRules({
     ...(nodeSelector ? { nodeSelector: nodeSelector as Record<string, string> } : {}),
     ...(required ? { requiredTerms: required as NodeTerm[] } : {}),
     ...(preferred?.length
-      ? { preferredTerms: preferred.map(({ weight, preference = {} }) => ({ weight, term: preference as NodeTerm })) }
+      ? {
+          preferredTerms: preferred.map(({ weight, preference }) => ({
+            weight,
+            term: (preference as NodeTerm | undefined) ?? {},
+          })),
+        }
       : {}),
   };
 }

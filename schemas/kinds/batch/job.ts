@@ -35,7 +35,11 @@ const LABELS = TEMPLATE.child('metadata').child('labels');
 /**
  * The labels that identify this Job's pods, including the legacy keys, in the order in which Kubernetes checks them.
  */
-const ownLabels = ({ metadata: { uid, name = '' } }: JobInput): Record<string, string> => ({
+const ownLabels = ({
+  metadata: { uid, name = '' },
+}: {
+  metadata: { uid: string; name?: string };
+}): Record<string, string> => ({
   'controller-uid': uid,
   'job-name': name,
   [CONTROLLER_UID]: uid,

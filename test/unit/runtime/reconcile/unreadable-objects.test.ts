@@ -17,7 +17,8 @@ const aMap = (namespace: string, name: string) => ({
 
 test.serial('a controller pauses only in the namespace of an unreadable object, until that is deleted', async (t) => {
   recordSkippedItems(t);
-  const { controlPlane, clock, until } = await startLinkStage({ nodes: [] });
+  const stage = await startLinkStage({ nodes: [] });
+  const { controlPlane, clock } = stage;
   await controlPlane.ensure([...namespaces('a', 'b'), aMap('a', 'bad'), aMap('a', 'web'), aMap('b', 'web')]);
   const runs: string[] = [];
   const controller: Controller = {
@@ -51,13 +52,13 @@ test.serial('a controller pauses only in the namespace of an unreadable object, 
     logger: silentLogger,
   });
   await runner.start();
-  await until(() => runs.length > 1);
+  await stage.until(() => runs.length > 1);
   t.deepEqual(
     [runs, runner.lastError],
     [['configmaps|b/web', 'b/web'], 'a/web: cannot read configmaps a/bad: malformed'],
   );
   await client.delete('configmaps', 'a/bad');
-  await until(() => runs.includes('a/web'));
+  await stage.until(() => runs.includes('a/web'));
 });
 
 test.serial("a cache's listener that throws neither fails the write nor hides it from other listeners", async (t) => {
