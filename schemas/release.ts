@@ -20,6 +20,8 @@ export interface Release {
 
 export const release: Release = { version: '0.2.0', format: 3, formatOldest: 1 };
 
+export const USER_AGENT = `troupe/${release.version}`;
+
 /** The first format with sharded controllers, routed changes and several Redis servers. */
 export const SCALE_OUT_FORMAT = 3;
 

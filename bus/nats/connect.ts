@@ -3,9 +3,10 @@ import type { Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { Authenticator, NatsConnection } from '@nats-io/nats-core';
 import { credsAuthenticator, nkeyAuthenticator, tokenAuthenticator } from '@nats-io/transport-node';
+import { trustMachineCas } from '../dial/client-tls.js';
 import type { BusRandom } from '../ports.js';
 import { connect } from './dialing-transport.js';
-import type { ProxyVariables } from './https-proxy.js';
+import type { ProxyVariables } from '../dial/proxy.js';
 import { natsLimits } from './limits.js';
 import type { ReconnectPolicy } from './reconnect-policy.js';
 
@@ -70,6 +71,7 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
   const isWebSocket = servers.some((server) => server.isWebSocket);
   if (isWebSocket && !servers.every((server) => server.isWebSocket))
     throw new BusUnusableError(`the NATS URLs for ${where} mix wss:// with other schemes: use one kind`, false);
+  if (secure && !options.tls?.ca) trustMachineCas();
   const nats = await connect({
     servers: servers.map(({ address }) => address),
     name: options.name,

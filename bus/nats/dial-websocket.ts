@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { WebSocket } from 'ws';
-import { type DialOptions, dialTls } from './dial-tls.js';
-import { type Endpoint, formatEndpoint } from './https-proxy.js';
+import { type DialOptions, dialTls } from '../dial/dial.js';
+import { type Endpoint, formatEndpoint } from '../dial/proxy.js';
 
 /** One TLS record. The receiver sees nothing of a message until all of it has arrived. */
 const MESSAGE_BYTES = 16_000;

@@ -12,7 +12,7 @@ import {
 } from '@nats-io/nats-core/internal';
 import type { NodeConnectionOptions } from '@nats-io/transport-node';
 import { NodeTransport, nodeResolveHost } from '@nats-io/transport-node/lib/node_transport.js';
-import type { Endpoint } from './https-proxy.js';
+import type { Endpoint } from '../dial/proxy.js';
 
 interface DialingOptions extends NodeConnectionOptions {
   /** Returns an encrypted stream. It must give up when `signal` aborts. */

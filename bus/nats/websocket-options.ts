@@ -1,7 +1,7 @@
 /** The NATS client's options for `wss://` URLs. */
 import type { ConnectionOptions } from 'node:tls';
 import { dialWebSocket } from './dial-websocket.js';
-import type { Endpoint, ProxyVariables } from './https-proxy.js';
+import type { Endpoint, ProxyVariables } from '../dial/proxy.js';
 
 export const webSocketOptions = (tls: ConnectionOptions, proxy: ProxyVariables | undefined) => ({
   dial: (server: Endpoint, signal: AbortSignal) =>

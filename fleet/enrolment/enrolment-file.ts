@@ -1,6 +1,6 @@
 /** The file from which a copy of a disk image joins its cluster. It holds the token, so only root can read it. */
 import { readFileSync } from 'node:fs';
-import type { ProxyVariables } from '../../bus/nats/https-proxy.js';
+import type { ProxyVariables } from '../../bus/dial/proxy.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 
 /** Outside /etc/troupe, which must be empty before a machine joins. */

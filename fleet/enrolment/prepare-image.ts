@@ -1,6 +1,6 @@
 /** `troupe enrolment prepare`: makes this system, and every copy of its disk, join at the next boot. */
 import path from 'node:path';
-import { parseProxy, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
+import { parseProxy, proxyVariablesOf } from '../../bus/dial/proxy.js';
 import { parseJoinToken } from '../../schemas/fleet/join-token.js';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { DEPENDENCIES } from '../../server/dependencies/dependency-table.js';

@@ -1,7 +1,7 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
 import { availableParallelism, hostname } from 'node:os';
 import path from 'node:path';
-import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
+import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
 import { hashCaKey, type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
   type Fleet,

@@ -3,7 +3,7 @@
  * the secret.
  */
 import { X509Certificate } from 'node:crypto';
-import { chooseProxy, endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
+import { chooseProxy, endpointOf, type ProxyVariables } from '../../bus/dial/proxy.js';
 import { hashCaKey, type JoinToken } from '../../schemas/fleet/join-token.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';

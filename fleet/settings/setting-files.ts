@@ -70,11 +70,12 @@ function embedReferences(file: string, store: Store, isPluginFile = false): stri
 /** Returns a kubeconfig with its certificates and token inlined. */
 function inlineKubeconfig(file: string): string {
   readBounded(file);
-  const { url, tls, token, login, impersonation } = readWebhookConnection(file, ['https:', 'http:']);
+  const { url, proxyUrl, tls, token, login, impersonation } = readWebhookConnection(file, ['https:', 'http:']);
   const data = (text: unknown) => (typeof text === 'string' ? Buffer.from(text).toString('base64') : undefined);
   const isInsecure = tls.rejectUnauthorized === false;
   const cluster = {
     server: url,
+    'proxy-url': proxyUrl,
     'certificate-authority-data': data(tls.ca),
     'insecure-skip-tls-verify': isInsecure,
     'tls-server-name': tls.servername,

@@ -1,7 +1,7 @@
 /** Reads and writes `/etc/troupe`, which holds this machine's cluster configuration and secrets. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import type { ProxyVariables } from '../../bus/nats/https-proxy.js';
+import type { ProxyVariables } from '../../bus/dial/proxy.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';

@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import type { TLSSocket } from 'node:tls';
-import { dialTls } from '../../bus/nats/dial-tls.js';
-import { endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
+import { dialTls } from '../../bus/dial/dial.js';
+import { endpointOf, type ProxyVariables } from '../../bus/dial/proxy.js';
 
 /** For a request on a new connection, at a round trip of three seconds with a proxy and lost packets. */
 export const SLOW_LINK_TIMEOUT_MS = 45_000;

@@ -2,7 +2,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import { SharedSlots } from '../../runtime/process/shared-slots.js';
 import type { TokenIssuerRules } from '../../schemas/access/token-issuer.js';
-import { ServiceUnavailableError, TooManyRequestsError, UnauthorizedError } from '../../schemas/errors.js';
+import { ServiceUnavailableError, TooManyRequestsError } from '../../schemas/errors.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 
 export interface OidcSettings {
@@ -21,11 +21,11 @@ export interface ProviderRequest {
   readonly caPem: string | undefined;
   /** With a form, the request is a POST. */
   readonly form?: URLSearchParams;
-  readonly authorization?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** Rejects if there is no response, or the URL is not https. */
-export type CallProvider = (request: ProviderRequest) => Promise<{ readonly status: number; readonly body: Buffer }>;
+type CallProvider = (request: ProviderRequest) => Promise<{ readonly status: number; readonly body: Buffer }>;
 
 export interface OidcTokens {
   readonly idToken: string;
@@ -41,7 +41,6 @@ const USUAL_SCOPES = ['email', 'profile', 'groups', 'offline_access'];
 /** Anybody can start a login, so the requests to the provider are limited. */
 const DISCOVERY_TTL_MS = 10_000;
 const EXCHANGES_MAX = 32;
-const REASON_CHARACTERS_MAX = 300;
 
 export class OidcClient {
   #discovery: { readonly sinceMs: number; readonly provider: Promise<Provider> } | undefined;
@@ -72,45 +71,22 @@ export class OidcClient {
 
   redeem(code: string, verifier: string): Promise<OidcTokens> {
     const { redirectUrl } = this.settings;
-    return this.#exchange({
-      grant_type: 'authorization_code',
-      code,
-      code_verifier: verifier,
-      redirect_uri: redirectUrl,
-    });
+    return this.#exchange('authorization_code', { code, code_verifier: verifier, redirect_uri: redirectUrl });
   }
 
   async refresh(refreshToken: string): Promise<OidcTokens> {
-    const tokens = await this.#exchange({ grant_type: 'refresh_token', refresh_token: refreshToken });
+    const tokens = await this.#exchange('refresh_token', { refresh_token: refreshToken });
     return { ...tokens, refreshToken: tokens.refreshToken ?? refreshToken };
   }
 
-  async #exchange(grant: Record<string, string>): Promise<OidcTokens> {
+  async #exchange(grantType: string, grant: Record<string, string>): Promise<OidcTokens> {
+    const { requestTokens } = await import('./request-tokens.js');
     const { document, caPem } = await this.#provider();
-    const url = endpointOf(document, 'token_endpoint');
-    const free = this.#exchanges.tryTake(grant['grant_type']);
+    const checked = { ...document, token_endpoint: endpointOf(document, 'token_endpoint') };
+    const free = this.#exchanges.tryTake(grantType);
     if (!free) throw new TooManyRequestsError('too many logins are in progress');
-    const request = { url, caPem, ...this.#withClientCredentials(grant, document) };
-    const { status, json } = await this.#call(request).finally(free);
-    const { id_token: idToken, refresh_token: refreshToken, error, error_description: description } = json;
-    if (status === 200 && typeof idToken === 'string')
-      return { idToken, refreshToken: typeof refreshToken === 'string' ? refreshToken : undefined };
-    const given = [error, description].filter((text) => typeof text === 'string').join(': ');
-    const reason = given.slice(0, REASON_CHARACTERS_MAX) || (status === 200 ? 'no ID token' : `status ${status}`);
-    const message = `The identity provider refused the login: ${reason}`;
-    throw status >= 500 || status === 429 ? new ServiceUnavailableError(message) : new UnauthorizedError(message);
-  }
-
-  /** Basic authentication is the standard's default. */
-  #withClientCredentials(grant: Record<string, string>, document: JsonObject): Partial<ProviderRequest> {
-    const { clientId, clientSecret } = this.settings;
-    const form = new URLSearchParams({ ...grant, client_id: clientId });
-    if (clientSecret === undefined) return { form };
-    if ([document['token_endpoint_auth_methods_supported']].flat().includes('client_secret_post')) {
-      form.set('client_secret', clientSecret);
-      return { form };
-    }
-    return { form, authorization: `Basic ${btoa([clientId, clientSecret].map(encodeURIComponent).join(':'))}` };
+    const post = (request: Omit<ProviderRequest, 'caPem'>) => this.#call({ ...request, caPem });
+    return requestTokens(checked, this.settings, grantType, grant, post).finally(free);
   }
 
   #provider(): Promise<Provider> {

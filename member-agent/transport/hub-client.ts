@@ -2,8 +2,8 @@
 import { type IncomingMessage, request } from 'node:http';
 import { checkServerIdentity, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { createKeyProof } from '../../bus/key-proof.js';
-import { dialTls } from '../../bus/nats/dial-tls.js';
-import { endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
+import { dialTls } from '../../bus/dial/dial.js';
+import { endpointOf, type ProxyVariables } from '../../bus/dial/proxy.js';
 import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
 import {
   hubPaths,

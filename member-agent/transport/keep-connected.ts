@@ -1,5 +1,5 @@
 /** Keeps the agent connected to one of the hub's addresses, and records in the member whether it is, and why not. */
-import type { ProxyVariables } from '../../bus/nats/https-proxy.js';
+import type { ProxyVariables } from '../../bus/dial/proxy.js';
 import { ReconnectPolicy } from '../../bus/nats/reconnect-policy.js';
 import type { PeerConnection } from '../../bus/peer/peer-connection.js';
 import { sleep } from '../../runtime/process/clock.js';

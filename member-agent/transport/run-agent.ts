@@ -1,5 +1,5 @@
 /** Runs the agent for as long as its cluster is a member: it follows the membership's Secret and keeps the hub dialed. */
-import type { ProxyVariables } from '../../bus/nats/https-proxy.js';
+import type { ProxyVariables } from '../../bus/dial/proxy.js';
 import { createPeerBus } from '../../bus/peer/peer-bus.js';
 import { memberDisplacedSubject, memberTrustSubject } from '../../bus/subjects.js';
 import { sleep } from '../../runtime/process/clock.js';

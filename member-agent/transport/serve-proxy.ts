@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Bus, Subscription } from '../../bus/bus.js';
-import { endpointOf } from '../../bus/nats/https-proxy.js';
+import { endpointOf } from '../../bus/dial/proxy.js';
 import { toDuplex } from '../../bus/stream-duplex.js';
 import { memberStreamSubject } from '../../bus/subjects.js';
 import type { ApiRequest, RequestHandler, ResponseHeaders } from '../../gateway/api-request.js';

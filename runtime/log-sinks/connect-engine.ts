@@ -7,8 +7,9 @@ import type { Clock } from '../process/clock.js';
 import { ConnectionPool } from '../services/connection-pool.js';
 import type { Destination } from '../services/destination.js';
 import type { ServiceReference } from '../services/endpoints.js';
-import { httpsCall } from '../services/https-call.js';
+import { type HttpsResponse, httpsCall } from '../services/https-call.js';
 import { parseRequestUrl } from '../services/request-url.js';
+import { RetryAfter } from '../services/retry-after.js';
 import { BulkEngine } from './bulk-engine.js';
 import type { Engine, EngineHttp } from './engine.js';
 import { OtlpEngine } from './otlp-engine.js';
@@ -37,10 +38,7 @@ export const connectEngine: ConnectEngine = (target, { headers, tls }, { bus, cl
   const http: EngineHttp = async ({ method, url, body }) => {
     const { hostname, port } = parseRequestUrl(url);
     const [, name, namespace] = SERVICE_HOST.exec(hostname) ?? [];
-    const [to, ...others] =
-      name && namespace && resolveService
-        ? await resolveService({ namespace, name, port })
-        : ([{ address: hostname, port }] as const);
+    const [to, ...others] = name && namespace && resolveService ? await resolveService({ namespace, name, port }) : [];
     const content = body && { 'content-type': body.type, 'content-encoding': 'gzip' };
     return httpsCall(bus, {
       method,
@@ -57,5 +55,6 @@ export const connectEngine: ConnectEngine = (target, { headers, tls }, { bus, cl
       throw new Error(error.message.replace(/\?filter_path=[^"]*/, ''));
     });
   };
-  return createEngine(target, http, clock);
+  const retryAfter = new RetryAfter<HttpsResponse>(clock);
+  return createEngine(target, (request) => retryAfter.call(() => http(request)), clock);
 };

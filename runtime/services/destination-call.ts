@@ -5,7 +5,7 @@ import { DESTINATION_SECRETS_NAMESPACE, type DestinationSpec } from '../../schem
 import type { Random } from '../process/random.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import { resolveEndpoints } from './endpoints.js';
-import { httpsCall } from './https-call.js';
+import { type HttpsResponse, httpsCall } from './https-call.js';
 import { parseRequestUrl } from './request-url.js';
 
 export interface DestinationDependencies {
@@ -22,10 +22,9 @@ export interface DestinationRequest {
   readonly timeoutMs: number;
 }
 
-export type CallDestination = (
-  to: DestinationSpec,
-  request: DestinationRequest,
-) => Promise<{ status: number; body: string }>;
+export type DestinationResponse = Omit<HttpsResponse, 'body'> & { readonly body: string };
+
+export type CallDestination = (to: DestinationSpec, request: DestinationRequest) => Promise<DestinationResponse>;
 
 const RESPONSE_BYTES_MAX = 1024 ** 2;
 const SERVICE_HOST = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local)?\.?$/;
@@ -47,10 +46,7 @@ export async function callDestination(
   try {
     const { hostname, port } = parseRequestUrl(url);
     const [, name, namespace] = SERVICE_HOST.exec(hostname) ?? [];
-    const [to, ...others] =
-      name && namespace
-        ? await resolveEndpoints({ namespace, name, port }, caches, random)
-        : [{ address: hostname, port }];
+    const [to, ...others] = name && namespace ? await resolveEndpoints({ namespace, name, port }, caches, random) : [];
     const headers = { 'content-type': contentType, ...(authorization && { authorization }) };
     const limits = { timeoutMs, responseBytesMax: RESPONSE_BYTES_MAX };
     const tls = { ca: secret('ca.crt') };
@@ -64,7 +60,7 @@ export async function callDestination(
       body: Buffer.from(body),
       ...limits,
     });
-    return { status: response.status, body: response.body.toString() };
+    return { ...response, body: response.body.toString() };
   } catch (error) {
     throw new Error((error as Error).message.replace(`Post "${url}": `, '').replaceAll(url, 'URL'));
   }

@@ -1,7 +1,7 @@
 /** Opens the control plane's connections to pods and other servers. */
-import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
+import { dialTcp } from '../../bus/dial/dial-tcp.js';
 import type { BusStream } from '../../bus/stream.js';
 import { toDuplex } from '../../bus/stream-duplex.js';
 import { memberStreamSubject, nodeStreamSubject } from '../../bus/subjects.js';
@@ -38,27 +38,15 @@ function openMemberStream(bus: Pick<Bus, 'openStream'>, member: string, open: Me
   });
 }
 
-/** Connects to the destination. Later connection errors are emitted by the Duplex. */
+/** Connects to the destination, never through a proxy. Later connection errors are emitted by the Duplex. */
 export async function connectTo(bus: Pick<Bus, 'openStream'>, to: Destination): Promise<Duplex> {
   if ('address' in to) return dial(to.address, to.port);
   const opening = 'node' in to ? openNodeStream(bus, to.node, to.open) : openMemberStream(bus, to.member, to.open);
   return toDuplex(await opening, streamChannel.data);
 }
 
-function dial(host: string, port: number): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host, port });
-    const timeout = AbortSignal.timeout(CONNECT_MS);
-    const onTimeout = () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`));
-    timeout.addEventListener('abort', onTimeout);
-    // If all addresses of a name fail, Node reports an AggregateError without a message.
-    const onError = (error: Error): void => reject(error instanceof AggregateError ? error.errors[0] : error);
-    socket.once('error', onError);
-    socket.once('close', () => timeout.removeEventListener('abort', onTimeout));
-    socket.once('connect', () => {
-      timeout.removeEventListener('abort', onTimeout);
-      socket.off('error', onError);
-      resolve(socket);
-    });
+function dial(hostname: string, port: number): Promise<Duplex> {
+  return dialTcp({ hostname, port }, { tcpTimeoutMs: CONNECT_MS }).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === 'ETIMEDOUT' ? new Error(`dial tcp ${hostname}:${port}: i/o timeout`) : error;
   });
 }

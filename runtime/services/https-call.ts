@@ -1,10 +1,11 @@
 /** Makes one HTTPS request on behalf of this process, or a plain HTTP request if the URL starts with `http:`. */
-import { once } from 'node:events';
-import { type OutgoingHttpHeaders, request } from 'node:http';
-import { isIP } from 'node:net';
+import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { connect as tlsConnect, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import type { Bus } from '../../bus/bus.js';
+import { type HttpRoute, routeHttp, startTls } from '../../bus/dial/dial.js';
+import { USER_AGENT } from '../../schemas/release.js';
+import { processProxy } from '../process/process-proxy.js';
 import { connectTo, type Destination } from './destination.js';
 import type { ConnectionPool } from './connection-pool.js';
 import { parseRequestUrl } from './request-url.js';
@@ -12,22 +13,15 @@ import { parseRequestUrl } from './request-url.js';
 /** PEM-encoded TLS settings for both sides. If `ca` is absent, the system's root CAs are used. */
 export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized' | 'servername'>;
 
-/** Go trusts every certificate of a CA bundle, also an intermediate or the server's own. OpenSSL trusts only roots. */
-export const withPartialTrustChain = (tls: TlsIdentity): ConnectionOptions => ({
-  ...tls,
-  allowPartialTrustChain: Boolean(tls.ca),
-});
-
-export interface HttpsCall {
+export interface UrlCall {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /**
    * The configured URL, which error messages show. The server's certificate is verified against its host, even if `to`
    * is a different address, unless `tls` has a `servername`.
    */
   readonly url: string;
-  readonly to: Destination;
-  /** Fallbacks that are tried in order if connecting to `to` fails. */
-  readonly others?: readonly Destination[] | undefined;
+  /** Replaces the process's proxy variables. */
+  readonly proxyUrl?: string | undefined;
   /** The connection pool. With a pool, the request must be safe to retry. Without one, it uses a new connection. */
   readonly pool?: ConnectionPool;
   readonly tls: TlsIdentity;
@@ -38,8 +32,16 @@ export interface HttpsCall {
   readonly responseBytesMax?: number;
 }
 
+export interface HttpsCall extends UrlCall {
+  /** A destination in the cluster, for which no proxy is used. Defaults to the URL's host. */
+  readonly to?: Destination | undefined;
+  /** Fallbacks that are tried in order if connecting to `to` fails. */
+  readonly others?: readonly Destination[] | undefined;
+}
+
 export interface HttpsResponse {
   readonly status: number;
+  readonly headers?: IncomingHttpHeaders;
   readonly body: Buffer;
 }
 
@@ -49,68 +51,76 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 /** No response was received, so the request may be retried once. */
 class UnansweredError extends Error {}
 
-/** Rejects with an Error worded like those of Go's HTTP client, which Kubernetes users recognize. */
-export async function httpsCall(bus: Pick<Bus, 'openStream'>, call: HttpsCall): Promise<HttpsResponse> {
-  const timeoutSignal = AbortSignal.timeout(call.timeoutMs);
+interface Route extends Partial<Omit<HttpRoute, 'dial'>> {
+  /** Distinguishes the route's connections in the pool. */
+  readonly via: Destination | string | undefined;
+  readonly dial: (options: { readonly signal: AbortSignal }) => Promise<Duplex>;
+}
+
+/**
+ * Calls the URL's host, through a proxy if one applies. Follows no redirect. Rejects with an Error worded like those of
+ * Go's HTTP client, which Kubernetes users recognize.
+ */
+export const callUrl = (call: UrlCall): Promise<HttpsResponse> =>
+  withDeadline(call, (signal) => {
+    const url = parseRequestUrl(call.url);
+    const route = routeHttp(url, url.scheme === 'http' ? undefined : call.tls, call.proxyUrl ?? processProxy());
+    return requestWithFallbacks({ ...route, via: call.proxyUrl }, [], call, signal);
+  });
+
+/** Like `callUrl`, for a server that may be in the cluster. */
+export function httpsCall(bus: Pick<Bus, 'openStream'>, call: HttpsCall): Promise<HttpsResponse> {
+  const { to, others = [] } = call;
+  if (!to) return callUrl(call);
+  const routeTo = (via: Destination): Route => ({
+    via,
+    // Through a node's agent, a pod's refusal shows only during the handshake.
+    async dial({ signal }) {
+      const { hostname, scheme } = parseRequestUrl(call.url);
+      const socket = await connectedBefore(signal, connectTo(bus, via));
+      socket.on('error', () => undefined); // The TLS socket or the request reports the error.
+      return scheme === 'http' ? socket : startTls(socket, hostname, call.tls, signal);
+    },
+  });
+  return withDeadline(call, (signal) => requestWithFallbacks(routeTo(to), others.map(routeTo), call, signal));
+}
+
+async function withDeadline(
+  call: UrlCall,
+  send: (signal: AbortSignal) => Promise<HttpsResponse>,
+): Promise<HttpsResponse> {
+  const signal = AbortSignal.timeout(call.timeoutMs);
   try {
-    return await requestWithFallbacks(call.to, call.others ?? [], { bus, call, timeoutSignal });
+    return await send(signal);
   } catch (error) {
     const verb = call.method[0] + call.method.slice(1).toLowerCase();
-    throw new Error(`${verb} "${call.url}": ${describeError(error as Error)}`);
+    const isLate = signal.aborted && (error as NodeJS.ErrnoException).code === 'ETIMEDOUT';
+    throw new Error(`${verb} "${call.url}": ${describeError(isLate ? signal.reason : error)}`);
   }
 }
 
-interface CallContext {
-  readonly bus: Pick<Bus, 'openStream'>;
-  readonly call: HttpsCall;
-  readonly timeoutSignal: AbortSignal;
-}
-
 async function requestWithFallbacks(
-  to: Destination,
-  others: readonly Destination[],
-  calling: CallContext,
+  route: Route,
+  others: readonly Route[],
+  call: UrlCall,
+  signal: AbortSignal,
 ): Promise<HttpsResponse> {
-  const { call, timeoutSignal } = calling;
   const { scheme, host } = parseRequestUrl(call.url);
-  const key = JSON.stringify([to, scheme, host, call.tls]);
+  const key = JSON.stringify([route.via, scheme, host, call.tls]);
   const idle = call.pool?.take(key);
   try {
-    if (idle) return await sendRequest(idle, key, call, timeoutSignal);
+    if (idle) return await sendRequest(idle, key, route, call, signal);
   } catch (error) {
     call.pool?.closeAll(key);
     // The server may have closed the idle connection just as the request was sent.
     if (!(error instanceof UnansweredError)) throw error;
   }
   const [next, ...rest] = others;
-  return openConnection(to, calling).then(
-    (socket) => sendRequest(socket, key, call, timeoutSignal),
+  return route.dial({ signal }).then(
+    (socket) => sendRequest(socket, key, route, call, signal),
     (error: unknown) =>
-      next && !timeoutSignal.aborted ? requestWithFallbacks(next, rest, calling) : Promise.reject(error),
+      next && !signal.aborted ? requestWithFallbacks(next, rest, call, signal) : Promise.reject(error),
   );
-}
-
-/**
- * Connects and waits for the TLS handshake. Through a node's agent, a pod's refusal shows only during the handshake.
- */
-async function openConnection(to: Destination, { bus, call, timeoutSignal }: CallContext): Promise<Duplex> {
-  const { hostname, scheme } = parseRequestUrl(call.url);
-  // A certificate does not name the zone of an IPv6 address.
-  const name = call.tls.servername ?? hostname.replace(/%.*/, '');
-  const servername = isIP(name) ? '' : name; // SNI does not allow IP addresses.
-  const socket = await connectedBefore(timeoutSignal, connectTo(bus, to));
-  socket.on('error', () => undefined); // The TLS socket reports the error.
-  if (scheme === 'http') return socket;
-  // `host` makes Node verify the certificate against the IP address when there is no server name.
-  const secured = tlsConnect({ socket, ...withPartialTrustChain(call.tls), host: name, servername });
-  secured.on('error', () => undefined); // An idle pooled connection may have no other error listener.
-  try {
-    await once(secured, 'secureConnect', { signal: timeoutSignal });
-    return secured;
-  } catch (error) {
-    secured.destroy();
-    throw error;
-  }
 }
 
 /** Rejects when the signal aborts, and closes a connection that is established after that. */
@@ -124,7 +134,13 @@ function connectedBefore(deadline: AbortSignal, connecting: Promise<Duplex>): Pr
   });
 }
 
-function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: AbortSignal): Promise<HttpsResponse> {
+function sendRequest(
+  socket: Duplex,
+  key: string,
+  route: Route,
+  call: UrlCall,
+  signal: AbortSignal,
+): Promise<HttpsResponse> {
   const { method, url, headers, body, pool, responseBytesMax = ANSWER_BYTES_MAX } = call;
   return new Promise((resolve, reject) => {
     const { host, target } = parseRequestUrl(url);
@@ -132,8 +148,15 @@ function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: Abort
     const sent = request({
       createConnection: () => socket,
       method,
-      path: target,
-      headers: { host, ...headers, ...length, ...(pool && { connection: 'keep-alive' }) },
+      path: (route.pathPrefix ?? '') + target,
+      headers: {
+        host,
+        'user-agent': USER_AGENT,
+        ...route.headers,
+        ...headers,
+        ...length,
+        ...(pool && { connection: 'keep-alive' }),
+      },
       signal,
       // Go accepts header lines that end in a bare LF, and Node only with this option. No header is forwarded.
       insecureHTTPParser: true,
@@ -157,7 +180,7 @@ function sendRequest(socket: Duplex, key: string, call: HttpsCall, signal: Abort
       response.on('error', reject);
       response.on('end', () => {
         if (!pool) socket.destroy();
-        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks) });
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) });
       });
     });
     sent.end(body);

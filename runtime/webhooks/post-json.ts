@@ -11,7 +11,8 @@ const ERROR_BODY_BYTES_MAX = 2_048;
 export interface WebhookRequest {
   /** The configured URL. */
   readonly url: string;
-  readonly to: Destination;
+  /** Absent for a webhook that is configured by URL. */
+  readonly to?: Destination;
   /** Fallbacks that are tried in order if connecting to `to` fails. */
   readonly others?: readonly Destination[] | undefined;
   /** The PEM-encoded CA bundle. If absent, the system's root CAs are used. */

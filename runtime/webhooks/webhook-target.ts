@@ -45,11 +45,8 @@ export async function webhookTarget(
 }
 
 /** As in Kubernetes, dot segments of the path are resolved. */
-function urlTarget(url: string, query: string): Pick<WebhookRequest, 'url' | 'to'> {
-  const { scheme, hostname, port, host, target } = parseRequestUrl(url);
+function urlTarget(url: string, query: string): Pick<WebhookRequest, 'url'> {
+  const { scheme, host, target } = parseRequestUrl(url);
   const path = posix.normalize(target);
-  return {
-    url: `${scheme}://${host}${path}${path.includes('?') ? '&' : '?'}${query}`,
-    to: { address: hostname, port },
-  };
+  return { url: `${scheme}://${host}${path}${path.includes('?') ? '&' : '?'}${query}` };
 }

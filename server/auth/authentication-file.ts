@@ -3,26 +3,16 @@ import type { TokenVerifier } from '../../gateway/access/authenticator.js';
 import { JwtAuthenticator } from '../../gateway/access/jwt/jwt-authenticator.js';
 import type { GetJson } from '../../gateway/access/jwt/issuer-keys.js';
 import { ISSUER } from '../../gateway/access/service-account-claims.js';
-import { httpsCall } from '../../runtime/services/https-call.js';
 import { type AnonymousRules, parseAuthenticationConfiguration } from '../../schemas/access/read-authentication.js';
 import { parseJson } from '../../schemas/encoding/parse-json.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { ProcessContext } from '../process/process-ports.js';
-import { parseDestination, noPodTunnels } from '../webhooks/direct-connection.js';
 import { watchConfigFile } from '../process/watch-config-file.js';
+import { callIssuer } from './call-issuer.js';
 
-/** Discovery documents and key sets are only a few kB. */
-const LIMITS = { timeoutMs: 10_000, responseBytesMax: 1_048_576 };
-
-const getJson: GetJson = async (url, ca) => {
-  const { status, body } = await httpsCall(noPodTunnels, {
-    method: 'GET',
-    url,
-    to: parseDestination(url),
-    tls: { ca },
-    ...LIMITS,
-  });
+const getJson: GetJson = async (url, caPem) => {
+  const { status, body } = await callIssuer({ url, caPem });
   if (status !== 200) throw new Error(`Get "${url}": status ${status}`);
   return parseJson(body).value;
 };

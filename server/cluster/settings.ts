@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { BusCredentials } from '../../bus/nats/connect.js';
-import { type ProxyVariables, proxyVariablesOf } from '../../bus/nats/https-proxy.js';
+import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
 import { parseUserSeed } from '../../bus/user-keys.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import type { EncryptionOptions } from '../control-plane/encryption.js';

@@ -1,34 +1,14 @@
 /** Builds the dashboard's OIDC client from its flags and the API server's `--authentication-config`. */
 import { readFileSync } from 'node:fs';
-import { type CallProvider, OidcClient, type OidcSettings } from '../../gateway/dashboard/oidc-client.js';
+import { OidcClient, type OidcSettings } from '../../gateway/dashboard/oidc-client.js';
 import type { Clock } from '../../runtime/process/clock.js';
-import { httpsCall } from '../../runtime/services/https-call.js';
 import { parseAuthenticationConfiguration } from '../../schemas/access/read-authentication.js';
 import { dashboardPaths } from '../../schemas/dashboard/protocol.js';
 import { decodeText } from '../../schemas/encoding/yaml/decode-text.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { AccessFlags } from '../auth/access-options.js';
-import { noPodTunnels, parseDestination } from '../webhooks/direct-connection.js';
-
-const LIMITS = { timeoutMs: 10_000, responseBytesMax: 256 * 1024 };
-
-const callProvider: CallProvider = async ({ url, caPem, form, authorization }) => {
-  const headers = {
-    accept: 'application/json',
-    ...(form && { 'content-type': 'application/x-www-form-urlencoded' }),
-    ...(authorization && { authorization }),
-  };
-  const request = form ? { method: 'POST' as const, body: Buffer.from(form.toString()) } : { method: 'GET' as const };
-  return httpsCall(noPodTunnels, {
-    ...request,
-    url,
-    to: parseDestination(url),
-    tls: { ca: caPem },
-    headers,
-    ...LIMITS,
-  });
-};
+import { callIssuer } from '../auth/call-issuer.js';
 
 /** Returns undefined without `--dashboard-oidc-client-id`. Throws a one-line Error. */
 export function loadOidcClient(flags: AccessFlags, publicUrl: URL, clock: Clock): OidcClient | undefined {
@@ -46,7 +26,7 @@ export function loadOidcClient(flags: AccessFlags, publicUrl: URL, clock: Clock)
   issuer();
   const clientSecret = secretFile === undefined ? undefined : readSecret(secretFile);
   const redirectUrl = publicUrl.origin + dashboardPaths.oidcCallback;
-  return new OidcClient({ clientId, clientSecret, scopes, redirectUrl, issuer }, callProvider, clock);
+  return new OidcClient({ clientId, clientSecret, scopes, redirectUrl, issuer }, callIssuer, clock);
 }
 
 /** Reads the file each time, because the API server reloads it too. */

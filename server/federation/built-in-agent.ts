@@ -1,6 +1,6 @@
 /** Runs a federation's agent inside a Troupe member, as its service account. Its code is loaded only in members. */
 import type { RunMemberAgent } from '../../actors/controllers/membership/member-agent-controller.js';
-import { proxyVariablesOf } from '../../bus/nats/https-proxy.js';
+import { proxyVariablesOf } from '../../bus/dial/proxy.js';
 import type { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
 import type { ApiAccess } from '../../runtime/remote-api/api-endpoint.js';
 import { AGENT_NAME, AGENT_NAMESPACE } from '../../schemas/federation/membership.js';

@@ -3,8 +3,7 @@ import { traceApi } from '../../gateway/traced-api.js';
 import { OTLP_CONTENT_TYPE, signalUrl } from '../../runtime/otlp/otlp.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { ConnectionPool } from '../../runtime/services/connection-pool.js';
-import { httpsCall } from '../../runtime/services/https-call.js';
-import { parseRequestUrl } from '../../runtime/services/request-url.js';
+import { callUrl } from '../../runtime/services/https-call.js';
 import { type PostSpans, SpanExporter } from '../../runtime/tracing/span-exporter.js';
 import { traceController } from '../../runtime/tracing/traced-controller.js';
 import { Tracer } from '../../runtime/tracing/tracer.js';
@@ -18,12 +17,9 @@ const EXPORT_MS = 10_000;
 const LAST_EXPORT_MS = 1_000;
 
 function createPoster(url: string): PostSpans {
-  const { hostname: address, port } = parseRequestUrl(url);
-  const noTunnels = { openStream: () => Promise.reject(new Error('the tracing endpoint is dialed directly')) };
-  const call = { url, to: { address, port }, pool: new ConnectionPool(), tls: {}, timeoutMs: EXPORT_MS };
+  const call = { url, pool: new ConnectionPool(), tls: {}, timeoutMs: EXPORT_MS };
   const headers = { 'content-type': OTLP_CONTENT_TYPE };
-  return async (body) =>
-    (await httpsCall(noTunnels, { ...call, method: 'POST', headers, body, responseBytesMax: 65_536 })).status;
+  return async (body) => (await callUrl({ ...call, method: 'POST', headers, body, responseBytesMax: 65_536 })).status;
 }
 
 export function startTracing(

@@ -10,6 +10,7 @@ import { stderr } from '../process/terminal.js';
 
 export interface WebhookConnection {
   readonly url: string;
+  readonly proxyUrl: string | undefined;
   readonly tls: TlsIdentity;
   readonly token: string | undefined;
   /** Used if there is no token. */
@@ -29,9 +30,8 @@ function entryOf(config: JsonObject, list: string, part: string, name: unknown):
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 /** Earlier releases start with these fields, so they are no error. */
-function warnOfIgnored(file: string, cluster: JsonObject, user: JsonObject): void {
+function warnOfIgnored(file: string, user: JsonObject): void {
   const warn = (field: string, advice: string) => stderr.line(`Warning: ${file}: ${field} is ignored: ${advice}.`);
-  if (cluster['proxy-url']) warn('proxy-url', 'webhooks are called directly');
   for (const field of ['exec', 'auth-provider'])
     if (user[field]) warn(field, 'give the webhook a token, a password or a client certificate');
   if (user['username'] && (user['token'] || user['tokenFile'])) warn('username', 'the token is sent instead');
@@ -53,12 +53,13 @@ export function readWebhookConnection(file: string, schemes: readonly string[] =
     if (typeof data === 'string') return Buffer.from(data, 'base64').toString();
     return typeof named === 'string' ? readFileSync(path.resolve(path.dirname(file), named), 'utf8') : undefined;
   };
-  warnOfIgnored(file, cluster, user);
+  warnOfIgnored(file, user);
   const { token, tokenFile } = user;
   const [username, password] = [textOf(user['username']), textOf(user['password'])];
   const fields = Object.fromEntries(Object.entries(user).filter(([name]) => /^as(-|$)/.test(name)));
   return {
     url: server,
+    proxyUrl: textOf(cluster['proxy-url']) || undefined,
     login: username ? { username, password } : undefined,
     impersonation: { fields, headers: impersonationHeadersOf({ name: context['user'] ?? '', fields }) },
     tls: {

@@ -1,8 +1,7 @@
 /** Posts JSON to a webhook that a kubeconfig describes: audit events, and token, access and image reviews. */
-import { httpsCall } from '../../runtime/services/https-call.js';
+import { callUrl } from '../../runtime/services/https-call.js';
 import type { PostReview } from '../../runtime/webhooks/post-json.js';
 import { parseJson } from '../../schemas/encoding/parse-json.js';
-import { parseDestination, noPodTunnels } from './direct-connection.js';
 import { readWebhookConnection } from './webhook-connection.js';
 
 const ANSWER_BYTES_MAX = 1_048_576;
@@ -12,8 +11,7 @@ export function createWebhookPoster(
   kubeconfig: string,
   schemes: readonly string[] = ['https:'],
 ): (body: Buffer, timeoutMs: number) => Promise<Buffer> {
-  const { url, tls, token, login, impersonation } = readWebhookConnection(kubeconfig, schemes);
-  const to = parseDestination(url, schemes);
+  const { url, proxyUrl, tls, token, login, impersonation } = readWebhookConnection(kubeconfig, schemes);
   const headers = {
     'content-type': 'application/json',
     ...impersonation.headers,
@@ -22,7 +20,7 @@ export function createWebhookPoster(
   };
   return async (body, timeoutMs) => {
     const limits = { timeoutMs, responseBytesMax: ANSWER_BYTES_MAX };
-    const answer = await httpsCall(noPodTunnels, { method: 'POST', url, to, tls, headers, body, ...limits });
+    const answer = await callUrl({ method: 'POST', url, proxyUrl, tls, headers, body, ...limits });
     if (answer.status < 200 || answer.status > 299) throw new Error(`Post "${url}": status ${answer.status}`);
     return answer.body;
   };

@@ -1,7 +1,8 @@
 /** Posts the cluster's problems to AlertReceivers, at least once. Loaded when the first receiver exists. */
 import { ProblemFinder, type ProblemFinderDependencies } from '../../../runtime/problems/problem-finder.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import type { CallDestination } from '../../../runtime/services/destination-call.js';
+import type { CallDestination, DestinationResponse } from '../../../runtime/services/destination-call.js';
+import { RetryAfter } from '../../../runtime/services/retry-after.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { AlertReceiver } from '../../../schemas/monitoring/alert-receiver.js';
@@ -32,6 +33,7 @@ interface Memory {
   /** When each firing alert last had a problem. */
   seenMs: ReadonlyMap<string, number>;
   postedMs: number;
+  readonly retryAfter: RetryAfter<DestinationResponse>;
 }
 
 /** Receivers that are due within this time share one search. */
@@ -73,10 +75,15 @@ export class AlertPoster {
     const alerts = alertsFor(receiver, problems);
     const nowMs = this.deps.clock.monotonic();
     const known = this.#memories.get(metadata.name);
-    const memory =
+    const memory: Memory =
       known?.uid === metadata.uid
         ? known
-        : { uid: metadata.uid, seenMs: new Map(), postedMs: Number.NEGATIVE_INFINITY };
+        : {
+            uid: metadata.uid,
+            seenMs: new Map(),
+            postedMs: Number.NEGATIVE_INFINITY,
+            retryAfter: new RetryAfter(this.deps.clock),
+          };
     this.#memories.set(metadata.name, memory);
     const current = new Set(alerts.map(fingerprintOf));
     const seenMs = new Map(
@@ -87,7 +94,7 @@ export class AlertPoster {
     const isChanged = changes.started.length + changes.resolved.length > 0;
     // Alertmanager also gets an empty list, which tests the connection. A webhook would show that to people.
     const isDue = isChanged || (spec.type === 'Alertmanager' && nowMs - memory.postedMs >= REPEAT_MS);
-    const failure = isDue ? await this.#send(receiver, changes) : undefined;
+    const failure = isDue ? await this.#send(receiver, changes, memory) : undefined;
     if (isDue) memory.postedMs = failure === undefined ? nowMs : Number.NEGATIVE_INFINITY;
     if (failure !== undefined)
       return { firing, unposted: changes.started.map(toUnposted), conditions: ready('False', 'PostFailed', failure) };
@@ -100,19 +107,15 @@ export class AlertPoster {
   }
 
   /** Returns the cause of a failure. */
-  async #send({ metadata, spec }: AlertReceiver, changes: AlertChanges): Promise<string | undefined> {
+  async #send({ metadata, spec }: AlertReceiver, changes: AlertChanges, memory: Memory): Promise<string | undefined> {
     const nowMs = this.deps.clock.now();
     const [path, body] =
       spec.type === 'Alertmanager'
         ? ['/api/v2/alerts', alertmanagerBody(changes, nowMs)]
         : ['', webhookBody(metadata.name, changes, nowMs)];
     try {
-      const { status } = await this.deps.call(spec, {
-        path,
-        contentType: 'application/json',
-        body: JSON.stringify(body),
-        timeoutMs: POST_MS,
-      });
+      const request = { path, contentType: 'application/json', body: JSON.stringify(body), timeoutMs: POST_MS };
+      const { status } = await memory.retryAfter.call(() => this.deps.call(spec, request));
       return status >= 200 && status < 300 ? undefined : `the server responded with status ${status}`;
     } catch (error) {
       return (error as Error).message;

@@ -1,6 +1,6 @@
 /** `troupe federation join`: makes the member's key, enrols it at the hub, and installs the agent. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { proxyVariablesOf } from '../../../bus/nats/https-proxy.js';
+import { proxyVariablesOf } from '../../../bus/dial/proxy.js';
 import { newUserKey, parseUserSeed } from '../../../bus/user-keys.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';

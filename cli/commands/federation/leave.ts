@@ -1,6 +1,6 @@
 /** `troupe federation leave`: revokes the member at its hub and removes the agent. Workloads keep running. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { proxyVariablesOf } from '../../../bus/nats/https-proxy.js';
+import { proxyVariablesOf } from '../../../bus/dial/proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { MemberApi } from '../../../member-agent/member-api.js';
 import { requestLeave } from '../../../member-agent/transport/hub-client.js';

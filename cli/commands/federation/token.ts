@@ -1,7 +1,7 @@
 /** `troupe federation token`. The first one makes the cluster a hub. The hub stores only a hash of the secret. */
 import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
-import { endpointOf, formatEndpoint } from '../../../bus/nats/https-proxy.js';
+import { endpointOf, formatEndpoint } from '../../../bus/dial/proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
 import type { FieldError } from '../../../schemas/errors.js';

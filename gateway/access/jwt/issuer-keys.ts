@@ -1,14 +1,18 @@
 /** Fetches an issuer's signing keys through OIDC discovery, and refetches them when no known key verifies a token. */
+import { createPublicKey } from 'node:crypto';
+import { compactVerify } from 'jose/jws/compact/verify';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { TokenIssuerRules } from '../../../schemas/access/token-issuer.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
-import { type IssuerKey, isSignedBy, keysIn, type WebToken } from './web-token.js';
+import { ISSUER_ALGORITHMS, type IssuerKey } from './web-token.js';
 
 /** Rejects unless the response is JSON. */
 export type GetJson = (url: string, caPem: string | undefined) => Promise<unknown>;
 
 /** Limits refetching, so that forged tokens cannot cause one request to the issuer each. */
 const FETCH_INTERVAL_MS = 10_000;
+/** The library's messages can quote the token's header. */
+const REASON_CHARACTERS_MAX = 200;
 
 export class IssuerKeys {
   #keys: readonly IssuerKey[] = [];
@@ -21,11 +25,12 @@ export class IssuerKeys {
     private readonly clock: Clock,
   ) {}
 
-  /** Whether one of the issuer's keys signed the token. Throws if the keys cannot be fetched. */
-  async verify(token: WebToken): Promise<boolean> {
-    if (this.#isSigned(token)) return true;
-    await this.refresh();
-    return this.#isSigned(token);
+  /** Throws unless one of the issuer's keys signed the token, and if the keys cannot be fetched. */
+  async verify(token: string, keyId: string | undefined): Promise<void> {
+    await this.#verify(token, keyId).catch(async () => {
+      await this.refresh();
+      await this.#verify(token, keyId);
+    });
   }
 
   /** Fetches the keys, at most once in ten seconds. Rejects if the issuer is unreachable or its response is invalid. */
@@ -37,8 +42,14 @@ export class IssuerKeys {
     return this.#fetching;
   }
 
-  #isSigned(token: WebToken): boolean {
-    return this.#keys.some((key) => isSignedBy(token, key));
+  async #verify(token: string, keyId: string | undefined): Promise<void> {
+    const candidates = this.#keys.filter(({ id }) => keyId === undefined || id === undefined || id === keyId);
+    const attempts = candidates.map(({ key }) => compactVerify(token, key, { algorithms: ISSUER_ALGORITHMS }));
+    await Promise.any(attempts).catch(({ errors }: AggregateError) => {
+      throw new Error(
+        errors[0]?.message.slice(0, REASON_CHARACTERS_MAX) ?? "no key of the issuer has the token's key ID",
+      );
+    });
   }
 
   async #fetch(): Promise<void> {
@@ -51,4 +62,18 @@ export class IssuerKeys {
     if (keys.length === 0) throw new Error(`${keysUrl} has no signing key`);
     this.#keys = keys;
   }
+}
+
+/** Returns the signing keys of a JWKS. Other keys are skipped, since they may serve other purposes. */
+function keysIn(keySet: unknown): readonly IssuerKey[] {
+  const keys = isJsonObject(keySet) && Array.isArray(keySet['keys']) ? keySet['keys'] : [];
+  return keys.filter(isJsonObject).flatMap((jwk) => {
+    if (jwk['use'] !== undefined && jwk['use'] !== 'sig') return [];
+    try {
+      const id = typeof jwk['kid'] === 'string' ? jwk['kid'] : undefined;
+      return { id, key: createPublicKey({ key: jwk, format: 'jwk' }) };
+    } catch {
+      return [];
+    }
+  });
 }

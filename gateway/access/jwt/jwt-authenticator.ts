@@ -7,7 +7,7 @@ import type { TokenVerifier } from '../authenticator.js';
 import type { User } from '../user.js';
 import { userFromClaims } from './user-from-claims.js';
 import { type GetJson, IssuerKeys } from './issuer-keys.js';
-import { type WebToken, parseWebToken } from './web-token.js';
+import { LEEWAY_SECONDS, type WebToken, parseWebToken } from './web-token.js';
 
 export interface JwtAuthenticatorDependencies {
   readonly get: GetJson;
@@ -18,8 +18,6 @@ export interface JwtAuthenticatorDependencies {
 /** How long a verified token is cached, as in Kubernetes. */
 const CACHE_TTL_MS = 10_000;
 const CACHED_MAX = 4_096;
-/** Tolerance for clock skew when checking `nbf`. */
-const LEEWAY_SECONDS = 300;
 
 interface Issuer {
   readonly rules: TokenIssuerRules;
@@ -53,7 +51,7 @@ export class JwtAuthenticator implements TokenVerifier {
     const issuer = parsed && this.#issuers.get(parsed.claims['iss']);
     if (!issuer) return undefined;
     try {
-      if (!(await issuer.keys.verify(parsed))) return undefined;
+      await issuer.keys.verify(token, parsed.keyId);
       const user = userOf(issuer.rules, parsed, now / 1000);
       if (this.#known.size >= CACHED_MAX) this.#known.clear();
       const endMs = Number(parsed.claims['exp']) * 1000;

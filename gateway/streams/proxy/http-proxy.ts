@@ -14,9 +14,9 @@ import { pipeline } from 'node:stream/promises';
 import { connect as tlsConnect } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import type { Bus } from '../../../bus/bus.js';
+import { clientTlsOptions } from '../../../bus/dial/client-tls.js';
 import { SharedSlots } from '../../../runtime/process/shared-slots.js';
 import { connectTo } from '../../../runtime/services/destination.js';
-import { withPartialTrustChain } from '../../../runtime/services/https-call.js';
 import { InternalError, StatusError, TooManyRequestsError } from '../../../schemas/errors.js';
 import { partyOf } from '../../access/user.js';
 import type { ApiResponse, ResponseSink } from '../../api-request.js';
@@ -96,7 +96,7 @@ export class HttpProxy implements RequestProxy {
       socket.once('close', free);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
       return target.isTls
-        ? tlsConnect({ socket, ...withPartialTrustChain(target.tls ?? { rejectUnauthorized: false }) })
+        ? tlsConnect({ socket, ...clientTlsOptions('', target.tls ?? { rejectUnauthorized: false }) })
         : socket;
     } catch (error) {
       free();

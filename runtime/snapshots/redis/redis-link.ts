@@ -3,6 +3,8 @@
  * after it has read the server's run id and confirmed that the server is a primary.
  */
 import { Redis, type RedisOptions } from 'ioredis';
+import { clientTlsOptions } from '../../../bus/dial/client-tls.js';
+import { endpointOf } from '../../../bus/dial/proxy.js';
 import { backOffMs, withJitter } from '../../../schemas/back-off.js';
 import { type Clock, sleep } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
@@ -114,10 +116,11 @@ export class RedisLink {
     this.#options = options;
     this.where = where;
     const { url, username, password, ca, name, clock } = options;
+    const isTls = ca !== undefined || url.startsWith('rediss://');
     const settings: RedisOptions = {
       ...(username === undefined ? {} : { username }),
       ...(password === undefined ? {} : { password }),
-      ...(ca === undefined ? {} : { tls: { ca } }),
+      ...(isTls && { tls: clientTlsOptions(endpointOf(new URL(url)).hostname, { ca }) }),
       connectionName: name,
       disconnectTimeout: DISCONNECT_MS,
       // Never resend or queue a command. One that gets no reply has an unknown outcome.
@@ -138,7 +141,8 @@ export class RedisLink {
     this.#replyTimeout = new ReplyTimeout(this.#redis, clock, options.answerMaxMs ?? ANSWER_MAX_MS);
     this.#redis.on('connect', () => this.#replyTimeout.start()); // The client sends AUTH and SELECT by itself.
     this.#redis.on('error', (error: Error) => {
-      this.#lastError = error.message;
+      // If all addresses of a name fail, Node reports an AggregateError without a message.
+      this.#lastError = (error instanceof AggregateError ? error.errors[0] : error).message;
     });
     this.#redis.on('ready', () => void this.#handshake());
     this.#redis.on('close', () => this.#handleClose());

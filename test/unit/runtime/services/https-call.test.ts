@@ -1,8 +1,9 @@
 import test from 'ava';
 import { httpsCall } from '../../../../runtime/services/https-call.js';
-import { noPodTunnels } from '../../../../server/webhooks/direct-connection.js';
 import { deadlineFor } from '../../../harness/deadlines.js';
 import { webhookServer } from '../../../harness/webhook-server.js';
+
+const noPodTunnels = { openStream: () => Promise.reject(new Error('no nodes')) };
 
 test("a CA bundle may hold the server's own certificate, as envtest's does, but not another server's", async (t) => {
   const [server, other] = [await webhookServer(t, {}), await webhookServer(t, {})];

@@ -1,4 +1,6 @@
+import { generateKeyPairSync } from 'node:crypto';
 import test from 'ava';
+import { SignJWT } from 'jose';
 import { JwtAuthenticator } from '../../../../../gateway/access/jwt/jwt-authenticator.js';
 import { parseWebToken } from '../../../../../gateway/access/jwt/web-token.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
@@ -8,6 +10,7 @@ import { aKey, signedBy } from '../../../../harness/token-issuer.js';
 
 const URL = 'https://login.test';
 const KEY = aKey('one');
+const RSA = generateKeyPairSync('rsa', { modulusLength: 2048 });
 const clock = new ManualClock();
 const seconds = clock.now() / 1000;
 const CLAIMS = { iss: URL, aud: 'troupe', exp: seconds + 60, sub: 'jane', roles: ['dev', ''], jti: '7' };
@@ -22,7 +25,9 @@ function tokensOf(
   const asked: string[] = [];
   const get = async (url: string) => {
     asked.push(url);
-    return url.endsWith('/keys') ? { keys: [KEY.jwk] } : { issuer: URL, jwks_uri: `${URL}/keys` };
+    return url.endsWith('/keys')
+      ? { keys: [KEY.jwk, RSA.publicKey.export({ format: 'jwk' })] }
+      : { issuer: URL, jwks_uri: `${URL}/keys` };
   };
   const tokens = new JwtAuthenticator(parseAuthenticationConfiguration(file, ['https://own.test']).issuers, {
     get,
@@ -49,6 +54,14 @@ test('claims are mapped to a user by claim name and by expression', async (t) =>
   });
 });
 
+test('a key without an ID verifies tokens of each RSA algorithm, with or without a key ID', async (t) => {
+  const { tokens } = tokensOf();
+  for (const header of [{ alg: 'RS256' }, { alg: 'RS512', kid: 'any' }, { alg: 'PS384' }])
+    t.like(await tokens.verify(await new SignJWT(CLAIMS).setProtectedHeader(header).sign(RSA.privateKey)), {
+      name: 'sso:jane',
+    });
+});
+
 const unsigned = (header: object) => {
   const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString('base64url');
   return `${encoded(header)}.${encoded(CLAIMS)}.${encoded({})}`;
@@ -64,6 +77,7 @@ const refused: Readonly<Record<string, string>> = {
   'without a signature': unsigned({ alg: 'none' }),
   'that specifies a symmetric algorithm': unsigned({ alg: 'HS256', kid: 'one' }),
   'with an empty username': signedBy(KEY, { ...CLAIMS, sub: '' }),
+  'with an unknown critical header': signedBy(KEY, CLAIMS, { crit: ['bound'], bound: true }),
   'that is malformed': 'a.b.c',
 };
 
