@@ -65,6 +65,7 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Authentication and authorization options:': /^(auth|token-|requestheader-|service-account-)/,
   'Admission options:': /admission/,
   'Audit options:': /^audit-/,
+  'Recovery options:': /^(stall-limit|no-controllers)/,
   'Tracing options:': /^tracing-/,
   'Encryption and certificate options:': /^(encryption-|certificate-|apiserver-cert-)/,
   'NATS and Redis options:': /^(bus|store|ca-file|durability|replicas|allow-chaos)/,

@@ -6,7 +6,9 @@ import { api } from '../limits.js';
 
 /** Those of an object and of its managedFields. */
 const LONG_ITEMS_MAX = 4 * api.longItemsMax;
-const [QUOTE, BACKSLASH, COMMA, OPEN_LIST, OPEN_OBJECT, CLOSE_OBJECT, CLOSE_LIST] = Buffer.from('"\\,[{}]');
+const [QUOTE, BACKSLASH, COMMA, OPEN_LIST, OPEN_OBJECT, CLOSE_OBJECT, CLOSE_LIST] = new TextEncoder().encode(
+  '"\\,[{}]',
+);
 
 export function checkValueCount(count: number): void {
   if (count > api.requestValuesMax)

@@ -236,7 +236,8 @@ on('lines that were purged are shown as a gap', async (t, cluster) => {
 });
 
 on('a problem of the control plane links to no object', async (t, cluster) => {
-  const { page } = await cluster.admin();
+  const tab = await cluster.admin();
+  const { page } = tab;
   const owner = { kind: 'ControlPlane', name: 'the API' };
   const texts = { cause: 'It stalled.', advice: 'Report it.', command: 'troupe support-bundle' };
   const problem = {
@@ -251,6 +252,7 @@ on('a problem of the control plane links to no object', async (t, cluster) => {
   await page.route(/\/troupe\/v1\/problems/, (route) =>
     route.fulfill({ json: { problems: [problem], omitted: 0, forbidden: [], time: problem.since } }),
   );
+  await tab.go('/');
   const article = page.getByRole('article', { name: 'the API Set aside' });
   await article.waitFor();
   t.deepEqual([await article.getByRole('link').count(), await button(article, 'Details').count()], [0, 0]);
