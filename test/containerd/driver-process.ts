@@ -28,7 +28,8 @@ const options = { ...endpoint.options, clusterId: 'test', nodeName: 'test', cloc
 function newRuntime(): CriRuntime {
   const addresses = new PodAddresses(parseIpRange('10.9.0.0/24')!);
   const interfaces = new PodLinks({ addresses, gateway: GATEWAY, mark: 'cricri0', clock });
-  return new CriRuntime({ ...options, interfaces, revive: () => containerd.start() });
+  // As in an agent: `revive` must not reject, and is called again while the outage lasts.
+  return new CriRuntime({ ...options, interfaces, revive: () => containerd.start().catch(console.error) });
 }
 
 await containerd.start();

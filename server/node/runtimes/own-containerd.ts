@@ -3,7 +3,7 @@
  * machine's service is left alone: Docker's packages turn its CRI off, and its CNI configuration may belong to another
  * cluster. The instance outlives the agent, and containers outlive the instance.
  */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { statfsSync, writeFileSync } from 'node:fs';
@@ -35,6 +35,7 @@ export class OwnContainerd {
   /** Not in the data directory: a socket's path is short, and a pod's user namespace must be able to reach it. */
   readonly #runDirectory: string;
   readonly #configFile: string;
+  #starting: Promise<void> | undefined;
 
   constructor(
     dataDirectory: string,
@@ -55,12 +56,20 @@ export class OwnContainerd {
   }
 
   /** Idempotent. Throws a one-line Error. */
-  async start(): Promise<void> {
-    if (this.findProcess() === undefined) this.#spawn();
+  start(): Promise<void> {
+    this.#starting ??= this.#start().finally(() => (this.#starting = undefined));
+    return this.#starting;
+  }
+
+  async #start(): Promise<void> {
+    const child = this.findProcess() === undefined ? this.#spawn() : undefined;
+    // A new process has no command line until the kernel has loaded its program.
+    const isRunning = (): boolean =>
+      (child?.exitCode === null && child.signalCode === null) || this.findProcess() !== undefined;
     for (const endMs = performance.now() + START_MS; ; await pause(POLL_MS)) {
       const problem = await findCriProblem(this.socketPath);
       if (problem === undefined) return;
-      if (problem.isFinal || this.findProcess() === undefined || performance.now() > endMs)
+      if (problem.isFinal || !isRunning() || performance.now() > endMs)
         throw new Error(`containerd failed to start: ${this.#lastLogLine() ?? problem.reason} (see ${this.logFile})`);
     }
   }
@@ -96,7 +105,7 @@ export class OwnContainerd {
     return `${config}# Environment: ${hash('sha256', JSON.stringify(inheritedEnvironment()))}\n`;
   }
 
-  #spawn(): void {
+  #spawn(): ChildProcess {
     const [program, config] = [findProgram().path, this.#config()];
     const umask = process.umask(0o022); // Containers inherit it, and a pod's user namespace needs the directories.
     try {
@@ -113,6 +122,7 @@ export class OwnContainerd {
       });
       child.on('error', () => {}).unref(); // `start` notices that there is no process.
       closeSync(log);
+      return child;
     } finally {
       process.umask(umask);
     }
