@@ -36,6 +36,8 @@ export function readCertificate(data: Readonly<Record<string, string>> = {}): Pa
       .map(({ der }) => new X509Certificate(der));
     const [own] = chain;
     if (!own) return { problem: 'has no certificate in tls.crt' };
+    if ([own.validFrom, own.validTo].some((time) => Number.isNaN(Date.parse(time))))
+      return { problem: 'has a certificate with a malformed validity period' };
     const key = createPrivateKey(keyText);
     if (!own.checkPrivateKey(key)) return { problem: 'has a private key that does not match its certificate' };
     const { modulusLength = RSA_BITS_MIN } = key.asymmetricKeyDetails ?? {};

@@ -143,7 +143,8 @@ export function findInService(object: KubeObject): Finding[] {
 export function findInSecret(object: KubeObject): Finding[] {
   const certificate = parseCertificate((object as Secret).data?.['tls.crt'] ?? '');
   if (!certificate) return [];
-  const [fromMs, toMs] = [certificate.validFromDate.getTime(), certificate.validToDate.getTime()];
+  // For a malformed time, `validFromDate` and `validToDate` are arbitrary.
+  const [fromMs, toMs] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
   const sinceMs = toMs - Math.min(EXPIRY_NOTICE_MS, (toMs - fromMs) * EXPIRY_NOTICE_FRACTION);
   const common = { reason: 'CertificateExpiring', advice: 'Renew the certificate and update the Secret.' } as const;
   return [

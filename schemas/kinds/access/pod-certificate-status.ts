@@ -88,7 +88,7 @@ function validateDnsNames({ subjectAltName = '' }: X509Certificate): FieldError[
 }
 
 function findTimeError(leaf: X509Certificate, status: Status, secondsMax: number, nowMs: number | undefined) {
-  const [fromMs, toMs] = [leaf.validFromDate.getTime(), leaf.validToDate.getTime()];
+  const [fromMs, toMs] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
   const refreshMs = parseTime(status.beginRefreshAt!);
   const wrong = (field: keyof typeof REQUIRED_TIMES, reason: string) =>
     invalid(STATUS.child(field), status[field], reason);

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import test from 'ava';
 import { routesNewClientsTo } from '../../../../networking/proxy/routing-plan.js';
 import { findDefects } from '../../../harness/routing-table-defects.js';
@@ -13,6 +14,7 @@ import {
   anEndpointSlice,
   tlsData,
 } from '../../../harness/ingress-fixtures.js';
+import { readCertificate } from '../../../../networking/proxy/read-certificate.js';
 
 interface Path {
   readonly at?: string;
@@ -256,4 +258,13 @@ test('terminating endpoints keep their clients, and get new ones only if no endp
     [false, false],
     'the last pods of a Service must not wait for the ingress proxy',
   );
+});
+
+test('a certificate whose month is 13 is not served', (t) => {
+  const data = tlsData('a.example');
+  const der = new X509Certificate(atob(data['tls.crt']!)).raw.toString('latin1').replace(/\d\d(?=\d{8}Z)/g, '13');
+  const pem = String(new X509Certificate(Buffer.from(der, 'latin1')));
+  t.deepEqual(readCertificate({ ...data, 'tls.crt': base64(pem) }), {
+    problem: 'has a certificate with a malformed validity period',
+  });
 });
