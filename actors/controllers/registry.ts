@@ -166,7 +166,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       deviceTaintController(),
       ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
     ]),
-    new ControllerShard(() => {
+    ControllerShard.sharingState(() => {
       const silence = new SilentNodes();
       return [
         new NodeLifecycleController(heartbeats, silence, nodeGraceMs, sites),

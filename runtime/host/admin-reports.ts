@@ -119,10 +119,14 @@ export class AdminReports {
 
   workers(type: string, slot: number): RunningActorReport[] {
     const { controllers } = this.host;
-    const restarts = controllers.restartCount(type, slot);
     return controllers
       .stats(type, slot)
-      .map(({ name, depth, lastError }) => ({ address: name, waiting: depth, restarts, lastError }));
+      .map(({ name, depth, lastError }) => ({
+        address: name,
+        waiting: depth,
+        restarts: controllers.restartCount(name, slot),
+        lastError,
+      }));
   }
 
   #controller(address: string): ActorReport | undefined {

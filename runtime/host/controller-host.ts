@@ -1,6 +1,7 @@
 /**
  * Runs controllers as shards, so that each runs only on the host that owns its shard. Every start creates a new
- * instance, which keeps no state from earlier ones and reconciles all its objects once.
+ * instance, which keeps no state from earlier ones and reconciles all its objects once. The controllers of a shard
+ * start, fail and restart separately, unless they share state.
  */
 import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
@@ -11,7 +12,7 @@ import type { ShardServer } from '../shards/shard-server.js';
 import { controllerType } from '../snapshots/slots.js';
 import type { Transitions } from './transitions.js';
 
-/** The running controllers of one shard. */
+/** A running controller, or several that share state. */
 export interface RunningController {
   /** May take as long as the controllers' views need to load. */
   start(): Promise<void>;
@@ -40,13 +41,15 @@ export interface ControllerHostDependencies {
   readonly transitions?: Transitions;
 }
 
+type Group = ControllerShard['groups'][number];
+
 const restartMs = 1_000;
 
 export class ControllerHost implements ShardServer {
   readonly types: readonly string[];
   readonly #shards: ReadonlyMap<string, ControllerShard>;
   /** By type, then by slot. */
-  readonly #running: ReadonlyMap<string, Map<number, RunningController>>;
+  readonly #running: ReadonlyMap<string, Map<number, Map<Group, RunningController>>>;
   readonly #restarts = new Map<string, number>();
   #isStopped = false;
 
@@ -68,69 +71,75 @@ export class ControllerHost implements ShardServer {
 
   /** Returns statistics for the controllers of one shard, or none if this host does not own it. */
   stats(type: string, slot = this.slots(type)[0] ?? 0): readonly ControllerStats[] {
-    return this.#running.get(type)?.get(slot)?.stats?.() ?? [];
+    return [...(this.#running.get(type)?.get(slot)?.values() ?? [])].flatMap((running) => running.stats?.() ?? []);
   }
 
-  /** Returns the number of a shard's restarts since this process started. */
-  restartCount(type: string, slot = 0): number {
-    return this.#restarts.get(`${type}#${slot}`) ?? 0;
+  /** Returns the number of a controller's restarts since this process started. */
+  restartCount(name: string, slot = 0): number {
+    return this.#restarts.get(`${name}#${slot}`) ?? 0;
   }
 
-  #countRestart(type: string, slot: number): void {
-    this.#restarts.set(`${type}#${slot}`, this.restartCount(type, slot) + 1);
+  #countRestart(group: Group, slot: number): void {
+    for (const name of group) this.#restarts.set(`${name}#${slot}`, this.restartCount(name, slot) + 1);
   }
 
-  /**
-   * Replaces the running instances with new ones. Returns false if none is running here. `name` is the member of the
-   * shard that the transitions name.
-   */
+  /** Replaces the running instances of one controller of a shard. Returns false if none is running here. */
   restart(type: string, name: string): boolean {
     const slots = this.slots(type);
-    if (slots.length === 0) return false;
+    const group = this.#shards.get(type)?.groups.find((names) => names.includes(name));
+    if (slots.length === 0 || !group) return false;
     const { transitions } = this.dependencies;
     transitions?.record(name, 'killed');
-    for (const slot of slots) this.#countRestart(type, slot);
-    void Promise.all(slots.map((slot) => this.#start(type, slot))).then((started) => {
+    for (const slot of slots) this.#countRestart(group, slot);
+    void Promise.all(slots.map((slot) => this.#start(type, slot, group))).then((started) => {
       if (started.every(Boolean)) transitions?.record(name, 'restarted');
     });
     return true;
   }
 
-  /** Starts all controllers, one by one, for a process that is the only host. Stops early if the host is stopped. */
+  /** Starts all shards, one by one, for a process that is the only host. Stops early if the host is stopped. */
   async startAll(): Promise<void> {
-    for (const type of this.types) if (!this.#isStopped) await this.#start(type, 0);
+    for (const type of this.types) if (!this.#isStopped) await this.#startShard(type, 0);
   }
 
   /** Without `tokens`, starts the controller's first shard. */
   async open(type: string, tokens?: ReadonlyMap<number, unknown>): Promise<void> {
-    for (const slot of tokens?.keys() ?? [0]) void this.#start(type, slot);
+    for (const slot of tokens?.keys() ?? [0]) void this.#startShard(type, slot);
   }
 
-  /** Resolves with false if the start failed. It is then retried. */
-  async #start(type: string, slot: number): Promise<boolean> {
+  async #startShard(type: string, slot: number): Promise<void> {
     this.drop(type, slot);
-    const { name, create } = this.#shards.get(type)!;
-    const count = this.dependencies.slotsOf?.(type) ?? 1;
-    const controller = this.dependencies.run(create(), count > 1 ? new NamespaceShard(slot, count) : undefined);
-    const running = this.#running.get(type)!.set(slot, controller);
+    this.#running.get(type)!.set(slot, new Map());
+    await Promise.all(this.#shards.get(type)!.groups.map((group) => this.#start(type, slot, group)));
+  }
+
+  /** The shard must be running. Resolves with false if the start failed. It is then retried. */
+  async #start(type: string, slot: number, group: Group): Promise<boolean> {
+    const { run, slotsOf, transitions, logger, clock } = this.dependencies;
+    const running = this.#running.get(type)!.get(slot)!;
+    running.get(group)?.stop();
+    const count = slotsOf?.(type) ?? 1;
+    const created = this.#shards.get(type)!.create();
+    const members = created.filter(({ name }) => group.includes(name));
+    const controller = run(members, count > 1 ? new NamespaceShard(slot, count) : undefined);
+    running.set(group, controller);
+    const isCurrent = (): boolean => running.get(group) === controller;
     try {
       await controller.start();
-      if (running.get(slot) !== controller) controller.stop(); // The shard was dropped during the start.
+      if (!isCurrent()) controller.stop(); // It was dropped or replaced during the start.
       return true;
     } catch (error) {
-      if (running.get(slot) !== controller) return false;
-      this.dependencies.transitions?.record(name, 'failed', (error as Error).message);
-      this.dependencies.logger.warn(
-        { controller: name, error: (error as Error).message },
-        'failed to start controller',
-      );
       controller.stop();
-      this.#countRestart(type, slot);
-      this.dependencies.clock.after(restartMs, () => {
-        if (running.get(slot) !== controller) return;
-        running.delete(slot);
-        void this.#start(type, slot).then((isStarted) => {
-          if (isStarted) this.dependencies.transitions?.record(name, 'restarted');
+      if (!isCurrent()) return false;
+      const name = group[0]!;
+      transitions?.record(name, 'failed', (error as Error).message);
+      logger.warn({ controller: name, error: (error as Error).message }, 'failed to start controller');
+      this.#countRestart(group, slot);
+      clock.after(restartMs, () => {
+        if (!isCurrent()) return;
+        running.delete(group);
+        void this.#start(type, slot, group).then((isStarted) => {
+          if (isStarted) transitions?.record(name, 'restarted');
         });
       });
       return false;
@@ -138,9 +147,10 @@ export class ControllerHost implements ShardServer {
   }
 
   drop(type: string, slot = 0): void {
-    const controller = this.#running.get(type)?.get(slot);
+    const running = this.#running.get(type)?.get(slot);
     this.#running.get(type)?.delete(slot);
-    controller?.stop();
+    for (const controller of running?.values() ?? []) controller.stop();
+    running?.clear();
   }
 
   /** Stops the controller without waiting. No work is lost, because its successor reconciles everything. */

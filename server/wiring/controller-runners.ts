@@ -26,7 +26,7 @@ export class ControllerRunners {
     @inject(BatchingEventRecorder) private readonly events: BatchingEventRecorder,
   ) {}
 
-  /** Wraps the controllers of one shard without starting them. Their views are released when they stop. */
+  /** Wraps controllers that start and stop together, without starting them. Their views are released when they stop. */
   createGroup(controllers: readonly Controller[], shard: NamespaceShard | undefined): RunningController {
     const views = new ScopedViews(this.views, shard?.routes);
     const runners = controllers.map((controller) => this.create(controller, views, shard));
