@@ -4,9 +4,9 @@ import { StatusError } from '../../schemas/errors.js';
 import type { Manifest } from '../../schemas/federation/work.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { MemberApi, ObjectKind, ObjectListener, ObjectRef, Selection } from '../member-api.js';
-import type { ApiEndpoint } from '../../runtime/remote-api/api-endpoint.js';
-import { ApiRequests } from '../../runtime/remote-api/api-requests.js';
-import { type Collection, followCollection, listCollection } from '../../runtime/remote-api/follow-collection.js';
+import type { ApiEndpoint } from '../../client/transport/api-endpoint.js';
+import { ApiRequests } from '../../client/transport/api-requests.js';
+import { type Collection, followCollection, listCollection } from '../../client/transport/follow-collection.js';
 
 const FIELD_MANAGER = 'troupe-federation';
 const API_VERSION = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9][-a-z0-9]*$/;

@@ -17,7 +17,7 @@ import { AgentClaim } from '../agent-claim.js';
 import { MemberAgent, type MemberAgentDependencies } from '../member-agent.js';
 import type { MemberApi } from '../member-api.js';
 import type { OpenGateway } from '../services/service-gateway.js';
-import type { ApiEndpoint } from '../../runtime/remote-api/api-endpoint.js';
+import type { ApiEndpoint } from '../../client/transport/api-endpoint.js';
 import { HttpMemberApi } from './http-member-api.js';
 import { keepConnected } from './keep-connected.js';
 import { serveProxy } from './serve-proxy.js';

@@ -19,7 +19,7 @@ import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import { IMPERSONATION_PREFIX } from '../../schemas/federation/membership.js';
 import type { MemberStreamOpen } from '../../schemas/messages/member-link.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
-import type { ApiEndpoint } from '../../runtime/remote-api/api-endpoint.js';
+import type { ApiEndpoint } from '../../client/transport/api-endpoint.js';
 
 /** Above the gateway's limit, so that a long selector or command passes. */
 const HEADERS_BYTES_MAX = 128 * 1_024;

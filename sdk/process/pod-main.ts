@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ApiEndpoint } from '../../runtime/remote-api/api-endpoint.js';
+import type { ApiEndpoint } from '../../client/transport/api-endpoint.js';
 import { podLayout } from '../manifests/workload-manifests.js';
 import { lineLogger } from './line-logger.js';
 import { loadExtension } from './load-extension.js';

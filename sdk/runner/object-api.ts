@@ -1,5 +1,5 @@
 /** Reads and writes single objects of known kinds. */
-import type { ApiCall, ApiTransport } from '../../runtime/remote-api/api-transport.js';
+import type { ApiCall, ApiTransport } from '../../client/transport/api-transport.js';
 import { type Status, StatusError } from '../../schemas/errors.js';
 import { type KubeObject, keyOf, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import type { Kind, Manifest } from '../definitions/kind.js';

@@ -1,6 +1,6 @@
 /** A watched copy of the objects of one source, like an informer. */
 import { sleep } from '../../runtime/process/clock.js';
-import { type Follower, followCollection } from '../../runtime/remote-api/follow-collection.js';
+import { type Follower, followCollection } from '../../client/transport/follow-collection.js';
 import { BackOff } from '../../schemas/back-off.js';
 import { matchesSelector, selectorText } from '../../schemas/meta/label-selector.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';

@@ -1,6 +1,6 @@
 /** Runs an operator while this process is the leader: caches feed a work queue, which retries with back-off. */
 import { WorkQueue } from '../../runtime/reconcile/work-queue.js';
-import type { ApiCall } from '../../runtime/remote-api/api-transport.js';
+import type { ApiCall } from '../../client/transport/api-transport.js';
 import { backOffMs } from '../../schemas/back-off.js';
 import { reconcile as limits } from '../../schemas/limits.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';

@@ -2,7 +2,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Turn } from '../../runtime/process/turn.js';
-import type { ApiTransport } from '../../runtime/remote-api/api-transport.js';
+import type { ApiTransport } from '../../client/transport/api-transport.js';
 
 export interface ExtensionPorts {
   readonly api: ApiTransport;

@@ -2,7 +2,7 @@
 import type { RunMemberAgent } from '../../actors/controllers/membership/member-agent-controller.js';
 import { proxyVariablesOf } from '../../bus/nats/https-proxy.js';
 import type { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
-import type { ApiAccess } from '../../runtime/remote-api/api-endpoint.js';
+import type { ApiAccess } from '../../client/transport/api-endpoint.js';
 import { AGENT_NAME, AGENT_NAMESPACE } from '../../schemas/federation/membership.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 

@@ -24,13 +24,13 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   schemas: [],
   networking: ['schemas'],
   bus: ['schemas'],
-  client: ['schemas'],
+  client: foundation,
   compose: ['schemas', 'client'],
   runtime: ['schemas', 'networking', 'bus'],
   ...Object.fromEntries(components.map((name) => [name, foundation])),
-  'member-agent': [...foundation, 'actors', 'node-agent', 'gateway'],
-  sdk: ['schemas', 'runtime'],
-  server: [...foundation, ...components, 'member-agent'],
+  'member-agent': [...foundation, 'actors', 'node-agent', 'gateway', 'client'],
+  sdk: ['schemas', 'runtime', 'client'],
+  server: [...foundation, ...components, 'client', 'member-agent'],
   fleet: [...foundation, ...components, 'member-agent', 'client', 'server'],
   simulator: product.filter((name) => !['fleet', 'cli'].includes(name)),
   cli: [...product, 'simulator'],
@@ -53,7 +53,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms =
-  /^(schemas|networking|admission|actors|runtime|gateway|member-agent|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
+  /^(schemas|networking|admission|actors|runtime|gateway|client\/transport|member-agent|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/)/;
 const pastThePorts =

@@ -1,6 +1,6 @@
 /** Operators against a real API server, under the permissions that their definitions yield. */
 import { ConfigMap, kind, Namespace, operator, resource, Secret, ServiceAccount, s } from '../../sdk/index.js';
-import type { ApiTransport } from '../../runtime/remote-api/api-transport.js';
+import type { ApiTransport } from '../../client/transport/api-transport.js';
 import { controllerRef } from '../../schemas/meta/object.js';
 import { waitFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';

@@ -1,9 +1,9 @@
 /** The cluster that the extension commands work on, and an extension's objects in it. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
-import type { ApiEndpoint } from '../../../runtime/remote-api/api-endpoint.js';
-import { ApiRequests } from '../../../runtime/remote-api/api-requests.js';
-import { listCollection } from '../../../runtime/remote-api/follow-collection.js';
+import type { ApiEndpoint } from '../../../client/transport/api-endpoint.js';
+import { ApiRequests } from '../../../client/transport/api-requests.js';
+import { listCollection } from '../../../client/transport/follow-collection.js';
 import { type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
 import * as kinds from '../../../sdk/definitions/built-in-kinds.js';
 import { type Kind, kind, type Manifest } from '../../../sdk/definitions/kind.js';

@@ -2,7 +2,7 @@
 import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
-import type { ApiEndpoint } from '../../../runtime/remote-api/api-endpoint.js';
+import type { ApiEndpoint } from '../../../client/transport/api-endpoint.js';
 import { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 

@@ -1,7 +1,7 @@
 /** The API as one process of the extension reaches it: as its service account, and with faults. */
 import type { ApiResponse } from '../../../gateway/api-request.js';
 import { parseResourcePath } from '../../../gateway/resource-path.js';
-import type { ApiCall, ApiTransport, WatchEvent } from '../../../runtime/remote-api/api-transport.js';
+import type { ApiCall, ApiTransport, WatchEvent } from '../../../client/transport/api-transport.js';
 import { type Status, StatusError } from '../../../schemas/errors.js';
 import { type KubeObject, keyOf } from '../../../schemas/meta/object.js';
 import { EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';

@@ -1,6 +1,6 @@
 /** Delivers watch events to the extension's processes, in order but possibly late, and breaks watches. */
 import type { ResponseSink } from '../../../gateway/api-request.js';
-import type { WatchEvent } from '../../../runtime/remote-api/api-transport.js';
+import type { WatchEvent } from '../../../client/transport/api-transport.js';
 import type { SimProcess } from '../../world/sim-process.js';
 import type { World } from '../../world/world.js';
 

@@ -1,6 +1,6 @@
 /** An API of one Lease and one list, in virtual time. Its watches report nothing. */
 import { silentLogger } from '../../../runtime/process/logger.js';
-import type { ApiCall } from '../../../runtime/remote-api/api-transport.js';
+import type { ApiCall } from '../../../client/transport/api-transport.js';
 import { StatusError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Extension } from '../../../sdk/definitions/extension.js';

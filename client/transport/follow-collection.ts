@@ -1,5 +1,5 @@
 /** Lists and watches one collection, as an informer does. */
-import { type Clock, sleep } from '../process/clock.js';
+import { type Clock, sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 import { type Status, StatusError } from '../../schemas/errors.js';
 import { keyOfObject, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';

@@ -1,6 +1,6 @@
 /** Where a cluster's API is, and the credentials for it. */
 import type { OutgoingHttpHeaders } from 'node:http';
-import type { TlsIdentity } from '../services/https-call.js';
+import type { TlsIdentity } from '../../runtime/services/https-call.js';
 
 export interface ApiAccess {
   /** Without a trailing slash. */
