@@ -1,9 +1,11 @@
 // Bundles dashboard/ for browsers: `node tools/bundle-dashboard.mjs [DIRECTORY]` writes DIRECTORY/dashboard.
 import { build } from 'esbuild';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { bundledComponents } from './licenses/components.ts';
+import { writeAtomically, writeNotices } from './licenses/notices.ts';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 const outdir = path.join(path.resolve(process.argv[2] ?? path.join(root, 'build')), 'dashboard');
@@ -32,32 +34,12 @@ const { outputFiles, metafile } = await build({
   write: false,
 }).catch(() => process.exit(1)); // esbuild has printed the errors.
 
-/** A running server never reads a partly written file. */
-function writeAtomically(file, contents) {
-  writeFileSync(`${file}.tmp`, contents);
-  renameSync(`${file}.tmp`, file);
-}
-
 /** The chunk and all that it imports statically. */
 function closureOf(chunk, found = new Set()) {
   if (found.has(chunk)) return found;
   found.add(chunk);
   for (const next of metafile.outputs[chunk].imports) if (next.kind === 'import-statement') closureOf(next.path, found);
   return found;
-}
-
-function licenses() {
-  const packages = Object.keys(metafile.inputs).map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]);
-  const sections = [...new Set(packages.filter(Boolean))]
-    .sort((a, b) => (a < b ? -1 : 1))
-    .map((name) => {
-      const directory = path.resolve(root, name);
-      const manifest = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8'));
-      const file = readdirSync(directory).find((candidate) => /^(un)?licen[cs]e/i.test(candidate));
-      const text = file ? readFileSync(path.join(directory, file), 'utf8').trim() : '';
-      return `${manifest.name} ${manifest.version} (${manifest.license})\n\n${text}\n`;
-    });
-  return sections.join(`\n${'-'.repeat(80)}\n\n`);
 }
 
 const [main, { cssBundle }] = Object.entries(metafile.outputs).find(([, output]) => output.entryPoint === entryPoint);
@@ -76,6 +58,6 @@ const tags = firstLoad.map((name, index) => {
 });
 const template = readFileSync(path.join(root, 'dashboard/index.html'), 'utf8');
 writeAtomically(path.join(outdir, 'index.html'), template.replace('<!-- assets -->', tags.join('\n    ')));
-writeAtomically(path.join(outdir, 'licenses.txt'), licenses());
+writeNotices(root, 'troupe-dashboard', outdir, bundledComponents(root, [metafile]));
 
 for (const name of readdirSync(assets)) if (!written.has(name)) rmSync(path.join(assets, name));

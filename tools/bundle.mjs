@@ -3,6 +3,8 @@ import { build } from 'esbuild';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { bundledComponents, npmComponent } from './licenses/components.ts';
+import { writeNotices } from './licenses/notices.ts';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 /** tsc's output directory: `node tools/bundle.mjs [DIRECTORY]`. */
@@ -81,6 +83,7 @@ const defineRequire = `const require = globalThis.process.getBuiltinModule('modu
 
 const outdir = path.join(compiled, 'bundle');
 const options = {
+  absWorkingDir: root,
   outdir,
   bundle: true,
   format: 'esm',
@@ -116,15 +119,22 @@ const simulator = await build({
 });
 
 // `troupe/sdk` runs in users' own processes, and the runner in the pods of their extensions. Each is one file.
-const sdkOptions = { bundle: true, format: 'esm', platform: 'node', logLevel: 'warning' };
-await build({
+const sdkOptions = {
+  absWorkingDir: root,
+  metafile: true,
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  logLevel: 'warning',
+};
+const sdk = await build({
   ...sdkOptions,
   entryPoints: [path.join(compiled, 'sdk/index.js')],
   outfile: path.join(compiled, 'sdk-package/sdk.js'),
   target: 'node18',
 });
 // Jest, and Node.js before 20.19, cannot require an ES module.
-await build({
+const commonSdk = await build({
   ...sdkOptions,
   entryPoints: [path.join(compiled, 'sdk/index.js')],
   outfile: path.join(compiled, 'sdk-package/sdk.cjs'),
@@ -133,7 +143,7 @@ await build({
   define: { 'import.meta.url': 'moduleUrl' },
   banner: { js: `'use strict';\nconst moduleUrl = require('node:url').pathToFileURL(__filename).href;` },
 });
-await build({
+const runner = await build({
   ...sdkOptions,
   entryPoints: [path.join(compiled, 'sdk/process/pod-main.js')],
   outfile: path.join(compiled, 'sdk-package/runner.mjs'),
@@ -150,3 +160,11 @@ if (process.env.npm_lifecycle_event === 'prepare') {
   const written = new Set(Object.keys(outputs).map((file) => path.basename(file)));
   for (const name of readdirSync(outdir)) if (!written.has(name)) rmSync(path.join(outdir, name));
 }
+
+/** The OpenAPI documents contain these packages' descriptions. */
+const quoted = ['kubernetes-models', '@kubernetes-models/apimachinery'].map((name) =>
+  npmComponent(root, `node_modules/${name}`),
+);
+writeNotices(root, 'troupe', outdir, [...bundledComponents(root, [metafile, simulator.metafile]), ...quoted]);
+const sdkComponents = bundledComponents(root, [sdk.metafile, commonSdk.metafile, runner.metafile]);
+writeNotices(root, 'troupe-sdk', path.join(compiled, 'sdk-package'), sdkComponents);

@@ -6,11 +6,13 @@ import { execFile } from 'node:child_process';
 import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { LICENSES_FILE } from '../licenses/notices.js';
 import { type Source, stageRuntimeFiles } from './runtime-files.js';
 import { seal } from './seal.js';
 
 const run = promisify(execFile);
 const installDirectory = 'usr/lib/troupe';
+export const INSTALLED_LICENSES = path.join(installDirectory, LICENSES_FILE);
 
 /** Writes the installed application's file tree into `directory`. */
 export async function stageInstalledFiles(source: Source, directory: string): Promise<void> {
@@ -33,7 +35,7 @@ export async function makeDebianArchive(source: Source, directory: string, file:
   stageUnits(source, directory);
   const debian = path.join(source.root, 'deploy/debian');
   cpSync(path.join(debian, 'needrestart.conf'), path.join(directory, 'etc/needrestart/conf.d/troupe.conf'));
-  cpSync(path.join(source.root, 'LICENSE'), path.join(directory, 'usr/share/doc/troupe/copyright'));
+  cpSync(path.join(directory, INSTALLED_LICENSES), path.join(directory, 'usr/share/doc/troupe/copyright'));
   const { stdout: size } = await run('du', ['-sk', '--apparent-size', directory]);
   for (const script of ['preinst', 'postinst', 'postrm']) {
     cpSync(path.join(debian, script), path.join(directory, 'DEBIAN', script));

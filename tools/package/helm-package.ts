@@ -4,6 +4,8 @@ import path from 'node:path';
 import { fetchHelm } from '../../server/helm/fetch-helm.js';
 import { fetchedHelmDirectory, PACKAGED_HELM_DIRECTORY, probeHelm } from '../../server/helm/find-helm.js';
 import { Progress } from '../../server/process/progress.js';
+import { licenseTextIn } from '../licenses/components.js';
+import { writeNotices } from '../licenses/notices.js';
 import { packDebianTree } from './debian-archive.js';
 import type { Source } from './runtime-files.js';
 
@@ -21,6 +23,9 @@ export async function makeHelmPackage(source: Source, directory: string, file: s
   const helm = await probeHelm(path.join(target, 'helm'));
   if ('reason' in helm) throw new Error(helm.reason.replace(target, fetched));
   cpSync(path.join(target, 'LICENSE'), path.join(directory, 'usr/share/doc/troupe-helm/copyright'));
+  const purl = `pkg:golang/helm.sh/helm/${helm.version.split('.')[0]}@${encodeURIComponent(helm.version)}`;
+  const component = { name: 'helm', version: helm.version, purl, license: 'Apache-2.0', text: licenseTextIn(target) };
+  writeNotices(source.root, 'troupe-helm', path.join(directory, 'usr/share/doc/troupe-helm'), [component]);
   const control = [
     'Package: troupe-helm',
     `Version: ${helm.version.slice(1)}`,

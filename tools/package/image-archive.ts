@@ -7,6 +7,7 @@ import {
   cpSync,
   createReadStream,
   createWriteStream,
+  existsSync,
   globSync,
   mkdirSync,
   rmSync,
@@ -98,10 +99,22 @@ async function unpackDebianPackages(directory: string): Promise<void> {
       const unpack = 'dpkg-deb --fsys-tarfile "$1" | tar -x --keep-directory-symlink --no-same-owner -C "$2"';
       await run('bash', ['-o', 'pipefail', '-c', unpack, 'unpack', one, directory]);
     }
+    for (const one of archives) await listPackage(one, directory);
   });
   for (const name of globSync(unused, { cwd: directory })) rmSync(path.join(directory, name), { recursive: true });
   for (const name of ['passwd', 'group'])
     cpSync(path.join(directory, 'usr/share/base-passwd', `${name}.master`), path.join(directory, 'etc', name));
+}
+
+/** Scanners read this directory in images whose packages were unpacked without dpkg's database. */
+async function listPackage(file: string, directory: string): Promise<void> {
+  const { stdout: control } = await run('dpkg-deb', ['--field', file]);
+  const name = /^Package: (.+)$/m.exec(control)![1]!;
+  if (!existsSync(path.join(directory, 'usr/share/doc', name, 'copyright')))
+    throw new Error(`cannot bundle the Debian package ${name}: it has no copyright file`);
+  const list = path.join(directory, 'var/lib/dpkg/status.d');
+  mkdirSync(list, { recursive: true });
+  writeFileSync(path.join(list, name), control);
 }
 
 function configOf({ seconds, architecture }: Source, layers: readonly string[]) {

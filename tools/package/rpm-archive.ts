@@ -1,10 +1,10 @@
 /** Builds Troupe's .rpm, which has the same files and scripts as the .deb. */
 import { execFile } from 'node:child_process';
-import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { onPath } from '../../server/dependencies/inspect-dependency.js';
-import { stageInstalledFiles, stageUnits } from './debian-archive.js';
+import { INSTALLED_LICENSES, stageInstalledFiles, stageUnits } from './debian-archive.js';
 import type { Source } from './runtime-files.js';
 import { seal } from './seal.js';
 
@@ -21,6 +21,7 @@ export async function makeRpmArchive(source: Source, directory: string, file: st
   await stageInstalledFiles(source, staged);
   stageUnits(source, staged);
   cpSync(path.join(source.root, 'LICENSE'), path.join(staged, 'usr/share/licenses/troupe/LICENSE'));
+  symlinkSync(`../../../../${INSTALLED_LICENSES}`, path.join(staged, 'usr/share/licenses/troupe/licenses.txt'));
   await seal(staged, source);
   writeFileSync(spec, specOf(source));
   const macros = {

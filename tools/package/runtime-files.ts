@@ -8,6 +8,9 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { bundleFiles } from '../../server/process/bundle-files.js';
+import { packageDirectoriesOf } from '../licenses/components.js';
+import { writeNotices } from '../licenses/notices.js';
+import { runtimeComponents } from './runtime-components.js';
 import { stageLinuxBinaries } from './linux-binaries.js';
 import type { Architecture } from './architecture.js';
 
@@ -46,6 +49,7 @@ export async function stageRuntimeFiles({ root, architecture }: Source, director
     `${JSON.stringify({ ...rest, scripts: undefined }, undefined, 2)}\n`,
   );
   await stageLinuxBinaries(root, architecture.cpu, directory);
+  writeNotices(root, 'troupe', directory, runtimeComponents(root, architecture.cpu, directory));
   if (architecture.cpu === process.arch) await strip(path.join(directory, nodeFile));
 }
 
@@ -66,9 +70,8 @@ async function moduleFiles(root: string): Promise<readonly string[]> {
     format: 'esm',
   });
   const loaded = Object.keys(metafile.inputs).filter((name) => name.startsWith('node_modules'));
-  const homes = new Set(loaded.map((name) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(name)![0]));
   const about = globSync(
-    [...homes].map((home) => `${home}/{package.json,index.js,LICENSE*}`),
+    packageDirectoriesOf(loaded).map((home) => `${home}/{package.json,index.js,LICENSE*,NOTICE*}`),
     { cwd: root },
   );
   return [...loaded, ...about, `node_modules/${nativeModule}/dict`];
