@@ -5,7 +5,6 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/dependencies/inspect-dependency.js';
 
 const CERT_MANAGER = 'github.com/cert-manager/cert-manager@v1.11.5';
 /**
@@ -20,10 +19,6 @@ const MODULES = {
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const programs = path.join(buildFolder, 'acme-programs');
 
-if (!onPath('go') || process.getuid?.() !== 0) {
-  process.stderr.write('troupe: this check requires root and Go 1.26 or later\n');
-  process.exit(1);
-}
 mkdirSync(programs, { recursive: true });
 for (const [program, module] of Object.entries(MODULES)) {
   const made = path.join(programs, program);

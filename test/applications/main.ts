@@ -5,6 +5,7 @@
  */
 import Docker from 'dockerode';
 import type { Lab } from '../../tools/lab/lab.js';
+import { reportSkip, selectParts } from '../checks/parts.js';
 import { makeServerImages, whyNoServers } from '../conformance/charts/server-images.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage } from '../harness/images.js';
@@ -92,10 +93,9 @@ const applications: Readonly<Record<string, Application>> = {
   adapter: { use: metricsAdapter, whyNot: whyNoAdapter() },
 };
 
+const names = selectParts(Object.keys(applications), asked);
+
 await checkInLab(machines, async (lab, progress) => {
-  const unknown = asked.find((name) => !(name in applications));
-  if (unknown !== undefined)
-    throw new Error(`unknown application ${unknown}; valid names are ${Object.keys(applications).join(', ')}`);
   const why = whyNoServers();
   if (why !== undefined) throw new Error(why);
   await progress.step('Building images', async () => {
@@ -105,10 +105,10 @@ await checkInLab(machines, async (lab, progress) => {
     }
   });
   for (const [name, { use, whyNot }] of Object.entries(applications)) {
-    if (asked.length > 0 && !asked.includes(name)) continue;
+    if (!names.includes(name)) continue;
     if (whyNot === undefined)
       await progress.step(`Testing ${name}`, async () => use(await inNamespace(lab, name), lab));
-    else progress.print(`Skipping ${name}: ${whyNot}.`);
+    else reportSkip(name, whyNot);
   }
   return true;
 });

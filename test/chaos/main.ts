@@ -4,6 +4,7 @@
  * (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and TROUPE_CHAOS_COUNT (100
  * kills, 20 restarts, 12 changes of shard counts or 2000 pods).
  */
+import { selectParts } from '../checks/parts.js';
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
 import { outages } from './scenarios/outages.js';
@@ -40,14 +41,13 @@ const scenarios: Readonly<Record<string, () => Scenario>> = {
   upgrade: () => upgrade(names[0] ?? released, say),
 };
 
+selectParts([...Object.keys(scenarios), 'fence'], [name]);
 // The cluster's processes exit with this one.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 process.exit((await (name === 'fence' ? fence() : runScenario())) ? 0 : 1);
 
 async function runScenario(): Promise<boolean> {
-  const scenario = scenarios[name]?.();
-  if (!scenario)
-    throw new Error(`unknown scenario ${name}; valid names are ${Object.keys(scenarios).join(', ')}, fence`);
+  const scenario = scenarios[name]!();
   say(`seed ${seed}: ${scenario.about}`);
   const { size, traffic } = scenario;
   const result = await chaosRun({ seed, size, traffic, say }, scenario.act);

@@ -5,6 +5,7 @@ import { goProgram } from '../harness/go-program.js';
 import { until } from '../harness/kubectl-session.js';
 import { runTroupe } from '../harness/troupe-process.js';
 import type { PlatformContext } from '../platforms/platform.js';
+import { reportSkip } from '../checks/parts.js';
 import { referenceConfig, startCniMachine, WRITE_CONFIG } from './cni-machine.js';
 import { expectAnswers, onlyFrom, podOn, runTrafficJob, untilCondition } from './traffic-job.js';
 
@@ -73,7 +74,7 @@ export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, se
   const inClient = (script: string) => again.kubectl.ok(['exec', 'client', '--', 'sh', '-c', script]);
   assert.match(await inClient('nslookup far.default.svc.cluster.local'), /Name:.*\sAddress: 10\./);
   await expectAnswers(inClient, { far: 'nobody' });
-  if (kubeProxy === undefined) progress.print('Skipped kube-proxy, because Go is not installed.');
+  if (kubeProxy === undefined) reportSkip('kube-proxy', 'Go is not installed');
   else
     await progress.step('kube-proxy routes Services, DNS and the API', async () => {
       const [nsenter, ...args] = [...machine.entering, kubeProxy, ...KUBE_PROXY_FLAGS];

@@ -14,6 +14,7 @@ import { KubectlSession, until } from '../harness/kubectl-session.js';
 import { lastLogLines, mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { clientOf } from '../operations/scenario.js';
 import type { PlatformContext } from '../platforms/platform.js';
+import { reportSkip } from '../checks/parts.js';
 import { INSTALL_PLUGINS, referenceConfig, WRITE_CONFIG } from './cni-machine.js';
 import { buildFlannel, referencePlugins } from './programs.js';
 import { DEADLINE_MS, podOn, runTrafficJob, type TrafficSetting, untilCondition } from './traffic-job.js';
@@ -119,7 +120,7 @@ export async function checkTwoMachines({ progress, teardown }: Omit<PlatformCont
     } as const;
     await withReferencePlugins(lab, setting, progress);
     if (onPath('go')) await withFlannel(lab, setting, progress);
-    else progress.print('Skipped Flannel, because Go is not installed.');
+    else reportSkip('Flannel', 'Go is not installed');
     await progress.step('Nodes that disagree are reported', () => withDisagreeingNodes(lab.machines, kubectl));
     await progress.step('troupe reset', async () => {
       for (const machine of lab.machines.toReversed()) await mustRunOn(machine, 'reset', '--yes');

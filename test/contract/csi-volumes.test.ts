@@ -1,7 +1,7 @@
 /** CSI volumes with real mounts. Wherever the agent is killed, no mount leaks and no running pod loses one. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
+import type { ExecutionContext } from 'ava';
 import type { CsiVolume } from '../../node-agent/volumes/csi/csi-volume.js';
 import type { CsiSources } from '../../node-agent/volumes/csi/csi-volumes.js';
 import { NodePlugins, type DriverReport } from '../../node-agent/volumes/csi/node-plugins.js';
@@ -15,8 +15,8 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { DRIVER, DirectoryDriver } from '../harness/csi/directory-driver.js';
 import { KUBERNETES_DRIVER, KubernetesDriver, csiBinariesDirectory } from '../harness/csi/kubernetes-driver.js';
 import { waitFor } from '../harness/deadlines.js';
+import { asRoot } from '../harness/skip-if.js';
 
-const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounting requires root.
 const clock = new SystemClock();
 
 const aPod = (uid: string): Pod =>

@@ -22,11 +22,11 @@ import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
 import { aContainer, aSandbox, logText, type RuntimeStage, runtimeContract } from './container-runtime.js';
 import { createStreamPair } from '../../bus/memory-stream.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
+import { skipIf } from '../harness/skip-if.js';
 import { readAll } from './read-all.js';
 
 const found = await findDocker();
-// Skipped if no Docker Engine responds, since every test here needs one.
-const withDocker = found.docker ? test.serial : test.serial.skip;
+const withDocker = skipIf(found.docker ? undefined : found.why, test.serial);
 const docker = found.docker as Docker;
 const clock = new SystemClock();
 const clusterId = `test-${randomUUID()}`;

@@ -5,7 +5,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import { goModuleDirectory, goProgram } from '../harness/go-program.js';
 import { root } from '../harness/source-rules.js';
@@ -32,10 +31,6 @@ const RUNS = [['test/csi/sidecars.test.ts', 'test/contract/csi-volumes.test.ts']
 
 const programs = path.join(root, 'build', 'csi-programs');
 
-if (!onPath('go') || process.getuid?.() !== 0) {
-  process.stderr.write('troupe: this check requires root and Go 1.26 or later\n');
-  process.exit(1);
-}
 const progress = new Progress();
 for (const [program, module] of Object.entries(SIDECARS)) {
   if (existsSync(path.join(programs, program))) continue;

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { Progress } from '../../server/process/progress.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import { Uplink } from '../../tools/lab/uplink.js';
+import { selectParts } from '../checks/parts.js';
 import { lastLogLines } from '../harness/machine-commands.js';
 import type { EdgeScenario } from './edge-lab.js';
 
@@ -15,11 +16,8 @@ const known = readdirSync(path.join(import.meta.dirname, 'scenarios')).flatMap(
 );
 
 async function main(names: readonly string[]): Promise<void> {
-  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new Error(`unknown scenario ${unknown}; valid names are ${known.join(', ')}`);
   const progress = new Progress();
-  for (const name of names.length > 0 ? names : known) {
+  for (const name of names) {
     const { scenario }: { scenario: EdgeScenario } = await import(`./scenarios/${name}.js`);
     await run(name, scenario, progress);
   }
@@ -44,4 +42,4 @@ async function run(name: string, scenario: EdgeScenario, progress: Progress): Pr
   }
 }
 
-await main(process.argv.slice(2));
+await main(selectParts(known, process.argv.slice(2)));

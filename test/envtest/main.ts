@@ -5,6 +5,7 @@
 import { parseArgs } from 'node:util';
 import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
+import { selectParts } from '../checks/parts.js';
 import { buildSuite } from './build-suite.js';
 import { judgeSuite } from './judge-suite.js';
 import { RESULTS_DIRECTORY, runSuite, type Spec } from './run-suite.js';
@@ -21,12 +22,9 @@ async function main(): Promise<void> {
   const options = { focus: { type: 'string' }, kubernetes: { type: 'boolean', default: false } } as const;
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
   const { focus, kubernetes: isOnKubernetes } = values;
-  const unknown = positionals.find((name) => !Object.hasOwn(SUITES, name));
-  if (unknown) throw new Error(`unknown suite ${unknown}; valid names are ${Object.keys(SUITES).join(', ')}`);
-  if (!onPath('go') || process.getuid?.() !== 0) throw new Error('this check requires root and Go 1.26 or later');
   if (isOnKubernetes && !(onPath('kube-apiserver') && onPath('etcd')))
     throw new Error('--kubernetes requires kube-apiserver and etcd on the PATH');
-  for (const name of positionals.length > 0 ? positionals : Object.keys(SUITES)) {
+  for (const name of selectParts(Object.keys(SUITES), positionals)) {
     const suite = SUITES[name]!;
     const run = { ...(await buildSuite(name, suite.package, progress)), name, test: suite.test, focus, isOnKubernetes };
     const result = await progress.step(`Running ${name}`, () => runSuite(run, progress));

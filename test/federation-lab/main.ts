@@ -5,7 +5,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { Progress } from '../../server/process/progress.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
-import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
+import { selectParts } from '../checks/parts.js';
 import { Federation, type Part } from './federation.js';
 import type { KubernetesParts } from './kubernetes/kubernetes-cluster.js';
 import { findKubernetes, parseSource } from './kubernetes/programs.js';
@@ -69,16 +69,11 @@ async function runParts(parts: readonly NamedPart[], kubernetes: KubernetesParts
 
 async function main(args: string[]): Promise<void> {
   const options = { kubernetes: { type: 'string' }, keep: { type: 'boolean', default: false } } as const;
-  const { positionals: asked, values } = parseArgs({ args, options, allowPositionals: true });
-  const unknown = asked.find((name) => !PARTS.includes(name));
-  if (unknown !== undefined) throw new Error(`unknown part "${unknown}"; valid names are ${PARTS.join(', ')}`);
+  const { positionals, values } = parseArgs({ args, options, allowPositionals: true });
+  const names = selectParts(PARTS, positionals);
   const source = parseSource(values.kubernetes);
-  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
-  const kubectl = await ensureKubectl(path.resolve(import.meta.dirname, '..', '..', 'kubectl'), progress);
-  if (kubectl.kind === 'absent') throw new Error(kubectl.reason);
-  process.env['TROUPE_TEST_KUBECTL'] = kubectl.binary;
   const parts: NamedPart[] = [];
-  for (const name of PARTS.filter((one) => asked.length === 0 || asked.includes(one)))
+  for (const name of PARTS.filter((one) => names.includes(one)))
     parts.push({ name, ...((await import(`./parts/${name}.js`)) as { part: Part }).part });
   const needsKubernetes = parts.some(({ members }) => members.some(({ kind }) => kind === 'kubernetes'));
   const kubernetes = needsKubernetes ? await findKubernetes(source, progress) : undefined;

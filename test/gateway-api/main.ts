@@ -6,16 +6,11 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/dependencies/inspect-dependency.js';
 
 const SUITE = 'sigs.k8s.io/gateway-api/conformance';
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const programs = path.join(buildFolder, 'gateway-api-programs');
 
-if (!onPath('go') || process.getuid?.() !== 0) {
-  process.stderr.write('troupe: this check requires root and Go 1.26 or later\n');
-  process.exit(1);
-}
 buildSuite(path.join(programs, 'suite'));
 const flags = process.argv.slice(2).map((arg) => (arg.startsWith('-') ? arg : `-run-test=${arg}`));
 const line = [path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=60m', 'test/gateway-api'];

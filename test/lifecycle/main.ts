@@ -45,7 +45,6 @@ interface NodeList {
 }
 
 async function main(): Promise<boolean> {
-  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
   if (etcd.kind === 'absent') throw new Error(etcd.reason);
   const executableDirectories = [path.dirname(etcd.binary)];

@@ -5,7 +5,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { goProgram } from '../harness/go-program.js';
 
 const buildDirectory = path.resolve(import.meta.dirname, '..', '..');
@@ -13,10 +12,6 @@ const opensearch = path.join(buildDirectory, 'opensearch');
 const collector = path.join(buildDirectory, 'otel-collector');
 
 if (!existsSync(path.join(opensearch, 'bin', 'opensearch'))) {
-  if (!onPath('micromamba')) {
-    process.stderr.write('troupe: this check requires micromamba, which installs OpenSearch\n');
-    process.exit(1);
-  }
   execFileSync('micromamba', ['create', '-y', '-p', opensearch, '-c', 'conda-forge', 'opensearch=3.5.0'], {
     stdio: 'inherit',
   });

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 
 const [pods = '1000', ...more] = process.argv.slice(2);
-if (!/^[1-9]\d{0,3}$/.test(pods) || process.getuid?.() !== 0) {
-  process.stderr.write('troupe: this check requires root, and takes the number of pods (default: 1000)\n');
+if (!/^[1-9]\d{0,3}$/.test(pods)) {
+  process.stderr.write('troupe: this check takes the number of pods (default: 1000)\n');
   process.exit(1);
 }
 const runner = path.resolve(import.meta.dirname, '..', '..', 'tools', 'test-runner', 'run-tests.js');

@@ -4,11 +4,9 @@
  * With `--real-time`, the alerts must wait out their own durations, which takes 15 minutes longer.
  */
 import assert from 'node:assert/strict';
-import path from 'node:path';
 import { dashboards } from '../../server/monitoring/dashboards.js';
 import { Progress } from '../../server/process/progress.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
-import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
 import { lastLogLines } from '../harness/machine-commands.js';
 import { eventually, shell } from '../operations/machine-shell.js';
 import { expectAlert, expectNoAlerts, failSomeWrites, quickRules } from './alert-checks.js';
@@ -17,13 +15,7 @@ import { Findings } from './findings.js';
 import { SHOP, shopObjects } from './healthy-shop.js';
 import { expectCollectorFiles, expectFailedNodeNamed, expectLogsOfAllNodes } from './log-checks.js';
 import { findEmptyQueries, findMissingSeries, type Mixin, queriesOf, readMixin } from './mixin.js';
-import {
-  createMonitoredFleet,
-  type MonitoredFleet,
-  serversPath,
-  serversRoot,
-  unpackServers,
-} from './monitored-fleet.js';
+import { createMonitoredFleet, type MonitoredFleet, serversPath, unpackServers } from './monitored-fleet.js';
 import { expectQuietRollout, seedAndExpectProblem } from './problem-checks.js';
 import { expectChartValuesWork, expectCleanMetrics, expectTargetsUp, expectTrueSeries } from './scrape-checks.js';
 
@@ -133,13 +125,9 @@ async function checkLifecycle({ hub, troupe, prometheus }: MonitoredFleet): Prom
 }
 
 async function main(): Promise<void> {
-  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
   if (!checkout || (mode && mode !== '--real-time'))
     throw new Error('usage: npm run check:monitoring -- DIR [--real-time], where DIR is a checkout of kube-prometheus');
   const mixin = readMixin(checkout);
-  const kubectl = await ensureKubectl(path.join(serversRoot, '..', 'kubectl'), progress);
-  if (kubectl.kind === 'absent') throw new Error(kubectl.reason);
-  process.env['TROUPE_TEST_KUBECTL'] = kubectl.binary;
   await unpackServers(progress);
   const lab = await BareLab.start({
     machines: 3,

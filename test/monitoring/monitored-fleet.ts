@@ -36,7 +36,7 @@ const FIREWALL = `table inet edge {
 }`;
 
 /** Debian's packages, unpacked and not installed. */
-export const serversRoot = path.resolve(import.meta.dirname, '..', '..', 'prometheus');
+const serversRoot = path.resolve(import.meta.dirname, '..', '..', 'prometheus');
 export const serversPath = path.join(serversRoot, 'usr', 'bin');
 
 export async function unpackServers(progress: Progress): Promise<void> {

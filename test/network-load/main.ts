@@ -9,6 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import Docker from 'dockerode';
 import type { Lab } from '../../tools/lab/lab.js';
 import type { Progress } from '../../server/process/progress.js';
+import { selectParts } from '../checks/parts.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage } from '../harness/images.js';
 import { KubectlSession } from '../harness/kubectl-session.js';
@@ -26,6 +27,9 @@ const LATE_MS = 200;
 const MOVED_MS = 35_000;
 /** Maximum number of failed connections to print. */
 const SHOWN_MAX = 3;
+const PARTS = ['pods', 'drivers', 'agents', 'both', 'cut-off', 'address'] as const;
+
+const names = selectParts(PARTS, process.argv.slice(2));
 
 await checkInLab(3, async (lab, progress) => {
   const clients = new Clients();
@@ -56,7 +60,7 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
     if (living.length > 0) await k.ok(`delete pod ${living[Date.now() % living.length].metadata.name} --wait=false`);
   };
   const killOne = async () => killAgent(lab.machines[Math.floor(Date.now() / 1_000) % 3]!);
-  const parts: Readonly<Record<string, () => Promise<boolean>>> = {
+  const parts: Readonly<Record<(typeof PARTS)[number], () => Promise<boolean>>> = {
     pods: () => during('pods are replaced', 1_500, deletePods, LATE_MS),
     drivers: killDrivers,
     agents: () => during('agents are killed', 4_000, killOne),
@@ -65,11 +69,9 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
     'cut-off': cutOff,
     address: moveAddress,
   };
-  const asked = process.argv.slice(2);
   const results: boolean[] = [];
-  for (const [name, part] of Object.entries(parts))
-    if (asked.length === 0 || asked.includes(name)) results.push(await part());
-  return results.length > 0 && results.every(Boolean);
+  for (const name of PARTS) if (names.includes(name)) results.push(await parts[name]());
+  return results.every(Boolean);
 
   async function during(what: string, everyMs: number, act: () => Promise<unknown>, lateMax?: number) {
     for (const end = Date.now() + PART_MS; Date.now() < end; await pause(everyMs)) await act();

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
+import { selectParts } from '../checks/parts.js';
 import { lastLogLines } from '../harness/machine-commands.js';
 import { caRotation } from './ca-rotation.js';
 import { backups } from './backups.js';
@@ -62,14 +63,10 @@ const machinesWithDocker: Readonly<Record<string, number>> = { 'data-path': 2, m
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
 async function main(names: readonly string[]): Promise<void> {
-  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
-  const unknown = names.find((name) => !(name in scenarios));
-  if (unknown !== undefined)
-    throw new Error(`unknown scenario ${unknown}; valid names are ${Object.keys(scenarios).join(', ')}`);
   const progress = new Progress();
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
   if (etcd.kind === 'absent') throw new Error(etcd.reason);
-  for (const name of names.length > 0 ? names : Object.keys(scenarios)) {
+  for (const name of names) {
     const lab = await BareLab.start({
       machines: machinesWithDocker[name] ?? 4,
       hasEngine: name in machinesWithDocker,
@@ -89,4 +86,4 @@ async function main(names: readonly string[]): Promise<void> {
   }
 }
 
-await main(process.argv.slice(2));
+await main(selectParts(Object.keys(scenarios), process.argv.slice(2)));

@@ -8,6 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import path from 'node:path';
 import { Progress } from '../../server/process/progress.js';
+import { selectParts } from '../checks/parts.js';
 import { scriptOf } from '../harness/manual.js';
 import { findArchitecture } from '../../tools/package/architecture.js';
 import { debianRoot } from '../platforms/debian-root.js';
@@ -100,11 +101,7 @@ function packageCalled(pattern: string): string {
 }
 
 async function main(names: readonly string[]): Promise<void> {
-  if (process.getuid?.() !== 0) throw new Error('this check starts machines, which requires root');
-  const known = [...Object.keys(ways), 'arm64'];
-  if (names.some((name) => !known.includes(name)))
-    throw new Error(`unknown package; valid names are ${known.join(', ')}`);
-  for (const name of names.length > 0 ? names : known) {
+  for (const name of names) {
     if (name === 'arm64') {
       buildPackage('deb', '--arch', 'arm64');
       await checkArm64(packageCalled('*_arm64.deb'), progress);
@@ -144,7 +141,7 @@ function differences(before: string, after: string): readonly string[] {
 }
 
 try {
-  await main(process.argv.slice(2));
+  await main(selectParts([...Object.keys(ways), 'arm64'], process.argv.slice(2)));
 } catch (error) {
   progress.print(`troupe: ${(error as Error).message}`);
   process.exitCode = 1;

@@ -1,8 +1,7 @@
 /** `npm run check:platforms -- CASE…` runs the main job on imitations of the machines that users have. */
 import path from 'node:path';
 import { Progress } from '../../server/process/progress.js';
-import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
-import { findServer } from '../harness/check-in-lab.js';
+import { selectParts } from '../checks/parts.js';
 import type { Platform } from './platform.js';
 
 /** The files in cases/, with the slowest last. */
@@ -83,25 +82,12 @@ async function runCase(name: string): Promise<Outcome> {
   return { name, passed: errors.length === 0, seconds, facts: [...facts, ...causes] };
 }
 
-async function findPrograms(): Promise<void> {
-  const kubectl = await ensureKubectl(path.join(build, 'kubectl'), progress);
-  if (kubectl.kind === 'absent') throw new Error(kubectl.reason);
-  const haproxy = await findServer('haproxy', progress);
-  process.env['TROUPE_TEST_KUBECTL'] = kubectl.binary;
+async function main(names: readonly string[]): Promise<boolean> {
   process.env['TROUPE_TEST_PROGRAM'] ??= path.join(build, 'bundle', 'main.js');
-  if (path.isAbsolute(haproxy)) process.env['PATH'] += `:${path.dirname(haproxy)}`;
-}
-
-async function main(asked: readonly string[]): Promise<boolean> {
-  const unknown = asked.find((name) => !CASES.includes(name));
-  if (unknown !== undefined) throw new Error(`unknown case "${unknown}"; valid names are ${CASES.join(', ')}`);
-  if (process.getuid?.() !== 0)
-    throw new Error('this check creates namespaces and starts engines, which requires root');
-  await findPrograms();
   for (const signal of ['SIGINT', 'SIGTERM'] as const)
     process.once(signal, () => void tearDown().then(() => process.exit(1)));
   const outcomes: Outcome[] = [];
-  for (const name of asked.length > 0 ? asked : CASES) outcomes.push(await runCase(name));
+  for (const name of names) outcomes.push(await runCase(name));
   const width = Math.max(...outcomes.map(({ name }) => name.length));
   process.stdout.write('\n');
   for (const { name, passed, seconds, facts } of outcomes) {
@@ -112,7 +98,7 @@ async function main(asked: readonly string[]): Promise<boolean> {
 }
 
 try {
-  if (!(await main(process.argv.slice(2)))) process.exitCode = 1;
+  if (!(await main(selectParts(CASES, process.argv.slice(2))))) process.exitCode = 1;
 } catch (error) {
   progress.print(`troupe: ${describe(error)}`);
   process.exitCode = 1;

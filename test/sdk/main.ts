@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { Progress } from '../../server/process/progress.js';
+import { reportSkip, selectParts } from '../checks/parts.js';
 import { sweepPlantedBugs } from '../extension-bugs/planted-bugs.js';
 import { findApiServer } from '../federation-lab/kubernetes/programs.js';
 import { root } from '../harness/source-rules.js';
@@ -32,7 +33,6 @@ function runTests(files: readonly string[], env: NodeJS.ProcessEnv): void {
 }
 
 async function check(parts: readonly string[]): Promise<void> {
-  if (parts.some((part) => !PARTS.includes(part))) throw new Error(`the parts are ${PARTS.join(', ')}`);
   if (parts.includes('bugs')) await sweepPlantedBugs((line) => progress.print(line));
   if (parts.every((part) => part === 'bugs')) return;
   const project = mkdtempSync(path.join(tmpdir(), 'troupe-project-'));
@@ -45,10 +45,10 @@ async function check(parts: readonly string[]): Promise<void> {
   const programs = process.env['KUBEBUILDER_ASSETS'] ?? (await findApiServer(progress));
   const files = ['operator', 'commands', 'updates'].map((name) => `test/sdk/${name}.test.ts`);
   if (programs) runTests(files, { ...env, TROUPE_TEST_KUBERNETES: programs });
-  else progress.print('Skipping kube-apiserver. It needs KUBEBUILDER_ASSETS, or Debian with micromamba or Go.');
+  else reportSkip('kube-apiserver', 'needs KUBEBUILDER_ASSETS, or Debian with micromamba or Go');
 }
 
-await check(process.argv.length > 2 ? process.argv.slice(2) : PARTS).catch((error: Error) => {
+await check(selectParts(PARTS, process.argv.slice(2))).catch((error: Error) => {
   progress.print(`troupe: ${error.message}`);
   process.exitCode = 1;
 });

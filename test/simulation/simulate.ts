@@ -141,7 +141,8 @@ async function judgeMutations(): Promise<boolean> {
   const left = allMutations.filter(
     ({ by, name }) => (by === kind || kind === 'clusters') && name.includes(values.only),
   );
-  let isAllFound = true;
+  if (left.length === 0) console.log(`no mutation's name contains "${values.only}"`);
+  let isAllFound = left.length > 0;
   const judge = async () => {
     for (let mutation = left.shift(); mutation; mutation = left.shift())
       if (!(await judgeMutation(mutation))) isAllFound = false;

@@ -5,6 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import { Progress } from '../../server/process/progress.js';
+import { selectParts } from '../checks/parts.js';
 import { cases } from './cases/cases.js';
 import type { Platform } from './platform.js';
 import { PLATFORM_NAMES, withPlatforms } from './platforms.js';
@@ -20,27 +21,19 @@ try {
 
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { on: { type: 'string' } } });
-  const names = select(
-    'case',
+  const names = selectParts(
     cases.map(({ name }) => name),
     positionals,
   );
   const casesOn = (platform: string) =>
     cases.filter(({ name, runsOnLab }) => names.includes(name) && (platform !== 'lab' || runsOnLab));
-  const wanted = select('platform', PLATFORM_NAMES, values.on?.split(',') ?? []);
+  const wanted = selectParts(PLATFORM_NAMES, values.on?.split(',') ?? []);
   const used = wanted.filter((name) => casesOn(name).length > 0);
   if (used.length === 0) throw new Error('none of these cases runs on the lab');
   const summaries = await withPlatforms(used, new Progress(), (platforms) =>
     Promise.all(platforms.map((platform) => runCases(platform, casesOn(platform.name)))),
   );
   console.log(summaries.join('\n'));
-}
-
-/** Returns all names if none is given. */
-function select<T extends string>(what: string, known: readonly T[], given: readonly string[]): readonly T[] {
-  const unknown = given.find((name) => !known.includes(name as T));
-  if (unknown !== undefined) throw new Error(`unknown ${what} ${unknown}; valid names are ${known.join(', ')}`);
-  return known.filter((name) => given.length === 0 || given.includes(name));
 }
 
 /** One at a time, because the health checks of all stacks together would take a core. Returns a summary. */

@@ -74,7 +74,6 @@ export async function withPlatforms<T>(
   progress: Progress,
   work: (platforms: readonly Platform[]) => Promise<T>,
 ): Promise<T> {
-  if (process.getuid?.() !== 0) throw new Error('the stacks run in network namespaces, which requires root');
   const starting = names.map((name) => STARTERS[name](progress));
   const stop = () => Promise.allSettled(starting.map(async (platform) => (await platform).stop()));
   const interrupt = () => void stop().then(() => process.exit(130));

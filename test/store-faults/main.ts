@@ -50,7 +50,6 @@ async function inside(binaries: string): Promise<number> {
 }
 
 async function outside(): Promise<number> {
-  if (process.getuid?.() !== 0) throw new Error('this check creates network namespaces, which requires root');
   const binaries = [
     await server('redis-server'),
     await server('etcd', 'etcd-server'),

@@ -37,10 +37,6 @@ async function main([name = '', ...asked]: readonly string[]): Promise<number> {
     throw new Error(
       `the virtual machine cannot see ${root}, because it has its own temporary directories; move the checkout elsewhere`,
     );
-  if (process.getuid?.() !== 0 || !onPath('apt-get'))
-    throw new Error(
-      "this check requires root on Debian, because the virtual machine runs Debian's kernel and the host's binaries",
-    );
   const wanted = Object.entries({ ...PACKAGES, ...purpose.programs });
   const missing = wanted.flatMap(([program, packageName]) => (onPath(program) ? [] : [packageName]));
   if (missing.length > 0) await installDebianPackages(missing, progress);

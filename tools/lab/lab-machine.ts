@@ -197,7 +197,7 @@ export class LabMachine {
     const engine = LAB_ENGINE === 'yes' ? [`DOCKER_HOST=unix://${this.directory}/docker.sock`] : [];
     const own = Object.entries({ ...environment, ...variables }).map(([name, value]) => `${name}=${value}`);
     const line = [process.execPath, ...flags, path.join(root, 'build', 'bundle', 'main.js'), ...args];
-    return spawn('nsenter', ['-a', '-t', this.pid ?? '', 'env', ...engine, ...own, ...line], {
+    return spawn('nsenter', ['-a', '-t', this.pid ?? '', 'env', '-u', 'KUBECONFIG', ...engine, ...own, ...line], {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
   }

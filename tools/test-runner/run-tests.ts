@@ -1,27 +1,29 @@
 /**
  * Implements `npm test`: provides the programs that tests need and a Docker Engine, runs ava on the compiled tests, and
- * prints the counts. `npm test -- test/unit/schemas` runs a subset.
+ * prints the counts. Without a path it runs the quick tests; `npm test -- test` runs all. Flags go to ava.
  */
 import { spawn } from 'node:child_process';
-import { globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { Progress } from '../../server/process/progress.js';
-import { ensureChromium } from './test-chromium.js';
 import { countsOf } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
 import { installForTests } from './test-installations.js';
-import { ensureKubectl } from './test-kubectl.js';
-import { ensureFaketime, unpackServer, type TestServer, withTools } from './test-servers.js';
+import { ALL_PROGRAMS, providePrograms, QUICK_PROGRAMS } from './test-programs.js';
+import { TestProgress } from './test-progress.js';
+import { withTools } from './test-servers.js';
+import { findTests, isQuickTest, QUICK_TESTS } from './test-suites.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildDirectory, '..');
 const isCi = Boolean(process.env['CI']);
 /** Enough for the lines of all passed tests, which are counted if one test fails. 1,300 lines take 170 kB. */
 const reportTailMax = 8 * 1_024 * 1_024;
+const progressEveryMs = 15_000;
 
 try {
   process.exitCode = await main(process.argv.slice(2));
@@ -31,21 +33,30 @@ try {
 }
 
 async function main(args: readonly string[]): Promise<number> {
-  const files = avaArguments(args);
+  const named = args.filter((arg) => !arg.startsWith('-'));
+  const flags = args.filter((arg) => arg.startsWith('-'));
+  const unnamed = process.env['TROUPE_TEST_LONG'] ? ['test'] : QUICK_TESTS;
+  const files = [...new Set((named.length > 0 ? named : unnamed).flatMap(findTests))];
   const progress = new Progress();
   // Downloads come first, because the tests' network namespace has no internet access.
-  const programs = await testPrograms(files, progress);
-  const binaries = programs.parts.flatMap((part) => (part.kind === 'found' ? part.binary : []));
-  const installed = binaries.filter((binary) => !binary.startsWith(buildDirectory));
+  const isQuick = files.every(isQuickTest);
+  if (!isQuick) await fetchGoModules(root, progress);
+  const programs = await providePrograms(isQuick ? QUICK_PROGRAMS : ALL_PROGRAMS, progress);
+  const installations = await installForTests(files, root, progress);
+  const installed = programs.binaries.filter((binary) => !binary.startsWith(buildDirectory));
   const { engine, entering, stop } = await testEngine(buildDirectory, progress, installed.flatMap(withTools));
   try {
-    const missing = [engine, ...programs.parts].flatMap((part) => (part.kind === 'absent' ? [part.reason] : []));
+    const missing = [...(engine.kind === 'absent' ? [engine.reason] : []), ...programs.missing];
     for (const reason of missing) progress.print(`Some tests are skipped: ${reason}.`);
     if (isCi && missing.length > 0) return 1;
     const dockerHost = engine.kind === 'answers' ? { DOCKER_HOST: dockerHostOf(engine.docker) } : {};
     // Commands such as `troupe chaos run` default to $KUBECONFIG, and must not reach the developer's own cluster.
     const { KUBECONFIG: _, ...inherited } = process.env;
-    const { code, report } = await runAva(entering, files, { ...inherited, ...programs.environment, ...dockerHost });
+    const bundle = { TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js') };
+    const env = { ...inherited, ...bundle, ...programs.environment, ...installations, ...dockerHost };
+    const isBrief = args.length === 0 && isQuick && !isCi;
+    const { code, report } = await runAva({ entering, flags, files, env, isBrief }, progress);
+    if (isBrief) progress.print('The slower integration and browser tests run with: npm run check -- integration');
     const { passed, failed, skipped } = countsOf(report);
     process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
     return code;
@@ -54,77 +65,26 @@ async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-/** Finds or fetches the programs that tests start, and returns the environment variables that name them. */
-async function testPrograms(files: readonly string[], progress: Progress) {
-  await fetchGoModules(root, progress);
-  const kubectl = await ensureKubectl(path.join(buildDirectory, 'kubectl'), progress);
-  const nats = await unpackServer('nats-server', path.join(buildDirectory, 'nats-server'), progress);
-  const redis = await unpackServer('redis-server', path.join(buildDirectory, 'redis-server'), progress);
-  const strace = await unpackServer('strace', path.join(buildDirectory, 'strace'), progress);
-  const haproxy = await unpackServer('haproxy', path.join(buildDirectory, 'haproxy'), progress);
-  const nginx = await unpackServer('nginx', path.join(buildDirectory, 'nginx'), progress);
-  const postgres = await unpackServer('initdb', path.join(buildDirectory, 'postgresql'), progress, 'postgresql');
-  const faketime = await ensureFaketime(path.join(buildDirectory, 'libfaketime'), progress);
-  const chromium = await ensureChromium(path.join(buildDirectory, 'chromium'), progress);
-  const environment = {
-    TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js'),
-    ...(await installForTests(files, root, progress)),
-    ...(kubectl.kind === 'found'
-      ? { TROUPE_TEST_KUBECTL: kubectl.binary }
-      : { TROUPE_TEST_KUBECTL_ABSENT: kubectl.reason }),
-    ...serverVariable('TROUPE_TEST_NATS_SERVER', nats),
-    ...serverVariable('TROUPE_TEST_REDIS_SERVER', redis),
-    ...serverVariable('TROUPE_TEST_STRACE', strace),
-    ...serverVariable('TROUPE_TEST_HAPROXY', haproxy),
-    ...serverVariable('TROUPE_TEST_NGINX', nginx),
-    ...serverVariable('TROUPE_TEST_FAKETIME', faketime),
-    ...serverVariable('TROUPE_TEST_CHROMIUM', chromium),
-  };
-  return { parts: [kubectl, nats, redis, strace, haproxy, nginx, postgres, faketime, chromium], environment };
+interface AvaRun {
+  /** A command prefix. */
+  readonly entering: readonly string[];
+  readonly flags: readonly string[];
+  readonly files: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  /** Omits passed tests, whose thousands of lines would hide the progress, skips and failures. */
+  readonly isBrief: boolean;
 }
 
-function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {
-  return server.kind === 'found' ? { [name]: server.binary } : { [`${name}_ABSENT`]: server.reason };
-}
-
-/**
- * Maps source files and directories to compiled tests, and passes flags on to ava. Without names, ava runs the files
- * that package.json lists.
- */
-function avaArguments(args: readonly string[]): string[] {
-  const files = args.filter((arg) => !arg.startsWith('-')).flatMap(compiledPaths);
-  const options = args.filter((arg) => arg.startsWith('-'));
-  // More files than processors, because tests of whole clusters spend half of their time waiting.
-  const concurrency = 2 + availableParallelism();
-  return ['--concurrency', String(concurrency), ...options, ...files];
-}
-
-function compiledPaths(arg: string): string[] {
-  const source = path.relative(root, path.resolve(root, arg));
-  const name = path.join(
-    buildDirectory,
-    path.relative(buildDirectory, path.join(root, source)).startsWith('..')
-      ? source
-      : path.relative(path.basename(buildDirectory), source),
-  );
-  const files = globSync(name.endsWith('.ts') ? name.replace(/\.ts$/, '.js') : [name, `${name}/**/*.test.js`]).filter(
-    (file) => file.endsWith('.test.js'),
-  );
-  if (files.length === 0) throw new Error(`there is no test in ${arg}`);
-  return files.map((file) => path.relative(root, file));
-}
-
-/**
- * `entering` is a command prefix. A termination signal is forwarded to ava, so that the tests' processes exit before
- * their engine does.
- */
+/** A termination signal is forwarded to ava, so that the tests' processes exit before their engine does. */
 function runAva(
-  entering: readonly string[],
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
+  { entering, flags, files, env, isBrief }: AvaRun,
+  progress: Progress,
 ): Promise<{ code: number; report: string }> {
   const ava = path.join(root, 'node_modules', 'ava', 'entrypoints', 'cli.js');
   const color = process.stdout.isTTY ? { FORCE_COLOR: '1' } : {};
+  const compiled = files.map((file) => path.join('build', file.replace(/\.ts$/, '.js')));
+  // More files than processors, because tests of whole clusters spend half of their time waiting.
+  const args = ['--concurrency', String(2 + availableParallelism()), ...flags, ...compiled];
   const [executable, ...line] = [...entering, process.execPath, ava, ...args];
   const child = spawn(executable!, line, {
     cwd: root,
@@ -134,9 +94,14 @@ function runAva(
   process.on('SIGINT', () => {}); // The terminal also sends it to ava.
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
   let report = '';
-  child.stdout.on('data', (bytes: Buffer) => {
-    process.stdout.write(bytes);
-    report = (report + bytes.toString()).slice(-reportTailMax);
+  const tests = new TestProgress(files.length);
+  const timer = setInterval(() => progress.print(tests.describe(performance.now())), progressEveryMs).unref();
+  child.on('close', () => clearInterval(timer));
+  createInterface(child.stdout).on('line', (text) => {
+    const hasPassed = tests.add(text);
+    if (!(isBrief && hasPassed)) process.stdout.write(`${text}\n`);
+    report += `${text}\n`;
+    if (report.length > 2 * reportTailMax) report = report.slice(-reportTailMax);
   });
   return new Promise((resolve, reject) => {
     child.on('error', reject);

@@ -11,7 +11,7 @@ import type { Progress } from '../../server/process/progress.js';
 
 const run = promisify(execFile);
 
-const theirTest = 'test/integration/installation.test';
+const theirTest = 'test/integration/installation.test.ts';
 
 /**
  * Returns the environment that names the installations' directory, which is deleted at exit. Does nothing unless
@@ -22,8 +22,7 @@ export async function installForTests(
   root: string,
   progress: Progress,
 ): Promise<NodeJS.ProcessEnv> {
-  const named = files.filter((file) => file.endsWith('.js'));
-  if (named.length > 0 && !named.some((file) => file.includes(theirTest))) return {};
+  if (!files.includes(theirTest)) return {};
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-installed-'));
   process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
   try {

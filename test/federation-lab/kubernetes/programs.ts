@@ -8,6 +8,7 @@ import { machineSuite, unpackPackage } from '../../../tools/debian-package.js';
 import { goProgram } from '../../harness/go-program.js';
 import { root } from '../../harness/source-rules.js';
 import { cachedDirectory } from '../../platforms/debian-root.js';
+import { reportSkip } from '../../checks/parts.js';
 import type { KubernetesParts } from './kubernetes-cluster.js';
 
 const SOURCES = ['conda-forge', 'go', 'none'] as const;
@@ -86,7 +87,7 @@ export async function findKubernetes(
   if (source === 'none' || suite === undefined) {
     const noSource = wanted ? '--kubernetes is none' : 'neither micromamba nor Go is installed';
     const reason = source === 'none' ? noSource : "its etcd, its CNI plugins and Troupe's image need Debian's packages";
-    progress.print(`Skipping the member that runs Kubernetes, because ${reason}. A Troupe cluster takes its place.`);
+    reportSkip('the member that runs Kubernetes, which a Troupe cluster replaces', reason);
     return undefined;
   }
   const programs = await (source === 'go' ? buildWithGo : installFromConda)(progress);

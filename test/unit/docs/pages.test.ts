@@ -1,6 +1,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
+import { CHECKS } from '../../checks/catalogue/catalogue.js';
 import { root } from '../../harness/source-rules.js';
 
 const proseCharactersMax = 200;
@@ -94,6 +95,7 @@ test('scripts, files and directories that the pages name exist', (t) => {
     exists(name) || exists(path.join(path.dirname(page), name)) || files.some((file) => file.endsWith(`/${name}`));
   const missing = [
     ...invalidMatches(pages, /npm run (?:--silent )?([a-z:-]+)/g, (script) => script in packageJson.scripts),
+    ...invalidMatches(pages, /npm run check -- ([a-z][a-z-]*)/g, (name) => CHECKS.some((check) => check.name === name)),
     ...invalidMatches(pages, /`(check:[a-z-]+)[ `]/g, (script) => script in packageJson.scripts),
     ...invalidMatches(pages, /`([\w-]+(?:\/[\w.-]+)*\.ts)`/g, isThere),
     ...invalidMatches(pages, new RegExp(`\`((?:${directories.replaceAll(',', '|')})/[\\w/-]+)\``, 'g'), isThere),

@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { pauseElf } from '../../../../node-agent/containers/pause-elf.js';
+import { skipIf } from '../../../harness/skip-if.js';
 
 // The test executes the binary.
-const onX86 = process.platform === 'linux' && process.arch === 'x64' ? test : test.skip;
+const onX86 = skipIf(process.platform === 'linux' && process.arch === 'x64' ? undefined : 'needs Linux on x86-64');
 
 test('the pause binary is an ELF executable under 300 bytes for both architectures', (t) => {
   for (const [architecture, machine] of [

@@ -10,8 +10,7 @@ import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
 import { VolumeError, type VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret, Volume } from '../../../../schemas/meta/object.js';
 import { mountsBelow } from '../../../../node-agent/volumes/mounts-below.js';
-
-const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounting and chgrp require root.
+import { asRoot } from '../../../harness/skip-if.js';
 
 const clock = { now: () => Date.UTC(2026, 0, 2, 3, 4, 5), monotonic: () => 0, after: () => ({ cancel() {} }) };
 

@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { isMounted, mountPoints } from '../../../../node-agent/volumes/mounts.js';
-
-const onLinux = process.platform === 'linux' ? test : test.skip; // The test reads /proc.
+import { onLinux } from '../../../harness/skip-if.js';
 
 test('octal-escaped spaces in mount points are decoded', (t) => {
   const text = '22 1 8:1 / / rw - ext4 /dev/sda1 rw\n36 22 0:30 / /my\\040data/pods rw,relatime - tmpfs tmpfs rw\n';

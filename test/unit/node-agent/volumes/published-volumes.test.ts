@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
+import type { ExecutionContext } from 'ava';
 import {
   releaseKubeletDirectory,
   claimKubeletDirectory,
@@ -11,8 +11,7 @@ import { mountsBelow, unmountBelow } from '../../../../node-agent/volumes/mounts
 import { PublishedVolumes } from '../../../../node-agent/volumes/published-volumes.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { PersistentVolume, Pod } from '../../../../schemas/meta/object.js';
-
-const asRoot = process.getuid?.() === 0 ? test : test.skip; // Only root can mount.
+import { asRoot } from '../../../harness/skip-if.js';
 
 const CLAIM = 'volumes/kubernetes.io~local-volume/pv-1';
 const local = { metadata: { name: 'pv-1' }, spec: { local: {} } } as PersistentVolume;

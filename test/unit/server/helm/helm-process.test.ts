@@ -4,6 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { open } from 'lmdb';
 import { type HelmInvocation, runHelmProcess } from '../../../../server/helm/helm-process.js';
+import { onLinux } from '../../../harness/skip-if.js';
 
 const run = (script: string, options: Partial<HelmInvocation> = {}) =>
   runHelmProcess({
@@ -23,15 +24,12 @@ test("Helm gets none of the process's environment", async (t) => {
   t.is(String(await run('echo "$TROUPE_PRIVATE,$HOME,$PATH"')), `,${tmpdir()},${tmpdir()}\n`);
 });
 
-(process.platform === 'linux' ? test : test.skip)(
-  'Helm inherits no descriptor of the store (needs /proc)',
-  async (t) => {
-    const directory = mkdtempSync(path.join(tmpdir(), 'troupe-store-'));
-    const store = open({ path: directory });
-    t.teardown(() => store.close().then(() => rmSync(directory, { recursive: true })));
-    t.notRegex(String(await run('/bin/ls -l /proc/self/fd/')), /data\.mdb/);
-  },
-);
+onLinux('Helm inherits no descriptor of the store (needs /proc)', async (t) => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-store-'));
+  const store = open({ path: directory });
+  t.teardown(() => store.close().then(() => rmSync(directory, { recursive: true })));
+  t.notRegex(String(await run('/bin/ls -l /proc/self/fd/')), /data\.mdb/);
+});
 
 test('a lost API is an interruption, and an unavailable webhook is a failure', async (t) => {
   const reasonOf = (message: string) => failing(message).catch(({ reason }) => reason);

@@ -3,11 +3,11 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test from 'ava';
 import { runningClusters } from '../../../../server/lifecycle/running-clusters.js';
 import { runningCluster, writeRunFile } from '../../../../server/process/run-file.js';
+import { skipIf } from '../../../harness/skip-if.js';
 
-const withPs = fs.existsSync('/bin/ps') ? test : test.skip; // Debian's minimal images lack procps.
+const withPs = skipIf(fs.existsSync('/bin/ps') ? undefined : 'needs /bin/ps'); // Debian's minimal images lack procps.
 
 withPs('without /proc, a running cluster is found, and a process that has reused its PID is not', (t) => {
   const directory = fs.mkdtempSync(path.join(tmpdir(), 'troupe-test-'));

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { deadlineFor } from '../../../harness/deadlines.js';
+import { onLinux } from '../../../harness/skip-if.js';
 
 const build = new URL('../../../../', import.meta.url).href;
-const onLinux = process.platform === 'linux' ? test : test.skip;
 
 /** Runs a process that executes `before`, and `after` once it has restarted. Returns its output. */
 function run(t: ExecutionContext, before: string, after: string): string {

@@ -1,0 +1,71 @@
+import { type Check, tests } from '../check.js';
+
+export const apiChecks: readonly Check[] = [
+  {
+    name: 'connections',
+    about: '10,000 idle connections, and twenty 10 MB lists beside 500 watches on one session',
+    run: tests('test/integration/hostile-clients.test.ts'),
+    env: { TROUPE_IDLE_CONNECTIONS: '10000', TROUPE_LIST_BYTES: '10000000' },
+    covers: ['gateway/fairness', 'gateway/http', 'gateway/lists', 'gateway/watch'],
+    minutes: 2,
+  },
+  {
+    name: 'containment',
+    about:
+      'Planted loops and crashes with the default stall limit. Ten minutes at 5 % of a core, and a minute of SIGSTOP, set nothing aside',
+    run: tests('--timeout=30m', 'test/containment'),
+    env: { TROUPE_TEST_LONG: '1' },
+    partsNeed: ['root'],
+    covers: ['runtime/containment', 'runtime/host', 'server/watchdog'],
+    minutes: 15,
+    short: { minutes: 4, env: { TROUPE_TEST_LONG: '' } },
+  },
+  {
+    name: 'envtest',
+    about:
+      "Go suites written for envtest (controller-runtime's client and builder, JobSet's controller and webhooks) under `troupe test-cluster`, against a list of expected failures. `client --focus REGEX` selects specs; `--kubernetes` runs them on the kube-apiserver and etcd of the PATH",
+    run: ['test/envtest/main.ts'],
+    needs: ['root', 'Go'],
+    covers: ['admission', 'cli/commands/test-cluster', 'gateway', 'schemas'],
+    minutes: 15,
+    short: { minutes: 2, args: ['builder'] },
+  },
+  {
+    name: 'fields',
+    about:
+      'Long, deep and malformed values in every field that `edit` can write, in labels, annotations, Secrets and query parameters, with a heap of 768 MiB. Another namespace must still deploy, alert and ship logs, also after a restart. Lists the most expensive inputs, and fails if one takes a CPU second. `TROUPE_FIELDS=REGEX` selects inputs by title',
+    run: tests('--timeout=60m', 'test/fields'),
+    env: { TROUPE_TEST_LONG: '1' },
+    needs: ['Linux'],
+    covers: ['actors', 'admission', 'gateway', 'networking', 'schemas'],
+    minutes: 40,
+    short: { minutes: 2, env: { TROUPE_TEST_LONG: '' } },
+  },
+  {
+    name: 'operators',
+    about: 'Applies, explains, lists and deletes the CRDs and manifests in DIR',
+    run: ['test/conformance/operators/main.ts'],
+    programs: ['kubectl'],
+    input: 'build/operator-manifests',
+    covers: ['actors/controllers/custom-types', 'schemas/custom'],
+    minutes: 5,
+    short: { minutes: 1, args: ['test/conformance/operators/manifests'] },
+  },
+  {
+    name: 'sdk',
+    about:
+      "In an empty project with the packed package, the SDK's examples compile, pass `troupe extension test` and run in real containers beside extensions that loop or crash. Operators and admission rules also run against kube-apiserver. `extension test` finds nine planted bugs within 100 seeds, and passes their correct versions, five realistic operators and the examples. `bugs`, `troupe` or `kubernetes` runs one part. Go or `KUBEBUILDER_ASSETS` can replace micromamba",
+    run: ['test/sdk/main.ts'],
+    partsNeed: ['root', 'micromamba'],
+    covers: [
+      'cli/commands/extension',
+      'client',
+      'deploy/examples/extensions',
+      'sdk',
+      'simulator',
+      'test/extension-bugs',
+    ],
+    minutes: 20,
+    short: { minutes: 5, args: ['bugs'] },
+  },
+];

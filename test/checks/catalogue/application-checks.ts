@@ -1,0 +1,68 @@
+import { type Check, CLUSTER_PROGRAMS, tests } from '../check.js';
+
+export const applicationChecks: readonly Check[] = [
+  {
+    name: 'addons',
+    about:
+      "Each add-on is installed, changed and removed on simulated nodes, and a k3s `HelmChart` file installs its chart. DIR has the charts' archives; the check prints the commands that download missing ones",
+    run: ['test/addons/main.ts'],
+    needs: ['Helm 4'],
+    input: 'build/addon-charts',
+    covers: ['cli/commands/addon', 'actors/controllers/helm', 'server/helm'],
+    minutes: 5,
+  },
+  {
+    name: 'applications',
+    about: 'Real applications on a lab of three machines. `1 redis` runs one on one machine',
+    run: ['test/applications/main.ts'],
+    programs: [...CLUSTER_PROGRAMS, 'postgresql'],
+    needs: ['root', 'dockerd'],
+    partsNeed: ['Go', 'Helm 4'],
+    covers: ['actors/controllers/workloads', 'gateway/aggregation', 'node-agent/dns', 'node-agent/network'],
+    minutes: 8,
+    short: { minutes: 2, args: ['1', 'guestbook'] },
+  },
+  {
+    name: 'compose',
+    about:
+      "The Compose loader against `docker compose config`: on the tests' own projects, on generated ones (`--generated N`), and on every Compose file below a given directory. At least 80 % of those that load must convert and pass a real server's dry run. [test/compose-corpus](../../test/compose-corpus/README.md) lists public files to use",
+    run: ['test/compose-corpus/main.ts'],
+    needs: ['Docker Compose'],
+    covers: ['compose/convert', 'compose/load'],
+    minutes: 2,
+    short: { minutes: 1, args: ['--generated', '0'] },
+  },
+  {
+    name: 'helm',
+    about:
+      'HelmCharts with the real Helm: their sources and permissions, and an interruption at each write of an installation, upgrade and rollback, by killing Helm, killing Troupe, and a failover between hosts. Also a chart in a federated namespace',
+    run: tests('--timeout=60m', 'test/helm', 'test/federation/placement.test.ts'),
+    env: { TROUPE_TEST_HELM: '1' },
+    needs: ['Helm 4'],
+    covers: ['actors/controllers/helm', 'server/helm'],
+    minutes: 15,
+    short: { minutes: 1, args: ['--match=values are layered*'] },
+  },
+  {
+    name: 'stack-upgrade',
+    about:
+      'PostgreSQL in stacks that the last release deployed keeps every row through an upgrade and the everyday commands. `TROUPE_TEST_RELEASE` selects another commit or a built checkout',
+    run: tests('--timeout=30m', 'test/integration/docker-stack-database.test.ts'),
+    env: { TROUPE_TEST_RELEASE: '25f69c8' },
+    needs: ['Docker', 'Git history'],
+    covers: ['compose', 'node-agent/volumes'],
+    minutes: 5,
+  },
+  {
+    name: 'stacks',
+    about:
+      'Ten stacks give the same answers under `docker compose up` and `troupe stack deploy`, and three also on a lab of three machines. Their data survives a redeployment and `kill -9`. `queue --on troupe,lab` selects stacks and where they run',
+    run: ['test/stacks/main.ts'],
+    programs: [...CLUSTER_PROGRAMS, 'postgresql'],
+    needs: ['root', 'dockerd'],
+    partsNeed: ['Docker Compose'],
+    covers: ['cli/commands/stack', 'compose'],
+    minutes: 15,
+    short: { minutes: 2, args: ['queue', '--on', 'troupe'] },
+  },
+];

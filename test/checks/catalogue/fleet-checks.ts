@@ -1,0 +1,63 @@
+import { type Check, CLUSTER_PROGRAMS } from '../check.js';
+
+export const fleetChecks: readonly Check[] = [
+  {
+    name: 'edge-fleets',
+    about:
+      'Workers at a site whose uplink is cut, delayed, throttled and lossy ([test/edge-fleets](../../test/edge-fleets/README.md)). `offline-reboot` runs one scenario; `idle-traffic` takes an hour',
+    run: ['test/edge-fleets/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd'],
+    covers: [
+      'actors/node-links',
+      'bus',
+      'fleet/enrolment',
+      'fleet/rollout',
+      'node-agent/local-api',
+      'node-agent/offline',
+    ],
+    minutes: 150,
+    short: { minutes: 2, args: ['port-443'] },
+  },
+  {
+    name: 'federation',
+    about:
+      'A hub and three members with real containers: division, overrides, stages, a bad image, failover, failback and a hub outage ([test/federation-lab](../../test/federation-lab/README.md)). `failover` runs one part',
+    run: ['test/federation-lab/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd'],
+    partsNeed: ['Debian', 'Go'],
+    covers: [
+      'actors/controllers/federation',
+      'cli/commands/federation',
+      'gateway/federation',
+      'member-agent',
+      'server/federation',
+    ],
+    minutes: 30,
+    short: { minutes: 4, args: ['divide'] },
+  },
+  {
+    name: 'life',
+    about:
+      'Three random sequences of failures, upgrades and restores on four machines, under writes. `20 --upgrades` runs 20 upgrades between two builds, in which no request may fail. `--help` lists the options',
+    run: ['test/lifecycle/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root'],
+    partsNeed: ['dockerd'],
+    covers: ['fleet'],
+    minutes: 20,
+    short: { minutes: 4, args: ['1', '--upgrades', '--simulated'] },
+  },
+  {
+    name: 'operations',
+    about: "Operator procedures on lab machines. `backups` runs one; `manual` runs this manual's multi-node commands",
+    run: ['test/operations/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root'],
+    partsNeed: ['dockerd'],
+    covers: ['cli/commands/fleet', 'docs/install', 'fleet'],
+    minutes: 50,
+    short: { minutes: 2, args: ['manifests'] },
+  },
+];

@@ -1,0 +1,68 @@
+import { type Check, CLUSTER_PROGRAMS, tests } from '../check.js';
+
+export const observabilityChecks: readonly Check[] = [
+  {
+    name: 'dashboard-logs',
+    about:
+      "The dashboard's log viewer while real containers write 5,000 lines a second and the server restarts, and its charts",
+    run: tests('test/dashboard/log-flood.test.ts'),
+    env: { TROUPE_TEST_LONG: '1' },
+    needs: ['Docker'],
+    covers: ['dashboard', 'node-agent/logs'],
+    minutes: 2,
+  },
+  {
+    name: 'log-sinks',
+    about:
+      'A real OpenSearch and the OpenTelemetry Collector receive every line while processes are killed and the engine throttles, conflicts and hangs',
+    run: ['test/log-sinks/main.ts'],
+    needs: ['root', 'micromamba'],
+    partsNeed: ['Go'],
+    covers: [
+      'actors/controllers/log-sinks',
+      'node-agent/log-shipping',
+      'runtime/log-sinks',
+      'runtime/otlp',
+      'runtime/tracing',
+    ],
+    minutes: 12,
+    short: { minutes: 3, args: ['--match=lines and Events*'] },
+  },
+  {
+    name: 'logs',
+    about:
+      '1,000 short-lived pods and a pod that writes 5 MB/s while the agent is killed; gaps, a flood, namespace isolation, `troupe down`, and an agent without root. The argument sets the number of pods',
+    run: ['test/logs/main.ts'],
+    needs: ['root', 'Docker'],
+    covers: ['cli/commands/logs', 'node-agent/logs'],
+    minutes: 20,
+    short: { minutes: 5, args: ['20'] },
+  },
+  {
+    name: 'monitoring',
+    about:
+      'Prometheus scrapes three machines, one behind a firewall: no alert while healthy, and the right alert and problem for twelve faults. Copies of the rules fire after 30 s; `--real-time` waits for the rules themselves. DIR is a checkout of kube-prometheus',
+    run: ['test/monitoring/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd', 'Debian'],
+    input: 'build/kube-prometheus',
+    covers: ['gateway/metrics', 'runtime/metrics', 'runtime/problems', 'server/monitoring'],
+    minutes: 12,
+  },
+  {
+    name: 'problems',
+    about:
+      "On real containers: twelve faults in `troupe problems` and a webhook, autoscaling on custom metrics, and the isolation of namespaces' problems and history",
+    run: tests('test/problems'),
+    env: { TROUPE_TEST_LONG: '1' },
+    needs: ['root', 'Docker'],
+    covers: [
+      'actors/controllers/alerts',
+      'actors/controllers/autoscaling',
+      'node-agent/custom-metrics',
+      'node-agent/history',
+      'runtime/problems',
+    ],
+    minutes: 5,
+  },
+];

@@ -1,0 +1,64 @@
+import { slowTests } from '../../../tools/test-runner/test-suites.js';
+import { type Check, tests } from '../check.js';
+
+export const suiteChecks: readonly Check[] = [
+  {
+    name: 'integration',
+    about:
+      'Every test file that `npm test` leaves out: integration, conformance, browser and others. CI runs it. It skips the tests that belong to other checks, so it is never complete',
+    run: tests(...slowTests()),
+    partsNeed: ['root', 'Docker', 'Go', 'Helm 4'],
+    covers: ['.'],
+    minutes: 25,
+  },
+  {
+    name: 'long',
+    about: 'All test files, or those given, with the long form of every sweep',
+    run: tests(),
+    env: { TROUPE_TEST_LONG: '1' },
+    partsNeed: ['root', 'Docker', 'Go', 'Helm 4'],
+    covers: ['test/harness/test-size.ts'],
+    minutes: 120,
+    short: { minutes: 3, args: ['test/fuzz', 'test/oracle'] },
+  },
+  {
+    name: 'cluster',
+    about: 'The kubectl, bad-input and Docker tests against a multi-process cluster',
+    run: tests(
+      'test/integration/kubectl-custom.test.ts',
+      'test/integration/kubectl-apply.test.ts',
+      'test/integration/kubectl-get.test.ts',
+      'test/integration/kubectl-write.test.ts',
+      'test/integration/kubectl-rollout.test.ts',
+      'test/integration/kubectl-scheduling.test.ts',
+      'test/integration/kubectl-cluster.test.ts',
+      'test/integration/resource-claims.test.ts',
+      'test/integration/bad-input.test.ts',
+      'test/integration/docker-streams.test.ts',
+      'test/integration/docker-pods.test.ts',
+      'test/conformance/real-clients.test.ts',
+    ),
+    env: { TROUPE_TEST_SETTING: 'cluster' },
+    partsNeed: ['Docker', 'Go', 'Helm 4'],
+    covers: ['bus', 'gateway', 'runtime', 'server/cluster'],
+    minutes: 5,
+  },
+  {
+    name: 'mutations',
+    about: 'Removes each safety rule in turn; the simulation must detect every removal. `--only TEXT` selects rules',
+    run: ['test/simulation/simulate.ts', '--mutations'],
+    covers: [
+      'actors',
+      'admission',
+      'bus',
+      'fleet/failover',
+      'gateway',
+      'member-agent',
+      'node-agent',
+      'runtime',
+      'simulator',
+    ],
+    minutes: 60,
+    short: { minutes: 1, args: ['--only', 'acknowledged before'] },
+  },
+];

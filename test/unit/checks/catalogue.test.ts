@@ -1,0 +1,68 @@
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import { findTests, QUICK_TESTS } from '../../../tools/test-runner/test-suites.js';
+import { CHECKS } from '../../checks/catalogue/catalogue.js';
+import { CHECKS_PAGE, renderChecksPage } from '../../checks/checks-page.js';
+import { coveredPaths, coversAny, planRun, type Request } from '../../checks/plan.js';
+import { readPublishedResults } from '../../checks/results.js';
+import { root } from '../../harness/source-rules.js';
+
+const named = (name: string) => CHECKS.find((check) => check.name === name)!;
+const plan = (name: string, request: Partial<Request> = {}) => planRun(named(name), { args: [], env: {}, ...request });
+
+test('each check has its own name, and its program and the paths that it covers exist', (t) => {
+  t.is(new Set(CHECKS.map(({ name }) => name)).size, CHECKS.length);
+  const missing = CHECKS.flatMap((check) =>
+    [check.run[0], ...coveredPaths(check)].flatMap((file) =>
+      existsSync(path.join(root, file)) ? [] : `${check.name}: ${file}`,
+    ),
+  );
+  t.deepEqual(missing, []);
+});
+
+test('the main program of every test directory belongs to a check', (t) => {
+  const others = globSync('test/*/main.ts', { cwd: root }).filter((file) => !CHECKS.some(({ run }) => run[0] === file));
+  t.deepEqual(others, ['test/checks/main.ts']);
+});
+
+test('each check:NAME script runs the check of that name', (t) => {
+  const { scripts } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  for (const script of Object.keys(scripts).filter((name) => name.startsWith('check:')))
+    t.is(scripts[script], `node cli/bootstrap.cjs check --allow-skips ${named(script.slice('check:'.length)).name}`);
+});
+
+test('npm test and the integration check together run every test file once', (t) => {
+  const files = readdirSync(path.join(root, 'test'), { recursive: true, encoding: 'utf8' });
+  const all = files.filter((file) => file.endsWith('.test.ts')).map((file) => `test/${file}`);
+  t.deepEqual([...QUICK_TESTS, ...plan('integration').command.slice(1)].flatMap(findTests).sort(), all.sort());
+});
+
+test('a test can be named by its source, its compiled file, its directory or a pattern', (t) => {
+  const file = 'test/fields/fields.test.ts';
+  for (const name of [file, path.join(root, file), 'build/test/fields/fields.test.js', './test/fields/', 'test/fiel*'])
+    t.deepEqual(findTests(name), [file]);
+  t.throws(() => findTests('test/field'), { message: 'there is no test in test/field' });
+});
+
+test("the manual's tables of checks and results are current", (t) => {
+  t.is(readFileSync(CHECKS_PAGE, 'utf8'), renderChecksPage(readPublishedResults()), 'run npm run docs:checks');
+});
+
+test('a change selects the checks that cover it or that it belongs to', (t) => {
+  const selected = (file: string) => CHECKS.filter((check) => coversAny(check, [file])).map(({ name }) => name);
+  t.true(selected('fleet/failover/new.ts').includes('store'));
+  t.false(selected('fleet/failover-notes.ts').includes('store'));
+  t.deepEqual(selected('test/cni/chained.ts'), ['integration', 'cni']);
+});
+
+test("the user's arguments and variables override a form's, and such a run does not count as that form", (t) => {
+  t.like(plan('crash'), { form: 'full', env: { TROUPE_CRASH_PODS: '200' } });
+  t.like(plan('crash', { short: true }), { form: 'short', env: { TROUPE_CRASH_PODS: '8' } });
+  const env = { TROUPE_CRASH_PODS: '1', KUBECONFIG: 'production' };
+  t.like(plan('crash', { env }), { form: 'custom', env: { ...env, KUBECONFIG: '/dev/null' } });
+  const { form, command } = plan('chaos', { args: ['kill-host'] });
+  t.deepEqual([form, ...command], ['custom', 'build/test/chaos/main.js', 'by-chance', 'kill-host']);
+  t.like(plan('addons'), { input: 'build/addon-charts' });
+  t.like(plan('addons', { args: ['charts'] }), { input: undefined });
+});

@@ -1,0 +1,154 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { onPath } from '../../../server/dependencies/inspect-dependency.js';
+import type { Plan } from '../../checks/plan.js';
+import {
+  exitCodeOf,
+  fileOf,
+  isReusable,
+  type Result,
+  readLocalResults,
+  selectPublished,
+} from '../../checks/results.js';
+import { runCheck } from '../../checks/run-check.js';
+import { changedFiles, readTreeState } from '../../checks/working-tree.js';
+import { deadlineFor } from '../../harness/deadlines.js';
+import { skipIf } from '../../harness/skip-if.js';
+import { root } from '../../harness/source-rules.js';
+
+const tree = { commit: 'abc' };
+const forever = 'setInterval(() => {}, 1000);';
+
+function temporaryDirectory(t: ExecutionContext): string {
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-checks-'));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+/** Runs a script as a check, and interrupts it if it prints `ready`. */
+async function run(t: ExecutionContext, script: string, changes: Partial<Plan> = {}, graceMs = deadlineFor(30_000)) {
+  const directory = temporaryDirectory(t);
+  const plan: Plan = {
+    name: 'a',
+    form: 'full',
+    command: ['-e', script],
+    env: {},
+    minutes: 1,
+    deadlineMinutes: 10,
+    ...changes,
+  };
+  const interruption = new AbortController();
+  const onOutput = (_: string, bytes: Buffer) => {
+    if (bytes.includes('ready')) interruption.abort();
+  };
+  const result = await runCheck(plan, { directory, tree, signal: interruption.signal, graceMs, onOutput });
+  t.deepEqual(readLocalResults(directory), [result]);
+  const codes = [exitCodeOf([result], false), exitCodeOf([result], true)];
+  return { ...result, codes, readLog: () => readFileSync(fileOf(directory, plan, 'log'), 'utf8') };
+}
+
+test('a check passes or fails by its exit code, and only a pass on the same source is kept on resuming', async (t) => {
+  const passed = await run(t, '');
+  const failed = await run(t, 'process.exit(3)');
+  t.like(passed, { outcome: 'passed', commit: 'abc', codes: [0, 0] });
+  t.like(failed, { outcome: 'failed', reasons: ['exited with 3'], codes: [1, 1] });
+  t.true(isReusable(passed, tree));
+  t.false(isReusable(failed, tree));
+  t.false(isReusable(passed, { commit: 'def' }));
+  t.false(isReusable(passed, { ...tree, dirty: '1' }));
+});
+
+test('a skipped part makes a check incomplete, with the reason', async (t) => {
+  const script = `import('./build/test/checks/parts.js').then((parts) => parts.reportSkip('a (b)', 'no Go (1.26)'))`;
+  t.like(await run(t, script), { outcome: 'incomplete', reasons: ['1 skipped (no Go (1.26))'], codes: [2, 0] });
+});
+
+test('a test that the real ava skips makes a check incomplete', async (t) => {
+  const command = ['node_modules/ava/entrypoints/cli.js', 'build/test/addons/addons.test.js'];
+  const { outcome, reasons } = await run(t, '', { command, env: { PATH: process.env['PATH'], FORCE_COLOR: '1' } });
+  t.is(outcome, 'incomplete');
+  t.regex(reasons.join(), /^\d+ skipped \(npm run check:addons runs it\)$/);
+});
+
+test('a check with an unmet need does not start', async (t) => {
+  const result = await run(t, '', { input: 'build/absent' });
+  t.like(result, { outcome: 'not run', reasons: ['lacks the directory build/absent'], codes: [2, 2] });
+  t.throws(result.readLog, { code: 'ENOENT' });
+});
+
+test('a check that exceeds its deadline fails, even if it then exits with 0', async (t) => {
+  const result = await run(t, `${forever} process.on('SIGINT', () => process.exit(0))`, { deadlineMinutes: 0.02 });
+  t.like(result, { outcome: 'failed', reasons: ['exceeded its deadline of 0.02 min'] });
+});
+
+test('an interruption reaches the children of a check, and its clean-up runs', async (t) => {
+  const child = `${forever} process.on('SIGINT', () => process.exit(console.log('child'))); console.log('ready')`;
+  const start = `require('child_process').spawn(process.execPath, ['-e', "${child}"], { stdio: 'inherit' })`;
+  const result = await run(t, `process.on('exit', () => console.log('parent')); ${start}`);
+  t.like(result, { outcome: 'not run', reasons: ['interrupted'] });
+  t.deepEqual(result.readLog().trim().split('\n').sort(), ['child', 'parent', 'ready']);
+});
+
+test('a check that ignores the interruption is killed', async (t) => {
+  const { readLog } = await run(t, `console.log(process.pid + ' ready'); for (;;);`, {}, 10);
+  t.throws(() => process.kill(Number.parseInt(readLog()), 0), { code: 'ESRCH' });
+});
+
+test('the manual gets the latest real result of a declared form', (t) => {
+  const passed: Result = {
+    name: 'a',
+    form: 'full',
+    outcome: 'passed',
+    reasons: [],
+    startedAt: '1',
+    seconds: 1,
+    ...tree,
+  };
+  const failed: Result = { ...passed, outcome: 'failed', startedAt: '2' };
+  const later = { ...passed, startedAt: '3' };
+  t.deepEqual(selectPublished([passed, failed, { ...later, outcome: 'not run' }, { ...later, form: 'custom' }]), [
+    failed,
+  ]);
+});
+
+skipIf(onPath('git') ? undefined : 'needs Git')('moved, edited and untracked files count as changes', (t) => {
+  const cwd = temporaryDirectory(t);
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@localhost', ...args], { cwd, stdio: 'pipe' });
+  git('init');
+  writeFileSync(path.join(cwd, 'old'), 'text');
+  git('add', '.');
+  git('commit', '--no-gpg-sign', '-m', 'Add');
+  git('mv', 'old', 'moved');
+  git('commit', '--no-gpg-sign', '-m', 'Move');
+  t.deepEqual(Object.keys(readTreeState(cwd)), ['commit']);
+  writeFileSync(path.join(cwd, 'new'), 'one');
+  const { dirty } = readTreeState(cwd);
+  writeFileSync(path.join(cwd, 'new'), 'two');
+  t.not(readTreeState(cwd).dirty, dirty);
+  t.deepEqual(changedFiles(cwd, 'HEAD~'), ['moved', 'old', 'new']);
+  t.throws(() => changedFiles(cwd, 'absent'), { message: /cannot compare with "absent"/ });
+});
+
+test('.ci/run adds the counts of both parts, and fails if either fails or reports nothing', (t) => {
+  const directory = temporaryDirectory(t);
+  cpSync(path.join(root, '.ci'), path.join(directory, '.ci'), { recursive: true });
+  const bin = path.join(directory, 'bin');
+  mkdirSync(bin);
+  const npm = 'case "$*" in test*) eval "$QUICK";; *"--allow-skips integration") eval "$SLOW";; esac';
+  for (const [name, script] of Object.entries({ npm, node: '', oxlint: '', biome: '' }))
+    writeFileSync(path.join(bin, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const runCi = (QUICK: string, SLOW: string) => {
+    const env = { PATH: `${bin}:${process.env['PATH']}`, QUICK, SLOW };
+    const { status, stdout } = spawnSync('bash', ['.ci/run'], { cwd: directory, env, encoding: 'utf8' });
+    return [status, stdout.trim().split('\n').at(-1)];
+  };
+  const good = 'echo 5 passed, 0 failed, 1 skipped';
+  t.deepEqual(runCi(good, good), [0, '10 passed, 0 failed, 2 skipped']);
+  t.deepEqual(runCi('echo 1 passed, 2 failed, 0 skipped; exit 1', good), [1, '6 passed, 2 failed, 1 skipped']);
+  t.deepEqual(runCi(good, `${good}; exit 1`), [1, '10 passed, 1 failed, 2 skipped']);
+  t.deepEqual(runCi(good, ''), [1, '5 passed, 1 failed, 1 skipped']);
+});
