@@ -4,15 +4,17 @@ import { compactVerify } from 'jose/jws/compact/verify';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { TokenIssuerRules } from '../../../schemas/access/token-issuer.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
-import { ISSUER_ALGORITHMS, type IssuerKey } from './web-token.js';
+import { ISSUER_ALGORITHMS, type IssuerKey, isSignedBy, type WebToken } from './web-token.js';
 
 /** Rejects unless the response is JSON. */
 export type GetJson = (url: string, caPem: string | undefined) => Promise<unknown>;
 
 /** Limits refetching, so that forged tokens cannot cause one request to the issuer each. */
 const FETCH_INTERVAL_MS = 10_000;
-/** The library's messages can quote the token's header. */
-const REASON_CHARACTERS_MAX = 200;
+/** Limits the cost of a forged token without a key ID. Issuers have a few keys. */
+const CANDIDATES_MAX = 32;
+/** `jose` refuses shorter RSA keys, which Kubernetes and earlier releases accept. */
+const JOSE_RSA_BITS_MIN = 2048;
 
 export class IssuerKeys {
   #keys: readonly IssuerKey[] = [];
@@ -25,12 +27,11 @@ export class IssuerKeys {
     private readonly clock: Clock,
   ) {}
 
-  /** Throws unless one of the issuer's keys signed the token, and if the keys cannot be fetched. */
-  async verify(token: string, keyId: string | undefined): Promise<void> {
-    await this.#verify(token, keyId).catch(async () => {
-      await this.refresh();
-      await this.#verify(token, keyId);
-    });
+  /** Whether one of the issuer's keys signed the token. Throws if the keys cannot be fetched. */
+  async verify(token: WebToken): Promise<boolean> {
+    if (await this.#isSigned(token)) return true;
+    await this.refresh();
+    return this.#isSigned(token);
   }
 
   /** Fetches the keys, at most once in ten seconds. Rejects if the issuer is unreachable or its response is invalid. */
@@ -42,14 +43,11 @@ export class IssuerKeys {
     return this.#fetching;
   }
 
-  async #verify(token: string, keyId: string | undefined): Promise<void> {
+  async #isSigned(token: WebToken): Promise<boolean> {
+    const { keyId } = token;
     const candidates = this.#keys.filter(({ id }) => keyId === undefined || id === undefined || id === keyId);
-    const attempts = candidates.map(({ key }) => compactVerify(token, key, { algorithms: ISSUER_ALGORITHMS }));
-    await Promise.any(attempts).catch(({ errors }: AggregateError) => {
-      throw new Error(
-        errors[0]?.message.slice(0, REASON_CHARACTERS_MAX) ?? "no key of the issuer has the token's key ID",
-      );
-    });
+    for (const key of candidates.slice(0, CANDIDATES_MAX)) if (await hasSigned(key, token)) return true;
+    return false;
   }
 
   async #fetch(): Promise<void> {
@@ -62,6 +60,13 @@ export class IssuerKeys {
     if (keys.length === 0) throw new Error(`${keysUrl} has no signing key`);
     this.#keys = keys;
   }
+}
+
+async function hasSigned({ id, key }: IssuerKey, token: WebToken): Promise<boolean> {
+  const bits = key.asymmetricKeyDetails?.modulusLength;
+  if (bits !== undefined && bits < JOSE_RSA_BITS_MIN) return isSignedBy(token, { id, key });
+  const text = `${token.signed.toString()}.${token.signature.toString('base64url')}`;
+  return compactVerify(text, key, { algorithms: ISSUER_ALGORITHMS }).then(Boolean, () => false);
 }
 
 /** Returns the signing keys of a JWKS. Other keys are skipped, since they may serve other purposes. */

@@ -51,7 +51,7 @@ export class JwtAuthenticator implements TokenVerifier {
     const issuer = parsed && this.#issuers.get(parsed.claims['iss']);
     if (!issuer) return undefined;
     try {
-      await issuer.keys.verify(token, parsed.keyId);
+      if (!(await issuer.keys.verify(parsed))) return undefined;
       const user = userOf(issuer.rules, parsed, now / 1000);
       if (this.#known.size >= CACHED_MAX) this.#known.clear();
       const endMs = Number(parsed.claims['exp']) * 1000;

@@ -1,5 +1,5 @@
-/** Parses JSON Web Tokens and verifies those of the cluster itself, synchronously and without a library. */
-import { type KeyObject, verify } from 'node:crypto';
+/** Parses JSON Web Tokens and verifies the signatures that `jose` does not: the cluster's own, and short RSA keys'. */
+import { constants, type KeyObject, verify } from 'node:crypto';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 
 export interface WebToken {
@@ -20,7 +20,7 @@ export const ISSUER_ALGORITHMS = ['RS', 'PS', 'ES'].flatMap((family) => [256, 38
 /** Tolerance for an external issuer's clock when checking `nbf`. */
 export const LEEWAY_SECONDS = 300;
 
-const OWN_ALGORITHM = /^(RS|ES)(256|384|512)$/;
+const ALGORITHM = /^(RS|PS|ES)(256|384|512)$/;
 const CURVES: Readonly<Record<string, string>> = { 256: 'prime256v1', 384: 'secp384r1', 512: 'secp521r1' };
 
 function decodePart(part: string): JsonObject | undefined {
@@ -49,12 +49,14 @@ export function parseWebToken(text: string): WebToken | undefined {
 
 /** Verifies the signature. The key's type must match the token's algorithm. */
 export function isSignedBy({ algorithm, keyId, signed, signature }: WebToken, { id, key }: IssuerKey): boolean {
-  const [, family, bits = ''] = OWN_ALGORITHM.exec(algorithm) ?? [];
+  const [, family, bits = ''] = ALGORITHM.exec(algorithm) ?? [];
   if (family === undefined || (keyId !== undefined && id !== undefined && id !== keyId)) return false;
   const hash = `sha${bits}`;
   if (family === 'ES') {
     if (key.asymmetricKeyType !== 'ec' || key.asymmetricKeyDetails?.namedCurve !== CURVES[bits]) return false;
     return verify(hash, signed, { key, dsaEncoding: 'ieee-p1363' }, signature);
   }
-  return key.asymmetricKeyType === 'rsa' && verify(hash, signed, key, signature);
+  if (key.asymmetricKeyType !== 'rsa') return false;
+  const padding = family === 'PS' ? constants.RSA_PKCS1_PSS_PADDING : constants.RSA_PKCS1_PADDING;
+  return verify(hash, signed, { key, padding, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }, signature);
 }

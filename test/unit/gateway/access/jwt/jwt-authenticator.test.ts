@@ -11,6 +11,7 @@ import { aKey, signedBy } from '../../../../harness/token-issuer.js';
 const URL = 'https://login.test';
 const KEY = aKey('one');
 const RSA = generateKeyPairSync('rsa', { modulusLength: 2048 });
+const SHORT_RSA = generateKeyPairSync('rsa', { modulusLength: 1024 });
 const clock = new ManualClock();
 const seconds = clock.now() / 1000;
 const CLAIMS = { iss: URL, aud: 'troupe', exp: seconds + 60, sub: 'jane', roles: ['dev', ''], jti: '7' };
@@ -26,7 +27,7 @@ function tokensOf(
   const get = async (url: string) => {
     asked.push(url);
     return url.endsWith('/keys')
-      ? { keys: [KEY.jwk, RSA.publicKey.export({ format: 'jwk' })] }
+      ? { keys: [KEY.jwk, ...[RSA, SHORT_RSA].map(({ publicKey }) => publicKey.export({ format: 'jwk' }))] }
       : { issuer: URL, jwks_uri: `${URL}/keys` };
   };
   const tokens = new JwtAuthenticator(parseAuthenticationConfiguration(file, ['https://own.test']).issuers, {
@@ -60,6 +61,11 @@ test('a key without an ID verifies tokens of each RSA algorithm, with or without
     t.like(await tokens.verify(await new SignJWT(CLAIMS).setProtectedHeader(header).sign(RSA.privateKey)), {
       name: 'sso:jane',
     });
+});
+
+test("an issuer's RSA key may have 1,024 bits, as in Kubernetes", async (t) => {
+  const token = signedBy({ ...KEY, privateKey: SHORT_RSA.privateKey }, CLAIMS, { alg: 'RS256' });
+  t.like(await tokensOf().tokens.verify(token), { name: 'sso:jane' });
 });
 
 const unsigned = (header: object) => {
