@@ -71,7 +71,8 @@ const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'NATS and Redis options:': /^(bus|store|ca-file|durability|replicas|allow-chaos)/,
 };
 
-const HEADINGS = [...Object.keys(COMMAND_GROUPS), ...Object.keys(FLAG_GROUPS)];
+export const CLUSTER_OPTIONS = 'Cluster options:';
+const HEADINGS = [...Object.keys(COMMAND_GROUPS), CLUSTER_OPTIONS, ...Object.keys(FLAG_GROUPS)];
 const defaultHelp = Help.prototype;
 
 /** Call before adding subcommands, which inherit the layout. */

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
 import { setStartCommand } from '../client/start-command.js';
+import { setWarningOutput } from '../client/warnings.js';
 import { setGeneratedDirectory } from '../schemas/openapi/load.js';
 import { examples, commandLine } from '../server/process/command-line.js';
 import { troupeVersion } from '../server/process/version.js';
@@ -49,6 +50,7 @@ async function main(argv: readonly string[]): Promise<void> {
   useCompileCache(buildDirectory);
   setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));
+  setWarningOutput((line) => stderr.line(line));
   const args = helpAsFlag(argv.slice(2));
   const [word = 'up', ...rest] = args;
   try {

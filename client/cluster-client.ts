@@ -1,15 +1,13 @@
-/**
- * A minimal API client. @kubernetes/client-node parses the kubeconfig, but requests use plain HTTPS so that tables and
- * watch events arrive exactly as the server sends them.
- */
-import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
-import https, { type RequestOptions } from 'node:https';
-import { buffer, text } from 'node:stream/consumers';
-import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
-import { parseJson } from '../schemas/encoding/parse-json.js';
+/** The client of commands: it connects with a kubeconfig, and words its errors as kubectl does. */
+import type { IncomingMessage } from 'node:http';
+import { StatusError } from '../schemas/errors.js';
+import { kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
+import { type Kubeconfig, loadKubeconfig } from './kubeconfig/load-kubeconfig.js';
 import { requireKubeconfigFiles } from './kubeconfig-files.js';
-import { loadKubeconfig } from './load-kubeconfig.js';
 import { startCommand } from './start-command.js';
+import { ConnectionError } from './transport/api-connections.js';
+import { ApiRequests, type HttpCall, type RequestSettings } from './transport/api-requests.js';
+import { printWarning } from './warnings.js';
 
 export interface Status {
   readonly kind?: string;
@@ -27,11 +25,8 @@ export class ServerError extends Error {
   }
 }
 
-export interface Call {
+export interface Call extends HttpCall {
   readonly query?: Readonly<Record<string, string | readonly string[] | undefined>>;
-  readonly body?: unknown;
-  readonly contentType?: string;
-  readonly accept?: string;
 }
 
 export interface ConnectOptions {
@@ -41,6 +36,14 @@ export interface ConnectOptions {
   readonly context?: string;
 }
 
+interface ClientSettings extends RequestSettings {
+  /** Ignores the proxy variables, which a fleet's machine may have for other purposes. */
+  readonly isDirect?: boolean;
+}
+
+/** For a machine's own calls to its cluster. They have their own loops, and no terminal for warnings. */
+export const MACHINE_CLIENT: ClientSettings = { isDirect: true, retry: 'throttled', onWarning: undefined };
+
 const requestDeadlineMs = 60_000;
 
 /**
@@ -48,119 +51,72 @@ const requestDeadlineMs = 60_000;
  * connection fails.
  */
 export class ClusterClient {
-  readonly #agent = new https.Agent({ keepAlive: true });
-
   private constructor(
-    readonly config: KubeConfig,
-    private readonly server: string,
-    private readonly options: RequestOptions,
+    readonly config: Kubeconfig,
+    readonly requests: ApiRequests,
   ) {}
 
   /** Uses the first of: `--kubeconfig`, the kubeconfig in `--data`, KUBECONFIG, and ./.troupe/admin.kubeconfig. */
-  static async connect(options: ConnectOptions): Promise<ClusterClient> {
-    const config = selectContext(options);
-    const server = config.getCurrentCluster()?.server;
-    if (!server) throw new Error('the kubeconfig names no cluster for its current context');
-    const secrets: RequestOptions = {};
-    await config.applyToHTTPSOptions(secrets);
-    const { ca, cert, key, rejectUnauthorized, servername, headers, auth } = secrets;
-    return new ClusterClient(config, server.replace(/\/$/, ''), {
-      ca,
-      allowPartialTrustChain: Boolean(ca), // As in client-go, the CA may be an intermediate.
-      cert,
-      key,
-      rejectUnauthorized,
-      servername,
-      headers,
-      auth,
-    });
+  static async connect(options: ConnectOptions, settings: ClientSettings = {}): Promise<ClusterClient> {
+    const config = loadKubeconfig(requireKubeconfigFiles(options), options.context);
+    const endpoint = kubeconfigEndpoint(config, settings.isDirect ? {} : process.env);
+    await endpoint();
+    return new ClusterClient(config, new ApiRequests(endpoint, 'troupe-k', { onWarning: printWarning, ...settings }));
+  }
+
+  get server(): string {
+    return serverOf(this.config.cluster);
   }
 
   get namespace(): string {
-    return this.config.getContextObject(this.config.getCurrentContext())?.namespace ?? 'default';
+    return this.config.namespace;
   }
 
-  async json<T>(method: string, where: string, call: Call = {}): Promise<T> {
-    const response = await this.open(method, where, call, requestDeadlineMs);
-    return parseJson(await buffer(response)).value as T; // JSON.parse would round large integers.
+  json<T>(method: string, where: string, call: Call = {}): Promise<T> {
+    return this.requests
+      .json<T>(method, withQuery(where, call.query), { silenceMs: requestDeadlineMs, ...call })
+      .catch(rethrow);
   }
 
   get<T>(where: string, query?: Call['query']): Promise<T> {
     return this.json<T>('GET', where, { query });
   }
 
-  /** Returns the response as a stream. There is no timeout by default, as logs and watches require. */
+  /** Returns the response as a stream. By default there is no timeout. With one, the request is sent only once. */
   open(method: string, where: string, call: Call = {}, timeoutMs = 0): Promise<IncomingMessage> {
-    const url = new URL(this.server + where);
-    for (const [name, value] of Object.entries(call.query ?? {})) {
-      for (const item of value === undefined ? [] : [value].flat()) url.searchParams.append(name, item);
-    }
-    // With a string as the body, Node would encode the bytes of the headers again.
-    const body = call.body === undefined ? undefined : Buffer.from(JSON.stringify(call.body));
-    const headers: OutgoingHttpHeaders = {
-      ...(this.options.headers as OutgoingHttpHeaders | undefined),
-      accept: call.accept ?? 'application/json',
-      'user-agent': 'troupe-k',
-      ...(body === undefined
-        ? {}
-        : {
-            'content-type': call.contentType ?? 'application/json',
-            'content-length': String(Buffer.byteLength(body)),
-          }),
-    };
-    const secure = url.protocol === 'https:';
-    return new Promise((resolve, reject) => {
-      const options = {
-        ...this.options,
-        method,
-        headers,
-        timeout: timeoutMs,
-        ...(secure ? { agent: this.#agent } : {}),
-      };
-      const request = (secure ? https : http).request(url, options, (response) => {
-        void rejectErrorStatus(response).then(resolve, reject);
-      });
-      request.on('timeout', () => request.destroy(new Error(`no response within ${timeoutMs / 1000} s`)));
-      request.on('error', (error: NodeJS.ErrnoException) =>
-        reject(new Error(connectionProblem(error, this.server), { cause: error })),
-      );
-      request.end(body);
-    });
+    const limits: HttpCall = { silenceMs: timeoutMs, ...(timeoutMs > 0 && { retry: 'never' }) };
+    return this.requests.open(method, withQuery(where, call.query), { ...limits, ...call }).catch(rethrow);
   }
 
   close(): void {
-    this.#agent.destroy();
+    this.requests.close();
   }
 }
 
-function selectContext(options: ConnectOptions): KubeConfig {
-  const config = loadKubeconfig(requireKubeconfigFiles(options));
-  const { context } = options;
-  if (context === undefined) return config;
-  if (!config.getContextObject(context)) throw new Error(`the kubeconfig has no context ${JSON.stringify(context)}`);
-  config.setCurrentContext(context);
-  return config;
+export function queryText(query: Call['query'] = {}): string {
+  const parameters = new URLSearchParams();
+  for (const [name, value = []] of Object.entries(query))
+    for (const item of [value].flat()) parameters.append(name, item);
+  return parameters.toString();
 }
 
-async function rejectErrorStatus(response: IncomingMessage): Promise<IncomingMessage> {
-  if ((response.statusCode ?? 0) < 400) return response;
-  throw await readServerError(response);
+function withQuery(where: string, query: Call['query']): string {
+  const text = queryText(query);
+  return text ? `${where}${where.includes('?') ? '&' : '?'}${text}` : where;
 }
 
-/** Reads an error response, whose body may be a Status or plain text. */
-export async function readServerError(response: IncomingMessage): Promise<ServerError> {
-  const code = response.statusCode ?? 0;
-  const body = await text(response);
-  let status: Status;
-  try {
-    status = JSON.parse(body) as Status;
-  } catch {
-    status = { message: body.trim() || response.statusMessage, code };
-  }
-  return new ServerError({ code, ...status });
+/** Words an error of the transport for the user of a command. */
+export function commandError(error: unknown): Error {
+  if (error instanceof StatusError) return new ServerError(error.toStatus());
+  if (error instanceof ConnectionError) return new Error(connectionProblem(error), { cause: error.cause });
+  return error as Error;
 }
 
-export function connectionProblem(error: NodeJS.ErrnoException, server: string): string {
+function rethrow(error: unknown): never {
+  throw commandError(error);
+}
+
+function connectionProblem({ cause: error, url: server }: ConnectionError): string {
   if (error.code === 'ECONNREFUSED')
     return `failed to connect to ${server}: is Troupe running? (\`${startCommand()}\`)`;
   if (error.code === 'CERT_NOT_YET_VALID' || error.code === 'CERT_HAS_EXPIRED')

@@ -1,6 +1,7 @@
 /** API discovery, and resolution of resource arguments such as `po`, `deploy/web` and `pods,nodes`. */
 import { apiVersionOf } from '../schemas/meta/group-version.js';
-import type { ClusterClient } from './cluster-client.js';
+import { type Call, type ClusterClient, queryText } from './cluster-client.js';
+import type { Collection } from './transport/follow-collection.js';
 
 export interface ResourceType {
   readonly group: string;
@@ -132,4 +133,8 @@ export function pathOf(type: ResourceType, namespace: string | undefined, name?:
   const root = type.group ? `/apis/${type.group}/${type.version}` : `/api/${type.version}`;
   const where = type.namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';
   return `${root}${where}/${type.plural}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
+}
+
+export function collectionOf(type: ResourceType, namespace: string | undefined, query: Call['query']): Collection {
+  return { apiVersion: apiVersionOf(type), kind: type.kind, path: `${pathOf(type, namespace)}?${queryText(query)}&` };
 }

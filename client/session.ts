@@ -1,11 +1,9 @@
 /** The context that all `troupe k` commands share: the client, the discovered types and the namespace. */
-import { ClusterClient } from './cluster-client.js';
+import { ClusterClient, type ConnectOptions } from './cluster-client.js';
 import { pathOf, type ResourceType, ResourceTypes } from './resource-types.js';
 
-export interface CommonOptions {
+export interface CommonOptions extends ConnectOptions {
   readonly namespace?: string;
-  readonly kubeconfig?: string;
-  readonly data?: string;
 }
 
 export interface ApiObject {

@@ -7,6 +7,8 @@ import type { ApiRequest, ApiResponse, ResponseHeaders } from './api-request.js'
 
 export type ProxyTarget = Destination & {
   readonly isTls: boolean;
+  /** Replaces the direct connection, for a target behind a proxy. */
+  readonly dial?: (() => Promise<Duplex>) | undefined;
   /**
    * Mutual TLS settings. Without them the target's certificate is not verified: as in Kubernetes, pods may use
    * self-signed ones.

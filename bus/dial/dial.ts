@@ -67,7 +67,8 @@ export async function startTls(
   }
 }
 
-const dialStream = (target: Endpoint, proxy: ProxyServer | undefined, options: TcpOptions): Promise<Socket> =>
+/** A TCP connection, or a tunnel through the proxy. */
+export const dialStream = (target: Endpoint, proxy: ProxyServer | undefined, options: TcpOptions): Promise<Socket> =>
   proxy ? dialProxy(proxy, target, options) : dialTcp(target, options);
 
 async function dialProxy(proxy: ProxyServer, tunnelTo: Endpoint | undefined, options: TcpOptions): Promise<Socket> {

@@ -1,6 +1,7 @@
 /** Defines the inspection commands `troupe actors` and `troupe explain-placement`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../server/process/command-line.js';
+import { withCluster } from '../flags/cluster-flags.js';
 import { withOperatorFlags, parseJsonFormat } from '../flags/shared-flags.js';
 
 export function addActors(program: Command): void {
@@ -23,14 +24,11 @@ export function addActors(program: Command): void {
 }
 
 export function addExplainPlacement(program: Command): void {
-  program
-    .command('explain-placement')
+  withCluster(program.command('explain-placement'))
     .description("Explain a pod's node, the nodes that a DaemonSet skips, or a federated workload's clusters")
     .argument('<pod>', 'Pod name, daemonset/NAME, or a workload of a federated namespace, such as deployment/NAME')
     .option('--cluster <name>', 'Print KIND/NAME as this member of a federation receives it, with its overrides')
     .option('-n, --namespace <name>', 'Namespace (default: from the kubeconfig)')
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',

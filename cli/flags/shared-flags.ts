@@ -1,11 +1,10 @@
 /** Flags and argument parsers that several commands share. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { withCluster } from './cluster-flags.js';
 
 /** Adds the flags with which an administrator's command connects to the API or, with `--bus`, to NATS. */
 export function withOperatorFlags(command: Command): Command {
-  return command
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
+  return withCluster(command)
     .option('--bus <url>', 'Connect to NATS instead of the API; comma-separated URLs: nats://[USER@]HOST:4222')
     .option('--cluster <name>', 'Cluster name in NATS', 'troupe')
     .option('--name <name>', 'Operator name, as given to `troupe rights`', 'admin')

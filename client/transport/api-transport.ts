@@ -8,6 +8,8 @@ export interface ApiCall {
   /** The default is `application/json`. */
   readonly contentType?: string;
   readonly signal?: AbortSignal;
+  /** Prevents another attempt by throwing, for a caller that may have lost its leadership meanwhile. */
+  readonly beforeRetry?: () => void;
 }
 
 export interface WatchEvent {

@@ -18,15 +18,23 @@ export interface Collection {
 }
 
 export interface Follower {
-  /** `object` is undefined if it was deleted or is no longer selected. */
-  readonly listener: (key: ObjectKey, object: KubeObject | undefined) => void;
+  /** `object` is undefined if it was deleted or is no longer selected. `last` is then its final state, if known. */
+  readonly listener: (key: ObjectKey, object: KubeObject | undefined, last?: KubeObject) => void;
   /** Called when all changes up to this resourceVersion have been reported. */
   readonly onVersion?: (resourceVersion: string) => void;
   /** Called for each failure after the first list. The collection is then listed again. */
   readonly onError?: (error: Error) => void;
   readonly watchSeconds?: number;
+  readonly retryMaxMs?: number;
+  /** Replaces the first list. */
+  readonly listed?: Listed | undefined;
   /** The keys that an earlier follower has reported. Those that the first list lacks are reported as deleted. */
   readonly known?: Iterable<ObjectKey>;
+}
+
+interface Listed {
+  readonly items: readonly KubeObject[];
+  readonly resourceVersion: string;
 }
 
 interface List {
@@ -59,13 +67,13 @@ export async function followCollection(
   requests: ApiTransport,
   clock: Clock,
   collection: Collection,
-  { listener, onVersion, onError, watchSeconds = WATCH_SECONDS, known }: Follower,
+  { listener, onVersion, onError, watchSeconds = WATCH_SECONDS, retryMaxMs = RETRY_MAX_MS, known, listed }: Follower,
   signal: AbortSignal,
 ): Promise<void> {
   let keys = new Set(known);
   let version: string | undefined;
-  const list = async () => {
-    const { items, resourceVersion } = await listCollection(requests, collection, signal);
+  const list = async (given?: Listed) => {
+    const { items, resourceVersion } = given ?? (await listCollection(requests, collection, signal));
     const before = keys;
     keys = new Set(items.map(keyOfObject));
     for (const key of before) if (!keys.has(key)) listener(key, undefined);
@@ -73,7 +81,7 @@ export async function followCollection(
     version = resourceVersion;
     onVersion?.(version);
   };
-  const retries = new BackOff(RETRY_FIRST_MS, RETRY_MAX_MS);
+  const retries = new BackOff(RETRY_FIRST_MS, retryMaxMs);
   const handleEvent = ({ type, object }: WatchEvent) => {
     if (type === 'ERROR') throw StatusError.fromStatus(object as unknown as Status);
     retries.reset();
@@ -82,7 +90,7 @@ export async function followCollection(
       const key = keyOfObject(object);
       if (type === 'DELETED') keys.delete(key);
       else keys.add(key);
-      listener(key, type === 'DELETED' ? undefined : object);
+      listener(key, type === 'DELETED' ? undefined : object, object);
     }
     onVersion?.(version);
   };
@@ -104,6 +112,6 @@ export async function followCollection(
       await sleep(clock, retries.next(), signal);
     }
   };
-  await list();
+  await list(listed);
   follow().catch(() => {}); // It ends only when the signal aborts.
 }

@@ -1,7 +1,6 @@
 /** Requests for the kinds that stacks use. Their paths are fixed, which saves the round trip for API discovery. */
-import { setTimeout as pause } from 'node:timers/promises';
-import { type Call, type ClusterClient, ServerError } from '../../client/cluster-client.js';
-import { backOffMs } from '../../schemas/back-off.js';
+import { type Call, type ClusterClient, ServerError, queryText } from '../../client/cluster-client.js';
+import type { Collection } from '../../client/transport/follow-collection.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { Manifest } from '../convert/conversion.js';
 
@@ -48,9 +47,6 @@ export interface ObjectList {
 
 /** Each concurrent request needs its own TLS handshake, which costs more than a request. */
 const REQUESTS_MAX = 6;
-/** All requests are idempotent. These retries last 12 s, which covers an overload or a failover. */
-const TRIES_MAX = 7;
-const TRANSIENT_CODES = [429, 503, 504];
 
 export const hasCode = (error: unknown, ...codes: readonly number[]): error is ServerError =>
   error instanceof ServerError && codes.includes(error.status.code ?? 0);
@@ -79,6 +75,11 @@ export class StackApi {
     const isNamespaced = this.namespace !== undefined && kind !== 'Namespace' && kind !== 'Node';
     const scope = isNamespaced ? `/namespaces/${encodeURIComponent(this.namespace)}` : '';
     return `${root}${scope}/${plural}${name === undefined ? '' : `/${encodeURIComponent(name)}`}`;
+  }
+
+  collectionOf(kind: Kind, query: Call['query']): Collection {
+    const apiVersion = COLLECTIONS[kind][0].replace(/^\/apis?\//, '');
+    return { apiVersion, kind, path: `${this.pathOf(kind)}?${queryText(query)}&` };
   }
 
   /** Adds `kind` to the items, which the server omits. */
@@ -130,19 +131,13 @@ export class StackApi {
     await this.request('DELETE', this.pathOf(kind, name), { body }).catch(ignoring(404, 409));
   }
 
+  /** The request must be idempotent. */
   async request<T>(method: string, where: string, call?: Call): Promise<T> {
     const { slots } = this;
     if (slots.free > 0) slots.free--;
     else await new Promise<void>((resolve) => slots.waiting.push(resolve));
     try {
-      for (let tries = 1; ; tries++) {
-        try {
-          return await this.client.json<T>(method, where, call);
-        } catch (error) {
-          if (!hasCode(error, ...TRANSIENT_CODES) || tries === TRIES_MAX) throw error;
-        }
-        await pause(backOffMs(tries - 1, 250, 4_000));
-      }
+      return await this.client.json<T>(method, where, { ...call, retry: 'idempotent' });
     } finally {
       const next = slots.waiting.shift();
       if (next) next();

@@ -33,11 +33,12 @@ const propagationMs = 3.5 * CA_POLL_MS;
 export interface RotateOptions extends StoreOptions, EncryptionOptions {
   readonly data?: string;
   readonly kubeconfig?: string;
+  readonly context?: string;
 }
 
 /** Without a step, prints the rotation's status. Throws and changes nothing if `step` is not the next one. */
 export async function rotateCa(step: RotationStep | undefined, options: RotateOptions): Promise<string> {
-  if (options.data !== undefined || options.kubeconfig !== undefined)
+  if ((options.data ?? options.kubeconfig ?? options.context) !== undefined)
     throw new Error(
       `CA rotation requires a fleet or --store: convert a data directory to a fleet with \`${commandLine('init', ['--from', 'DIR'])}\``,
     );

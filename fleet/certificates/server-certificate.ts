@@ -11,6 +11,8 @@ export interface TlsEndpoint {
   readonly port: number;
   /** NATS sends a plaintext greeting before the TLS handshake. */
   readonly sendsGreeting?: boolean;
+  /** Replaces the direct connection. */
+  readonly dial?: (() => Promise<Socket>) | undefined;
 }
 
 /** Sends no application data. Resolves with an error message if no certificate can be retrieved. */
@@ -18,16 +20,18 @@ export async function fetchServerCertificate({
   host,
   port,
   sendsGreeting = false,
+  dial,
 }: TlsEndpoint): Promise<X509Certificate | string> {
   const signal = AbortSignal.timeout(deadlineMs);
-  const plain = connectPlain({ host, port });
+  let plain: Socket | undefined;
   try {
-    await once(plain, sendsGreeting ? 'data' : 'connect', { signal });
+    plain = dial ? await dial() : connectPlain({ host, port });
+    if (!dial) await once(plain, sendsGreeting ? 'data' : 'connect', { signal });
     return await readPeerCertificate(plain, signal);
   } catch (error) {
     return signal.aborted ? `no response within ${deadlineMs / 1000} s` : (error as Error).message;
   } finally {
-    plain.destroy();
+    plain?.destroy();
   }
 }
 

@@ -10,7 +10,7 @@ import { chooseServiceRange } from '../../server/control-plane/choose-service-ra
 import { assertClusterName } from '../../server/cluster/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
-import { ClusterClient } from '../../client/cluster-client.js';
+import { ClusterClient, MACHINE_CLIENT } from '../../client/cluster-client.js';
 import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { Progress } from '../../server/process/progress.js';
 import { parseServiceRangeFlag } from '../../server/control-plane/service-ranges.js';
@@ -190,7 +190,7 @@ export async function createInitialToken(
   fleet: Fleet,
   { clock, random }: { clock: SystemClock; random: SystemRandom },
 ): Promise<string> {
-  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig });
+  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig }, MACHINE_CLIENT);
   try {
     const caHash = hashCaKey(readFileSync(directory.path('ca'), 'utf8'));
     return await createJoinToken(agentToken, { fleet, caHash, records: new FleetRecords(client), random }, clock.now());

@@ -128,7 +128,9 @@ async function evictAllPods(nodes: readonly string[], client: ClusterClient, pro
 async function evict({ metadata }: ApiObject, client: ClusterClient): Promise<void> {
   const { name, namespace } = metadata;
   const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
-  await client.json('POST', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, { body }).catch(ignoreNotFound);
+  await client
+    .json('POST', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, { body, retry: 'never' })
+    .catch(ignoreNotFound);
 }
 
 function ignoreNotFound(error: unknown): void {

@@ -4,6 +4,7 @@ import { type ClusterClient, ServerError } from '../../client/cluster-client.js'
 import { findObject } from '../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
+import { warningsOf } from '../../client/transport/read-response.js';
 import { ADOPTED_ANNOTATION, FILE_ANNOTATION } from '../../schemas/manifests/manifest-file.js';
 import { isHelmChart } from './embed-archive.js';
 import { chooseDefinitions, entryOf, keyOf } from './object-keys.js';
@@ -94,12 +95,10 @@ async function applyObject(
   const call = { query: APPLY, body, contentType: 'application/apply-patch+yaml' };
   const response = await client.open('PATCH', where, call, TIMEOUT_MS);
   await text(response);
-  const warnings = (response.headersDistinct['warning'] ?? []).map((header) => manifest.describe(warningText(header)));
+  const warnings = warningsOf(response).map((warning) => manifest.describe(warning));
   applied.set(key, { file, hash, warnings });
   return undefined;
 }
-
-const warningText = (header: string): string => header.replace(/^299 \S+ "(.*)"$/, '$1').replace(/\\(.)/g, '$1');
 
 /** The first field that a message names, in the forms that validation, strict decoding and apply use. */
 const FIELD = /is invalid: \[?([\w.[\]/-]+):|unknown field "([^"]+)"| (\.[\w.[\]="/,-]+): /;

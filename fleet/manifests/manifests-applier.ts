@@ -1,5 +1,5 @@
 /** One pass over the manifests directory: claim the files, apply their objects, prune, and record the results. */
-import { ClusterClient } from '../../client/cluster-client.js';
+import { ClusterClient, MACHINE_CLIENT } from '../../client/cluster-client.js';
 import { type ResourceType, ResourceTypes } from '../../client/resource-types.js';
 import type { InventoryEntry } from '../../schemas/manifests/manifest-file.js';
 import { type AppliedObjects, applyObjects, type Failure } from './apply-objects.js';
@@ -145,7 +145,7 @@ export class ManifestsApplier {
   }
 
   async #withRecords<T>(work: (client: ClusterClient, records: ManifestRecords) => Promise<T>): Promise<T> {
-    const client = await ClusterClient.connect({ kubeconfig: this.options.kubeconfig });
+    const client = await ClusterClient.connect({ kubeconfig: this.options.kubeconfig }, MACHINE_CLIENT);
     try {
       return await work(client, await ManifestRecords.read(client, this.options.clock));
     } finally {

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { ClusterClient } from '../../client/cluster-client.js';
+import { ClusterClient, MACHINE_CLIENT } from '../../client/cluster-client.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
 import { hostIn } from '../state/url-host.js';
@@ -63,7 +63,7 @@ async function withRecordsAt<T>(
   let client: ClusterClient | undefined;
   try {
     writeFileSync(kubeconfig, text, { mode: 0o600 });
-    client = await ClusterClient.connect({ kubeconfig });
+    client = await ClusterClient.connect({ kubeconfig }, MACHINE_CLIENT);
     return await work(new FleetRecords(client));
   } finally {
     client?.close();

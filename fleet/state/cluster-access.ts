@@ -10,6 +10,7 @@ import { describeLostAddress } from './own-address.js';
 export interface MachinesOptions {
   readonly fleet: string;
   readonly kubeconfig?: string;
+  readonly context?: string;
   readonly output?: string;
 }
 
@@ -21,7 +22,7 @@ export async function getMachine(name: string, records: FleetRecords): Promise<M
 }
 
 export async function withCluster<T>(
-  { fleet, kubeconfig }: MachinesOptions,
+  { fleet, kubeconfig, context }: MachinesOptions,
   work: (records: FleetRecords, client: ClusterClient) => Promise<T>,
 ): Promise<T> {
   const directory = new FleetDirectory(fleet);
@@ -29,7 +30,10 @@ export async function withCluster<T>(
   if (lostAddress !== undefined) throw new Error(lostAddress);
   const own = directory.kubeconfig;
   const chosen = kubeconfig ?? (existsSync(own) ? own : undefined);
-  const client = await ClusterClient.connect(chosen === undefined ? {} : { kubeconfig: chosen });
+  const client = await ClusterClient.connect(
+    { kubeconfig: chosen, context },
+    { retry: 'throttled', isDirect: chosen === own },
+  );
   try {
     return await work(new FleetRecords(client), client);
   } finally {

@@ -1,6 +1,6 @@
 /** Reads and writes machine records, join tokens and the rollout, which the cluster stores as Secrets. */
 import type { ClusterClient } from '../../client/cluster-client.js';
-import { ServerError } from '../../client/cluster-client.js';
+import { ServerError, queryText } from '../../client/cluster-client.js';
 import { orderMachines } from '../../schemas/fleet/machine-listing.js';
 import {
   FLEET_LABEL,
@@ -152,9 +152,12 @@ export class FleetRecords {
   /** Resolves when any record of the kind has changed since `resourceVersion`, or after `seconds`. */
   async waitForChange(resourceVersion: string, seconds: number, kind: RecordKind = 'machine'): Promise<void> {
     const query = { ...selectorOf(kind), watch: '1', resourceVersion, timeoutSeconds: String(seconds) };
-    const events = await this.client.open('GET', RECORDS_PATH, { query });
-    for await (const _ of events) break;
-    events.destroy();
+    const changed = new AbortController();
+    try {
+      await this.client.requests.watch(`${RECORDS_PATH}?${queryText(query)}`, () => changed.abort(), changed.signal);
+    } catch (error) {
+      if (!changed.signal.aborted) throw error;
+    }
   }
 }
 

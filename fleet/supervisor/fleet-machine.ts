@@ -393,10 +393,10 @@ export class FleetMachine {
     const data = path.join(this.#fleet.data, 'gateway');
     const { kubeconfig } = this.directory;
     const isOwn = servesApi(this.#fleet);
-    // The API client takes 15 MB, and workers do not use it.
-    const { ClusterClient } = await import('../../client/cluster-client.js');
+    // Workers do not use the API client.
+    const { ClusterClient, MACHINE_CLIENT } = await import('../../client/cluster-client.js');
     const { FleetRecords: Records } = await import('../state/fleet-records.js');
-    const client = await ClusterClient.connect(isOwn ? { data } : { kubeconfig });
+    const client = await ClusterClient.connect(isOwn ? { data } : { kubeconfig }, MACHINE_CLIENT);
     if (isOwn) this.#publishKubeconfig(path.join(data, 'admin.kubeconfig'));
     try {
       return await work(new Records(client));

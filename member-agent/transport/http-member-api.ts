@@ -5,7 +5,7 @@ import type { Manifest } from '../../schemas/federation/work.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { MemberApi, ObjectKind, ObjectListener, ObjectRef, Selection } from '../member-api.js';
 import type { ApiEndpoint } from '../../client/transport/api-endpoint.js';
-import { ApiRequests } from '../../client/transport/api-requests.js';
+import { ApiRequests, type RequestSettings } from '../../client/transport/api-requests.js';
 import { type Collection, followCollection, listCollection } from '../../client/transport/follow-collection.js';
 
 const FIELD_MANAGER = 'troupe-federation';
@@ -35,9 +35,9 @@ export class HttpMemberApi implements MemberApi {
   constructor(
     endpoint: ApiEndpoint,
     private readonly clock: Clock,
-    beforeWrite?: () => Promise<void>,
+    settings?: RequestSettings,
   ) {
-    this.requests = new ApiRequests(endpoint, FIELD_MANAGER, beforeWrite);
+    this.requests = new ApiRequests(endpoint, FIELD_MANAGER, settings);
   }
 
   async version(): Promise<string> {

@@ -13,7 +13,7 @@ import {
   type Membership,
 } from '../../schemas/federation/membership.js';
 import { hashCaKey } from '../../schemas/fleet/join-token.js';
-import { readStatusError } from '../../client/transport/api-requests.js';
+import { readStatusError } from '../../client/transport/read-response.js';
 
 /** Every certificate of the API has this name, whichever address or load balancer a member reaches it through. */
 const SERVER_NAME = 'kubernetes.default.svc';

@@ -37,7 +37,7 @@ export interface AgentOptions extends Pick<MemberAgentDependencies, 'clock' | 'r
 /** Resolves when the signal aborts. Never rejects. */
 export async function runAgent(options: AgentOptions, signal: AbortSignal): Promise<void> {
   const { clock, logger, isBuiltIn } = options;
-  const api = new HttpMemberApi(options.endpoint, clock);
+  const api = new HttpMemberApi(options.endpoint, clock, { retry: 'throttled' });
   let session: { membership: Membership; readonly ending: AbortController } | undefined;
   const follow = (secret: KubeObject | undefined) => {
     const stored = membershipIn(secret);
@@ -74,7 +74,11 @@ async function runAsHolder(current: () => Membership, api: MemberApi, options: A
   for (let failures = 0; !stopping.aborted; ) {
     const claim = new AgentClaim(random.uuid(), api, clock);
     const signal = AbortSignal.any([stopping, claim.lost]);
-    const fenced = new HttpMemberApi(endpoint, clock, () => claim.confirm().then(() => signal.throwIfAborted()));
+    const fenced = new HttpMemberApi(endpoint, clock, {
+      retry: 'throttled', // The agent has its own back-off, and reports failures to the hub.
+      beforeWrite: () => claim.confirm().then(() => signal.throwIfAborted()),
+      onWarning: (warning) => logger.warn({ warning }, "the member's API sent a warning"),
+    });
     try {
       await claim.acquire(signal);
       // An agent that cannot use its API still connects, to report that.

@@ -42,7 +42,7 @@ const isPlainPath = (target: string): boolean =>
   target.startsWith('/') && !/(\/|\\|%2f|%5c)(\.|%2e){2}(\/|\\|%2f|%5c|[;#]|$)/i.test(target.split('?')[0]!);
 
 async function callOf(endpoint: ApiEndpoint, open: unknown, request: ApiRequest): Promise<ProxyCall> {
-  const { url, tls, authorization, impersonation } = await endpoint();
+  const { url, tls, authorization, impersonation, dial } = await endpoint();
   // A request can impersonate only once, and replacing the kubeconfig's user would lift its limits.
   if (impersonation)
     throw new StatusError(
@@ -57,7 +57,7 @@ async function callOf(endpoint: ApiEndpoint, open: unknown, request: ApiRequest)
   const names = { host: address, servername: tls.servername ?? (isIP(address) ? '' : address) };
   return {
     request,
-    target: { address, port, isTls: server.protocol === 'https:', tls: { ...tls, ...names }, host: server.host },
+    target: { address, port, dial, isTls: server.protocol === 'https:', tls: { ...tls, ...names }, host: server.host },
     prefix: '',
     path: base + request.target,
     identityHeaders: { host: server.host, ...(authorization && { authorization }), ...impersonationHeaders(open) },

@@ -44,13 +44,24 @@ export class SystemClock implements Clock {
   }
 
   after(ms: number, fn: () => void): Timer {
-    let timeout: NodeJS.Timeout;
-    const wait = (leftMs: number) => {
-      const stepMs = Math.min(Math.max(leftMs, 0), TIMEOUT_MS_MAX);
-      timeout = setTimeout(() => (leftMs > stepMs ? wait(leftMs - stepMs) : fn()), stepMs);
-      timeout.unref();
-    };
-    wait(ms);
-    return { cancel: () => clearTimeout(timeout) };
+    return startTimer(ms, fn, false);
   }
+}
+
+/** Its timers keep the process alive, for a command that has no open connection while it waits. */
+export class ForegroundClock extends SystemClock {
+  override after(ms: number, fn: () => void): Timer {
+    return startTimer(ms, fn, true);
+  }
+}
+
+function startTimer(ms: number, fn: () => void, keepsAlive: boolean): Timer {
+  let timeout: NodeJS.Timeout;
+  const wait = (leftMs: number) => {
+    const stepMs = Math.min(Math.max(leftMs, 0), TIMEOUT_MS_MAX);
+    timeout = setTimeout(() => (leftMs > stepMs ? wait(leftMs - stepMs) : fn()), stepMs);
+    if (!keepsAlive) timeout.unref();
+  };
+  wait(ms);
+  return { cancel: () => clearTimeout(timeout) };
 }

@@ -1,28 +1,18 @@
 /** The process in an extension's pod: `node runner.mjs FILE`. */
 import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ApiEndpoint } from '../../client/transport/api-endpoint.js';
+import { podEndpoint } from '../../client/pod-endpoint.js';
 import { podLayout } from '../manifests/workload-manifests.js';
 import { lineLogger } from './line-logger.js';
 import { loadExtension } from './load-extension.js';
 import { startInProcess } from './start-in-process.js';
 import { drainWebhook, serveWebhook } from './webhook-server.js';
 
-const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** Calls keep arriving until the API server has seen that the pod left its Service. */
 const UNROUTED_MS = 5_000;
 /** Less than the pod's grace period. */
 const STOP_MS_MAX = 9_000;
-
-/** The node replaces the token before it expires. */
-const endpoint: ApiEndpoint = async () => {
-  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = process.env;
-  const [ca, token] = await Promise.all([readFile(`${ACCOUNT}/ca.crt`), readFile(`${ACCOUNT}/token`, 'utf8')]);
-  const url = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
-  return { url, tls: { ca }, authorization: `Bearer ${token.trim()}` };
-};
 
 process.on('uncaughtException', (error) => {
   lineLogger.error({ error }, 'the extension crashed');
@@ -30,7 +20,7 @@ process.on('uncaughtException', (error) => {
 });
 
 const { extension } = await loadExtension(process.argv[2]!, { isStripped: true });
-const running = startInProcess(extension, endpoint);
+const running = startInProcess(extension, podEndpoint);
 const readTls = (name: string) => readFileSync(`${podLayout.tls}/${name}`, 'utf8');
 const webhook =
   extension.type === 'admission'

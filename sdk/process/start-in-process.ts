@@ -12,7 +12,9 @@ import { lineLogger } from './line-logger.js';
 
 export const startInProcess = (extension: Extension, endpoint: ApiEndpoint): RunningExtension =>
   startExtension(extension, {
-    api: new ApiRequests(endpoint, qualifiedNameOf(extension.name)),
+    api: new ApiRequests(endpoint, qualifiedNameOf(extension.name), {
+      onWarning: (warning) => lineLogger.warn({ warning }, 'the API sent a warning'),
+    }),
     clock: new SystemClock(),
     turn: new SystemTurn(),
     logger: lineLogger,

@@ -117,10 +117,14 @@ export class OperatorRunner {
 
   #api(signal: AbortSignal): ObjectApi {
     const waitForSlot = this.#throttle.lane(signal);
+    const beforeRetry = (): void => {
+      signal.throwIfAborted();
+      this.term.confirm();
+    };
     const json = async <T>(method: string, path: string, call?: ApiCall) => {
       await waitForSlot();
       this.term.confirm();
-      return this.ports.api.json<T>(method, path, call);
+      return this.ports.api.json<T>(method, path, { ...call, beforeRetry });
     };
     return new ObjectApi({ json }, this.operator.name, {
       onWritten: (object) => this.#caches.forEach((cache) => cache.expect(object)),

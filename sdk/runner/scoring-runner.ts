@@ -104,7 +104,11 @@ export class ScoringRunner {
     const { api, clock } = this.ports;
     const [last, nowMs, { name }] = [this.#published, clock.monotonic(), this.policy];
     if (last && nowMs < last.renewAtMs && deepEqual(last.scores, scores)) return;
-    const objects = new ObjectApi(api, name);
+    const beforeRetry = (): void => this.term.confirm();
+    const objects = new ObjectApi(
+      { json: (method, path, call) => api.json(method, path, { ...call, beforeRetry }) },
+      name,
+    );
     // The precondition keeps a paused leader's write from replacing its successor's table.
     const resourceVersion = (await objects.get(ScoringPolicy, name, '/status'))?.metadata.resourceVersion;
     this.term.confirm();

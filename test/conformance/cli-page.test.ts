@@ -1,14 +1,22 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { cliPage, cliPageFile } from './cli-page/cli-page.js';
+import { cliPage, cliPageFile, readHelps } from './cli-page/cli-page.js';
+
+const helps = readHelps();
 
 test('the command reference matches the help of every command', async (t) => {
-  t.is(readFileSync(cliPageFile, 'utf8'), await cliPage(), 'the page is stale: run npm run docs:cli');
+  t.is(readFileSync(cliPageFile, 'utf8'), cliPage(await helps), 'the page is stale: run npm run docs:cli');
 });
 
-// The test above ensures that the page equals the piped help output of every command.
-test('all help fits in 100 columns', (t) => {
-  const lines = readFileSync(cliPageFile, 'utf8').split('\n');
+test('every command that takes --kubeconfig takes --context', async (t) => {
+  const taking = async (flag: string) =>
+    (await helps).filter(([, text]) => text.includes(`\n  ${flag} <`)).map(([command]) => command);
+  t.true((await taking('--kubeconfig')).length > 70);
+  t.deepEqual(await taking('--context'), await taking('--kubeconfig'));
+});
+
+test('all help fits in 100 columns', async (t) => {
+  const lines = (await helps).flatMap(([, text]) => text.split('\n'));
   t.deepEqual(
     lines.filter((line) => line.length > 100),
     [],

@@ -38,7 +38,7 @@ export class DefectiveCluster {
   }
 
   async send(method: string, path: string, body?: object): Promise<any> {
-    const client = await ClusterClient.connect({ kubeconfig: this.kubeconfig });
+    const client = await ClusterClient.connect({ kubeconfig: this.kubeconfig }, { retry: 'never' });
     const contentType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     return client.json(method, path, { body, contentType }).finally(() => client.close());
   }

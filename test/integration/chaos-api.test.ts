@@ -63,7 +63,7 @@ test.serial('the commands list actors and kill one, and refuse faults that need 
 
 test.serial('a watch reports the kill and recovery of an actor, and sends only differences', async (t) => {
   const { troupe, api } = t.context;
-  const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
+  const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig }, { retry: 'never' });
   t.teardown(() => client.close());
   const lines = jsonLines<Differences<HostItem>>(await client.open('GET', '/troupe/v1/hosts?watch=true'));
   const first = (await lines.next()).value as Differences<HostItem>;

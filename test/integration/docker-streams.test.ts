@@ -7,8 +7,8 @@ import { get as httpGet } from 'node:http';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { WebSocket } from 'ws';
-import { loadKubeconfig } from '../../client/load-kubeconfig.js';
+import { ClusterClient } from '../../client/cluster-client.js';
+import { openWebSocket } from '../../client/transport/open-web-socket.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
@@ -274,11 +274,10 @@ check('input arrives whole although its client has closed before the container r
   };
 
   // In this version of the protocol, only closing the WebSocket ends stdin.
-  const [config, options] = [loadKubeconfig([troupe.kubeconfig]), {}];
-  await config.applyToHTTPSOptions(options);
+  const { requests } = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
   const query = `stdin=true&stdout=true&command=sh&command=-c&command=${encodeURIComponent(readLate('exec'))}`;
-  const url = `${config.getCurrentCluster()!.server}/api/v1/namespaces/${k.namespace}/pods/p/exec?${query}`;
-  const socket = new WebSocket(url, 'v4.channel.k8s.io', options);
+  const url = `/api/v1/namespaces/${k.namespace}/pods/p/exec?${query}`;
+  const socket = await openWebSocket(requests, url, ['v4.channel.k8s.io']);
   await once(socket, 'open');
   for (let at = 0; at < input.length; at += 50_000)
     socket.send(Buffer.concat([Buffer.of(0), input.subarray(at, at + 50_000)]));

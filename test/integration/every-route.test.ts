@@ -96,7 +96,7 @@ check(
     ];
     for (const title of some) t.true(routes.map(titleOf).includes(title), title);
 
-    const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
+    const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig }, { retry: 'never' });
     t.teardown(() => client.close());
     const { certificatePem: cert, keyPem: key } = await issueCertificate(client, { name: 'jane', groups: [], days: 1 });
     t.deepEqual(await findWrongResponses(routes, 'jane', asking(t, troupe, { cert, key })), []);

@@ -78,7 +78,7 @@ async function live(lab: BareLab): Promise<boolean> {
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
   const runtime = simulated ? ['--runtime', 'simulated'] : [];
   const printed = await progress.step('init on m1', () => mustRunOn(m1, 'init', ...addresses, ...runtime));
-  const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) });
+  const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) }, { retry: 'never' });
   const writer = new Writer(client);
   const results: boolean[] = [];
 

@@ -19,7 +19,7 @@ const REPEATS = 1_000_000;
 
 async function measureWrites(): Promise<{ micros: number; batches: number }> {
   const troupe = await startTroupe(undefined);
-  const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
+  const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig }, { retry: 'never' });
   const read = async (path: string, name: string) =>
     Number(new RegExp(`^${name} (.+)$`, 'm').exec((await rawApi(troupe.kubeconfig)('GET', path)).body)![1]);
   const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'cost-' }, data: { key: 'value' } };

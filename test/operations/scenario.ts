@@ -49,7 +49,7 @@ export async function clientOf({ directory, network, machines }: BareLab): Promi
   const kubeconfig = path.join(directory, 'admin.kubeconfig');
   const server = `server: https://127.0.0.1:${network.apiPort}`;
   writeFileSync(kubeconfig, text.replace(/server: \S+/, server), { mode: 0o600 });
-  return ClusterClient.connect({ kubeconfig });
+  return ClusterClient.connect({ kubeconfig }, { retry: 'never' });
 }
 
 /** Waits until the machine's log since power-on matches `words`. */

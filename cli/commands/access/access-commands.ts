@@ -1,24 +1,20 @@
 /** Defines `troupe access`, which reports and enforces access rules in a cluster created by an older version. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
-
-const withKubeconfigFlags = (command: Command): Command =>
-  command
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 export function addAccess(program: Command): void {
   const access = program
     .command('access')
     .description('Preview and enforce access rules (RBAC, quotas, admission) in a cluster created by an older version')
     .helpCommand(false);
-  withKubeconfigFlags(access.command('report'))
+  withCluster(access.command('report'))
     .description('List the requests that would have been denied, and by which rule')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('access', ['report']))
     .action(async (options) => (await import('./report.js')).report(options));
-  withKubeconfigFlags(access.command('enforce'))
+  withCluster(access.command('enforce'))
     .description('Enforce the rules permanently; every user except administrators then needs a role')
     .addHelpText('after', examples('access', ['enforce']))
     .action(async (options) => (await import('./enforce.js')).enforce(options));

@@ -21,11 +21,11 @@ export class ApiAdmin implements ClusterAdmin {
   readonly cluster: string;
 
   private constructor(private readonly client: ClusterClient) {
-    this.cluster = client.config.getCurrentCluster()?.name ?? '';
+    this.cluster = client.config.cluster.name;
   }
 
   static async connect(options: ConnectOptions): Promise<ApiAdmin> {
-    return new ApiAdmin(await ClusterClient.connect(options));
+    return new ApiAdmin(await ClusterClient.connect(options, { retry: 'throttled' }));
   }
 
   hosts(): Promise<HostsSnapshot> {

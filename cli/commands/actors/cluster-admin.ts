@@ -47,6 +47,8 @@ export async function withAdmin(
   options: AdminOptions,
   work: (admin: ClusterAdmin) => Promise<readonly string[]>,
 ): Promise<void> {
+  if (options.bus !== undefined && options.context !== undefined)
+    throw new Error('--bus cannot be combined with --context: use one of them to select the cluster');
   if (options.bus !== undefined && (options.kubeconfig ?? options.data) !== undefined)
     throw new Error('--bus cannot be combined with --kubeconfig or --data: use one of them to select the cluster');
   const admin = await connectAdmin(options);

@@ -21,7 +21,7 @@ export function act(action: Action, options: AdminOptions): Promise<void> {
 async function actOnPod(select: string, options: AdminOptions): Promise<void> {
   if (options.bus !== undefined) throw new ChaosError('pods are killed through the API: use --kubeconfig, not --bus');
   return withAdmin(options, async () => {
-    const client = await ClusterClient.connect(options);
+    const client = await ClusterClient.connect(options, { retry: 'throttled' });
     const result = await killPod(client, client.namespace, select, new SystemRandom()).finally(() => client.close());
     return result.messages;
   });

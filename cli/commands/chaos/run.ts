@@ -45,10 +45,11 @@ export async function run(options: RunOptions): Promise<void> {
 
 /** Returns undefined if the plan needs no API, or has only a load and `--bus` is given without a kubeconfig. */
 async function clientFor(options: RunOptions, plan: Plan, progress: Progress): Promise<ClusterClient | undefined> {
-  if (plan.steadyState || actionsOf(plan).some(isPodKill)) return ClusterClient.connect(options);
+  if (plan.steadyState || actionsOf(plan).some(isPodKill))
+    return ClusterClient.connect(options, { retry: 'throttled' });
   if (plan.writesPerSecond === 0) return undefined;
-  if (options.bus === undefined || options.kubeconfig || options.data || process.env['KUBECONFIG'])
-    return ClusterClient.connect(options);
+  if (options.bus === undefined || options.kubeconfig || options.data || options.context || process.env['KUBECONFIG'])
+    return ClusterClient.connect(options, { retry: 'throttled' });
   progress.print('Without --kubeconfig, no load is generated and only shard ownership is checked.');
   return undefined;
 }

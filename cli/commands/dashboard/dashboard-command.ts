@@ -2,14 +2,12 @@
 import type { Command } from 'commander';
 import { parsePort } from '../../../server/flags/dashboard-flags.js';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 
 export function addDashboard(program: Command): void {
-  program
-    .command('dashboard')
+  withCluster(program.command('dashboard'))
     .description("Open the web dashboard, logged in as the kubeconfig's user")
     .option('--print', 'Print the login link instead of opening a browser', false)
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .option('--port <port>', 'Serve the dashboard on this port of 127.0.0.1; 0 picks a free port', parsePort)
     .addHelpText(
       'after',

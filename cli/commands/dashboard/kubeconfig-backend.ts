@@ -1,10 +1,10 @@
 /** Forwards the dashboard's requests to a cluster, with the credentials of a kubeconfig. */
-import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
-import https, { type RequestOptions } from 'node:https';
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { buffer } from 'node:stream/consumers';
-import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
-import { type ClientOptions, WebSocket } from 'ws';
-import { connectionProblem } from '../../../client/cluster-client.js';
+import type { WebSocket } from 'ws';
+import { type ClusterClient, commandError } from '../../../client/cluster-client.js';
+import { ApiRequests } from '../../../client/transport/api-requests.js';
+import { openWebSocket } from '../../../client/transport/open-web-socket.js';
 import type { AccessAttributes } from '../../../gateway/access/authorizer.js';
 import { denialError } from '../../../gateway/access/denial-error.js';
 import type { User } from '../../../gateway/access/user.js';
@@ -27,12 +27,15 @@ export class KubeconfigBackend implements Backends, Backend {
   /** Each check is a review in the API, and in its audit log. */
   readonly recheckMs = 5_000;
   readonly server: string;
-  readonly #agent: http.Agent;
-  #loading: Promise<RequestOptions> | undefined;
+  readonly #requests: ApiRequests;
 
-  constructor(private readonly config: KubeConfig) {
-    this.server = config.getCurrentCluster()!.server.replace(/\/$/, '');
-    this.#agent = new (this.server.startsWith('https:') ? https : http).Agent({ keepAlive: true, timeout: 30_000 });
+  constructor({ server, requests }: ClusterClient) {
+    this.server = server;
+    const endpoint = () =>
+      requests.endpoint().catch((error: Error) => {
+        throw new BackendUnreachableError(`failed to get the kubeconfig's credentials: ${error.message}`);
+      });
+    this.#requests = new ApiRequests(endpoint, 'troupe-dashboard');
   }
 
   connect(): Backend {
@@ -46,7 +49,6 @@ export class KubeconfigBackend implements Backends, Backend {
   async handle(request: ApiRequest): Promise<ApiResponse> {
     try {
       const response = await this.#send(request);
-      response.on('error', () => undefined); // `relay` sees the incomplete response.
       const headers = response.headers as ResponseHeaders;
       return { status: response.statusCode ?? 502, headers, run: (sink) => relay(response, sink) };
     } catch (error) {
@@ -54,14 +56,8 @@ export class KubeconfigBackend implements Backends, Backend {
     }
   }
 
-  async openWebSocket(target: string, protocol: string): Promise<WebSocket> {
-    const options = (await this.#credentials()) as ClientOptions;
-    const headers = { ...options.headers, 'user-agent': 'troupe-dashboard' };
-    return new WebSocket(this.server + target, protocol, {
-      ...options,
-      headers,
-      handshakeTimeout: RESPONSE_DEADLINE_MS,
-    });
+  openWebSocket(target: string, protocol: string): Promise<WebSocket> {
+    return openWebSocket(this.#requests, target, [protocol]);
   }
 
   async identify(): Promise<User> {
@@ -96,38 +92,18 @@ export class KubeconfigBackend implements Backends, Backend {
     return JSON.parse(body.toString()).status;
   }
 
-  /** Read for each request, because a credential plugin's token expires. Concurrent requests run the plugin once. */
-  #credentials(): Promise<RequestOptions> {
-    const load = async (): Promise<RequestOptions> => {
-      const all: RequestOptions = {};
-      await this.config.applyToHTTPSOptions(all).catch((error: Error) => {
-        throw new BackendUnreachableError(`failed to get the kubeconfig's credentials: ${error.message}`);
-      });
-      const { ca, cert, key, rejectUnauthorized, servername, headers, auth } = all;
-      const agent = this.config.getCurrentCluster()?.proxyUrl ? all.agent : undefined;
-      return { agent, ca, cert, key, rejectUnauthorized: rejectUnauthorized !== false, servername, headers, auth };
-    };
-    return (this.#loading ??= load().finally(() => (this.#loading = undefined)));
-  }
-
+  /** Retries and warnings are left to the browser. */
   async #send({ method, target, headers: given, body }: Outgoing, signal?: AbortSignal): Promise<IncomingMessage> {
-    const credentials = await this.#credentials();
-    const url = new URL(this.server);
-    const own = credentials.headers as OutgoingHttpHeaders | undefined;
-    const headers = { ...given, ...own, 'content-length': body?.length ?? 0 } as OutgoingHttpHeaders;
-    // The target is sent as it was checked. As part of a URL it would be normalized.
-    const path = url.pathname.replace(/\/$/, '') + target;
-    const options = { ...credentials, method, path, headers, signal, agent: credentials.agent ?? this.#agent };
-    return new Promise((resolve, reject) => {
-      const request = (url.protocol === 'https:' ? https : http).request(url, options, resolve);
-      const deadline = setTimeout(() => request.destroy(new Error('no response')), RESPONSE_DEADLINE_MS);
-      for (const event of ['response', 'close']) request.once(event, () => clearTimeout(deadline));
-      request.on('error', (error) => {
-        const problem = connectionProblem(error, this.server);
-        reject(signal?.aborted ? new Error(problem) : new BackendUnreachableError(problem));
-      });
-      request.end(body);
-    });
+    const access = await this.#requests.endpoint();
+    const headers = { ...given, 'content-length': body?.length ?? 0 } as OutgoingHttpHeaders;
+    const raw = { method, target, headers, body, signal, silenceMs: RESPONSE_DEADLINE_MS };
+    try {
+      const response = await this.#requests.connections.send(access, raw);
+      return response.setTimeout(0); // A watch or a log may be silent for any time.
+    } catch (error) {
+      const problem = commandError(error);
+      throw signal?.aborted ? problem : new BackendUnreachableError(problem.message);
+    }
   }
 }
 

@@ -13,6 +13,7 @@ import { createLoopbackServer } from '../../../server/dashboard/loopback-server.
 import { openStoredLinks } from '../../../server/dashboard/stored-links.js';
 import { Progress } from '../../../server/process/progress.js';
 import { runningCluster } from '../../../server/process/run-file.js';
+import { clusterArguments } from '../../flags/cluster-flags.js';
 import { KubeconfigBackend } from './kubeconfig-backend.js';
 import { openBrowser } from './open-browser.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
@@ -25,7 +26,7 @@ export interface DashboardCommandOptions extends ConnectOptions {
 export async function openDashboard(options: DashboardCommandOptions): Promise<void> {
   const progress = new Progress();
   const client = await ClusterClient.connect(options);
-  const backend = new KubeconfigBackend(client.config);
+  const backend = new KubeconfigBackend(client);
   const user = await backend.identify().catch((error: Error) => {
     throw new Error(`failed to log in with the kubeconfig: ${error.message}`);
   });
@@ -38,7 +39,7 @@ export async function openDashboard(options: DashboardCommandOptions): Promise<v
 
   const sessions = new LinkSessions(new Map(), new SystemClock(), new SystemRandom());
   const listener = new DashboardListener(
-    async () => createLoopbackServer(sessions, backend, options.kubeconfig ? ['--kubeconfig', options.kubeconfig] : []),
+    async () => createLoopbackServer(sessions, backend, clusterArguments(options)),
     (error) => progress.print(`troupe: ${error.message}`),
   );
   const url = loopbackUrl(await listenOnLoopback(listener, forwarderPortsOf(options.port)));

@@ -2,7 +2,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
-import { readCa } from './anonymous-request.js';
 
 const dayMs = 86_400_000;
 /** Within this many days of expiry, a restart renews the certificate. */
@@ -24,12 +23,12 @@ export function certificateFindings(
   served: X509Certificate | undefined,
   renew: string,
 ): Finding[] {
-  const ca = readCa(client.config.getCurrentCluster());
-  const own = client.config.getCurrentUser()?.certData;
+  const ca = client.config.cluster.content('certificate-authority');
+  const own = client.config.user.content('client-certificate');
   const certificates: [string, X509Certificate | undefined][] = [
-    ['authority', ca && new X509Certificate(ca)],
+    ['authority', ca ? new X509Certificate(ca) : undefined],
     ['API server', served],
-    ['administrator', own ? new X509Certificate(Buffer.from(own, 'base64')) : undefined],
+    ['administrator', own ? new X509Certificate(own) : undefined],
   ];
   return certificates.flatMap(([name, certificate]) =>
     certificate ? [checkExpiry(name, certificate, Date.now(), renew)] : [],

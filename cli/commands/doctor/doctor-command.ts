@@ -1,12 +1,13 @@
 /** Defines `troupe doctor`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withKubeconfig } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 
 export function addDoctor(program: Command): void {
-  program
-    .command('doctor')
+  const localOptions = ['data', 'fleet', 'bus', 'store'];
+  withKubeconfig(program.command('doctor'), 'Check the cluster of this kubeconfig, through its API only', localOptions)
     .description("Test each node's data path, check the security settings, and suggest fixes")
     .option(
       '--data-dir, --data <dir>',
@@ -14,14 +15,6 @@ export function addDoctor(program: Command): void {
       parseDirectory,
     )
     .addOption(new Option('--fleet <file>', "Path to this machine's fleet file").conflicts('data'))
-    .addOption(
-      new Option('--kubeconfig <file>', 'Check the cluster of this kubeconfig, through its API only').conflicts([
-        'data',
-        'fleet',
-        'bus',
-        'store',
-      ]),
-    )
     .addOption(new Option('--data-path', 'Only test the data path').conflicts(['bus', 'store']))
     .addOption(new Option('--node <name>', 'Only test the data path of this node').conflicts(['bus', 'store']))
     .option('--bus <url>', 'NATS URL that the cluster uses, to check it too')

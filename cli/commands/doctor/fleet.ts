@@ -8,7 +8,7 @@ import type { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { encryptionConfigOf } from '../../../fleet/supervisor/process-specs.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
-import { ClusterClient } from '../../../client/cluster-client.js';
+import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { nodeStates } from '../../../fleet/settings/node-states.js';
 import { SLOW_LINK_TIMEOUT_MS } from '../../../fleet/state/open-request.js';
@@ -74,7 +74,7 @@ export async function fleetDataPathFindings(directory: FleetDirectory, only?: st
     if ((only ?? fleet.machine) === fleet.machine) return ownDataPathFindings(fleet);
     throw new Error(`${fleet.machine} can test only itself: run this on a control-plane node, or pass --kubeconfig`);
   }
-  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig });
+  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig }, MACHINE_CLIENT);
   return dataPathFindings(client, only).finally(() => client.close());
 }
 
@@ -84,9 +84,9 @@ async function ownDataPathFindings({ data, machine }: Fleet): Promise<Finding[]>
 }
 
 async function apiFindings(directory: FleetDirectory): Promise<Finding[]> {
-  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig });
+  const client = await ClusterClient.connect({ kubeconfig: directory.kubeconfig }, MACHINE_CLIENT);
   try {
-    const anonymous = await requestAnonymously(client.config, '/api/v1/secrets?limit=1');
+    const anonymous = await requestAnonymously(client, '/api/v1/secrets?limit=1');
     const renew = `the control plane renews it; \`${commandLine('certs')}\` shows all certificates`;
     return [
       ...(await accessFindings(client, anonymous.status, setCommand)),

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
-import { ClusterClient } from '../../../client/cluster-client.js';
+import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
@@ -21,6 +21,7 @@ export interface DoctorOptions {
   readonly data?: string;
   readonly fleet?: string;
   readonly kubeconfig?: string;
+  readonly context?: string;
   /** Either of these two restricts the checks to the data path. */
   readonly dataPath?: boolean;
   readonly node?: string;
@@ -33,11 +34,12 @@ export interface DoctorOptions {
 /** Sets the exit code to 1 if any check is `bad`. Throws if no cluster is running. */
 export async function runDoctor(options: DoctorOptions): Promise<void> {
   const { data = defaultData, output, bus, store } = options;
-  const fleet = options.kubeconfig === undefined ? selectFleet(options) : undefined;
+  const isRemote = (options.kubeconfig ?? options.context) !== undefined;
+  const fleet = isRemote ? undefined : selectFleet(options);
   const isDataPathOnly = options.dataPath === true || options.node !== undefined;
   if (isDataPathOnly && fleet)
     return report(await (await import('./fleet.js')).fleetDataPathFindings(fleet, options.node), output, '');
-  if (isDataPathOnly || options.kubeconfig !== undefined)
+  if (isDataPathOnly || isRemote)
     return report(await (await import('./remote.js')).remoteFindings(options, isDataPathOnly), output, '');
   if (fleet) {
     if ((bus ?? store) !== undefined)
@@ -48,9 +50,9 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
   const run = runningCluster(directory);
   assertRunning(directory, run !== undefined);
   const start = startCommandFormatter(directory, run?.flags ?? {});
-  const client = await ClusterClient.connect({ data: directory });
+  const client = await ClusterClient.connect({ data: directory }, MACHINE_CLIENT);
   try {
-    const anonymous = await requestAnonymously(client.config, '/api/v1/secrets?limit=1');
+    const anonymous = await requestAnonymously(client, '/api/v1/secrets?limit=1');
     const findings = [
       ...(await accessFindings(client, anonymous.status, start)),
       ...(run?.flags ? flagFindings(run.flags, start) : []),

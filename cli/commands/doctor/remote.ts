@@ -9,7 +9,7 @@ export async function remoteFindings(
   options: ConnectOptions & { readonly node?: string },
   isDataPathOnly: boolean,
 ): Promise<Finding[]> {
-  const client = await ClusterClient.connect(options);
+  const client = await ClusterClient.connect(options, { retry: 'throttled' });
   try {
     const security = isDataPathOnly ? [] : await securityFindings(client);
     const dataPath = await dataPathFindings(client, options.node);

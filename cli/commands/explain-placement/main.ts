@@ -17,6 +17,7 @@ import { stdout } from '../../../server/process/terminal.js';
 export interface ExplainOptions {
   readonly namespace?: string;
   readonly kubeconfig?: string;
+  readonly context?: string;
   readonly data?: string;
   readonly cluster?: string;
   readonly output?: 'json';

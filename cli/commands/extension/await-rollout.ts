@@ -41,7 +41,7 @@ function problemOf({ status }: PodObject): Problem | undefined {
 
 async function lastLogLine({ requests }: ExtensionCluster, { metadata }: PodObject): Promise<string | undefined> {
   const path = `${collectionPath(Pod, EXTENSION_NAMESPACE)}/${metadata.name}/log?tailLines=1&limitBytes=1000`;
-  const line = await requests.open('GET', path, { silenceMs: LOG_EVERY_MS }).then(readText, () => '');
+  const line = await requests.open('GET', path, { silenceMs: LOG_EVERY_MS, retry: 'never' }).then(readText, () => '');
   return line.trim().replace(/^time=\S+ /, '') || undefined;
 }
 

@@ -4,6 +4,7 @@ import type { ConnectOptions } from '../../../client/cluster-client.js';
 import type { ApiEndpoint } from '../../../client/transport/api-endpoint.js';
 import { ApiRequests } from '../../../client/transport/api-requests.js';
 import { listCollection } from '../../../client/transport/follow-collection.js';
+import { printWarning } from '../../../client/warnings.js';
 import { type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
 import * as kinds from '../../../sdk/definitions/built-in-kinds.js';
 import { type Kind, kind, type Manifest } from '../../../sdk/definitions/kind.js';
@@ -65,7 +66,7 @@ export class ExtensionCluster {
   readonly objects: ObjectApi;
 
   private constructor(readonly endpoint: ApiEndpoint) {
-    this.requests = new ApiRequests(endpoint, MANAGER);
+    this.requests = new ApiRequests(endpoint, MANAGER, { onWarning: printWarning });
     this.objects = new ObjectApi(this.requests, MANAGER);
   }
 

@@ -2,14 +2,12 @@
 import path from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
-import { timeoutOption, withCluster } from '../addon/addon-command.js';
+import { withCluster } from '../../flags/cluster-flags.js';
+import { timeoutOption } from '../addon/addon-command.js';
 import { addTest } from './test-command.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 const REPLICAS_MAX = 10;
-
-const withContext = (command: Command): Command =>
-  withCluster(command).option('--context <name>', "Context of the kubeconfig (default: the kubeconfig's current one)");
 
 /** An extension's code may have left timers or connections open. The exit waits for the output and the error message. */
 const exitSoon = () =>
@@ -48,14 +46,14 @@ export function addExtension(program: Command): void {
       (await import('./new-extension.js')).createExtension(name, options, await userPath('.')),
     );
   addTest(extension, userPath);
-  withContext(extension.command('run'))
+  withCluster(extension.command('run'))
     .description("Run an extension in this terminal, with the kubeconfig's permissions")
     .argument('<file>', "The extension's file")
     .addHelpText('after', examples('extension run', ['preview.ts']))
     .action(async (file, options) =>
       (await import('./run-extension.js')).runExtension(await userPath(file), options).finally(exitSoon),
     );
-  withContext(extension.command('deploy'))
+  withCluster(extension.command('deploy'))
     .description(
       'Show the permissions that an extension needs, and install or update it. Pod settings that you omit are kept',
     )
@@ -80,7 +78,7 @@ export function addExtension(program: Command): void {
     .action(async (file, options) =>
       (await import('./deploy-extension.js')).deployExtension(await userPath(file), options).finally(exitSoon),
     );
-  withContext(extension.command('remove'))
+  withCluster(extension.command('remove'))
     .alias('rm')
     .description('Remove an extension from a cluster. Its CRD, its objects and their children are kept')
     .argument('<name>', "The extension's name")

@@ -29,7 +29,7 @@ export async function awaitReachable({ requests }: ExtensionCluster, name: strin
   const path = `${collectionPath(Service, EXTENSION_NAMESPACE)}/https:${name}:443/proxy/`;
   let cause = '';
   const isReached = () =>
-    requests.json('GET', path, { silenceMs: PROBE_MS }).then(
+    requests.json('GET', path, { silenceMs: PROBE_MS, retry: 'never' }).then(
       () => true,
       (error: Error) => {
         cause = error.message;

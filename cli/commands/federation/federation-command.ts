@@ -2,16 +2,11 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { isMemberName, MEMBER_NAME_LENGTH_MAX } from '../../../schemas/federation/cluster-profile.js';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 /** As for the tokens of machines. */
 const HOURS_MAX = 24 * 7;
-
-const withCluster = (command: Command): Command =>
-  command
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--context <name>', "The kubeconfig's context to use (default: the current one)")
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 const collect = (text: string, before: readonly string[] = []) => [...before, text];
 

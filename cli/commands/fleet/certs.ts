@@ -1,6 +1,5 @@
 /** `troupe certs`: shows when the certificates in use expire, and what renews them. */
 import { X509Certificate } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
 import { runsControlPlane } from '../../../schemas/fleet/machines.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
@@ -41,7 +40,8 @@ export async function certs(options: CertsOptions): Promise<void> {
 /** On a fleet machine, all of the fleet's certificates. Elsewhere, or with an explicit kubeconfig, only the API's. */
 async function collectCertificates(options: CertsOptions): Promise<readonly ObservedCertificate[]> {
   const directory = new FleetDirectory(options.fleet);
-  if (!directory.exists || options.kubeconfig || options.data) return collectApiCertificates(options);
+  if (!directory.exists || options.kubeconfig || options.data || options.context)
+    return collectApiCertificates(options);
   const fleet = directory.read();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) stderr.line(lostAddress);
@@ -56,11 +56,11 @@ async function collectCertificates(options: CertsOptions): Promise<readonly Obse
 async function collectApiCertificates(options: ConnectOptions): Promise<readonly ObservedCertificate[]> {
   const client = await ClusterClient.connect(options);
   client.close(); // Only the kubeconfig is needed.
-  const { server, caData, caFile } = client.config.getCurrentCluster()!;
-  const user = client.config.getCurrentUser();
+  const { server, config } = client;
+  const { dial } = await client.requests.endpoint();
   const { hostname, port } = new URL(server);
-  const endpoint = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
-  const own = certificateIn(user?.certData, user?.certFile);
+  const endpoint = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443), dial };
+  const own = certificateIn(config.user.content('client-certificate'));
   return [
     {
       what: 'API server',
@@ -72,7 +72,7 @@ async function collectApiCertificates(options: ConnectOptions): Promise<readonly
       what: 'authority of the API',
       where: 'kubeconfig',
       renewedBy: RENEWED_BY.ca,
-      seen: certificateIn(caData, caFile) ?? 'not in the kubeconfig',
+      seen: certificateIn(config.cluster.content('certificate-authority')) ?? 'not in the kubeconfig',
     },
     ...(own === undefined
       ? []
@@ -87,7 +87,6 @@ async function collectApiCertificates(options: ConnectOptions): Promise<readonly
   ];
 }
 
-function certificateIn(data: string | undefined, file: string | undefined): X509Certificate | undefined {
-  if (data) return new X509Certificate(Buffer.from(data, 'base64'));
-  return file && existsSync(file) ? new X509Certificate(readFileSync(file)) : undefined;
+function certificateIn(pem: string | undefined): X509Certificate | undefined {
+  return pem ? new X509Certificate(pem) : undefined;
 }

@@ -9,6 +9,7 @@ import { examples } from '../../../server/process/command-line.js';
 import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
 import { configOption } from '../../../server/flags/process-flags.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
+import { withCluster, withKubeconfig } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 import { addRollout } from './rollout-commands.js';
@@ -319,10 +320,7 @@ const withFleetFlag = (command: Command): Command =>
   );
 
 const withAdminFlags = (command: Command): Command =>
-  withFleetFlag(command).option(
-    '--kubeconfig <file>',
-    'Administrator kubeconfig (default: the one next to the fleet file)',
-  );
+  withKubeconfig(withFleetFlag(command), 'Administrator kubeconfig (default: the one next to the fleet file)');
 
 const withPublicFlags = (command: Command): Command =>
   command
@@ -368,12 +366,9 @@ function parseIpAddress(text: string): string {
 }
 
 export function addCerts(program: Command): void {
-  const certs = program
-    .command('certs')
+  const certs = withCluster(program.command('certs'))
     .helpCommand(false)
     .description('Show certificate expiry (fails below 30 days), or rotate the CA')
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .addOption(new Option('--fleet <file>').default(FLEET_FILE).hideHelp())
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('certs', ['', '-o json']))

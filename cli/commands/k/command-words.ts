@@ -1,7 +1,7 @@
 /** Normalizes kubectl-style arguments into the order that the command parser expects. */
 
 /** kubectl also accepts these flags before the command. */
-const common = ['-n', '--namespace', '--kubeconfig', '--data', '--data-dir'];
+const common = ['-n', '--namespace', '--kubeconfig', '--context', '--data', '--data-dir'];
 
 /**
  * Turns `-n shop get pods` into `get -n shop pods`. Also restores the `--` in `exec pod ls -l`, which a shell or npm

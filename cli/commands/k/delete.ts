@@ -2,13 +2,14 @@
  * `delete`: deletes objects by name, selector, file or `--all`, and waits until they are gone unless `--no-wait` is
  * set.
  */
-import { setTimeout as pause } from 'node:timers/promises';
 import { ServerError } from '../../../client/cluster-client.js';
+import { compileLabelSelector } from '../../../schemas/meta/label-selector.js';
 import { targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
 import type { ResourceType } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';
+import { pollObject } from './poll-object.js';
 
 export interface DeleteOptions {
   readonly filename?: readonly string[];
@@ -23,15 +24,14 @@ export interface DeleteOptions {
 }
 
 /** An object selected on the command line. `where` is its API path. */
-export interface ObjectRef {
+interface ObjectRef {
   readonly type: ResourceType;
   readonly name: string;
   readonly where: string;
 }
 
-const pollMs = 250;
-
 export async function remove(session: Session, args: readonly string[], options: DeleteOptions): Promise<number> {
+  if (options.filename && args.length > 0) throw new Error('error: specify either -f or resources, not both');
   const refs = options.filename ? await resolveFiles(session, options) : await resolveArguments(session, args, options);
   if (refs.length === 0) stderr.line('No resources found');
   const uids = new Map<ObjectRef, string | undefined>();
@@ -50,8 +50,14 @@ export async function remove(session: Session, args: readonly string[], options:
   return failed > 0 ? 1 : 0;
 }
 
-async function resolveFiles(session: Session, { filename = [], namespace }: DeleteOptions): Promise<ObjectRef[]> {
-  return (await readManifests(filename)).map((object) => targetOf(session, object, namespace));
+async function resolveFiles(
+  session: Session,
+  { filename = [], namespace, selector = '' }: DeleteOptions,
+): Promise<ObjectRef[]> {
+  const isSelected = compileLabelSelector(selector);
+  return (await readManifests(filename))
+    .filter(({ metadata }) => isSelected(metadata.labels))
+    .map((object) => targetOf(session, object, namespace));
 }
 
 export async function resolveArguments(
@@ -63,6 +69,7 @@ export async function resolveArguments(
   for (const { type, names } of session.types.targets(args)) {
     if (names.length === 0 && !all && !selector)
       throw new Error('error: resource(s) were provided, but no name was specified (or use --all or -l)');
+    if (names.length > 0 && selector) throw new Error('error: name cannot be provided when a selector is specified');
     const found =
       names.length > 0
         ? names
@@ -81,7 +88,9 @@ async function removeOne(
   options: DeleteOptions,
 ): Promise<string | undefined> {
   const { force, cascade } = options;
-  const gracePeriodSeconds = options.gracePeriod ?? (force ? 0 : undefined);
+  const asked = options.gracePeriod ?? (force ? 0 : undefined);
+  // Zero removes a pod while its containers still run, which only --force may do.
+  const gracePeriodSeconds = asked === 0 && !force ? 1 : asked;
   const propagationPolicy = `${(cascade ?? 'background').charAt(0).toUpperCase()}${(cascade ?? 'background').slice(1)}`;
   const body = {
     kind: 'DeleteOptions',
@@ -98,14 +107,5 @@ async function removeOne(
 
 /** Polls until the object is gone. A new object with the same name but another UID counts as gone. */
 async function waitForDeletion(session: Session, where: string, uid: string | undefined): Promise<void> {
-  for (;;) {
-    try {
-      const object = await session.client.get<ApiObject>(where);
-      if (uid !== undefined && object.metadata.uid !== uid) return;
-    } catch (error) {
-      if (error instanceof ServerError && error.status.code === 404) return;
-      throw error;
-    }
-    await pause(pollMs);
-  }
+  await pollObject(session.client, where, (object) => !object || (uid !== undefined && object.metadata.uid !== uid));
 }

@@ -1,7 +1,8 @@
 /** `exec`: runs a command in a container over the `v5.channel.k8s.io` WebSocket protocol, and returns its exit code. */
-import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
-import WebSocket from 'ws';
-import { type ClusterClient, readServerError, type Status } from '../../../client/cluster-client.js';
+import type { WebSocket } from 'ws';
+import { type ClusterClient, commandError, type Status } from '../../../client/cluster-client.js';
+import { openWebSocket } from '../../../client/transport/open-web-socket.js';
+import { readStatusError } from '../../../client/transport/read-response.js';
 import { chooseContainer, choosePod } from './pod-choice.js';
 import type { Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';
@@ -12,8 +13,7 @@ export interface ExecOptions {
   readonly tty?: boolean;
 }
 
-type Socket = Awaited<ReturnType<WebSocketHandler['connect']>>;
-
+const PROTOCOLS = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
 const channels = { stdin: 0, stdout: 1, stderr: 2, status: 3, resize: 4, close: 255 } as const;
 
 export async function exec(
@@ -47,30 +47,30 @@ export async function execInPod(
   for (const word of command) query.append('command', word);
   const where = `${podPath}/exec?${query.toString()}`;
   let status: Status | undefined;
-  const refused = Promise.withResolvers<never>();
-  const handler = new WebSocketHandler(client.config, (uri, protocols, options) => {
-    const made = new WebSocket(uri, protocols, options);
-    made.on(
-      'unexpected-response',
-      (_request, response) => void readServerError(response).then(refused.reject, refused.reject),
-    );
-    return made as Socket;
+  const socket = await openWebSocket(client.requests, where, PROTOCOLS);
+  socket.on('message', (message: Buffer) => {
+    const bytes = message.subarray(1);
+    if (message[0] === channels.stdout) process.stdout.write(bytes);
+    else if (message[0] === channels.stderr) process.stderr.write(bytes);
+    else if (message[0] === channels.status && bytes.length > 0) {
+      status = JSON.parse(bytes.toString()) as Status;
+      socket.close();
+    }
   });
-  const connected = handler.connect(where, null, (channel, bytes) => {
-    if (channel === channels.stdout) process.stdout.write(bytes);
-    else if (channel === channels.stderr) process.stderr.write(bytes);
-    else if (channel === channels.status) status = JSON.parse(bytes.toString()) as Status;
-    return status === undefined;
+  const closed = new Promise((resolve) => socket.once('close', resolve));
+  await new Promise((resolve, reject) => {
+    socket.once('open', resolve).on('error', reject);
+    socket.once('unexpected-response', (_request, response) => {
+      readStatusError(response).then(commandError).then(reject, reject);
+    });
   });
-  const socket = await Promise.race([connected, refused.promise]);
-  const closed = new Promise<void>((resolve) => socket.addEventListener('close', () => resolve()));
   const restore = [stdin ? sendInput(socket, tty) : undefined, tty ? sendSizes(socket) : undefined];
   await closed;
   for (const undo of restore) undo?.();
   return exitCodeOf(status);
 }
 
-function sendInput(socket: Socket, tty: boolean): () => void {
+function sendInput(socket: WebSocket, tty: boolean): () => void {
   const { stdin } = process;
   if (tty) stdin.setRawMode(true);
   stdin.on('data', (bytes: Buffer) => socket.send(Buffer.concat([Buffer.of(channels.stdin), bytes])));
@@ -82,7 +82,7 @@ function sendInput(socket: Socket, tty: boolean): () => void {
   };
 }
 
-function sendSizes(socket: Socket): () => void {
+function sendSizes(socket: WebSocket): () => void {
   const send = () => {
     const { columns, rows } = process.stdout;
     if (!columns || !rows) return;

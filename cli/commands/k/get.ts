@@ -1,12 +1,14 @@
 /** `get`: prints server-side tables, or objects as YAML, JSON or names. */
+import { followInCommand } from '../../../client/follow-in-command.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { yamlText } from '../../../schemas/openapi/yaml-text.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
-import { ServerError, type Status } from '../../../client/cluster-client.js';
-import { jsonLines, type WatchEvent } from '../../../client/json-lines.js';
-import { pathOf, type ResourceType, shownName, type Target } from '../../../client/resource-types.js';
+import { ServerError } from '../../../client/cluster-client.js';
+import { collectionOf, pathOf, type ResourceType, shownName, type Target } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { type Table, TablePrinter, tableType, type TableView } from '../../output/table.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
+import { tableTransport } from './table-transport.js';
 
 export interface GetOptions {
   readonly allNamespaces?: boolean;
@@ -77,32 +79,43 @@ async function printObjects(session: Session, targets: readonly Target[], option
   return 0;
 }
 
-/** Prints each change until the server closes the watch or the user interrupts. Tables start with the current state. */
+/** Prints each change until the user interrupts. Tables start with the current state. */
 async function watch(session: Session, target: Target, options: GetOptions): Promise<number> {
-  const { client } = session;
-  const list = pathOf(target.type, options.allNamespaces ? undefined : session.namespace);
+  const { requests } = session.client;
   const query = {
     ...queryOf(options),
     ...(target.names.length > 0 ? { fieldSelector: `metadata.name=${target.names[0]}` } : {}),
   };
   const printer = new TablePrinter(viewOf(target.type, options, false));
   const asTable = !options.output || options.output === 'wide';
-  const first = await client.json<Table>('GET', list, { query, accept: tableType });
-  const show = (table: Table) => printer.lines(table).forEach((line) => session.print(line));
-  if (asTable) show(first);
-  const call = {
-    query: { ...query, watch: '1', resourceVersion: first.metadata?.resourceVersion },
-    ...(asTable ? { accept: tableType } : {}),
+  const collection = collectionOf(target.type, options.allNamespaces ? undefined : session.namespace, query);
+  const known = new Map<string, KubeObject>();
+  const changed: KubeObject[] = [];
+  let columnDefinitions: Table['columnDefinitions'];
+  let isListed = false;
+  // After an outage, the informer reports the unchanged objects too.
+  const listener = (key: string, object: KubeObject | undefined, last = known.get(key)): void => {
+    if (object && object.metadata.resourceVersion === known.get(key)?.metadata.resourceVersion) return;
+    changed.push(object ?? last!);
+    if (object) known.set(key, object);
+    else known.delete(key);
   };
-  for await (const event of jsonLines<WatchEvent<Table & ApiObject & Status>>(await client.open('GET', list, call))) {
-    if (event.type === 'BOOKMARK') continue;
-    if (event.type === 'ERROR') throw new ServerError(event.object);
-    if (asTable) show(event.object);
-    else if (options.output === 'name') session.print(shownName(target.type, event.object.metadata.name));
-    else if (options.output === 'json') stdout.json(event.object);
-    else stdout.write(`---\n${yamlText(event.object)}`);
-  }
+  const onVersion = (): void => {
+    const objects = changed.splice(0);
+    const rows = objects.map((object) => object['row']) as Table['rows'];
+    if (asTable) for (const line of printer.lines({ columnDefinitions, rows })) session.print(line);
+    else if (isListed) for (const object of objects) printChange(session, target.type, object, options);
+    isListed = true;
+  };
+  const transport = asTable ? tableTransport(requests, (columns) => (columnDefinitions = columns)) : requests;
+  await followInCommand(transport, collection, { listener, onVersion });
   return 0;
+}
+
+function printChange(session: Session, type: ResourceType, object: KubeObject, { output }: GetOptions): void {
+  if (output === 'name') session.print(shownName(type, object.metadata.name));
+  else if (output === 'json') stdout.json(object);
+  else stdout.write(`---\n${yamlText(object)}`);
 }
 
 function onlyOne(targets: readonly Target[]): Target {

@@ -1,5 +1,6 @@
 /** `troupe k`: a small client for machines without kubectl. Its output and messages follow kubectl's. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { withHelpLayout } from '../../help-layout.js';
 import { commandStart, commandText } from '../../../server/process/command-line.js';
 import { helpAsFlag } from '../../help-word.js';
@@ -50,12 +51,9 @@ export function createClientCommand(finish: (code: number) => void): Command {
     .helpCommand(false)
     .exitOverride();
   const command = <O>(usage: string, description: string, lines: readonly string[], work: Work<O>) =>
-    program
-      .command(usage)
+    withCluster(program.command(usage))
       .description(description)
       .option('-n, --namespace <name>', 'Namespace of the objects')
-      .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-      .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
       .addHelpText('after', `\nExamples:\n${lines.map((line) => `  ${commandText('k', line)}`).join('\n')}\n`)
       .action(async (...given: unknown[]) => {
         const argv = given

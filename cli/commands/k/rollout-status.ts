@@ -1,8 +1,9 @@
 /** `rollout status`: watches a workload until its rollout is complete. */
-import { ServerError, type Status } from '../../../client/cluster-client.js';
-import { jsonLines, type WatchEvent } from '../../../client/json-lines.js';
+import { followInCommand } from '../../../client/follow-in-command.js';
+import { collectionOf } from '../../../client/resource-types.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { hasRollouts, type RolloutStatus, rolloutStatusOf } from './rollout-progress.js';
-import type { ApiObject, Session } from '../../../client/session.js';
+import type { Session } from '../../../client/session.js';
 
 export async function rolloutStatus(
   session: Session,
@@ -15,20 +16,23 @@ export async function rolloutStatus(
     throw new Error('error: specify one deployment, daemonset or statefulset, for example deployment/web');
   const { client } = session;
   const query = { fieldSelector: `metadata.name=${names[0]}` };
-  const object = await client.get<ApiObject>(session.at(type, names[0]));
+  const object = await client.get<KubeObject>(session.at(type, names[0]));
   let shown = printIfChanged(session, rolloutStatusOf(object), '');
   if (!watch || shown.done) return 0;
-  const call = { query: { ...query, watch: '1', resourceVersion: object.metadata.resourceVersion } };
-  for await (const { type: change, object: next } of jsonLines<WatchEvent<ApiObject & Status>>(
-    await client.open('GET', session.at(type), call),
-  )) {
-    if (change === 'BOOKMARK') continue;
-    if (change === 'ERROR') throw new ServerError(next as Status);
-    if (change === 'DELETED') throw new Error('error: object has been deleted');
+  const done = new AbortController();
+  const listener = (_key: string, next: KubeObject | undefined): void => {
+    if (next?.metadata.uid !== object.metadata.uid) throw new Error('error: object has been deleted');
     shown = printIfChanged(session, rolloutStatusOf(next), shown.message);
-    if (shown.done) return 0;
-  }
-  throw new Error('error: the watch ended before the rollout did');
+    if (shown.done) done.abort();
+  };
+  const listed = { items: [object], resourceVersion: object.metadata.resourceVersion };
+  await followInCommand(
+    client.requests,
+    collectionOf(type, session.namespace, query),
+    { listener, listed },
+    done.signal,
+  );
+  return 0;
 }
 
 function printIfChanged(session: Session, now: RolloutStatus, before: string): RolloutStatus {

@@ -1,11 +1,10 @@
 /** `wait`: waits until objects have a condition or are deleted. Messages follow kubectl's. */
-import { setTimeout as pause } from 'node:timers/promises';
 import { parseDuration } from '../../../schemas/cel/values/time.js';
-import { ServerError } from '../../../client/cluster-client.js';
-import { type DeleteOptions, type ObjectRef, resolveArguments } from './delete.js';
+import { type DeleteOptions, resolveArguments } from './delete.js';
 import { shownName } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';
+import { type Goal, pollObject } from './poll-object.js';
 
 export interface WaitOptions extends Pick<DeleteOptions, 'selector' | 'all'> {
   readonly for: string;
@@ -18,43 +17,21 @@ interface Condition {
   readonly observedGeneration?: number;
 }
 
-/** `object` is undefined if it does not exist. */
-type Goal = (object: ApiObject | undefined) => boolean;
-
-const pollMs = 250;
-
 export async function wait(session: Session, args: readonly string[], options: WaitOptions): Promise<number> {
   const isReached = goalOf(options.for);
-  const deadline = Date.now() + timeoutMs(options.timeout);
+  const deadline = performance.now() + timeoutMs(options.timeout);
   const objects = await resolveArguments(session, args, options);
   if (objects.length === 0 && options.for !== 'delete') throw new Error('error: no matching resources found');
   let code = 0;
-  for (const ref of objects) if (!(await waitForOne(session, ref, isReached, deadline))) code = 1;
-  return code;
-}
-
-/** Polls until the goal or the deadline is reached. Checks at least once. */
-async function waitForOne(session: Session, ref: ObjectRef, isReached: Goal, deadline: number): Promise<boolean> {
-  const { type, name, where } = ref;
-  while (!isReached(await found(session, where, isReached))) {
-    if (Date.now() >= deadline) {
+  for (const { type, name, where } of objects) {
+    if (await pollObject(session.client, where, isReached, deadline))
+      session.print(`${shownName(type, name)} condition met`);
+    else {
       stderr.line(`error: timed out waiting for the condition on ${type.plural}/${name}`);
-      return false;
+      code = 1;
     }
-    await pause(pollMs);
   }
-  session.print(`${shownName(type, name)} condition met`);
-  return true;
-}
-
-/** Fetches the object. A 404 yields undefined when waiting for deletion, and is thrown otherwise. */
-async function found(session: Session, where: string, isReached: Goal): Promise<ApiObject | undefined> {
-  try {
-    return await session.client.get<ApiObject>(where);
-  } catch (error) {
-    if (error instanceof ServerError && error.status.code === 404 && isReached(undefined)) return undefined;
-    throw error;
-  }
+  return code;
 }
 
 /** Parses `delete`, `condition=Ready` or `condition=Ready=False`. */

@@ -1,6 +1,7 @@
 /** Defines `troupe logs`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 const EXAMPLES = [
@@ -12,8 +13,7 @@ const EXAMPLES = [
 ];
 
 export function addLogs(program: Command): void {
-  program
-    .command('logs')
+  withCluster(program.command('logs'))
     .description('Search and follow the logs of many pods at once, including deleted and crashed ones')
     .argument('[targets...]', 'Pod names, or one workload such as deploy/web (default: all pods of the namespace)')
     .option('-l, --selector <selector>', 'Only pods with these labels')
@@ -37,8 +37,6 @@ export function addLogs(program: Command): void {
     .option('--yes', 'With --purge, do not ask for confirmation')
     .option('--timeout <duration>', 'How long to wait for the nodes (default: 30s, or 1h with --tail all)')
     .option('-o, --output <format>', 'Output format: json, with one object per line', parseJsonFormat)
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .addHelpText(
       'after',
       `\nGaps and nodes that did not reply are reported on stderr.\nThe exit status is 2 if a node did not reply.\n${examples('logs', EXAMPLES)}`,

@@ -1,12 +1,8 @@
 /** Defines `troupe monitoring`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
-
-const withCluster = (command: Command): Command =>
-  command
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 export function addMonitoring(program: Command): void {
   const monitoring = program

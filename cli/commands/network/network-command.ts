@@ -1,13 +1,11 @@
 /** Defines `troupe network`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 export const withKubeconfigFlags = (command: Command): Command =>
-  command
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
-    .option('-o, --output <format>', 'Output format: json', parseJsonFormat);
+  withCluster(command).option('-o, --output <format>', 'Output format: json', parseJsonFormat);
 
 /** Configures a default subcommand, so that a leftover argument is reported as an unknown command. */
 export const asDefaultSubcommand = (command: Command): Command =>

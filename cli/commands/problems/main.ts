@@ -18,7 +18,7 @@ export async function showProblems(options: ProblemsOptions): Promise<void> {
   if (tail !== undefined && !/^(\d\d?|100)$/.test(tail))
     throw new Error(`--tail ${tail} is not a number from 0 to 100`);
   const namespace = options.allNamespaces ? undefined : options.namespace;
-  const client = await ClusterClient.connect(options);
+  const client = await ClusterClient.connect(options, { retry: 'throttled' });
   try {
     const list = await client
       .get<ProblemList>('/troupe/v1/problems', { namespace, logLines: tail })

@@ -1,17 +1,15 @@
 /** Defines `troupe problems`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 export function addProblems(program: Command): void {
-  program
-    .command('problems')
+  withCluster(program.command('problems'))
     .description('List what is wrong now, with causes, last log lines and next steps')
     .option('-n, --namespace <name>', 'Check only this namespace (default: everything that you may read)')
     .option('-A, --all-namespaces', 'Check everything that you may read, which is the default')
     .option('--tail <lines>', 'Log lines to show for each problem, up to 100 (default: 5)')
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',

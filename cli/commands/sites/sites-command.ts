@@ -1,15 +1,13 @@
 /** Defines `troupe sites`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 export function addSites(program: Command): void {
-  program
-    .command('sites')
+  withCluster(program.command('sites'))
     .description('List sites with their nodes, last contact, traffic, versions and pending changes')
     .argument('[site]', 'Show each node of this site')
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',

@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { parseDurationMs } from '../../../schemas/go/duration.js';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
@@ -21,11 +22,8 @@ function parseCount(text: string): number {
 const timeoutOption = (flags: string, description: string): Option =>
   new Option(flags, description).argParser(parseMs).default(600_000, '10m');
 
-const withCluster = (command: Command, namespace = "Namespace of the stack (default: the stack's name)"): Command =>
-  command
-    .option('-n, --namespace <name>', namespace)
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
+const withNamespace = (command: Command, namespace = "Namespace of the stack (default: the stack's name)"): Command =>
+  withCluster(command).option('-n, --namespace <name>', namespace);
 
 function withProject(command: Command): Command {
   // Swarm's and Compose's flags fill one list, because the order of the files matters.
@@ -50,7 +48,7 @@ export function addStack(program: Command): void {
     .addHelpText('after', examples('stack', ['deploy -c compose.yaml shop', 'ps shop', 'logs -f shop', 'rm shop']));
   addDeploy(stack);
   addInspection(stack);
-  withCluster(stack.command('rm').alias('down'))
+  withNamespace(stack.command('rm').alias('down'))
     .description("Remove a stack's services. Its volumes are kept")
     .argument('<name>', 'Name of the stack')
     .option('-v, --volumes', "Also delete the stack's volumes and their data", false)
@@ -90,25 +88,25 @@ function addDeploy(stack: Command): void {
     .option('--node <name>', 'Node that has the sources of the bind mounts (default: this machine)');
   // Compose's flags for what `deploy` always does.
   for (const flag of ['--build', '--wait']) deploy.addOption(new Option(flag).hideHelp());
-  withCluster(deploy, "Namespace to deploy into, which may exist (default: a new one with the stack's name)")
+  withNamespace(deploy, "Namespace to deploy into, which may exist (default: a new one with the stack's name)")
     .addHelpText('after', examples('stack deploy', ['', '-c compose.yaml -c compose.prod.yaml shop', '--dry-run shop']))
     .action(async (name, options) => (await import('./deploy.js')).deploy(name, options));
 }
 
 function addInspection(stack: Command): void {
   const name = 'Name of the stack (default: that of the Compose file in this directory)';
-  withCluster(stack.command('ls').alias('list'), 'List only the stacks in this namespace')
+  withNamespace(stack.command('ls').alias('list'), 'List only the stacks in this namespace')
     .description('List stacks')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('stack ls', ['', '-o json']))
     .action(async (options) => (await import('./status.js')).showStacks(options));
-  withCluster(stack.command('ps'))
+  withNamespace(stack.command('ps'))
     .description("List a stack's containers, with their status and published ports")
     .argument('[name]', name)
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('stack ps', ['shop', 'shop -o json']))
     .action(async (given, options) => (await import('./status.js')).showContainers(given, options));
-  withCluster(stack.command('logs'))
+  withNamespace(stack.command('logs'))
     .description("Print the logs of a stack's containers")
     .argument('[name]', name)
     .argument('[services...]', 'Services to show (default: all)')
@@ -121,7 +119,7 @@ function addInspection(stack: Command): void {
     .option('--no-log-prefix', "Omit the service's name")
     .addHelpText('after', examples('stack logs', ['shop', '-f --tail 20 shop web worker']))
     .action(async (given, services, options) => (await import('./logs.js')).logs(given, services, options));
-  withCluster(stack.command('exec'))
+  withNamespace(stack.command('exec'))
     .description("Run a command in a service's container. Flags go before the stack's name")
     .argument('<name>', 'Name of the stack')
     .argument('<service>', 'Name of the service')

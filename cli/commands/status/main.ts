@@ -6,7 +6,7 @@ import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../..
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
-import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
 import { hostIn } from '../../../fleet/state/url-host.js';
@@ -128,7 +128,7 @@ async function statusOf({ directory, run, since }: RunningCluster): Promise<Clus
 /** Counts nodes cheaply, by listing one and adding `remainingItemCount`. */
 async function countNodes(where: ConnectOptions): Promise<number | undefined> {
   try {
-    const client = await ClusterClient.connect(where);
+    const client = await ClusterClient.connect(where, MACHINE_CLIENT);
     const { items, metadata } = await client.get<NodeCount>('/api/v1/nodes', { limit: '1' });
     client.close();
     return items.length + (metadata.remainingItemCount ?? 0);

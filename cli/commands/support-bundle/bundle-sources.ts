@@ -7,6 +7,7 @@ import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { nodeContainerName, readContainerRecord } from '../../../server/node/container/container-record.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { runningCluster } from '../../../server/process/run-file.js';
+import { clusterArguments } from '../../flags/cluster-flags.js';
 import { clusterSource } from './cluster-sources.js';
 import { directorySource, fleetSources } from './data-sources.js';
 import { engineSource } from './engine-source.js';
@@ -19,6 +20,7 @@ export interface BundleTarget {
   readonly data?: string;
   readonly fleet?: string;
   readonly kubeconfig?: string;
+  readonly context?: string;
 }
 
 const DEFAULT_DATA = './.troupe';
@@ -61,7 +63,7 @@ const nodeContainerSource = (data: string): Source => ({
 });
 
 export function bundleSources(target: BundleTarget, known: KnownSecrets): Source[] {
-  const { kubeconfig } = target;
+  const { kubeconfig, context } = target;
   const fleet = selectFleet(target);
   const data = fleet ? dataOf(fleet) : path.resolve(target.data ?? DEFAULT_DATA);
   const machine = readPersistedMachine(fleet ? path.join(data, 'node') : data);
@@ -74,7 +76,10 @@ export function bundleSources(target: BundleTarget, known: KnownSecrets): Source
     ...(fleet ? fleetSources(fleet, known) : []),
     directorySource(data),
     nodeContainerSource(data),
-    doctorSource(isRemote ? ['--kubeconfig', kubeconfig] : local),
-    clusterSource(kubeconfig ?? fleet?.kubeconfig ?? path.join(data, 'admin.kubeconfig'), known),
+    doctorSource(isRemote ? clusterArguments(target) : local),
+    clusterSource(
+      { kubeconfig: kubeconfig ?? fleet?.kubeconfig ?? path.join(data, 'admin.kubeconfig'), context },
+      known,
+    ),
   ];
 }

@@ -1,6 +1,6 @@
 /** What a bundle reads through the API. */
 import path from 'node:path';
-import { ClusterClient } from '../../../client/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { takenPortsOf } from '../../../networking/services/node-network-condition.js';
 import type { KubeObject, Node, Secret } from '../../../schemas/meta/object.js';
 import type { Problem, ProblemList } from '../../../schemas/problems/problem.js';
@@ -25,13 +25,12 @@ interface Page {
 }
 
 /** If the API is unreachable, that is the only gap reported. */
-export const clusterSource = (kubeconfig: string, known: KnownSecrets): Source => ({
+export const clusterSource = (options: ConnectOptions, known: KnownSecrets): Source => ({
   name: 'cluster/version.json',
   async collect({ signal, add }) {
-    const client = await ClusterClient.connect({ kubeconfig });
+    const client = await ClusterClient.connect(options, { retry: 'throttled' });
     signal.addEventListener('abort', () => client.close());
-    const { token, password, keyData } = client.config.getCurrentUser() ?? {};
-    known.add([token, password, keyData]);
+    known.add(['token', 'password', 'client-key-data'].map((field) => client.config.user.text(field) || undefined));
     const value = await client.get('/version').catch((error: Error) => {
       throw new Error(`nothing was read from the API: ${error.message}`);
     });

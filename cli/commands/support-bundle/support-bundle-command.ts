@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
+import { withKubeconfig } from '../../flags/cluster-flags.js';
 
 const TIMEOUT_SECONDS = 60;
 const TIMEOUT_SECONDS_MAX = 3_600;
@@ -12,8 +13,10 @@ function parseSeconds(text: string): number {
 }
 
 export function addSupportBundle(program: Command): void {
-  program
-    .command('support-bundle')
+  withKubeconfig(
+    program.command('support-bundle'),
+    'Kubeconfig for the API, for example on a worker (default: that of the cluster)',
+  )
     .description('Collect versions, rules, logs and problems into one file, without secrets')
     .argument('[file]', 'File to create (default: troupe-support-TIME.tar.gz)')
     .option(
@@ -22,7 +25,6 @@ export function addSupportBundle(program: Command): void {
       parseDirectory,
     )
     .addOption(new Option('--fleet <file>', "Path to this machine's fleet file").conflicts('data'))
-    .option('--kubeconfig <file>', 'Kubeconfig for the API, for example on a worker (default: that of the cluster)')
     .option('--timeout <seconds>', 'Leave out what has not been collected by then', parseSeconds, TIMEOUT_SECONDS)
     .addHelpText('after', examples('support-bundle', ['', '--data /var/lib/troupe /tmp/report.tar.gz']))
     .action(async (file, options) => (await import('./main.js')).writeSupportBundle(file, options));

@@ -1,6 +1,7 @@
 /** Defines `troupe top`. */
 import { Argument, type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 const EXAMPLES = [
@@ -11,8 +12,7 @@ const EXAMPLES = [
 ];
 
 export function addTop(program: Command): void {
-  program
-    .command('top')
+  withCluster(program.command('top'))
     .description('Show the CPU, memory, throttling, traffic and restarts of pods or nodes over the last seven days')
     .addArgument(
       new Argument('[target...]', 'A pod name, a workload such as deploy/web, or "nodes" and optional node names'),
@@ -23,8 +23,6 @@ export function addTop(program: Command): void {
     .option('-l, --selector <selector>', 'Label selector, e.g. app=web')
     .option('--containers', 'Show each container')
     .addOption(new Option('--sort-by <column>', 'Sort by the highest usage').choices(['cpu', 'memory', 'restarts']))
-    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',

@@ -1,7 +1,8 @@
 /** Tracks the ready pods of a label selector with a watch, for round-robin selection. */
-import { setTimeout as pause } from 'node:timers/promises';
-import { jsonLines, type WatchEvent } from '../../../client/json-lines.js';
+import { collectionOf } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
+import { followCollection } from '../../../client/transport/follow-collection.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 
 export interface ReadyPod {
   readonly name: string;
@@ -9,7 +10,7 @@ export interface ReadyPod {
   readonly node: string;
 }
 
-const retryMs = 1_000;
+const retryMaxMs = 1_000;
 
 export class ReadyPods {
   readonly #ready = new Map<string, ReadyPod>();
@@ -31,38 +32,23 @@ export class ReadyPods {
     return [...all.slice(start), ...all.slice(0, start)];
   }
 
-  /** Lists and watches until the process exits, restarting the watch if it fails. */
-  async follow(): Promise<never> {
-    for (;;) {
-      await this.#listAndWatch().catch(() => {});
-      await pause(retryMs);
-    }
+  /** Watches until the process exits, across any outage. */
+  follow(): Promise<void> {
+    const { client, types, namespace } = this.session;
+    const pods = collectionOf(types.named('pods'), namespace, { labelSelector: this.labelSelector });
+    const listener = (key: string, pod?: ApiObject) => (pod ? this.#update(key, pod) : this.#ready.delete(key));
+    // A watch from version 0 begins with the existing pods, so there is no first list that could fail.
+    const follower = { listener, retryMaxMs, listed: { items: [], resourceVersion: '0' } };
+    return followCollection(client.requests, new SystemClock(), pods, follower, new AbortController().signal);
   }
 
-  async #listAndWatch(): Promise<void> {
-    const { client, types, at } = this.session;
-    const where = at(types.named('pods'));
-    const query = { labelSelector: this.labelSelector };
-    const list = await client.get<{ metadata: { resourceVersion: string }; items: ApiObject[] }>(where, query);
-    this.#ready.clear();
-    for (const pod of list.items) this.#update(pod);
-    const stream = await client.open('GET', where, {
-      query: { ...query, watch: '1', resourceVersion: list.metadata.resourceVersion },
-    });
-    for await (const { type, object } of jsonLines<WatchEvent<ApiObject>>(stream)) {
-      if (type === 'ERROR') return;
-      if (type === 'DELETED') this.#ready.delete(object.metadata.name);
-      else if (type !== 'BOOKMARK') this.#update(object);
-    }
-  }
-
-  #update({ metadata, spec, status }: ApiObject): void {
+  #update(key: string, { metadata, spec, status }: ApiObject): void {
     const conditions = (status?.conditions ?? []) as { type: string; status: string }[];
     const isReady =
       !metadata.deletionTimestamp &&
       status?.podIP &&
       conditions.some(({ type, status: state }) => type === 'Ready' && state === 'True');
-    if (isReady) this.#ready.set(metadata.name, { name: metadata.name, ip: status.podIP, node: spec.nodeName });
-    else this.#ready.delete(metadata.name);
+    if (isReady) this.#ready.set(key, { name: metadata.name, ip: status.podIP, node: spec.nodeName });
+    else this.#ready.delete(key);
   }
 }

@@ -1,5 +1,5 @@
 /** `troupe user add`: writes a kubeconfig with a new client certificate. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
 import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
@@ -62,9 +62,9 @@ async function acceptedCertificate(
   );
 }
 
-function clusterOf({ config }: ClusterClient, given: string | undefined) {
-  const { name, server, caData, caFile } = config.getCurrentCluster()!;
-  const caPem = caData ? Buffer.from(caData, 'base64').toString() : caFile && readFileSync(caFile, 'utf8');
+function clusterOf({ config, server }: ClusterClient, given: string | undefined) {
+  const { name } = config.cluster;
+  const caPem = config.cluster.content('certificate-authority');
   if (!caPem) throw new Error(`the kubeconfig has no certificate-authority for cluster ${name}`);
   return { name, server: given ?? server, caPem };
 }

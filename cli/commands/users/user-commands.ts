@@ -1,6 +1,7 @@
 /** Defines `troupe user`, which manages users with client certificates. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 
 const DAYS_MAX = 365;
@@ -11,7 +12,7 @@ export function addUsers(program: Command): void {
     .alias('users')
     .description('Add, list and remove users with client certificates')
     .helpCommand(false);
-  withAdminFlags(user.command('add'))
+  withCluster(user.command('add'))
     .description("Create a kubeconfig for a user; RBAC roles determine the user's access")
     .argument('<name>', 'User name, e.g. jane or jane@example.com', parseUserName)
     .option('--group <name>', 'Group to add the user to; repeatable', collectGroups)
@@ -25,22 +26,17 @@ export function addUsers(program: Command): void {
     .option('--renew', 'Issue a new certificate to an existing user; the old one stays valid until it expires')
     .addHelpText('after', examples('user', ['add jane --group dev --days 30']))
     .action(async (name, options) => (await import('./add-user.js')).addUser(name, options));
-  withAdminFlags(user.command('list'))
+  withCluster(user.command('list'))
     .description('List users with their groups and certificate expiry')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .action(async (options) => (await import('./list-users.js')).listUsers(options));
-  withAdminFlags(user.command('remove').alias('delete'))
+  withCluster(user.command('remove').alias('delete'))
     .description("Revoke a user's certificates and remove the user's role bindings")
     .argument('<name>', 'User name', parseUserName)
     .option('--force', 'Also revoke an unlisted user, whose certificate was issued another way')
     .addHelpText('after', examples('user', ['remove jane']))
     .action(async (name, options) => (await import('./remove-user.js')).removeUser(name, options));
 }
-
-const withAdminFlags = (command: Command): Command =>
-  command
-    .option('--kubeconfig <file>', 'Administrator kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
-    .option('--data-dir, --data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 function parseUserName(text: string): string {
   if (text === 'kubernetes-admin')

@@ -1,8 +1,9 @@
 /** Defines `troupe volume`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
-import { timeoutOption, withCluster } from '../addon/addon-command.js';
+import { timeoutOption } from '../addon/addon-command.js';
 
 const withDeletedClaim = (command: Command): Command =>
   withCluster(command)

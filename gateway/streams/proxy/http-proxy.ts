@@ -92,7 +92,7 @@ export class HttpProxy implements RequestProxy {
     const free = this.#connections.tryTake(user && partyOf(user));
     if (!free) throw new TooManyRequestsError('too many requests are being proxied, please try again later');
     try {
-      const socket = await connectTo(this.bus, target);
+      const socket = await (target.dial?.() ?? connectTo(this.bus, target));
       socket.once('close', free);
       socket.on('error', ignore); // The reader of the socket gets the error as well.
       return target.isTls

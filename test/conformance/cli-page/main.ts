@@ -1,5 +1,5 @@
 /** `npm run docs:cli`: writes docs/reference/cli.md. */
 import { writeFileSync } from 'node:fs';
-import { cliPage, cliPageFile } from './cli-page.js';
+import { cliPage, cliPageFile, readHelps } from './cli-page.js';
 
-writeFileSync(cliPageFile, await cliPage());
+writeFileSync(cliPageFile, cliPage(await readHelps()));

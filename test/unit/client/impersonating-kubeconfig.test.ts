@@ -4,11 +4,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
 import test, { type ExecutionContext } from 'ava';
 import { MemoryBus } from '../../../bus/memory-bus.js';
 import { KubeconfigBackend } from '../../../cli/commands/dashboard/kubeconfig-backend.js';
 import { endpointOf, withCluster } from '../../../cli/commands/federation/open-cluster.js';
+import { execInPod } from '../../../cli/commands/k/exec.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../member-agent/transport/serve-proxy.js';
@@ -46,14 +46,14 @@ test("every transport sends the whole identity of a kubeconfig's `as`", async (t
   const user = { as: 'zoë', 'as-uid': '7', 'as-groups': ['a, b', 'c'], 'as-user-extra': { 'x.io/S': ['1', '2'] } };
   const { seen, options } = await aServer(t, user);
   const client = await ClusterClient.connect(options);
-  const dashboard = new KubeconfigBackend(client.config);
+  const dashboard = new KubeconfigBackend(client);
   const transports = {
     read: () => client.get('/'),
     write: () => client.json('POST', '/', { body: {} }),
     'federation and extensions': () => withCluster(options, (api) => api.read('/')),
     dashboard: () => dashboard.identify(),
     terminal: async () => once(await dashboard.openWebSocket('/', 'v5'), 'error'),
-    exec: () => new WebSocketHandler(client.config).connect('/', null, null).catch(() => undefined),
+    exec: () => execInPod(client, '/pod', ['true'], {}).catch(() => undefined),
   };
   const expected = {
     authorization: ['Bearer t'],

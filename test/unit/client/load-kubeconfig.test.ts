@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { loadKubeconfig } from '../../../client/load-kubeconfig.js';
+import { loadKubeconfig } from '../../../client/kubeconfig/load-kubeconfig.js';
 
 const root = mkdtempSync(path.join(tmpdir(), 'troupe-kubeconfig-'));
 test.after.always(() => rmSync(root, { recursive: true }));
@@ -43,8 +43,9 @@ for (const [list, winner] of Object.entries({
 }))
   test(`the files ${list} select the cluster, CA and user of ${winner}`, (t) => {
     const config = loadKubeconfig(list.split(':').map(fileOf));
-    t.like(config.getCurrentCluster(), { server: `https://${winner}`, caFile: path.join(root, winner, 'ca.crt') });
-    t.is(config.getCurrentUser()?.token, winner);
+    t.is(config.cluster.text('server'), `https://${winner}`);
+    t.is(config.cluster.path('certificate-authority'), path.join(root, winner, 'ca.crt'));
+    t.is(config.user.text('token'), winner);
   });
 
 test('a broken file is named, and the next cluster is not used instead', (t) => {

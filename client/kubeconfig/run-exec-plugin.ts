@@ -1,0 +1,82 @@
+/** Runs a credential plugin by the protocol `client.authentication.k8s.io`. */
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { isatty } from 'node:tty';
+import { parseYaml } from '../../schemas/encoding/yaml/parse-yaml.js';
+import { isJsonObject } from '../../schemas/patch/json-value.js';
+import type { Credentials } from './credential-source.js';
+import type { KubeconfigEntry } from './kubeconfig-entry.js';
+import type { Kubeconfig } from './load-kubeconfig.js';
+
+/** Enough for a login in a browser. */
+const RUN_MINUTES_MAX = 10;
+/** Far more than a token or a chain of certificates. */
+const OUTPUT_BYTES_MAX = 2 ** 20;
+const GROUP = 'client.authentication.k8s.io';
+
+/** Rejects with one line, which never contains the plugin's output. */
+export async function runExecPlugin({ user, cluster }: Kubeconfig): Promise<Credentials> {
+  const exec = user.child('exec', user.name);
+  if (!exec.text('command')) throw user.invalid('exec needs a command');
+  try {
+    return parseCredentials(await run(exec, cluster));
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const cause = code === 'ENOENT' ? `it is not installed. ${exec.text('installHint')}`.trim() : message;
+    throw new Error(`the credential plugin ${exec.text('command')} failed: ${cause}`);
+  }
+}
+
+function run(exec: KubeconfigEntry, cluster: KubeconfigEntry): Promise<Buffer> {
+  const mode = exec.text('interactiveMode');
+  const interactive = mode !== 'Never' && isatty(0);
+  const spec = { ...(exec.fields['provideClusterInfo'] === true && { cluster: clusterInfo(cluster) }), interactive };
+  const info = { kind: 'ExecCredential', apiVersion: exec.text('apiVersion') || `${GROUP}/v1beta1`, spec };
+  const variables = exec.entries('env').map((entry) => [entry.text('name'), entry.text('value')]);
+  const command = exec.text('command');
+  // Earlier releases look for a relative path in the working directory.
+  const program = command.includes('/') && existsSync(exec.path('command')) ? exec.path('command') : command;
+  const child = spawn(program, exec.list('args').map(String), {
+    env: { ...process.env, ...Object.fromEntries(variables), KUBERNETES_EXEC_INFO: JSON.stringify(info) },
+    stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
+  });
+  const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
+  const stop = (cause: string): void => {
+    child.kill('SIGKILL');
+    child.stdout.destroy();
+    reject(new Error(cause));
+  };
+  const timer = setTimeout(stop, RUN_MINUTES_MAX * 60_000, `it did not finish within ${RUN_MINUTES_MAX} minutes`);
+  let output = Buffer.alloc(0);
+  child.stdout.on('data', (chunk: Buffer) => {
+    output = Buffer.concat([output, chunk]);
+    if (output.length > OUTPUT_BYTES_MAX) stop('its output exceeds 1 MiB');
+  });
+  child.on('error', reject);
+  child.on('close', (code, signal) => (code === 0 ? resolve(output) : stop(signal ?? `exit code ${code}`)));
+  return promise.finally(() => clearTimeout(timer));
+}
+
+function clusterInfo(cluster: KubeconfigEntry): object {
+  const copied = ['server', 'tls-server-name', 'insecure-skip-tls-verify', 'proxy-url', 'disable-compression'];
+  const ca = cluster.content('certificate-authority');
+  const extension = cluster.entries('extensions').find((entry) => entry.text('name') === `${GROUP}/exec`);
+  return {
+    ...Object.fromEntries(copied.map((field) => [field, cluster.fields[field] || undefined])),
+    'certificate-authority-data': ca && Buffer.from(ca).toString('base64'),
+    config: extension?.fields['extension'] ?? null,
+  };
+}
+
+function parseCredentials(output: Buffer): Credentials {
+  const { value } = parseYaml(output);
+  const status = isJsonObject(value) && isJsonObject(value['status']) ? value['status'] : {};
+  const text = (field: string): string | undefined => (typeof status[field] === 'string' && status[field]) || undefined;
+  const [token, cert, key, expiry] = ['token', 'clientCertificateData', 'clientKeyData', 'expirationTimestamp'].map(
+    text,
+  );
+  if (!token && !(cert && key))
+    throw new Error('it printed no ExecCredential with a token, or a certificate and a key');
+  // Without a valid time, they are used until the server rejects them.
+  return { authorization: token && `Bearer ${token}`, cert, key, expiresAtMs: Date.parse(expiry ?? '') || Infinity };
+}
