@@ -9,7 +9,7 @@ const RETRYING_MS_MAX = 12_000;
 /**
  * - `never`: for probes, and for callers to whom each answer matters.
  * - `throttled`: only after a 429 with Retry-After, for callers that report or handle outages themselves.
- * - `standard`: client-go's rules. Also after a 5xx with Retry-After, and a read after a lost connection.
+ * - `standard`: also after a 503 with Retry-After. A read also after another 5xx with it, or a lost connection.
  * - `idempotent`: also a write after a lost connection, and after any 429, 503 or 504.
  */
 export type RetryPolicy = 'never' | 'throttled' | 'standard' | 'idempotent';
@@ -38,8 +38,9 @@ export function retryDelayMs(policy: RetryPolicy, failed: FailedRequest): number
 function isRetriable(policy: RetryPolicy, { method, code }: FailedRequest, isAsked: boolean): boolean {
   if (policy === 'never') return false;
   if (policy === 'throttled') return isAsked && code === 429;
-  const isIdempotent = policy === 'idempotent';
-  if (typeof code !== 'number')
-    return (code === 'ECONNRESET' || code === 'EPIPE') && (isIdempotent || method === 'GET');
-  return isAsked ? code === 429 || code >= 500 : isIdempotent && [429, 503, 504].includes(code);
+  const isRepeatable = policy === 'idempotent' || method === 'GET';
+  if (typeof code !== 'number') return isRepeatable && (code === 'ECONNRESET' || code === 'EPIPE');
+  if (!isAsked) return policy === 'idempotent' && [429, 503, 504].includes(code);
+  // After another 5xx, a write may have taken effect.
+  return code === 429 || code === 503 || (isRepeatable && code >= 500);
 }

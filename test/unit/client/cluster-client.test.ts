@@ -71,6 +71,8 @@ const retries: readonly [RetryPolicy, string, string, Answer, number[]][] = [
   ['standard', 'GET', 'a Retry-After of an hour', status(429, 3_600), []],
   ['standard', 'POST', '409 with Retry-After', status(409, 1), []],
   ['standard', 'POST', '504', status(504), []],
+  ['standard', 'POST', '504 with Retry-After', status(504, 10), []],
+  ['standard', 'GET', '504 with Retry-After', status(504, 10), [10_000]],
   ['standard', 'GET', '401', status(401), []],
   ['standard', 'GET', 'a redirect', status(302), []],
   ['standard', 'GET', 'a reset', reset, backOff],
@@ -256,4 +258,13 @@ test("a command's watch gives up after an outage of a minute", async (t) => {
     message: /502/,
   });
   t.is(Math.floor(clock.now() / 10_000), 6);
+});
+
+test('short outages of a quiet watch do not add up', async (t) => {
+  const outage = [list('1'), ...Array<Answer>(20).fill(status(502))];
+  const { connect, clock } = await aServer(t, ...outage, ...outage, ...outage, status(403));
+  await t.throwsAsync(followInCommand((await connect()).requests, pods, { listener() {} }, undefined, clock), {
+    message: /403/,
+  });
+  t.true(clock.now() > 100_000);
 });
