@@ -103,7 +103,7 @@ const { metafile } = await build({
     'root-worker': path.join(compiled, 'node-agent/root-work/root-worker.js'),
     'lease-worker': path.join(compiled, 'runtime/shards/lease-worker.js'),
     'watchdog-worker': path.join(compiled, 'server/watchdog/watchdog-worker.js'),
-    'chart-worker': path.join(compiled, 'server/helm/chart-worker.js'),
+    'chart-worker': path.join(compiled, 'features/helm/runner/chart-worker.js'),
     'log-worker': path.join(compiled, 'node-agent/logs/store/log-worker.js'),
   },
   splitting: true,

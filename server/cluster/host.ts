@@ -26,7 +26,7 @@ import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-p
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
 import type { HelmFlag } from '../flags/helm-flag.js';
 import { builtInAgent } from '../federation/built-in-agent.js';
-import { lazyHelm } from '../helm/lazy-helm.js';
+import { lazyHelm } from '../../features/helm/runner/lazy-helm.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';

@@ -56,7 +56,7 @@ import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import type { HelmFlag } from '../flags/helm-flag.js';
 import { builtInAgent } from '../federation/built-in-agent.js';
-import { lazyHelm } from '../helm/lazy-helm.js';
+import { lazyHelm } from '../../features/helm/runner/lazy-helm.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';

@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { backOffMs } from '../../schemas/back-off.js';
 import { findExecutable } from '../dependencies/inspect-dependency.js';
-import { terminateOnRestart } from '../watchdog/restart-process.js';
+import { terminateOnRestart } from '../process/restart-process.js';
 import { hideStore } from '../../runtime/process/hide-store.js';
 
 export interface LocalServerOptions {

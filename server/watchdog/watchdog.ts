@@ -10,7 +10,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import { durationText } from '../process/durations.js';
 import { AsyncWorkTracker } from './async-work-tracker.js';
 import type { IncidentFile } from './incident-file.js';
-import { restartProcess } from './restart-process.js';
+import { restartProcess } from '../process/restart-process.js';
 import { printableText } from '../../schemas/text/printable.js';
 import { splitKey } from '../../schemas/meta/object.js';
 

@@ -21,7 +21,7 @@ import { NO_ROUTES } from '../../runtime/views/pod-routes.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
-import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
+import type { OpenHelmSession } from '../../features/helm/helm-runner.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 

@@ -15,7 +15,7 @@ import { createContainer } from '../../server/wiring/wiring.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SimBus } from '../world/sim-bus.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
-import type { Delegation, HelmSession } from '../../runtime/reconcile/helm-runner.js';
+import type { Delegation, HelmSession } from '../../features/helm/helm-runner.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { PostJson } from '../../runtime/webhooks/post-json.js';

@@ -10,7 +10,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import test from 'ava';
 import { type Addon, catalogue, findAddon } from '../../cli/commands/addon/catalogue.js';
-import { findHelm } from '../../server/helm/find-helm.js';
+import { findHelm } from '../../features/helm/runner/find-helm.js';
 import { until } from '../harness/kubectl-session.js';
 import { newDataDirectory, removeTroupe, runTroupe, TroupeProcess } from '../harness/troupe-process.js';
 

@@ -21,7 +21,7 @@ import { YamlSyntaxError } from '../../schemas/encoding/yaml/yaml-error.js';
 import { BadRequestError } from '../../schemas/errors.js';
 import { findCsrError, pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
 import { requestedCertificate } from '../../schemas/kinds/access/requested-certificate.js';
-import { readArchive } from '../../server/helm/read-archive.js';
+import { readArchive } from '../../features/helm/runner/read-archive.js';
 import { kubectlBodies } from '../unit/schemas/encoding/protobuf/kubectl-bodies.js';
 import type { Parser } from './fuzz.js';
 

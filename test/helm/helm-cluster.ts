@@ -1,5 +1,5 @@
 /** One namespace of a running cluster, in which the service account `installer` has the role `admin`. */
-import { findHelm } from '../../server/helm/find-helm.js';
+import { findHelm } from '../../features/helm/runner/find-helm.js';
 import type { HelmChartSpec, HelmCondition } from '../../schemas/helm/helm-chart.js';
 import { helmChartOf, helmRollbackOf } from '../harness/helm-charts.js';
 import { until } from '../harness/kubectl-session.js';

@@ -8,8 +8,8 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { splitArguments } from '../../cli/commands/helm/split-arguments.js';
-import { helmArchiveUrl } from '../../server/helm/fetch-helm.js';
-import { findHelm } from '../../server/helm/find-helm.js';
+import { helmArchiveUrl } from '../../features/helm/runner/fetch-helm.js';
+import { findHelm } from '../../features/helm/runner/find-helm.js';
 import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
 
 const [, platform] = /(linux-\w+)\.tar\.gz$/.exec(helmArchiveUrl({}).pathname)!;

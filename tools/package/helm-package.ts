@@ -1,8 +1,8 @@
 /** Builds `troupe-helm`, the .deb with Helm and its licence that the offline installer contains. */
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fetchHelm } from '../../server/helm/fetch-helm.js';
-import { fetchedHelmDirectory, PACKAGED_HELM_DIRECTORY, probeHelm } from '../../server/helm/find-helm.js';
+import { fetchHelm } from '../../features/helm/runner/fetch-helm.js';
+import { fetchedHelmDirectory, PACKAGED_HELM_DIRECTORY, probeHelm } from '../../features/helm/runner/find-helm.js';
 import { Progress } from '../../server/process/progress.js';
 import { packDebianTree } from './debian-archive.js';
 import type { Source } from './runtime-files.js';

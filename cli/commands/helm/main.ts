@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { Command } from 'commander';
 import { kubeconfigFiles, requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
-import { fetchedHelmDirectory, findHelm, type FoundHelm } from '../../../server/helm/find-helm.js';
+import { fetchedHelmDirectory, findHelm, type FoundHelm } from '../../../features/helm/runner/find-helm.js';
 import { commandStart } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
@@ -34,7 +34,7 @@ async function findOrOffer({ helm, yes }: HelmInvocation): Promise<FoundHelm> {
   const found = await findHelm(helm);
   if ('path' in found) return found;
   if (helm !== undefined || !(yes || isInteractive())) throw new Error(found.reason);
-  const { HELM_VERSION, helmArchiveUrl } = await import('../../../server/helm/fetch-helm.js');
+  const { HELM_VERSION, helmArchiveUrl } = await import('../../../features/helm/runner/fetch-helm.js');
   const question = `Helm 4 is not installed. Download Helm ${HELM_VERSION} from ${helmArchiveUrl().origin} to ${fetchedHelmDirectory()}?`;
   if (!yes && !(await confirm(question, true))) throw new Error(found.reason);
   return download();
@@ -42,7 +42,7 @@ async function findOrOffer({ helm, yes }: HelmInvocation): Promise<FoundHelm> {
 
 async function download(): Promise<FoundHelm> {
   const progress = new Progress();
-  const { fetchHelm } = await import('../../../server/helm/fetch-helm.js');
+  const { fetchHelm } = await import('../../../features/helm/runner/fetch-helm.js');
   const found = await fetchHelm(fetchedHelmDirectory(), progress);
   progress.print(`Installed Helm ${found.version} as ${found.path}.`);
   return found;

@@ -1,7 +1,7 @@
 /** The mutations of the Helm controller. The Helm simulation must detect each. */
 import type { Mutation } from '../mutations.js';
 
-const LOCKS = 'actors/controllers/helm/release-locks.js';
+const LOCKS = 'features/helm/controller/release-locks.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ["a predecessor's attempt is not fenced", LOCKS, 'await this.#fence(earlier);', ''],
@@ -10,13 +10,13 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a token outlives its lock', 'gateway/access/delegated-tokens.js', 'of delegation.boundTo', 'of []'],
   [
     'a pending revision is not unlocked',
-    'actors/controllers/helm/deploy-chart.js',
+    'features/helm/controller/deploy-chart.js',
     'await history.markFailed(newest);',
     '',
   ],
   [
     'a return to the previous spec is no change',
-    'actors/controllers/helm/deploy-chart.js',
+    'features/helm/controller/deploy-chart.js',
     'await beforeChange();',
     '',
   ],

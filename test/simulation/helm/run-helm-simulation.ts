@@ -1,6 +1,6 @@
 /** Simulates the upgrades and rollbacks of one release, while Helm and the control plane are killed and paused. */
 // The product imports this on first use, which would take real time in the middle of a run.
-import '../../../actors/controllers/helm/create-reconcilers.js';
+import '../../../features/helm/controller/create-reconcilers.js';
 import { HELM_CHART_TYPE } from '../../../schemas/helm/helm-chart.js';
 import { helmDefinitions } from '../../../schemas/helm/helm-definitions.js';
 import { HELM_ROLLBACK_TYPE } from '../../../schemas/helm/helm-rollback.js';

@@ -5,7 +5,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { DelegatedTokens } from '../../../gateway/access/delegated-tokens.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../../features/helm/helm-runner.js';
 import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
 import type { KubeObject, Secret } from '../../../schemas/meta/object.js';
 import { requestOf } from '../../../simulator/cluster/request-of.js';

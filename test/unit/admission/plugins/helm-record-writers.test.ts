@@ -1,5 +1,5 @@
 import test from 'ava';
-import { helmRecordWriters } from '../../../../admission/plugins/helm-record-writers.js';
+import { helmRecordWriters } from '../../../../features/helm/admission/helm-record-writers.js';
 import { formatWriters, HELM_WRITERS } from '../../../../schemas/helm/record-writers.js';
 
 const recordBy = (...names: string[]) => ({

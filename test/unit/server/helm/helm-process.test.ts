@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { open } from 'lmdb';
-import { type HelmInvocation, runHelmProcess } from '../../../../server/helm/helm-process.js';
+import { type HelmInvocation, runHelmProcess } from '../../../../features/helm/runner/helm-process.js';
 
 const run = (script: string, options: Partial<HelmInvocation> = {}) =>
   runHelmProcess({

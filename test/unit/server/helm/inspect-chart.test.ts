@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { HelmWorkspace } from '../../../../server/helm/helm-workspace.js';
-import { definitionsIn, mayValidateValues } from '../../../../server/helm/inspect-chart.js';
+import { HelmWorkspace } from '../../../../features/helm/runner/helm-workspace.js';
+import { definitionsIn, mayValidateValues } from '../../../../features/helm/runner/inspect-chart.js';
 import { chartArchive } from '../../../harness/helm-charts.js';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'troupe-chart-'));

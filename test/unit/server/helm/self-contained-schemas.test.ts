@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import test from 'ava';
-import { areSchemasSelfContained } from '../../../../server/helm/self-contained-schemas.js';
+import { areSchemasSelfContained } from '../../../../features/helm/runner/self-contained-schemas.js';
 import { chartArchive } from '../../../harness/helm-charts.js';
 
 const withSchema = (schema: string | object) => chartArchive({ 'values.schema.json': schema });

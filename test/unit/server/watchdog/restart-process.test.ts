@@ -18,9 +18,9 @@ function run(t: ExecutionContext, before: string, after: string): string {
     import { setTimeout as pause } from 'node:timers/promises';
     const load = (file) => import(new URL(file, '${build}'));
     const { Haproxy } = await load('node-agent/ingress-proxy/haproxy/haproxy.js');
-    const { runHelmProcess } = await load('server/helm/helm-process.js');
+    const { runHelmProcess } = await load('features/helm/runner/helm-process.js');
     const { onStopSignal } = await load('server/process/stop-signals.js');
-    const { restartProcess } = await load('server/watchdog/restart-process.js');
+    const { restartProcess } = await load('server/process/restart-process.js');
     const { env } = process;
     const childExits = async () => {
       while (!readFileSync('/proc/' + env.CHILD + '/stat', 'utf8').includes(') Z ')) await pause(10);

@@ -4,7 +4,7 @@ import {
   decideChart,
   hashInputs,
   statusAfterFailure,
-} from '../../../../../actors/controllers/helm/chart-decision.js';
+} from '../../../../../features/helm/controller/chart-decision.js';
 import { findInHelmChart } from '../../../../../runtime/problems/helm-findings.js';
 import type { HelmChart, HelmChartSpec, HelmChartStatus } from '../../../../../schemas/helm/helm-chart.js';
 

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { HelmSlots, type Purpose } from '../../../../../actors/controllers/helm/helm-slots.js';
+import { HelmSlots, type Purpose } from '../../../../../features/helm/controller/helm-slots.js';
 
 function createSlots() {
   const time = { ms: 0 };

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import test from 'ava';
-import { ReleaseHistory } from '../../../../../actors/controllers/helm/release-history.js';
+import { ReleaseHistory } from '../../../../../features/helm/controller/release-history.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 
 function read(json: string) {

@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { accessSync, chmodSync, constants, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { ensureDirectory } from '../../runtime/process/make-directory.js';
-import type { Progress } from '../process/progress.js';
+import { renameDurablySync } from '../../../runtime/process/atomic-file.js';
+import { ensureDirectory } from '../../../runtime/process/make-directory.js';
+import type { Progress } from '../../../server/process/progress.js';
 import { download } from './download.js';
 import { type FoundHelm, probeHelm } from './find-helm.js';
 import { readArchive } from './read-archive.js';

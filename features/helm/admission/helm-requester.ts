@@ -2,12 +2,12 @@
  * Keeps users from gaining permissions through the Helm controller. A HelmRollback runs as the user who created it. The
  * spec of a HelmChart may be set only by a user who could act as its service account and write the release's Secrets.
  */
-import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
-import { ForbiddenError } from '../../schemas/errors.js';
-import { HELM_CHART_TYPE, HELM_GROUP, type HelmChart, releaseOfChart } from '../../schemas/helm/helm-chart.js';
-import { HELM_ROLLBACK_TYPE } from '../../schemas/helm/helm-rollback.js';
-import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
+import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
+import { ForbiddenError } from '../../../schemas/errors.js';
+import { HELM_CHART_TYPE, HELM_GROUP, type HelmChart, releaseOfChart } from '../../../schemas/helm/helm-chart.js';
+import { HELM_ROLLBACK_TYPE } from '../../../schemas/helm/helm-rollback.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import type { AdmissionAuthorizer } from '../../../admission/permissions/process-authorizer.js';
 
 export const helmRollbackRequester: AdmissionPlugin = {
   name: 'HelmRollbackRequester',

@@ -3,7 +3,7 @@
  * a team's release runs as the weakest of its writers: one who has no permission that the requester lacks, or whom the
  * requester may impersonate.
  */
-import { HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import { HelmError, type HelmSession } from '../helm-runner.js';
 import type { AccessUser } from '../../../schemas/cel/values/authorizer.js';
 import { HELM_GROUP, type ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { serviceAccountOf, weakerWriterNote, type Writer } from '../../../schemas/helm/record-writers.js';

@@ -1,10 +1,10 @@
 /** Runs Helm without a shell, with nothing of this process's environment, and with limits on time and memory. */
 import { spawn } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
-import { HelmError } from '../../runtime/reconcile/helm-runner.js';
-import { UNTRUSTED } from '../../schemas/helm/record-writers.js';
-import { terminateOnRestart } from '../watchdog/restart-process.js';
-import { hideStore } from '../../runtime/process/hide-store.js';
+import { HelmError } from '../helm-runner.js';
+import { UNTRUSTED } from '../../../schemas/helm/record-writers.js';
+import { terminateOnRestart } from '../../../server/process/restart-process.js';
+import { hideStore } from '../../../runtime/process/hide-store.js';
 
 export interface HelmInvocation {
   readonly executable: string;

@@ -1,10 +1,10 @@
 /** Keeps an upgrade or a rollback by the Helm controller from deleting data that the new revision does not list. */
-import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
-import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
-import { NotFoundError } from '../../schemas/errors.js';
-import { HELM_KEEPS_DATA, keptWarning } from '../../schemas/helm/kept-objects.js';
-import { keyOf, type KubeObject } from '../../schemas/meta/object.js';
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
+import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
+import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
+import { NotFoundError } from '../../../schemas/errors.js';
+import { HELM_KEEPS_DATA, keptWarning } from '../../../schemas/helm/kept-objects.js';
+import { keyOf, type KubeObject } from '../../../schemas/meta/object.js';
 
 const TYPES = [
   'persistentvolumeclaims',

@@ -1,6 +1,6 @@
 /** Runs `helm rollback` for a HelmRollback as its requester. An interrupted rollback is repeated; a failed one is not. */
 import { again, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
-import { type Delegation, HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import { type Delegation, HelmError, type HelmSession } from '../helm-runner.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { HELM_ROLLBACK_TYPE, type HelmRollback, type HelmRollbackStatus } from '../../../schemas/helm/helm-rollback.js';

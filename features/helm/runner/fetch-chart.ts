@@ -1,6 +1,6 @@
 /** Obtains a chart's archive. Credentials go into files, because every user of the machine can read a command line. */
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
-import { type ChartRequest, HelmError } from '../../runtime/reconcile/helm-runner.js';
+import { type ChartRequest, HelmError } from '../helm-runner.js';
 import { type HelmWorkspace, toFlags } from './helm-workspace.js';
 
 const DOWNLOAD_MS = 300_000;

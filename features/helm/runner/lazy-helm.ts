@@ -1,5 +1,5 @@
 /** Gives the Helm controller its runner without loading it. */
-import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
+import type { OpenHelmSession } from '../helm-runner.js';
 import type { HelmOptions } from './open-helm-session.js';
 
 export const lazyHelm =

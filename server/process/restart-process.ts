@@ -1,6 +1,6 @@
 /** Starts this process anew under the same PID, so that it needs no supervisor. Like a crash, it runs no cleanup. */
 import type { ChildProcess } from 'node:child_process';
-import { isStopping } from '../process/stop-signals.js';
+import { isStopping } from './stop-signals.js';
 
 const children = new Map<ChildProcess, NodeJS.Signals>();
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { commandLine } from '../process/command-line.js';
+import { commandLine } from '../../../server/process/command-line.js';
 
 export interface FoundHelm {
   /** Absolute. */

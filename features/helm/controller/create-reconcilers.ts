@@ -1,6 +1,6 @@
 /** The part of the Helm controller that is loaded on first use. */
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
-import type { OpenHelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import type { OpenHelmSession } from '../helm-runner.js';
 import { ChartReconciler, type FindCharts } from './chart-reconciler.js';
 import { HelmSlots } from './helm-slots.js';
 import { type LockDependencies, ReleaseLocks } from './release-locks.js';

@@ -1,6 +1,6 @@
 /** Installs, upgrades and uninstalls the release of a HelmChart, and maintains its status. */
 import { again, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
-import { HelmError } from '../../../runtime/reconcile/helm-runner.js';
+import { HelmError } from '../helm-runner.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type HelmChart, releaseOfChart } from '../../../schemas/helm/helm-chart.js';

@@ -1,6 +1,6 @@
 /** Has chart-worker.ts parse a chart's schemas and CRDs, which this process never parses. All functions throw HelmError. */
 import { fileURLToPath } from 'node:url';
-import type { ChartDefinition } from '../../runtime/reconcile/helm-runner.js';
+import type { ChartDefinition } from '../helm-runner.js';
 import type { HelmWorkspace } from './helm-workspace.js';
 
 export const LOCAL = { reason: 'ChartInvalid', deadlineMs: 120_000 };

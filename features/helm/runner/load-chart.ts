@@ -1,13 +1,8 @@
 /** Prepares a chart and its values in a workspace, and builds the commands that install and upgrade it. */
 import { createHash } from 'node:crypto';
-import {
-  type ChartDefinition,
-  type ChartRequest,
-  HelmError,
-  type LoadedChart,
-} from '../../runtime/reconcile/helm-runner.js';
-import { HELM_ATTEMPT } from '../../schemas/helm/helm-attempt.js';
-import type { ReleaseName } from '../../schemas/helm/helm-chart.js';
+import { type ChartDefinition, type ChartRequest, HelmError, type LoadedChart } from '../helm-runner.js';
+import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
+import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { fetchChart } from './fetch-chart.js';
 import { type HelmWorkspace, toFlags } from './helm-workspace.js';
 import { definitionsIn, LOCAL, mayValidateValues } from './inspect-chart.js';

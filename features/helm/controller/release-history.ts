@@ -1,6 +1,6 @@
 /** Reads and repairs the revisions that Helm stores in Secrets, with the permissions of the session's user. */
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { type ApiCall, HelmError, type HelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import { type ApiCall, HelmError, type HelmSession } from '../helm-runner.js';
 import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
 import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { parseBoundedJson } from '../../../schemas/helm/parse-bounded-json.js';

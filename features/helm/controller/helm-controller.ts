@@ -1,7 +1,7 @@
 /** Reconciles HelmCharts and HelmRollbacks. Nothing else is loaded until one of them exists. */
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
-import type { OpenHelmSession } from '../../../runtime/reconcile/helm-runner.js';
+import type { OpenHelmSession } from '../helm-runner.js';
 import type { NamespaceGuards } from '../../../runtime/reconcile/namespace-guards.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';

@@ -5,8 +5,8 @@
  * - `crds YAML` prints two lines for each CRD: its URL-encoded name, and its JSON.
  */
 import { readFileSync } from 'node:fs';
-import { readDocuments } from '../../schemas/encoding/yaml/read-documents.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
+import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { areSchemasSelfContained } from './self-contained-schemas.js';
 
 /** Each costs two requests. The largest providers of cloud resources have about 1,000. */

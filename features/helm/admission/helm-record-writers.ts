@@ -1,6 +1,6 @@
 /** Notes on each of Helm's release records who has written it. See schemas/helm/record-writers.ts. */
-import type { AdmissionPlugin, AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
-import { HELM_ATTEMPT } from '../../schemas/helm/helm-attempt.js';
+import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
+import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
 import {
   ACCEPT,
   formatWriters,
@@ -8,10 +8,10 @@ import {
   isRecord,
   parseWriters,
   writersTextOf,
-} from '../../schemas/helm/record-writers.js';
-import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
-import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
+} from '../../../schemas/helm/record-writers.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { AdmissionAuthorizer } from '../../../admission/permissions/process-authorizer.js';
 
 const LABELS = ['owner', 'name', 'status', 'version', HELM_ATTEMPT];
 

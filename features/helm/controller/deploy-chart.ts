@@ -1,11 +1,6 @@
 /** One attempt to install or upgrade a release. Every request is made as the HelmChart's service account. */
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
-import {
-  type ChartDefinition,
-  type ChartRequest,
-  HelmError,
-  type HelmSession,
-} from '../../../runtime/reconcile/helm-runner.js';
+import { type ChartDefinition, type ChartRequest, HelmError, type HelmSession } from '../helm-runner.js';
 import { decodeText } from '../../../schemas/encoding/yaml/decode-text.js';
 import { type HelmChart, releaseOfChart } from '../../../schemas/helm/helm-chart.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
