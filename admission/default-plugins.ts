@@ -26,9 +26,6 @@ import { disruptionBudgets } from './plugins/disruption-budgets.js';
 import { federatedDeletion } from './plugins/federated-deletion.js';
 import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
 import { allocationWriters } from './plugins/federated-workloads.js';
-import { helmDataProtection } from '../features/helm/admission/helm-data-protection.js';
-import { helmRecordWriters } from '../features/helm/admission/helm-record-writers.js';
-import { helmChartPermissions, helmRollbackRequester } from '../features/helm/admission/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
 import { mutatingAdmissionWebhook } from './plugins/mutating-admission-webhook.js';
@@ -77,7 +74,15 @@ export interface PluginDependencies extends Contained {
   readonly denials?: DenialReport;
 }
 
-export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlugin[] {
+/** Creates a feature's plugins, by their position. */
+export type AddPlugins = (deps: PluginDependencies & { readonly lookup: ObjectLookup }) => {
+  readonly beforeServiceAccount?: readonly AdmissionPlugin[];
+};
+
+export function defaultPlugins(
+  deps: PluginDependencies,
+  ofFeatures: readonly AddPlugins[],
+): readonly AdmissionPlugin[] {
   const { caches, clock, random, turn, kinds, directory, authorizer, choice, containment } = deps;
   const lookup = new ObjectLookup(caches);
   const asks = new ObjectAsks({ directory, random, mayRetransmit: false }, 'system');
@@ -90,6 +95,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     return [...(fromFiles ? [{ ...fromFiles, name: `Static${fromFiles.name}` }] : []), enforced(create())];
   };
   const policyDeps = { lookup, kinds, authorizer, turn, containment };
+  const added = ofFeatures.map((add) => add({ ...deps, lookup }));
   const all = [
     namespaceLifecycle,
     federatedNamespaces(authorizer),
@@ -100,10 +106,7 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     placementRules({ lookup, kinds, authorizer }),
     enforced(limitRanger(caches)),
     certificateRequester,
-    helmRollbackRequester,
-    helmChartPermissions(authorizer),
-    helmDataProtection(caches, kinds),
-    helmRecordWriters(authorizer),
+    ...added.flatMap(({ beforeServiceAccount = [] }) => beforeServiceAccount),
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,

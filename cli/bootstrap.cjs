@@ -23,6 +23,7 @@ const bundled = [
   'cli',
   'client',
   'compose',
+  'features',
   'fleet',
   'gateway',
   'member-agent',

@@ -80,9 +80,7 @@ import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
 import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
 import { LogSinkController } from './log-sinks/log-sink-controller.js';
-import type { OpenHelmSession } from '../../features/helm/helm-runner.js';
 import { MemberAgentController, type RunMemberAgent } from './membership/member-agent-controller.js';
-import { HelmController } from '../../features/helm/controller/helm-controller.js';
 import { FederationController, type FederationPorts } from './federation/federation-controller.js';
 import { SitePlacementController } from './federation/sites/site-placement-controller.js';
 import { OutsideFederation } from './namespaces/outside-federation.js';
@@ -126,12 +124,12 @@ export interface ControllerRegistryDependencies {
   readonly imagePullsMax?: number | undefined;
   /** Without it, LogSinks get neither Events nor a status. */
   readonly logSinks?: SinkLookup;
-  /** Without it, HelmCharts and HelmRollbacks are ignored. */
-  readonly helm?: OpenHelmSession | undefined;
   /** Without it, the cluster needs an external agent to be a member of a federation. */
   readonly memberAgent?: RunMemberAgent | undefined;
   /** Without it, the objects of federated namespaces are sent to no member. */
   readonly federation?: FederationPorts;
+  /** Creates the controllers of features. They join existing shards, so the list of shards does not depend on them. */
+  readonly featureControllers?: () => readonly Controller[];
 }
 
 const local = (controller: Controller, copiedType?: string): Controller =>
@@ -142,7 +140,8 @@ const byNamespace = (create: ControllerShard['create']): ControllerShard => new 
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
   const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;
-  const { sites, explainPlacement, imagePullsMax, helm } = dependencies;
+  const { sites, explainPlacement, imagePullsMax } = dependencies;
+  const { featureControllers = () => [] } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
     byNamespace(() => [local(new WorkloadController(replicaSetWorkload), 'replicasets.apps')]),
@@ -226,7 +225,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [
       new PolicyStatusController(kinds),
       ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
-      ...(helm ? [new HelmController({ kinds, guards: namespaceGuards, openSession: helm })] : []),
+      ...featureControllers(),
       ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
       new SitePlacementController(kinds),
       ...(dependencies.memberAgent ? [new MemberAgentController(dependencies.memberAgent)] : []),

@@ -1,13 +1,7 @@
 /** The port through which the Helm controller runs Helm, and calls the API with the same credentials. */
-import type { AccessUser } from '../../schemas/cel/values/authorizer.js';
 import type { HelmChartSpec, ReleaseName } from '../../schemas/helm/helm-chart.js';
-import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
-
-/** Permission to act as `user` for as long as all the objects exist. */
-export interface Delegation {
-  readonly user: AccessUser;
-  readonly boundTo: readonly { readonly type: string; readonly key: ObjectKey; readonly uid: string }[];
-}
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { Delegation } from '../../gateway/access/delegation.js';
 
 /** `reason` goes into the Ready condition. After `Interrupted`, writes may still be in flight. */
 export class HelmError extends Error {

@@ -1,5 +1,5 @@
 /** Verifies the tokens with which the Helm controller runs Helm as a service account or as a user. */
-import type { Delegation } from '../../features/helm/helm-runner.js';
+import type { Delegation } from './delegation.js';
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { TokenVerifier } from './authenticator.js';
 import type { User } from './user.js';

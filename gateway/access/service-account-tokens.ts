@@ -5,7 +5,7 @@
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
-import type { Delegation } from '../../features/helm/helm-runner.js';
+import type { Delegation } from './delegation.js';
 import type { TokenIssuer, TokenSubject } from '../verbs/token-request.js';
 import type { TokenVerifier } from './authenticator.js';
 import type { RecordStore } from './certificates.js';

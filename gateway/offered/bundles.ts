@@ -5,7 +5,6 @@ import type { CustomResourceDefinition } from '../../schemas/custom/definition.j
 import { multiclusterDefinitions } from '../../schemas/federation/multicluster-definitions.js';
 import { placementDefinitions } from '../../schemas/federation/placement-definitions.js';
 import { serviceDefinitions } from '../../schemas/federation/service-definitions.js';
-import { helmDefinitions } from '../../schemas/helm/helm-definitions.js';
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import { manifestFileDefinition } from '../../schemas/manifests/manifest-file.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
@@ -59,39 +58,23 @@ const ownDefinitions = [
   ...placementDefinitions,
 ];
 
-const troupe: Bundle = {
-  title: 'the API group troupe.dev',
-  names: ownDefinitions,
+const ownBundle = (definitions: readonly CustomResourceDefinition[]): Bundle => ({
+  title: `the API group ${definitions[0]!.spec.group}`,
+  names: definitions,
   isOurs: () => true,
-  load: async () => structuredClone(ownDefinitions),
-};
+  load: async () => structuredClone(definitions),
+});
 
-const helm: Bundle = {
-  title: 'the API group helm.troupe.dev',
-  names: helmDefinitions,
-  isOurs: () => true,
-  load: async () => structuredClone(helmDefinitions),
-};
-
-const scheduling: Bundle = {
-  title: 'the API group scheduling.troupe.dev',
-  names: schedulingDefinitions,
-  isOurs: () => true,
-  load: async () => structuredClone(schedulingDefinitions),
-};
-
-const multicluster: Bundle = {
-  title: 'the API group multicluster.x-k8s.io',
-  names: multiclusterDefinitions,
-  isOurs: () => true,
-  load: async () => structuredClone(multiclusterDefinitions),
-};
-
-const multiclusterServices: Bundle = {
-  title: 'the Multi-Cluster Services API',
-  names: serviceDefinitions,
-  isOurs: () => true,
-  load: async () => structuredClone(serviceDefinitions),
-};
-
-export const bundles: readonly Bundle[] = [gatewayApi, troupe, helm, scheduling, multicluster, multiclusterServices];
+/** Returns all bundles, given the features' sets of CRDs. The sets of the group troupe.dev form one bundle. */
+export function bundlesWith(sets: readonly (readonly CustomResourceDefinition[])[]): readonly Bundle[] {
+  const shared = sets.filter(([first]) => first?.spec.group === siteDefinition.spec.group);
+  const separate = sets.filter((set) => !shared.includes(set));
+  const own = [
+    [...ownDefinitions, ...shared.flat()],
+    schedulingDefinitions,
+    ...separate,
+    multiclusterDefinitions,
+    serviceDefinitions,
+  ];
+  return [gatewayApi, ...own.map(ownBundle)];
+}

@@ -12,7 +12,7 @@ import { customKinds } from '../../schemas/custom/custom-kinds.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
-import { type Bundle, bundles } from './bundles.js';
+import type { Bundle } from './bundles.js';
 import { updateSchemas } from './update-schemas.js';
 
 export interface OfferedTypesDependencies {
@@ -46,9 +46,12 @@ export class OfferedTypes {
   /** The installations in progress. */
   readonly #defining = new Map<Bundle, Promise<void>>();
 
-  constructor(private readonly deps: OfferedTypesDependencies) {
+  constructor(
+    private readonly deps: OfferedTypesDependencies,
+    private readonly bundles: readonly Bundle[],
+  ) {
     deps.catalog.offer((defined) => bundles.flatMap((bundle) => missingOf(bundle, defined)).flatMap(customKinds));
-    updateSchemas(deps);
+    updateSchemas(deps, bundles);
   }
 
   /**
@@ -59,7 +62,7 @@ export class OfferedTypes {
     const isWanted = ({ spec }: CustomResourceDefinition) =>
       spec.group === group &&
       (resource === undefined ? spec.versions.some(({ name }) => name === version) : spec.names.plural === resource);
-    const pending = bundles.flatMap((bundle) => (bundle.names.some(isWanted) && this.#ensure(bundle)) || []);
+    const pending = this.bundles.flatMap((bundle) => (bundle.names.some(isWanted) && this.#ensure(bundle)) || []);
     return pending.length > 0 ? Promise.all(pending) : undefined;
   }
 

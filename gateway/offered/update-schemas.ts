@@ -5,7 +5,7 @@ import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { schemaRevisionOf, withSchemaRevision } from '../../schemas/custom/schema-revision.js';
-import { bundles } from './bundles.js';
+import type { Bundle } from './bundles.js';
 
 interface SchemaDependencies {
   readonly catalog: KindCatalog;
@@ -15,7 +15,7 @@ interface SchemaDependencies {
 
 const RETRY_MS = 10_000;
 
-export function updateSchemas(deps: SchemaDependencies): void {
+export function updateSchemas(deps: SchemaDependencies, bundles: readonly Bundle[]): void {
   for (const current of bundles.flatMap(({ names }) => names)) if (schemaRevisionOf(current) > 0) follow(deps, current);
 }
 

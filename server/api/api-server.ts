@@ -55,6 +55,7 @@ import { type AccessControls } from './access-controls.js';
 import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
 import { gatewaySeries } from '../monitoring/gateway-series.js';
 import { addProcessSeries } from '../process/process-series.js';
+import { bundles } from './served-extensions.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
@@ -151,7 +152,7 @@ export class ApiServerFactory {
     const aggregation = { apis: this.apis, servers: this.servers, proxy };
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const deps = { ...this.gatewayOptions(), goawayChance };
-    const offered = new OfferedTypes(deps);
+    const offered = new OfferedTypes(deps, bundles);
     // Its own proxy, so that watches of members cannot use up the connections to pods and aggregated APIs.
     const memberProxy = new HttpProxy(bus, streamLimits.memberSessionsMax);
     const federation = new FederationRoutes({ ...deps, bus, proxy: memberProxy, caPem: () => server.tls.caPem });

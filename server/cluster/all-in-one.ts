@@ -13,7 +13,6 @@ import { knownClusterId } from '../node/cluster-id.js';
 import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import type { BalancerPoolFlag } from '../flags/balancer-pool-flag.js';
-import type { HelmFlag } from '../flags/helm-flag.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import type { NodeGraceFlag } from '../flags/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../node/machine.js';
@@ -28,13 +27,13 @@ import { createProcessContext } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
+import type { FeatureFlags } from '../flags/feature-flags.js';
 
 export interface AllInOneOptions
   extends ClusterOptions,
     BalancerPoolFlag,
     NodeGraceFlag,
     ImagePullsFlag,
-    HelmFlag,
     ContainmentFlags,
     TracingFlags,
     IngressProxyFlag,
@@ -44,6 +43,7 @@ export interface AllInOneOptions
   readonly machine: MachineOptions;
   readonly scheduler?: SchedulerConfiguration | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
+  readonly featureFlags: FeatureFlags;
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
 }

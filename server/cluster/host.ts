@@ -24,9 +24,7 @@ import { followCertificates } from '../auth/served-certificates.js';
 import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/service-ranges.js';
 import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-plane/scheduler-config.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
-import type { HelmFlag } from '../flags/helm-flag.js';
 import { builtInAgent } from '../federation/built-in-agent.js';
-import { lazyHelm } from '../../features/helm/runner/lazy-helm.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
@@ -53,6 +51,8 @@ import { addWriteSeries, shardSeries } from '../monitoring/host-series.js';
 import { addProcessSeries } from '../process/process-series.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
+import { features } from '../features.js';
+import { checkFeatureFlags, type FeatureFlags } from '../flags/feature-flags.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -64,7 +64,7 @@ export interface HostOptions
     SchedulingOptions,
     NodeGraceFlag,
     ImagePullsFlag,
-    HelmFlag,
+    FeatureFlags,
     ContainmentFlags,
     TracingFlags,
     PodRangeFlags,
@@ -76,6 +76,7 @@ export interface HostOptions
 }
 
 export function runHost(options: HostOptions): Promise<void> {
+  checkFeatureFlags(options, features);
   const notifyReady = takeReadinessNotifier(process.env);
   const scheduler = loadSchedulerConfiguration(options);
   return runUntilSignal('host', options.data, async (context) => {
@@ -86,7 +87,13 @@ export function runHost(options: HostOptions): Promise<void> {
       tokenRules: await loadTokenRules(options),
     };
     const { auditedClient } = await loadAudit(options, context);
-    await startHostProcess(options, name, { ...hosting, auditedClient }, scheduler, false);
+    await startHostProcess(
+      { ...options, featureFlags: options },
+      name,
+      { ...hosting, auditedClient },
+      scheduler,
+      false,
+    );
     context.progress.print(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
     notifyReady();
   });
@@ -102,11 +109,10 @@ export async function startHostProcess(
     BalancerPoolFlag &
     NodeGraceFlag &
     ImagePullsFlag &
-    HelmFlag &
     ContainmentFlags &
     TracingFlags &
     IngressProxyFlag &
-    ServiceRangeFlag,
+    ServiceRangeFlag & { readonly featureFlags: FeatureFlags },
   name: string,
   context: ProcessContext &
     Pick<WiringPorts, 'plugins' | 'pluginSelection' | 'auditedClient'> & {
@@ -158,6 +164,7 @@ export async function startHostProcess(
   );
   const client = container.resolve(ComponentClients).clientFor('gateway');
   const api = { url: () => findApiUrl(client), caPem: () => trustedPem(ca) };
+  const hostProcess = { ...context, name, flags: options.featureFlags, api, tokens, client };
   const clusterHost = await container.resolve(ClusterHostFactory).start(sharing, {
     get caCertificatePem() {
       return trustedPem(ca);
@@ -172,7 +179,7 @@ export async function startHostProcess(
     balancerPool,
     nodeGraceMs,
     imagePullsMax: options.maxConcurrentImagePulls,
-    helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
+    process: hostProcess,
     memberAgent: builtInAgent(context, api, tokens),
     areControllersOff: reportControllersOff(watched, context),
   });

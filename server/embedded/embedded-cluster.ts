@@ -54,9 +54,7 @@ import { maintainCertificates, whenInvalid } from '../auth/served-certificates.j
 import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
-import type { HelmFlag } from '../flags/helm-flag.js';
 import { builtInAgent } from '../federation/built-in-agent.js';
-import { lazyHelm } from '../../features/helm/runner/lazy-helm.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
@@ -65,8 +63,9 @@ import { startHostMonitoring } from '../monitoring/host-monitoring.js';
 import { addWriteSeries } from '../monitoring/host-series.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
+import type { FeatureFlags } from '../flags/feature-flags.js';
 
-export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFlag, ContainmentFlags {
+export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, ContainmentFlags {
   readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
@@ -81,6 +80,7 @@ export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFl
   /** The cluster's name in its kubeconfig. Derived from the data directory if absent. */
   readonly cluster?: string | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
+  readonly featureFlags?: FeatureFlags;
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
   readonly edge?: IngressProxySetting | undefined;
@@ -185,6 +185,7 @@ async function startComponents(
   const dashboardPort = dashboardPorts && (await startLocalDashboard(served.server, dashboardPorts, context));
   const services6 = await loadServiceRange6(caches, serviceRange6);
   const api = { url: async () => served.url, caPem: () => served.server.tls.caPem };
+  const client = controlPlane.clients.clientFor('gateway');
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
     rangesSeed: certificates.ca.firstPem,
@@ -195,7 +196,7 @@ async function startComponents(
     balancerPool: options.balancerPool,
     nodeGraceMs: options.nodeGraceMs,
     imagePullsMax: options.imagePullsMax,
-    helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
+    process: { ...context, name: 'local', flags: options.featureFlags ?? {}, api, tokens, client },
     memberAgent: builtInAgent(context, api, tokens),
     areControllersOff,
     serviceRange,
@@ -248,7 +249,6 @@ async function startComponents(
   context.turn.afterThisTurn(() => void startControllers().then(controllers.resolve, options.onFatal));
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
-  const client = controlPlane.clients.clientFor('gateway');
   const token = () => issueMonitoringToken(client, tokens);
   startHostMonitoring({ ...context, name: 'local', bus, client, api: { ...api, token } });
   const notice = openAccessWarning(authorization);

@@ -21,9 +21,9 @@ import { NO_ROUTES } from '../../runtime/views/pod-routes.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
-import type { OpenHelmSession } from '../../features/helm/helm-runner.js';
 import { PORTS, type WiringPorts } from './wiring-ports.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
+import type { HostProcess } from '../../features/feature.js';
 
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper', 'member-link'];
 
@@ -44,7 +44,8 @@ export interface ClusterFacts {
   readonly imagePullsMax?: number | undefined;
   /** With `--no-controllers`, the shards of controllers and the scheduler are claimed, but nothing runs in them. */
   readonly areControllersOff?: boolean;
-  readonly helm?: OpenHelmSession | undefined;
+  /** Absent in the simulation. */
+  readonly process?: HostProcess;
   readonly memberAgent?: RunMemberAgent | undefined;
   /**
    * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they

@@ -21,7 +21,8 @@ import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { StoreNamespaceGuards } from './store-namespace-guards.js';
-import { PORTS, type WiringPorts } from './wiring-ports.js';
+import { HOST_PARTS, PORTS, type WiringPorts } from './wiring-ports.js';
+import type { HostParts } from '../../features/feature.js';
 
 /** Longer than the auctioneer waits for its bidders. */
 const DRY_RUN_MS = 5_000;
@@ -39,6 +40,7 @@ export class ClusterControllers {
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
     @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(HOST_PARTS) private readonly features: readonly HostParts[],
   ) {}
 
   shards(facts: ClusterFacts): readonly ControllerShard[] {
@@ -80,7 +82,7 @@ export class ClusterControllers {
       balancerPool,
       nodeGraceMs,
       imagePullsMax: facts.imagePullsMax,
-      helm: facts.helm,
+      featureControllers: () => this.features.flatMap((parts) => parts.controllers?.(facts.process) ?? []),
       memberAgent: facts.memberAgent,
       federation: {
         bids: memberBidsOn(bus),

@@ -21,12 +21,16 @@ import type { EventLog } from '../process/event-log.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Tracing } from '../process/tracing.js';
 import type { Contained } from '../../runtime/containment/containment.js';
+import type { Feature } from '../../features/feature.js';
 
 /** The injection token of the process's WiringPorts. */
 export const PORTS = Symbol('ports');
 
 /** The injection token of the process's Sharing, which is undefined in a single-process cluster. */
 export const SHARING = Symbol('sharing');
+
+/** The injection token of the HostParts of all features. */
+export const HOST_PARTS = Symbol('host parts');
 
 export interface WiringPorts extends Contained {
   readonly clock: Clock;
@@ -57,6 +61,8 @@ export interface WiringPorts extends Contained {
   readonly tracing?: Tracing | undefined;
   /** Replaces the connections to LogSinks in the simulation. */
   readonly connectEngine?: ConnectEngine | undefined;
+  /** Replace the features of the same names in a simulated host. */
+  readonly simulatedFeatures?: readonly Feature[] | undefined;
   /** Replaces the connections to admission webhooks in the simulation. */
   readonly postToWebhook?: PostJson | undefined;
   /** Absent if audit logging is off. */

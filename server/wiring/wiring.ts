@@ -49,7 +49,9 @@ import { ComponentClients } from './component-clients.js';
 import { createRbacAuthorizer } from './rbac-authorizer-loader.js';
 import type { Sharing, WiringPorts } from './wiring-ports.js';
 import { systemOriginator } from './system-originator.js';
-import { PORTS, SHARING } from './wiring-ports.js';
+import { HOST_PARTS, PORTS, SHARING } from './wiring-ports.js';
+import { StoreNamespaceGuards } from './store-namespace-guards.js';
+import { features } from '../features.js';
 
 /**
  * Each component is created once, when something first depends on it, so a gateway has none of those for hosting.
@@ -131,7 +133,10 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
     ];
     choice?.manifests?.follow(clock, ports.logger);
     return new Admission([
-      ...defaultPlugins({ ...deps, clock, random, turn, post, denials, authorizer, choice, containment }),
+      ...defaultPlugins(
+        { ...deps, clock, random, turn, post, denials, authorizer, choice, containment },
+        features.flatMap((feature) => feature.plugins ?? []),
+      ),
       ...plugins,
     ]);
   });
@@ -206,6 +211,13 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   provide(container, Heartbeats, () => sharing?.heartbeats ?? new Heartbeats(clock));
   provide(container, NodeSites, () => new NodeSites(container.resolve(TypeCaches)));
   provide(container, LogSinks, () => new LogSinks({ ...ports, caches: container.resolve(TypeCaches) }));
+  provide(container, HOST_PARTS, () => {
+    const caches = container.resolve(TypeCaches);
+    const deps = { ...ports, caches, kinds: container.resolve(KindCatalog), guards: new StoreNamespaceGuards(store) };
+    return features
+      .map((feature) => ports.simulatedFeatures?.find(({ name }) => name === feature.name) ?? feature)
+      .flatMap((feature) => feature.host?.(deps) ?? []);
+  });
   provide(container, BatchingEventRecorder, () => {
     const shards = container.resolve(OwnedShards);
     // The recorder's slots are those of the default count, which every other count divides.

@@ -15,7 +15,7 @@ import { createContainer } from '../../server/wiring/wiring.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SimBus } from '../world/sim-bus.js';
 import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
-import type { Delegation, HelmSession } from '../../features/helm/helm-runner.js';
+import type { HelmSession } from '../../features/helm/helm-runner.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { PostJson } from '../../runtime/webhooks/post-json.js';
@@ -24,6 +24,9 @@ import { DenialReport } from '../../runtime/writes/denial-report.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { FIXED_CA, frontProxy, inertCa } from './stand-ins.js';
 import type { Containment } from '../../runtime/containment/containment.js';
+import { bundles } from '../../server/api/served-extensions.js';
+import type { Delegation } from '../../gateway/access/delegation.js';
+import { helmFeature } from '../../features/helm/helm-feature.js';
 
 /** The points in a commit or in startup at which the process may crash. */
 export type CrashPoint = 'before commit' | 'in commit' | 'before answer' | 'in start';
@@ -68,6 +71,8 @@ export class SimControlPlane {
     const random = world.random(`${life.name} chance`);
     const store = life.scoped(this.#dyingStore());
     const logger = loggerOf(life);
+    const { openHelmSession } = this.parts;
+    const helm = openHelmSession && (async (delegation: Delegation) => openHelmSession(delegation, life));
     const ports = {
       clock,
       turn,
@@ -78,6 +83,7 @@ export class SimControlPlane {
       incarnation: random.uuid(),
       connectEngine: this.parts.connectEngine,
       plugins: authorization?.plugins,
+      simulatedFeatures: [helmFeature(helm)],
       postToWebhook,
       containment: this.parts.startContainment && (await this.parts.startContainment(life, store)),
     };
@@ -87,7 +93,7 @@ export class SimControlPlane {
     this.controlPlane = controlPlane;
     if (authorization) await authorization.follow(container.resolve(LiveViews), container.resolve(DenialReport));
     const options = container.resolve(ApiServerFactory).gatewayOptions();
-    const offered = this.parts.offersTypes ? new OfferedTypes(options) : undefined;
+    const offered = this.parts.offersTypes ? new OfferedTypes(options, bundles) : undefined;
     this.gateway = new GatewayCore({ ...options, offered, authorizer: authorization?.authorizer });
     await controlPlane.ensure(
       bootstrapObjects({
@@ -98,9 +104,7 @@ export class SimControlPlane {
       }),
     );
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: clock.now() + 3_600_000 }) };
-    const { openHelmSession } = this.parts;
-    const helm = openHelmSession && (async (delegation: Delegation) => openHelmSession(delegation, life));
-    const facts = { caCertificatePem: FIXED_CA, tokens, csrSigner: inertCa, frontProxy, helm };
+    const facts = { caCertificatePem: FIXED_CA, tokens, csrSigner: inertCa, frontProxy };
     const controllers = container
       .resolve(ClusterControllers)
       .shards(facts)

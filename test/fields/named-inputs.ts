@@ -12,7 +12,7 @@ import { TEAM } from './writable-fields.js';
 
 const CORE = `/api/v1/namespaces/${TEAM}`;
 const INGRESSES = `/apis/networking.k8s.io/v1/namespaces/${TEAM}/ingresses`;
-const SERVER = '{actors,admission,gateway,networking,node-agent,runtime,schemas,server}/**/*.ts';
+const SERVER = '{actors,admission,features,gateway,networking,node-agent,runtime,schemas,server}/**/*.ts';
 const NGINX = 'nginx.ingress.kubernetes.io/';
 
 /** Names come from the sources, so that a new one is covered without being registered here. */

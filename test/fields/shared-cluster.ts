@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 import type { ExecutionContext } from 'ava';
-import { bundles } from '../../gateway/offered/bundles.js';
+import { bundles } from '../../server/api/served-extensions.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { ownRoot } from '../harness/checkout.js';
 import { waitFor } from '../harness/deadlines.js';

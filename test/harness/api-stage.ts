@@ -15,6 +15,7 @@ import { type SendRequest, requesterOf, gatewayOptions } from '../unit/gateway/o
 import { frontProxy, inertCa } from '../../simulator/cluster/stand-ins.js';
 import { noApis, noServers } from './remote-servers.js';
 import { type Stage, startStage } from './stage.js';
+import { bundles } from '../../server/api/served-extensions.js';
 
 const ADMIN = authenticated({ name: 'admin', groups: ['system:masters'] });
 
@@ -46,7 +47,7 @@ export class ApiStage {
     const offering = { catalog: kinds, caches: controlPlane.caches, client: controlPlane.clientFor('gateway'), clock };
     const core = new GatewayCore({
       ...gatewayOptions(controlPlane),
-      ...(isOffering && { offered: new OfferedTypes(offering) }),
+      ...(isOffering && { offered: new OfferedTypes(offering, bundles) }),
       rules: new ResourceActor(clock, new SystemRandom()),
       clock,
       ...parts,

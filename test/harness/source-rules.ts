@@ -16,7 +16,18 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
-const product = [...foundation, ...components, 'member-agent', 'sdk', 'client', 'compose', 'server', 'fleet', 'cli'];
+const product = [
+  ...foundation,
+  ...components,
+  'member-agent',
+  'sdk',
+  'client',
+  'compose',
+  'features',
+  'server',
+  'fleet',
+  'cli',
+];
 const rooms = [...product, 'simulator', 'tools', 'bench', 'test'];
 
 /** The top-level directories that each one may import, besides itself. */
@@ -30,6 +41,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   ...Object.fromEntries(components.map((name) => [name, foundation])),
   'member-agent': [...foundation, 'actors', 'node-agent', 'gateway', 'client'],
   sdk: ['schemas', 'runtime', 'client'],
+  features: [...foundation, ...components, 'client'],
   server: [...foundation, ...components, 'client', 'member-agent'],
   fleet: [...foundation, ...components, 'member-agent', 'client', 'server'],
   simulator: product.filter((name) => !['fleet', 'cli'].includes(name)),
@@ -38,6 +50,11 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   test: [...product, 'simulator', 'tools'],
   bench: rooms,
 };
+
+/** The directories of server/ that assemble nothing. They are below features/, and import nothing else of server/. */
+export const SERVER_LIBRARIES = /^server\/(process|dependencies|flags)\//;
+const FEATURE_LIST = 'server/features.ts';
+const FEATURE_INTERFACE = 'features/feature.js';
 
 /** Directories in actors/ that must not import each other. */
 const strangers = ['controllers', 'scheduler', 'resources', 'node-links'];
@@ -53,9 +70,9 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms =
-  /^(schemas|networking|admission|actors|runtime|gateway|client\/transport|member-agent|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
+  /^(schemas|networking|admission|actors|runtime|gateway|features|client\/transport|member-agent|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
-const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/)/;
+const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/|features\/(helm\/runner)\/)/;
 const pastThePorts =
   /\b(Date\.now|new Date\(\)|performance\.now|setTimeout|setInterval|setImmediate|process\.nextTick|Math\.random|randomUUID|randomBytes|process\.env)\b/;
 
@@ -81,6 +98,14 @@ export function brokenArrows(file: SourceFile): string[] {
 function whyNotOurs(from: string, target: string): string | undefined {
   const [room = '', part = ''] = from.split('/');
   const [targetRoom = '', targetPart = ''] = target.split('/');
+  if (SERVER_LIBRARIES.test(from) && /^(server|features)\//.test(target) && !SERVER_LIBRARIES.test(target))
+    return 'features import this directory';
+  if (room === 'features' && SERVER_LIBRARIES.test(target)) return undefined;
+  if (targetRoom === 'features' && ['features', 'server', 'fleet'].includes(room)) {
+    const isAllowed =
+      target === FEATURE_INTERFACE || from === FEATURE_LIST || (room === 'features' && part === targetPart);
+    return isAllowed ? undefined : `only ${FEATURE_LIST} may name a feature`;
+  }
   const isTestOfBench = from.startsWith('test/unit/bench/') && targetRoom === 'bench';
   if (!isTestOfBench && room !== targetRoom && !mayImport[room]?.includes(targetRoom))
     return `${room} doesn't know ${targetRoom}`;

@@ -63,7 +63,13 @@ async function cluster(t: ExecutionContext, plugins: readonly AdmissionPlugin[])
     return { ...context, progress: quiet, plugins };
   };
   const host = begin('host');
-  const { bus } = await startHostProcess({ ...options, name: 'host-1' }, 'host-1', host, undefined, false);
+  const { bus } = await startHostProcess(
+    { ...options, name: 'host-1', featureFlags: {} },
+    'host-1',
+    host,
+    undefined,
+    false,
+  );
   const api = { host: '127.0.0.1', port: 0 };
   const served = await startGateway({ ...options, name: 'gateway-1', data: host.dataDirectory, api }, begin('gateway'));
   const serviceRange = '10.96.0.0/12';

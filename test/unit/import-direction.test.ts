@@ -100,6 +100,20 @@ test('forbidden imports, restricted packages and uses that bypass the ports are 
   t.deepEqual(unportedUses(file('runtime/process/clock.ts', 'setTimeout(f)')), []);
 });
 
+test('a feature may be imported by the list and by commands, but not by the core or another feature', (t) => {
+  const mayImport = (name: string, target: string): boolean =>
+    brokenArrows({ name, text: `import './${path.posix.relative(path.posix.dirname(name), target)}';` }).length === 0;
+  const allowed = ['server/features.ts', 'cli/a.ts', 'features/helm/b/a.ts'];
+  const refused = ['gateway/a.ts', 'server/wiring/a.ts', 'fleet/a.ts', 'features/logs/a.ts', 'features/feature.ts'];
+  t.deepEqual(
+    [...allowed, ...refused].filter((name) => mayImport(name, 'features/helm/x.js')),
+    allowed,
+  );
+  t.true(mayImport('features/helm/a.ts', 'server/process/x.js'));
+  t.false(mayImport('features/helm/a.ts', 'server/wiring/x.js'));
+  t.false(mayImport('server/process/a.ts', 'server/features.js'));
+});
+
 test('every imported package is a direct dependency', (t) => {
   const imported = new Set(
     files

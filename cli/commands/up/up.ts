@@ -5,7 +5,6 @@ import { apiPortsOf } from '../../../server/api/api-ports.js';
 import type { AuthorizationMode } from '../../../server/auth/authorization.js';
 import { resolveMachineOptions, type MachineChoice } from '../../../server/node/resolve-machine-options.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
-import type { HelmFlag } from '../../../server/flags/helm-flag.js';
 import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
@@ -38,6 +37,8 @@ import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-cluster
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
 import type { ContainmentFlags } from '../../../server/flags/containment-flags.js';
+import { features } from '../../../server/features.js';
+import { checkFeatureFlags, type FeatureFlags } from '../../../server/flags/feature-flags.js';
 
 export interface UpOptions
   extends MachineChoice,
@@ -46,7 +47,7 @@ export interface UpOptions
     LocalDashboardFlags,
     NodeGraceFlag,
     ImagePullsFlag,
-    HelmFlag,
+    FeatureFlags,
     ContainmentFlags,
     TracingFlags {
   readonly config?: string;
@@ -88,6 +89,7 @@ const unnamedCluster = 'troupe';
 export async function up(options: UpOptions): Promise<void> {
   if (options.demo && options.controllers === false)
     throw new Error('--demo needs the controllers: remove --no-controllers');
+  checkFeatureFlags(options, features);
   const scheduler = await schedulerOf(options);
   const progress = new Progress();
   const dataDirectory = path.resolve(options.data);
@@ -255,7 +257,7 @@ async function startCluster(
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
         maxConcurrentImagePulls: options.maxConcurrentImagePulls,
-        helm: options.helm,
+        featureFlags: options,
         stallLimit: options.stallLimit,
         controllers: options.controllers,
         tracingEndpoint: options.tracingEndpoint,
@@ -289,7 +291,7 @@ async function startCluster(
     balancerPool: parseBalancerFlags(options),
     nodeGraceMs: parseNodeGraceMs(options),
     imagePullsMax: options.maxConcurrentImagePulls,
-    helm: options.helm,
+    featureFlags: options,
     stallLimit: options.stallLimit,
     controllers: options.controllers,
     tracingEndpoint: options.tracingEndpoint,

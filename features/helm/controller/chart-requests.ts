@@ -1,10 +1,11 @@
 /** The requests that the controller makes about a HelmChart in its own name. */
 import { done, type Outcome } from '../../../runtime/reconcile/controller.js';
-import { type Delegation, HelmError } from '../helm-runner.js';
+import { HelmError } from '../helm-runner.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { HELM_CHART_TYPE, HELM_GROUP, type HelmChart, type HelmChartStatus } from '../../../schemas/helm/helm-chart.js';
 import { keyOf, keyOfObject } from '../../../schemas/meta/object.js';
 import { hashOf } from './chart-decision.js';
+import type { Delegation } from '../../../gateway/access/delegation.js';
 
 const FINALIZER = `${HELM_GROUP}/uninstall`;
 

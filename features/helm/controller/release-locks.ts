@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { type Delegation, HelmError, type HelmSession } from '../helm-runner.js';
+import { HelmError, type HelmSession } from '../helm-runner.js';
 import type { NamespaceGuards } from '../../../runtime/reconcile/namespace-guards.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { attemptGuardUid, HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
@@ -14,6 +14,7 @@ import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { keyOf } from '../../../schemas/meta/object.js';
 import { inBatches } from '../../../actors/controllers/in-batches.js';
 import { unlessGone } from '../../../actors/controllers/write-errors.js';
+import type { Delegation } from '../../../gateway/access/delegation.js';
 
 export interface LockDependencies {
   readonly kinds: Pick<KindCatalog, 'stored'>;

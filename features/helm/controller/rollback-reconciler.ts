@@ -1,6 +1,6 @@
 /** Runs `helm rollback` for a HelmRollback as its requester. An interrupted rollback is repeated; a failed one is not. */
 import { again, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
-import { type Delegation, HelmError, type HelmSession } from '../helm-runner.js';
+import { HelmError, type HelmSession } from '../helm-runner.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { ReleaseName } from '../../../schemas/helm/helm-chart.js';
 import { HELM_ROLLBACK_TYPE, type HelmRollback, type HelmRollbackStatus } from '../../../schemas/helm/helm-rollback.js';
@@ -15,6 +15,7 @@ import { isPending, ReleaseHistory } from './release-history.js';
 import type { ReleaseLocks } from './release-locks.js';
 import { type AttemptAs, chooseRollbackUser } from './rollback-user.js';
 import { secretsView } from './secrets-view.js';
+import type { Delegation } from '../../../gateway/access/delegation.js';
 
 const KEPT_MS = 24 * 3_600_000;
 /** Each attempt adds a revision, and Helm's errors do not always show whether a failure is permanent. */

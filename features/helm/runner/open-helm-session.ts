@@ -2,13 +2,14 @@
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { request } from 'node:https';
 import path from 'node:path';
-import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../helm-runner.js';
+import { type ApiCall, HelmError, type HelmSession } from '../helm-runner.js';
 import { parseDurationMs } from '../../../schemas/go/duration.js';
 import { HELM_KEEPS_DATA, keptObjectsIn } from '../../../schemas/helm/kept-objects.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { findHelm } from './find-helm.js';
 import { HelmWorkspace, toFlags } from './helm-workspace.js';
 import { type ChangeRelease, loadChart } from './load-chart.js';
+import type { Delegation } from '../../../gateway/access/delegation.js';
 
 export interface HelmOptions {
   /** The value of `--helm`. */

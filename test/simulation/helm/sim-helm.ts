@@ -5,7 +5,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { DelegatedTokens } from '../../../gateway/access/delegated-tokens.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import { type ApiCall, type Delegation, HelmError, type HelmSession } from '../../../features/helm/helm-runner.js';
+import { type ApiCall, HelmError, type HelmSession } from '../../../features/helm/helm-runner.js';
 import { HELM_ATTEMPT } from '../../../schemas/helm/helm-attempt.js';
 import type { KubeObject, Secret } from '../../../schemas/meta/object.js';
 import { requestOf } from '../../../simulator/cluster/request-of.js';
@@ -13,6 +13,7 @@ import type { Cluster } from '../cluster.js';
 import { responseObject } from '../../../simulator/cluster/response-object.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
+import type { Delegation } from '../../../gateway/access/delegation.js';
 
 interface ReleaseRecord {
   readonly version: number;
