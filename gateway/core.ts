@@ -16,7 +16,7 @@ import type { Aggregator } from './aggregation/aggregator.js';
 import type { ApiRequest, ApiResponse, RequestHandler } from './api-request.js';
 import { encodeErrorResponse } from './encode.js';
 import { type Discovery, isPublic, MONITORING_PATH } from './discovery/discovery.js';
-import type { RequestMetrics } from './metrics/request-metrics.js';
+import type { RequestMetrics } from './request-metrics.js';
 import type { FlowTicket } from './fairness/flow-ticket.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
 import { Query, queryOf, splitTarget } from './query.js';

@@ -9,7 +9,7 @@ import { ApiServer } from './core.js';
 import { Discovery, type LoadMetricsRoutes } from './discovery/discovery.js';
 import { type HealthCheck, HealthChecks } from './discovery/health.js';
 import { HealthResults } from './discovery/health-results.js';
-import { createExpiryObserver, RequestMetrics } from './metrics/request-metrics.js';
+import { createExpiryObserver, RequestMetrics } from './request-metrics.js';
 import type { VersionInfo } from './discovery/version.js';
 import { HttpsServer, type TlsFiles } from './http/https-server.js';
 import { LazyHttpsServer } from './http/lazy-https-server.js';

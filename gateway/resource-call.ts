@@ -30,7 +30,7 @@ import type { Query } from './query.js';
 import type { ResourcePath } from './resource-path.js';
 import type { TokenIssuer } from './verbs/token-request.js';
 import type { WatchHubs } from './watch/watch-hubs.js';
-import type { ContainmentSources } from '../runtime/problems/containment-reports.js';
+import type { ContainmentSources } from '../features/problems/finder/containment-reports.js';
 
 /** The dependencies of verbs. */
 export interface GatewayDependencies extends ContainmentSources {

@@ -104,7 +104,7 @@ const { metafile } = await build({
     'lease-worker': path.join(compiled, 'runtime/shards/lease-worker.js'),
     'watchdog-worker': path.join(compiled, 'server/watchdog/watchdog-worker.js'),
     'chart-worker': path.join(compiled, 'features/helm/runner/chart-worker.js'),
-    'log-worker': path.join(compiled, 'node-agent/logs/store/log-worker.js'),
+    'log-worker': path.join(compiled, 'features/logs/archive/store/log-worker.js'),
   },
   splitting: true,
 });

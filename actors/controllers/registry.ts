@@ -58,7 +58,10 @@ import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
 import { jobWorkload } from './workloads/job/job-workload.js';
 import { TtlAfterFinishedController } from './workloads/ttl-after-finished-controller.js';
-import { type AlertDependencies, AlertReceiverController } from './alerts/alert-receiver-controller.js';
+import {
+  type AlertDependencies,
+  AlertReceiverController,
+} from '../../features/problems/alerts/alert-receiver-controller.js';
 import type { BuiltInMetricsDependencies } from './autoscaling/built-in/built-in-metrics.js';
 import { MetricAdapters } from './autoscaling/metric-adapters.js';
 import { PodAutoscaler } from './autoscaling/pod-autoscaler.js';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LogFile } from '../../node-agent/containers/container-runtime.js';
-import { ThreadArchive } from '../../node-agent/logs/thread-archive.js';
+import { ThreadArchive } from '../../features/logs/archive/thread-archive.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { answerParent } from '../harness/subprocess.js';

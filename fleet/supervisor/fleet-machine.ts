@@ -26,7 +26,7 @@ import { machineAddress } from '../../server/process/machine-address.js';
 import { MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
-import { watchManifests } from '../manifests/watch-manifests.js';
+import { watchManifests } from '../../features/manifests/watch-manifests.js';
 import { controlPlaneOwner, controlPlaneRules } from './control-plane-ports.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
 import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-ca.js';

@@ -1,8 +1,8 @@
 /** Finds where the last lines of a CRI log begin, by reading its files backwards. */
 import { closeSync, fstatSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { FULL, NEWLINE, STDERR } from '../logs/cri-text.js';
-import { type FilePosition, markOf, openIfPresent } from '../logs/store/rotated-file-reader.js';
+import { FULL, NEWLINE, STDERR } from '../log-files/cri-text.js';
+import { type FilePosition, markOf, openIfPresent } from '../log-files/rotated-file-reader.js';
 import type { LogFile } from '../containers/container-runtime.js';
 import type { LogEntry } from '../containers/log-lines.js';
 

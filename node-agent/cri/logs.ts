@@ -3,9 +3,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { BusStream } from '../../bus/stream.js';
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import { type LogOptions, streamChannel } from '../../schemas/messages/node-link.js';
-import { FULL, HEADER_BYTES, linesOf, STDERR, STREAM_AT, TAG_AT, timeAt } from '../logs/cri-text.js';
-import { decodeCri } from '../logs/store/decode-cri.js';
-import { type FilePosition, RotatedFileReader } from '../logs/store/rotated-file-reader.js';
+import { FULL, HEADER_BYTES, linesOf, STDERR, STREAM_AT, TAG_AT, timeAt } from '../log-files/cri-text.js';
+import { decodeCri } from '../log-files/decode-cri.js';
+import { type FilePosition, RotatedFileReader } from '../log-files/rotated-file-reader.js';
 import type { LogFile, LogRange } from '../containers/container-runtime.js';
 import {
   LineJoiner,

@@ -7,7 +7,7 @@ import type { Turn } from '../../runtime/process/turn.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import type { ClaimHost } from '../claims/claim-host.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
-import type { ArchiveOpener } from '../logs/node-logs.js';
+import type { ArchiveOpener } from '../../features/logs/archive/node-logs.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
 import type { OfflineCache } from '../offline/cache-directory.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
@@ -19,7 +19,7 @@ import type { NodeOptions } from './node-status.js';
 import type { PodServices } from '../pod/pod-services.js';
 import type { SiteStore } from './site-store.js';
 import type { HostAccess } from './node-streams.js';
-import type { LogShippingDependencies } from '../log-shipping/log-shipping.js';
+import type { LogShippingDependencies } from '../../features/logs/shipping/log-shipping.js';
 
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;

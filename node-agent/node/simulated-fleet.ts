@@ -7,7 +7,7 @@ import type { Turn } from '../../runtime/process/turn.js';
 import { SimulatedNetwork } from '../containers/simulated-network.js';
 import { SimulatedRuntime, type SimulatedRuntimeOptions } from '../containers/simulated-runtime.js';
 import { SimulatedTransport } from '../containers/simulated-transport.js';
-import type { ArchiveOpener } from '../logs/node-logs.js';
+import type { ArchiveOpener } from '../../features/logs/archive/node-logs.js';
 import { SimulatedVolumes } from '../volumes/simulated-volumes.js';
 import { type AgentState, MemoryAgentState } from './agent-state.js';
 import { SharedHeartbeat } from './heartbeat-schedule.js';

@@ -52,8 +52,8 @@ import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { listen } from '../process/listen.js';
 import { type AccessControls } from './access-controls.js';
-import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
-import { gatewaySeries } from '../monitoring/gateway-series.js';
+import type { MetricsRoutes } from '../../features/monitoring/api/metrics-routes.js';
+import { gatewaySeries } from './gateway-series.js';
 import { addProcessSeries } from '../process/process-series.js';
 import { bundles } from './served-extensions.js';
 
@@ -170,7 +170,7 @@ export class ApiServerFactory {
     const traced = this.ports.tracing?.traceApi;
     let routes: Promise<MetricsRoutes> | undefined;
     const loadRoutes = async () =>
-      new (await import('../../gateway/metrics/metrics-routes.js')).MetricsRoutes({ ...deps, bus, proxy });
+      new (await import('../../features/monitoring/api/metrics-routes.js')).MetricsRoutes({ ...deps, bus, proxy });
     const monitored = { metrics: this.ports.metrics?.gateway, metricsRoutes: () => (routes ??= loadRoutes()) };
     const tls = { ...tlsOf(certificates), proxies };
     const readSecuritySettings = async (): Promise<SecuritySettings> => ({

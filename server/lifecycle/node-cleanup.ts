@@ -8,7 +8,7 @@ import { performRootTask, type RootWork } from '../../node-agent/root-work/root-
 import { knownClusterId } from '../node/cluster-id.js';
 import { displayPath } from '../process/command-line.js';
 import { readPersistedMachine } from '../node/persisted-machine.js';
-import { removeCollectorLogs } from '../node/log-roots.js';
+import { removeCollectorLogs } from '../../features/logs/node/log-roots.js';
 import { uninstallIngressProxy } from '../node/machine-ingress-proxy.js';
 import { removeFirewallOf } from '../node/machine-firewall.js';
 import { removeNetworkOf } from '../node/machine-network.js';

@@ -7,7 +7,7 @@ import { NetworkProbeTransport } from '../../node-agent/probes/network-probe-tra
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Progress } from '../process/progress.js';
-import { archiveLastLogs } from './archive-last-logs.js';
+import { archiveLastLogs } from '../../features/logs/node/archive-last-logs.js';
 import type { RuntimeCleanup } from './runtime-cleanup.js';
 import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
 import { saveEngineVolumes } from '../../node-agent/volumes/engine-volumes.js';

@@ -26,7 +26,7 @@ import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { containerdDirectory, criDirectory } from './runtimes/runtime-directories.js';
 import { ignoreInGit } from './git-ignore.js';
-import { sinkCursorsFile } from './sink-cursors-file.js';
+import { sinkCursorsFile } from '../../features/logs/node/sink-cursors-file.js';
 import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { describeUnclaimedData } from './unclaimed-data.js';
 import { incidentsDirectory } from '../watchdog/incident-file.js';

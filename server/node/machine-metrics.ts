@@ -3,7 +3,7 @@ import type { Threshold } from '../../node-agent/housekeeping/thresholds.js';
 import { WorkMetrics } from '../../node-agent/kubelet-api/work-metrics.js';
 import type { NodeReports } from '../../node-agent/node/node-streams.js';
 import { type Job, NODE_JOBS_ANNOTATION } from '../../schemas/monitoring/monitoring-settings.js';
-import type { NodeExporter } from './node-exporter.js';
+import type { NodeExporter } from '../../features/monitoring/node/node-exporter.js';
 import { addProcessSeries } from '../process/process-series.js';
 import type { MachineDependencies } from './machine.js';
 
@@ -27,7 +27,8 @@ export function openMachineMetrics(deps: MachineDependencies, options: MachineMe
   const { thresholds, routesServices, mayInstall } = options;
   if (!deps.openPort) addProcessSeries(metrics.node, false); // Otherwise the gateway reports this process.
   let exporter: Promise<NodeExporter> | undefined;
-  const loadExporter = async () => new (await import('./node-exporter.js')).NodeExporter({ clock, logger, mayInstall });
+  const loadExporter = async () =>
+    new (await import('../../features/monitoring/node/node-exporter.js')).NodeExporter({ clock, logger, mayInstall });
   const jobs: readonly Job[] = routesServices ? ['kube-proxy', 'node-exporter'] : ['node-exporter'];
   const signals = thresholds.map(({ signal }) => signal);
   return {

@@ -23,7 +23,7 @@ import type { IngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import type { LogArchiveLimits } from '../flags/log-archive-flags.js';
 import type { ContainerNodeOptions } from './container/container-node.js';
 import type { EngineLocation } from './runtimes/docker-location.js';
-import { createArchiveOpener } from './machine-logs.js';
+import { createArchiveOpener } from '../../features/logs/node/machine-logs.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';

@@ -28,8 +28,8 @@ import { openDataPath } from './machine-data-path.js';
 import { openFirewall } from './machine-firewall.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
-import { createArchiveOpener } from './machine-logs.js';
-import { createCollectorDirectories, logRootsOf } from './log-roots.js';
+import { createArchiveOpener } from '../../features/logs/node/machine-logs.js';
+import { createCollectorDirectories, logRootsOf } from '../../features/logs/node/log-roots.js';
 import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, isInUserNamespace, machineIds, podsMaxOf } from './machine-facts.js';
@@ -37,7 +37,7 @@ import { openExternalNetwork, openGuardedLinks, openHostPorts, openNetwork } fro
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 import { loadNodeRuntime } from './runtimes/node-runtime.js';
-import { openSinkCursors } from './sink-cursors-file.js';
+import { openSinkCursors } from '../../features/logs/node/sink-cursors-file.js';
 
 /** A node's default pod CIDR has 256 addresses. */
 const RANGE_PODS_MAX = 250;

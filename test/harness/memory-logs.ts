@@ -1,5 +1,5 @@
 /** A log archive in memory, with the cursor rules of the real one. */
-import type { ArchivedRun, LogBatch, LogReader, ReadOptions } from '../../node-agent/logs/log-archive.js';
+import type { ArchivedRun, LogBatch, LogReader, ReadOptions } from '../../features/logs/archive/log-archive.js';
 import { type LogGap, type LogRecord, type LogRun, logTimeOf } from '../../schemas/logs/log-run.js';
 
 interface StoredRun {

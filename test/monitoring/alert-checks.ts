@@ -1,7 +1,7 @@
 /** Which alerts must and must not fire. Each function rejects with what it saw instead. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { alertRules } from '../../server/monitoring/alert-rules.js';
+import { alertRules } from '../../features/monitoring/host/alert-rules.js';
 import { eventually } from '../operations/machine-shell.js';
 import type { Fault } from './faults.js';
 import type { RuleGroup } from './mixin.js';

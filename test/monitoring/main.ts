@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { dashboards } from '../../server/monitoring/dashboards.js';
+import { dashboards } from '../../features/monitoring/host/dashboards.js';
 import { Progress } from '../../server/process/progress.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';

@@ -3,12 +3,12 @@
  * difference between two servers would be lost in noise, so the same observations are repeated in this process.
  */
 import { ClusterClient } from '../../client/cluster-client.js';
-import { createExpiryObserver, RequestMetrics } from '../../gateway/metrics/request-metrics.js';
+import { createExpiryObserver, RequestMetrics } from '../../gateway/request-metrics.js';
 import { parseResourcePath } from '../../gateway/resource-path.js';
 import type { GroupCommit } from '../../runtime/host/group-commit.js';
 import type { ResourceHost } from '../../runtime/host/resource-host.js';
 import { MetricsRegistry } from '../../runtime/metrics/metrics-registry.js';
-import { addWriteSeries } from '../../server/monitoring/host-series.js';
+import { addWriteSeries } from '../../server/control-plane/host-series.js';
 import { rawApi } from '../harness/raw-api.js';
 import { removeTroupe, startTroupe } from '../harness/troupe-process.js';
 

@@ -1,6 +1,6 @@
 /** The HelmChart of an add-on: what it contains, and what its status means. Pure. */
 import type { ApiObject } from '../../../client/session.js';
-import { adminAccount } from '../../../fleet/manifests/admin-account.js';
+import { adminAccount } from '../../../features/manifests/admin-account.js';
 import { HELM_GROUP, type HelmChart, type HelmChartSpec } from '../../../schemas/helm/helm-chart.js';
 import type { Addon } from './catalogue.js';
 

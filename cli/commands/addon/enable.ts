@@ -5,7 +5,7 @@ import type { ClusterClient, ConnectOptions } from '../../../client/cluster-clie
 import type { ApiObject } from '../../../client/session.js';
 import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
-import { mergeValues } from '../../../fleet/manifests/chart-values.js';
+import { mergeValues } from '../../../features/manifests/chart-values.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { addonObjects, pinOf, stateOf } from './addon-chart.js';
 import { pathsOf, readChart, waitForAddon, withClient } from './addon-client.js';

@@ -12,13 +12,13 @@ import {
   type MonitoringSettings,
   readMonitoringSettings,
 } from '../../../schemas/monitoring/monitoring-settings.js';
-import { findFileError } from '../../../server/monitoring/check-files.js';
+import { findFileError } from '../../../features/monitoring/host/check-files.js';
 import {
   canInstallPackages,
   installMonitoringPackages,
   missingPackages,
-} from '../../../server/node/monitoring-packages.js';
-import { NODE_EXPORTER } from '../../../server/node/node-exporter.js';
+} from '../../../features/monitoring/node/monitoring-packages.js';
+import { NODE_EXPORTER } from '../../../features/monitoring/node/node-exporter.js';
 import { machineName } from '../../../server/node/machine.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';

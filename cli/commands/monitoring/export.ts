@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
-import { alertRules } from '../../../server/monitoring/alert-rules.js';
-import { dashboards } from '../../../server/monitoring/dashboards.js';
+import { alertRules } from '../../../features/monitoring/host/alert-rules.js';
+import { dashboards } from '../../../features/monitoring/host/dashboards.js';
 import { stdout } from '../../../server/process/terminal.js';
 
 export function exportMonitoring(directory: string): void {

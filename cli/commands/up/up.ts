@@ -17,7 +17,7 @@ import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import { machineName, type MachineOptions } from '../../../server/node/machine.js';
 import { describeRuntime } from '../../../server/flags/runtime-name.js';
 import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
-import { watchManifests } from '../../../fleet/manifests/watch-manifests.js';
+import { watchManifests } from '../../../features/manifests/watch-manifests.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';

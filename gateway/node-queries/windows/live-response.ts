@@ -6,7 +6,7 @@ import { sleep } from '../../../runtime/process/clock.js';
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import { InternalError, StatusError } from '../../../schemas/errors.js';
 import type { ApiResponse, ResponseSink } from '../../api-request.js';
-import { SearchSlots } from '../logs/search-slots.js';
+import { SearchSlots } from '../search-slots.js';
 import type { QueryCall } from '../query-call.js';
 import type { GatewayDependencies } from '../../resource-call.js';
 import { jsonResponse } from '../../respond.js';

@@ -5,7 +5,7 @@
 // The product imports these on first use, which would take real time in the middle of a run.
 import '../../../actors/controllers/log-sinks/sink-monitor.js';
 import '../../../actors/node-links/log-sinks/sink-relay.js';
-import '../../../node-agent/log-shipping/shippers.js';
+import '../../../features/logs/shipping/shippers.js';
 import { createEngine } from '../../../runtime/log-sinks/connect-engine.js';
 import { LOG_SINK_TYPE, type LogSink } from '../../../schemas/log-sinks/log-sink.js';
 import { logSinkDefinition } from '../../../schemas/log-sinks/log-sink-definition.js';

@@ -1,6 +1,6 @@
 /** A simulated node with a log archive and a file of cursors, which both outlive its agent. */
-import type { SavedCursors } from '../../../node-agent/log-shipping/sink-cursors.js';
-import type { LogReader } from '../../../node-agent/logs/log-archive.js';
+import type { SavedCursors } from '../../../features/logs/shipping/sink-cursors.js';
+import type { LogReader } from '../../../features/logs/archive/log-archive.js';
 import type { NodeAgentDependencies } from '../../../node-agent/node/agent-dependencies.js';
 import { NodeAgent } from '../../../node-agent/node/node-agent.js';
 import type { Saved } from '../../../node-agent/node/site-store.js';

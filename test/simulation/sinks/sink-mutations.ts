@@ -1,7 +1,7 @@
 /** The mutations of log shipping. The sink simulation must detect each. */
 import type { Mutation } from '../mutations.js';
 
-const SHIPPER = 'node-agent/log-shipping/sink-shipper.js';
+const SHIPPER = 'features/logs/shipping/sink-shipper.js';
 const BULK = 'runtime/log-sinks/bulk-engine.js';
 const OTLP = 'runtime/log-sinks/otlp-engine.js';
 const DOCUMENTS = 'runtime/log-sinks/ecs-documents.js';
@@ -15,14 +15,14 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'const outcome =',
     'batch.acknowledge(); const outcome =',
   ],
-  ['cursors are not saved', 'node-agent/log-shipping/sink-cursors.js', 'this.store?.save(saved)', 'Promise.resolve()'],
+  ['cursors are not saved', 'features/logs/shipping/sink-cursors.js', 'this.store?.save(saved)', 'Promise.resolve()'],
   [
     'sinks share their cursors',
-    'node-agent/log-shipping/pending-runs.js',
+    'features/logs/shipping/pending-runs.js',
     'this.sink = sink;',
     "this.sink = { ...sink, uid: '' };",
   ],
-  ['a gap is not reported', 'node-agent/log-shipping/run-lines.js', 'read.gaps.filter(', '[].filter('],
+  ['a gap is not reported', 'features/logs/shipping/run-lines.js', 'read.gaps.filter(', '[].filter('],
   ['a throttled item counts as stored', BULK, 'status === 409', 'status === 409 || status === 429'],
   ['a line with a mapping conflict is dropped', BULK, 'isPlain ? { rejected', 'true ? { rejected'],
   [

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { PendingRuns } from '../../../node-agent/log-shipping/pending-runs.js';
-import { SinkCursors } from '../../../node-agent/log-shipping/sink-cursors.js';
+import { PendingRuns } from '../../../features/logs/shipping/pending-runs.js';
+import { SinkCursors } from '../../../features/logs/shipping/sink-cursors.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
 import { ManualClock } from '../../harness/manual-clock.js';
 import { MemoryLogs } from '../../harness/memory-logs.js';

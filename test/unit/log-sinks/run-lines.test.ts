@@ -1,5 +1,5 @@
 import test from 'ava';
-import { takeLines, boundSource } from '../../../node-agent/log-shipping/run-lines.js';
+import { takeLines, boundSource } from '../../../features/logs/shipping/run-lines.js';
 import { MemoryLogs } from '../../harness/memory-logs.js';
 
 const NOW_MS = Date.UTC(2026, 0, 1);

@@ -12,7 +12,7 @@ import type { LogSink } from '../../../schemas/log-sinks/log-sink.js';
 import type { Secret } from '../../../schemas/meta/object.js';
 import { ManualClock } from '../../harness/manual-clock.js';
 import { sinkReportsSubject } from '../../../bus/subjects.js';
-import { boundSource } from '../../../node-agent/log-shipping/run-lines.js';
+import { boundSource } from '../../../features/logs/shipping/run-lines.js';
 
 const backlog = { lagMs: 0, batchBytes: 1, remainingBytes: 0, gaps: 0 };
 const line = ['0', '2026-01-01T00:00:00.000000000Z', 0, 'text'];

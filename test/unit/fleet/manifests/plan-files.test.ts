@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type PlannedFile, planFiles } from '../../../../fleet/manifests/plan-files.js';
+import { type PlannedFile, planFiles } from '../../../../features/manifests/plan-files.js';
 import type { HelmChartSpec } from '../../../../schemas/helm/helm-chart.js';
 
 function plan(files: Readonly<Record<string, string | Buffer>>): PlannedFile {

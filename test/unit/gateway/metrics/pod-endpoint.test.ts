@@ -1,5 +1,5 @@
 import test from 'ava';
-import { podEndpointOf } from '../../../../gateway/metrics/pod-endpoint.js';
+import { podEndpointOf } from '../../../../features/monitoring/api/pod-endpoint.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 
 function endpointOf(settings: Readonly<Record<string, string>>, hostNetwork = false) {

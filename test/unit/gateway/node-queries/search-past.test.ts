@@ -1,8 +1,8 @@
 import test from 'ava';
 import { NoResponderError } from '../../../../bus/bus.js';
 import type { BusStream } from '../../../../bus/stream.js';
-import { LogFollower } from '../../../../gateway/node-queries/logs/follow-logs.js';
-import { searchPast } from '../../../../gateway/node-queries/logs/search-past.js';
+import { LogFollower } from '../../../../features/logs/api/follow-logs.js';
+import { searchPast } from '../../../../features/logs/api/search-past.js';
 import { NodeQuerier } from '../../../../runtime/services/node-querier.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { type NodeQueryHandler, serveQuery } from '../../../../node-agent/node/node-queries.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { SearchSlots } from '../../../../gateway/node-queries/logs/search-slots.js';
+import { SearchSlots } from '../../../../gateway/node-queries/search-slots.js';
 
 /** Returns how many slots the users get together. */
 function takeAll(slots: SearchSlots, nameOf: (index: number) => string, groups: string[] = []): number {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { createStreamPair } from '../../../../bus/memory-stream.js';
 import { writeLog } from '../../../../node-agent/cri/logs.js';
-import { decodeCri } from '../../../../node-agent/logs/store/decode-cri.js';
+import { decodeCri } from '../../../../node-agent/log-files/decode-cri.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import type { LogOptions } from '../../../../schemas/messages/node-link.js';
 import { readAll } from '../../../contract/read-all.js';

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { HistoryFiles } from '../../../../node-agent/history/history-files.js';
+import { HistoryFiles } from '../../../../features/monitoring/node/history/history-files.js';
 import type { UsagePoint, UsageRecord } from '../../../../schemas/messages/history.js';
 
 const START = 1_800_000_000;

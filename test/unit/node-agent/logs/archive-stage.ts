@@ -3,8 +3,8 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync,
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { LogFile } from '../../../../node-agent/containers/container-runtime.js';
-import { CollectorFiles } from '../../../../node-agent/logs/store/collector-files.js';
-import { DiskArchive } from '../../../../node-agent/logs/store/disk-archive.js';
+import { CollectorFiles } from '../../../../features/logs/archive/store/collector-files.js';
+import { DiskArchive } from '../../../../features/logs/archive/store/disk-archive.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import type { LogGap, LogRecord, LogRun } from '../../../../schemas/logs/log-run.js';
 import { ManualClock } from '../../../harness/manual-clock.js';

@@ -14,7 +14,7 @@ import {
   collectorPathsOf,
   isUsedByKubelet,
   removeCollectorFiles,
-} from '../../../../node-agent/logs/store/collector-files.js';
+} from '../../../../features/logs/archive/store/collector-files.js';
 import { fc } from '../../../harness/fast-check.js';
 import { sized } from '../../../harness/test-size.js';
 import { ArchiveStage, aRun, numbered, startArchive } from './archive-stage.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { evictionOrder, runsToForget } from '../../../../node-agent/logs/store/eviction.js';
+import { evictionOrder, runsToForget } from '../../../../features/logs/archive/store/eviction.js';
 import type { LogRun } from '../../../../schemas/logs/log-run.js';
 
 const aRun = (namespace: string, pod: string, diskBytes: number, time: string) => ({

@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { Evictor } from '../../../../node-agent/housekeeping/evictor.js';
 import type { Shortage } from '../../../../node-agent/housekeeping/thresholds.js';
-import { collectorPathsOf } from '../../../../node-agent/logs/store/collector-files.js';
+import { collectorPathsOf } from '../../../../features/logs/archive/store/collector-files.js';
 import { type ArchiveStage, aRun, DAY_MS, everything, numbered, startArchive } from './archive-stage.js';
 
 const MB = 1024 ** 2;

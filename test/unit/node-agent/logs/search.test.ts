@@ -1,5 +1,5 @@
 import test from 'ava';
-import { compileScanner } from '../../../../node-agent/logs/line-scanner.js';
+import { compileScanner } from '../../../../features/logs/archive/line-scanner.js';
 import { findPatternError, Pattern } from '../../../../schemas/cel/regex/pattern.js';
 import { fc } from '../../../harness/fast-check.js';
 import { aRun, everything, numbered, startArchive } from './archive-stage.js';

@@ -5,7 +5,7 @@ import {
   toNetworkCondition,
 } from '../../../../networking/services/node-network-condition.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
-import { ProblemFinder } from '../../../../runtime/problems/problem-finder.js';
+import { ProblemFinder } from '../../../../features/problems/finder/problem-finder.js';
 import type { Node } from '../../../../schemas/meta/object.js';
 import { startStage } from '../../../harness/stage.js';
 

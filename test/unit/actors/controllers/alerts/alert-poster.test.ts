@@ -1,5 +1,5 @@
 import test from 'ava';
-import { AlertPoster } from '../../../../../actors/controllers/alerts/alert-poster.js';
+import { AlertPoster } from '../../../../../features/problems/alerts/alert-poster.js';
 import type { AlertReceiver } from '../../../../../schemas/monitoring/alert-receiver.js';
 import type { Problem } from '../../../../../schemas/problems/problem.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';

@@ -5,7 +5,7 @@ import {
   hashInputs,
   statusAfterFailure,
 } from '../../../../../features/helm/controller/chart-decision.js';
-import { findInHelmChart } from '../../../../../runtime/problems/helm-findings.js';
+import { findInHelmChart } from '../../../../../features/problems/finder/helm-findings.js';
 import type { HelmChart, HelmChartSpec, HelmChartStatus } from '../../../../../schemas/helm/helm-chart.js';
 
 const NOW_MS = 1_800_000_000_000;

@@ -8,7 +8,7 @@ import {
   toDataPathCondition,
 } from '../../../../../networking/services/data-path.js';
 import { NETWORK_CONDITION, toNetworkCondition } from '../../../../../networking/services/node-network-condition.js';
-import { findInNode } from '../../../../../runtime/problems/cluster-findings.js';
+import { findInNode } from '../../../../../features/problems/finder/cluster-findings.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 
 const passed: DataPathReport = { time: '', checks: [{ target: 'pod', address: '10.200.0.9:8080', outcome: 'passed' }] };

@@ -1,0 +1,39 @@
+/** `troupe down`: archives what containers have logged since the agent stopped, before they are removed. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { ContainerRuntime } from '../../../node-agent/containers/container-runtime.js';
+import { logArchiveDirectory } from '../../../node-agent/housekeeping/housekeeping-files.js';
+import { DiskArchive } from '../archive/store/disk-archive.js';
+import type { Clock } from '../../../runtime/process/clock.js';
+import { SystemTurn } from '../../../runtime/process/turn.js';
+
+export interface LastLogsOptions {
+  readonly dataDirectory: string;
+  readonly runtime: Pick<ContainerRuntime, 'readLog'>;
+  readonly clock: Clock;
+  readonly print: (line: string) => void;
+}
+
+/** No agent may have the archive open. Never rejects, because a failure must not keep the cluster from stopping. */
+export async function archiveLastLogs({ dataDirectory, runtime, clock, print }: LastLogsOptions): Promise<void> {
+  const directory = path.join(dataDirectory, logArchiveDirectory);
+  if (!existsSync(directory)) return;
+  let failure: Error | undefined;
+  let archive: DiskArchive | undefined;
+  try {
+    // The next agent knows the limits and enforces them.
+    const limits = { budgetBytes: Number.POSITIVE_INFINITY, retentionMs: clock.now() };
+    const warn = (_message: string, error: Error) => (failure ??= error);
+    archive = new DiskArchive({ directory, ...limits, clock, turn: new SystemTurn(), warn });
+    for (const id of archive.pushedRuns()) {
+      const range = { since: await archive.resumePush(id), follow: false };
+      for await (const text of runtime.readLog?.(id, range, new AbortController().signal) ?? [])
+        await archive.push(id, text);
+    }
+    await archive.retain([]);
+  } catch (error) {
+    failure ??= error as Error;
+  }
+  await archive?.close();
+  if (failure) print(`Failed to archive the containers' last log lines: ${failure.message}`);
+}

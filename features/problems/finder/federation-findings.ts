@@ -1,0 +1,60 @@
+/** Finds the members that take no changes, and the objects that do not run as their Placement specifies. Pure. */
+import { type ClusterProfile, isMember } from '../../../schemas/federation/cluster-profile.js';
+import {
+  isFailure,
+  isHalt,
+  memberProblemOf,
+  memberReportOf,
+  pendingOf,
+} from '../../../schemas/federation/federation-report.js';
+import type { Placement } from '../../../schemas/federation/placement.js';
+import { COPY_OF_ANNOTATION } from '../../../schemas/federation/site-copies.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { argumentsOf, conditionWith, type Finding, MINUTE, sentence, sinceOf, timeOr } from './finding.js';
+
+const PLACEMENT_ADVICE = 'Correct the object or its Placement, or what the message names.';
+
+export function findInMember(object: KubeObject): Finding[] {
+  const profile = object as ClusterProfile;
+  const problem = isMember(profile) ? memberProblemOf(profile) : undefined;
+  if (!problem) return [];
+  const [{ state, since }, { cause, advice, command = ['status'] }] = [memberReportOf(profile), problem];
+  const reason = state === 'Held' ? 'ClusterHeld' : 'ClusterUnreachable';
+  return [{ reason, sinceMs: timeOr(object, since), cause, advice, command: `troupe federation ${command.join(' ')}` }];
+}
+
+/** Adds the findings of a workload's condition Propagated. A halt replaces the stuck rollout that it causes. */
+export const withPropagation =
+  (find: (workload: KubeObject) => Finding[]) =>
+  (workload: KubeObject): Finding[] => {
+    // A site's copy cannot be rolled back. Its original reports the rollout, unless the site was merely offline.
+    if (workload.metadata.annotations?.[COPY_OF_ANNOTATION])
+      return find(workload).filter(({ reason }) => reason !== 'RolloutStuck');
+    const condition = conditionWith(workload, 'Propagated', 'False');
+    if (!condition || !isFailure(condition)) return find(workload);
+    const common = { sinceMs: sinceOf(workload, condition), cause: capitalized(condition.message) };
+    if (!isHalt(condition) && condition.reason !== 'RolloutFailed')
+      return [...find(workload), { ...common, reason: 'PlacementFailing', graceMs: MINUTE, advice: PLACEMENT_ADVICE }];
+    const isDeployment = workload.kind === 'Deployment';
+    return [
+      {
+        ...common,
+        reason: isHalt(condition) ? 'RolloutHalted' : 'RolloutStuck',
+        advice: `Apply a fix${isDeployment ? ', or return to the previous revision' : ''}.`,
+        ...(isDeployment && { command: `kubectl rollout undo deployment ${argumentsOf(workload)}` }),
+      },
+    ];
+  };
+
+/** Leaves out the kinds that `withPropagation` reports. */
+export function findInPlacement(object: KubeObject): Finding[] {
+  const failed = pendingOf(object as Placement).find(
+    (one) => isFailure(one) && one.reason !== 'NoClusters' && !/^(Deployment|StatefulSet|DaemonSet)\//.test(one.object),
+  );
+  if (!failed) return [];
+  const [sinceMs, cause] = [sinceOf(object, conditionWith(object, 'Ready', 'False')), sentence(failed.message)];
+  const reason = isHalt(failed) ? 'RolloutHalted' : 'PlacementFailing';
+  return [{ reason, sinceMs, graceMs: MINUTE, cause: `${failed.object}: ${cause}`, advice: PLACEMENT_ADVICE }];
+}
+
+const capitalized = (text: string | undefined): string => sentence(text).replace(/^./, (first) => first.toUpperCase());

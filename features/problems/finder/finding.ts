@@ -1,0 +1,71 @@
+/** What a rule finds in one object. It does not depend on the time, so it is computed once per state of the object. */
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { parseTime } from '../../../schemas/meta/time.js';
+import type { LogSource, ProblemReason } from '../../../schemas/problems/problem.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
+import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
+
+export const SECOND = 1_000;
+export const MINUTE = 60 * SECOND;
+
+/** Reads another object. The result may hide a finding, but must not appear in it: the user may lack the permission. */
+export type Lookup = (type: string, key: string) => Promise<KubeObject | undefined>;
+/** The same for all objects of a type. */
+export type ListLookup = (type: string, namespace?: string) => Promise<readonly CacheEntry[]>;
+
+export interface EventQuery {
+  /** The latest Event with one of these reasons, or of `clearedBy`, counts. */
+  readonly reasons: readonly string[];
+  readonly clearedBy?: readonly string[];
+  readonly prefix?: string;
+  /** Without such an Event, there is no problem. */
+  readonly isRequired?: boolean;
+}
+
+export interface Finding {
+  readonly reason: ProblemReason;
+  /** Replaces the reason's alert name. */
+  readonly alert?: string;
+  readonly sinceMs: number;
+  /** How long the state is normal. Defaults to 0. */
+  readonly graceMs?: number;
+  /** When the finding expires, if it is about something that happened. */
+  readonly untilMs?: number | undefined;
+  readonly cause: string;
+  readonly advice: string;
+  /** Defaults to `kubectl describe` of the object. */
+  readonly command?: string;
+  readonly event?: EventQuery;
+  readonly log?: LogSource | undefined;
+  /** It is normal while a pod of the same owner is terminating, and so about to free its resources. */
+  readonly mayAwaitTermination?: boolean;
+  readonly unless?: (lookup: Lookup, list: ListLookup) => Promise<boolean>;
+}
+
+/** The fields that the conditions of all kinds share. */
+export interface AnyCondition {
+  readonly type?: string;
+  readonly status?: string;
+  readonly reason?: string;
+  readonly message?: string;
+  readonly lastTransitionTime?: string | null;
+}
+
+export function conditionWith(object: KubeObject, type: string, status: string): AnyCondition | undefined {
+  const { conditions } = (object['status'] ?? {}) as { conditions?: readonly AnyCondition[] };
+  return conditions?.find((condition) => condition.type === type && condition.status === status);
+}
+
+/** Falls back to the creation of the object. */
+export const timeOr = ({ metadata }: KubeObject, time?: string | null): number =>
+  parseTime(time || metadata.creationTimestamp);
+
+export const sinceOf = (object: KubeObject, condition: AnyCondition | undefined): number =>
+  timeOr(object, condition?.lastTransitionTime);
+
+/** The object's name and namespace, as arguments of a command. */
+export const argumentsOf = ({ metadata: { name, namespace } }: KubeObject): string =>
+  `${shellWord(name)}${namespace ? ` -n ${namespace}` : ''}`;
+
+/** Ends a message from elsewhere with a period. */
+export const sentence = (text: string | undefined): string => (text ?? '').trim().replace(/(?<=[^.!?])$/, '.');

@@ -1,0 +1,64 @@
+/** Merges the findings of an owner that have the same reason into one problem, and sorts the problems. Pure. */
+import { formatTime } from '../../../schemas/meta/time.js';
+import { type LogSource, type Problem, type ProblemObject, problemReasons } from '../../../schemas/problems/problem.js';
+import type { Finding } from './finding.js';
+
+/** A finding that applies now. */
+export interface Report {
+  readonly finding: Finding;
+  readonly object: ProblemObject;
+  readonly owner: ProblemObject;
+  readonly event: string | undefined;
+  readonly command: string;
+}
+
+/** A problem without its log lines. */
+export interface FoundProblem {
+  readonly problem: Problem;
+  readonly log: LogSource | undefined;
+}
+
+const OBJECTS_MAX = 5;
+/** Messages in statuses and Events may be long. */
+const TEXT_LENGTH_MAX = 1_000;
+const REASON_ORDER: readonly string[] = Object.keys(problemReasons);
+
+export const ownerKeyOf = ({ kind, namespace = '', name }: ProblemObject): string => `${namespace}/${kind}/${name}`;
+
+const shorten = (text: string): string => (text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text);
+
+/** Owners with critical problems come first, and among those the cluster-scoped ones. */
+export function groupFindings(reports: readonly Report[]): FoundProblem[] {
+  const owners = Array.from(
+    Map.groupBy(reports, ({ owner }) => ownerKeyOf(owner)),
+    ([key, own]) => {
+      const problems = Array.from(Map.groupBy(own, ({ finding }) => finding.reason).values(), merge);
+      problems.sort((a, b) => REASON_ORDER.indexOf(a.problem.reason) - REASON_ORDER.indexOf(b.problem.reason));
+      return { rank: `${problems.some(({ problem }) => problem.severity === 'critical') ? 0 : 1}${key}`, problems };
+    },
+  );
+  return owners.sort((a, b) => (a.rank < b.rank ? -1 : 1)).flatMap(({ problems }) => problems);
+}
+
+/** The most recent finding describes the problem. Pods know more about it than their owner does. */
+function merge(all: readonly Report[]): FoundProblem {
+  const pods = all.filter(({ object }) => object.kind === 'Pod');
+  const reports = (pods.length > 0 ? pods : all).toSorted((a, b) => b.finding.sinceMs - a.finding.sinceMs);
+  const { finding, owner, event, command } = reports[0]!;
+  const { reason, advice, log } = finding;
+  const [alert, severity] = problemReasons[reason];
+  const problem: Problem = {
+    owner,
+    reason,
+    alert: finding.alert ?? alert,
+    severity,
+    since: formatTime(reports.at(-1)!.finding.sinceMs),
+    cause: shorten(finding.cause),
+    event: event && shorten(event),
+    advice,
+    command,
+    objects: reports.slice(0, OBJECTS_MAX).map(({ object }) => object),
+    count: reports.length,
+  };
+  return { problem, log };
+}

@@ -1,0 +1,26 @@
+/** Finds the HelmCharts whose release is not as specified. Pure. */
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { byCondition } from './cluster-findings.js';
+import { conditionWith, type Finding, MINUTE } from './finding.js';
+
+/** The grace period covers the retries after an interruption. */
+const failed = byCondition(
+  'Ready',
+  'False',
+  'HelmChartFailed',
+  'The release is not installed as specified',
+  "Fix the spec, the values or the service account's permissions. The release is not uninstalled meanwhile.",
+  MINUTE,
+);
+
+const waiting = byCondition(
+  'Ready',
+  'Unknown',
+  'HelmChartFailed',
+  'A dependency is not ready',
+  'Check that the HelmCharts in spec.dependsOn exist and do not depend on this one.',
+  15 * MINUTE,
+);
+
+export const findInHelmChart = (chart: KubeObject): Finding[] =>
+  conditionWith(chart, 'Ready', 'Unknown')?.reason === 'DependencyNotReady' ? waiting(chart) : failed(chart);

@@ -1,0 +1,63 @@
+/** Finds the Services and NetworkPolicies that nodes do not implement as written. */
+import { compilePolicy, type NetworkPolicy } from '../../../networking/policies/compile-policy.js';
+import { portText } from '../../../networking/services/frontends.js';
+import { refusedEndpointsOf } from '../../../networking/services/node-network-condition.js';
+import { findSizeProblem, isTooLargeWith } from '../../../networking/services/service-size.js';
+import { endpointSliceFeed, type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
+import type { KubeObject, Node } from '../../../schemas/meta/object.js';
+import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
+import { type Finding, timeOr } from './finding.js';
+
+/** The endpoints of a Service that could have this many are not counted, so most searches read no EndpointSlices. */
+const ENDPOINTS_MAX = 50_000;
+
+export function findInNetworkPolicy(object: KubeObject): Finding[] {
+  const { problem } = compilePolicy(object as NetworkPolicy, () => '');
+  if (!problem) return [];
+  const cause = `Its pods are isolated, and ${problem}.`;
+  return [{ reason: 'NetworkPolicyTooLarge', sinceMs: timeOr(object), cause, advice: 'Use fewer peers or ports.' }];
+}
+
+export function findUnservedService(object: KubeObject): Finding[] {
+  const service = serviceFeed.project(object);
+  return [
+    ...(service && isTooLargeWith(service, ENDPOINTS_MAX) ? [tooLarge(object, service)] : []),
+    ...(service?.externalIPs ? [refusedExternalIp(object, service)] : []),
+  ];
+}
+
+function tooLarge(object: KubeObject, service: ServiceItem): Finding {
+  const { namespace, name } = object.metadata;
+  return {
+    reason: 'ServiceTooLarge',
+    sinceMs: timeOr(object),
+    cause: 'Nodes do not serve the Service: its ports times addresses times endpoints need too many rules.',
+    advice: 'Split the Service.',
+    async unless(_, list) {
+      const slices = (await list(endpointSliceFeed.type, namespace))
+        .filter(({ labels }) => labels?.['kubernetes.io/service-name'] === name)
+        .flatMap((slice) => endpointSliceFeed.project(slice.object) ?? []);
+      return !findSizeProblem(service, slices);
+    },
+  };
+}
+
+const refusedByNode = new WeakMap<CacheEntry, ReturnType<typeof refusedEndpointsOf>>();
+
+function refusedBy(node: CacheEntry): ReturnType<typeof refusedEndpointsOf> {
+  if (!refusedByNode.has(node)) refusedByNode.set(node, refusedEndpointsOf(node.object as Node));
+  return refusedByNode.get(node)!;
+}
+
+function refusedExternalIp(object: KubeObject, service: ServiceItem): Finding {
+  const [addresses, ports] = [new Set(service.externalIPs), new Set(service.ports.map(portText))];
+  return {
+    reason: 'ExternalIPRefused',
+    sinceMs: timeOr(object),
+    cause:
+      'Nodes do not route one of its ports at an external IP, because the control plane uses that address and port.',
+    advice: 'Choose another port or address.',
+    unless: async (_, list) =>
+      !(await list('nodes')).flatMap(refusedBy).some(({ address, port }) => addresses.has(address) && ports.has(port)),
+  };
+}

@@ -1,0 +1,158 @@
+/** Applies the rules to the caches. It does nothing between searches, and parses only objects that have changed. */
+import type { Bus } from '../../../bus/bus.js';
+import { StatusError } from '../../../schemas/errors.js';
+import { keyOf, type Pod } from '../../../schemas/meta/object.js';
+import { parseTime } from '../../../schemas/meta/time.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
+import { type Clock, sleep } from '../../../runtime/process/clock.js';
+import type { CacheEntry, ResourceCaches } from '../../../runtime/views/resource-cache.js';
+import { ClaimUsages } from './claim-usages.js';
+import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
+import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
+import { type ProblemQuery, ProblemScope } from './problem-scope.js';
+import { type Rule, rules } from './rules.js';
+import { findFullVolume } from './storage-findings.js';
+import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
+
+export interface ProblemFinderDependencies extends ContainmentSources {
+  readonly caches: ResourceCaches;
+  readonly kinds: Pick<KindCatalog, 'byType'>;
+  readonly clock: Clock;
+  /** Without it, volumes are not measured. */
+  readonly bus?: Pick<Bus, 'openStream'> | undefined;
+}
+
+/** Parsing this many objects takes about 10 ms, after which other requests get their turn. */
+const PARSED_PER_TURN = 500;
+const NONE: readonly Finding[] = [];
+
+const nodeOf = ({ fields }: CacheEntry): string => fields?.['spec.nodeName'] ?? '';
+
+export class ProblemFinder {
+  readonly #findings = new WeakMap<CacheEntry, readonly Finding[]>();
+  readonly #podsWithClaims = new WeakSet<CacheEntry>();
+  readonly #usages: ClaimUsages | undefined;
+  #parsed = 0;
+
+  constructor(private readonly deps: ProblemFinderDependencies) {
+    this.#usages = deps.bus && new ClaimUsages(deps.bus, deps.clock);
+  }
+
+  /** Throws ServiceUnavailableError if the store is unavailable. */
+  async find(query: ProblemQuery): Promise<{ problems: FoundProblem[]; forbidden: string[] }> {
+    const { caches, kinds, clock } = this.deps;
+    const scope = new ProblemScope(caches, kinds, query);
+    const nowMs = clock.now();
+    const reports: Report[] = [];
+    const lostNodes = new Set<string>();
+    const terminating = new Set<string>();
+    const mounting: CacheEntry[] = [];
+    for (const rule of rules) {
+      for (const entry of await scope.list(rule.type)) {
+        if (rule.concerns?.(entry) === false || lostNodes.has(nodeOf(entry))) continue;
+        const cached = this.#findings.get(entry);
+        const own = cached === NONE ? undefined : await this.#report(scope, rule, entry, nowMs);
+        if (this.#podsWithClaims.has(entry)) mounting.push(entry);
+        if (!own || this.#findings.get(entry) === NONE) continue;
+        const { deletionTimestamp } = entry.ties;
+        if (rule.type === 'pods' && deletionTimestamp && parseTime(deletionTimestamp) >= nowMs)
+          terminating.add(ownerKeyOf(await scope.ownerOf('Pod', entry)));
+        if (own[0]?.finding.reason === 'NodeNotReady') lostNodes.add(entry.name);
+        reports.push(...own);
+      }
+    }
+    reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
+    reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
+    const lasting = reports.filter(
+      ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
+    );
+    return { problems: groupFindings(lasting), forbidden: [...scope.forbidden] };
+  }
+
+  /** An object that a rule cannot handle becomes a problem itself, so that it hides no other. */
+  async #report(scope: ProblemScope, rule: Rule, entry: CacheEntry, nowMs: number): Promise<Report[]> {
+    try {
+      const reports = await reportsOf(
+        scope,
+        entry,
+        this.#findings.get(entry) ?? (await this.#evaluate(rule, entry)),
+        nowMs,
+      );
+      if (reports.some(({ finding }) => !Number.isFinite(finding.sinceMs)))
+        throw new RangeError('it has an invalid time');
+      return reports;
+    } catch (error) {
+      if (error instanceof StatusError) throw error;
+      const cause = `The object cannot be checked: ${sentence((error as Error).message)}`;
+      const finding: Finding = {
+        reason: 'CheckFailed',
+        sinceMs: timeOr(entry.object),
+        cause,
+        advice: 'Look for a malformed value in it.',
+      };
+      return reportsOf(scope, entry, [finding], nowMs);
+    }
+  }
+
+  async #evaluate(rule: Rule, entry: CacheEntry): Promise<readonly Finding[]> {
+    if (++this.#parsed % PARSED_PER_TURN === 0) await sleep(this.deps.clock, 0);
+    const { object } = entry;
+    const found = rule.find(object);
+    const findings = found.length > 0 ? found : NONE;
+    this.#findings.set(entry, findings);
+    const { spec, status } = object as Pod;
+    const mayMount = rule.type === 'pods' && status?.phase === 'Running';
+    if (mayMount && spec.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral))
+      this.#podsWithClaims.add(entry);
+    return findings;
+  }
+
+  /** Nodes in sites are not asked, because their traffic is budgeted. */
+  async #findFullVolumes(scope: ProblemScope, pods: readonly CacheEntry[], nowMs: number): Promise<Report[]> {
+    if (!this.#usages || pods.length === 0) return [];
+    const claims = new Map((await scope.list('persistentvolumeclaims')).map((entry) => [entry.key, entry]));
+    const nodes = await this.deps.caches.of('nodes');
+    const asked = [...new Set(pods.map(nodeOf))].filter((name) => !nodes.get(name)?.labels?.[SITE_LABEL]);
+    const usages = await this.#usages.of(asked);
+    const reports: Report[] = [];
+    for (const pod of pods) {
+      for (const usage of usages.get(nodeOf(pod))?.filter(({ podUid }) => podUid === pod.uid) ?? []) {
+        const claim = claims.get(keyOf(pod.namespace, usage.claim));
+        if (!claim) continue;
+        claims.delete(claim.key);
+        reports.push(...(await reportsOf(scope, claim, findFullVolume(usage, nowMs), nowMs)));
+      }
+    }
+    return reports;
+  }
+}
+
+/** Keeps the findings that apply now, at most one per reason, and adds their owner and Event. */
+async function reportsOf(
+  scope: ProblemScope,
+  entry: CacheEntry,
+  findings: readonly Finding[],
+  nowMs: number,
+): Promise<Report[]> {
+  const reports: Report[] = [];
+  for (const finding of findings) {
+    const { reason, sinceMs, graceMs = 0, untilMs = Number.POSITIVE_INFINITY } = finding;
+    if (nowMs < sinceMs + graceMs || nowMs > untilMs || reports.some((report) => report.finding.reason === reason))
+      continue;
+    if (await finding.unless?.(scope.lookup, scope.listLookup)) continue;
+    const event = finding.event && (await scope.eventOf(entry, finding.event, nowMs));
+    if (finding.event?.isRequired && event === undefined) continue;
+    const { object, namespace, name } = entry;
+    const { kind } = object;
+    const command = finding.command ?? `kubectl describe ${kind.toLowerCase()} ${argumentsOf(object)}`;
+    reports.push({
+      finding,
+      event,
+      command,
+      object: { kind, namespace, name },
+      owner: await scope.ownerOf(kind, entry),
+    });
+  }
+  return reports;
+}

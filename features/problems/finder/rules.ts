@@ -1,0 +1,76 @@
+/** The rule for each type. To detect a new problem, add its reason to schemas/problems/problem.ts and a rule here. */
+import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
+import { controllerOf, type KubeObject, type Pod } from '../../../schemas/meta/object.js';
+import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
+import { findInMember, findInPlacement, withPropagation } from './federation-findings.js';
+import { type Finding, MINUTE } from './finding.js';
+import { findInManifestFile } from './manifest-findings.js';
+import { findInHelmChart } from './helm-findings.js';
+import { findInPod } from './pod-findings.js';
+import { findInClaim, findInVolume } from './storage-findings.js';
+import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
+import { findInStatefulSet, findReplicaFailure } from './workload-findings.js';
+import { findInNetworkPolicy, findUnservedService } from './network-findings.js';
+
+export interface Rule {
+  readonly type: string;
+  /** Of findings with the same reason, the first that applies is reported. */
+  find(object: KubeObject): Finding[];
+  /** Excludes an object without parsing it. */
+  concerns?(entry: CacheEntry): boolean;
+}
+
+const CHECK_DESTINATION = 'Check the URL and the credentials, and that the server is running.';
+const sinkRules = [
+  byCondition('Ready', 'False', 'LogSinkFailing', 'Logs are not delivered', CHECK_DESTINATION),
+  byCondition(
+    'CaughtUp',
+    'False',
+    'LogSinkLagging',
+    'Logs are delivered late',
+    "Check the engine's load and the node's link.",
+  ),
+];
+
+/** Nodes come first, because a failed node explains its pods. Pods explain their owners, so they come next. */
+export const rules: readonly Rule[] = [
+  { type: 'nodes', find: findInNode },
+  { type: 'pods', find: (pod) => findInPod(pod as Pod) },
+  { type: 'deployments.apps', find: withPropagation(findInDeployment) },
+  {
+    type: 'replicasets.apps',
+    find: findReplicaFailure,
+    concerns: ({ ties }) => controllerOf({ metadata: ties })?.kind !== 'Deployment',
+  },
+  { type: 'replicationcontrollers', find: findReplicaFailure },
+  { type: 'statefulsets.apps', find: withPropagation(findInStatefulSet) },
+  { type: 'daemonsets.apps', find: withPropagation(findInDaemonSet) },
+  { type: 'jobs.batch', find: findInJob },
+  { type: 'horizontalpodautoscalers.autoscaling', find: findInAutoscaler },
+  { type: 'persistentvolumeclaims', find: findInClaim },
+  { type: 'persistentvolumes', find: findInVolume },
+  { type: 'services', find: (service) => [...findInService(service), ...findUnservedService(service)] },
+  { type: 'networkpolicies.networking.k8s.io', find: findInNetworkPolicy },
+  { type: 'secrets', find: findInSecret, concerns: ({ fields }) => fields?.['type'] === 'kubernetes.io/tls' },
+  { type: 'namespaces', find: findInNamespace },
+  {
+    type: 'apiservices.apiregistration.k8s.io',
+    find: byCondition(
+      'Available',
+      'False',
+      'APIServiceDown',
+      'The API is unavailable',
+      'Repair its server, or delete the APIService if it was uninstalled.',
+      2 * MINUTE,
+    ),
+  },
+  { type: 'clusterprofiles.multicluster.x-k8s.io', find: findInMember },
+  { type: 'placements.troupe.dev', find: findInPlacement },
+  { type: 'manifestfiles.troupe.dev', find: findInManifestFile },
+  { type: 'helmcharts.helm.troupe.dev', find: findInHelmChart },
+  { type: 'logsinks.troupe.dev', find: (sink) => sinkRules.flatMap((rule) => rule(sink)) },
+  {
+    type: 'alertreceivers.troupe.dev',
+    find: byCondition('Ready', 'False', 'AlertReceiverFailing', 'Alerts are not delivered', CHECK_DESTINATION),
+  },
+];

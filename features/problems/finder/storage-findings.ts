@@ -1,0 +1,58 @@
+/** Finds what is wrong with claims and volumes. Pure. */
+import type { ClaimUsage } from '../../../schemas/messages/node-usage.js';
+import type {
+  KubeObject,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  StorageClass,
+} from '../../../schemas/meta/object.js';
+import { type Finding, MINUTE, SECOND, sentence, timeOr } from './finding.js';
+
+const FAILED_GRACE_MS = 10 * SECOND;
+const PROVISIONING_GRACE_MS = 5 * MINUTE;
+const USED_FRACTION_MAX = 0.9;
+
+export function findInClaim(object: KubeObject): Finding[] {
+  const { metadata, spec, status } = object as PersistentVolumeClaim;
+  const sinceMs = timeOr(object);
+  if (status?.phase === 'Lost') {
+    const cause = `The claim's volume ${spec.volumeName} no longer exists.`;
+    return [{ reason: 'VolumeFailed', sinceMs, cause, advice: 'Restore the volume, or create a new claim.' }];
+  }
+  if (status?.phase === 'Bound' || metadata.deletionTimestamp) return [];
+  const pending = {
+    reason: 'ClaimPending',
+    sinceMs,
+    cause: 'The claim has no volume, so pods that mount it cannot start.',
+    advice: 'Check that its StorageClass exists and has a running provisioner, or create a matching volume.',
+    command: 'kubectl get storageclasses',
+    // Such a claim is meant to wait until a pod that mounts it is scheduled.
+    async unless(lookup) {
+      const storageClass = await lookup('storageclasses.storage.k8s.io', spec.storageClassName ?? '');
+      const isLazy = (storageClass as StorageClass | undefined)?.volumeBindingMode === 'WaitForFirstConsumer';
+      return isLazy && !spec.volumeName && !metadata.annotations?.['volume.kubernetes.io/selected-node'];
+    },
+  } satisfies Finding;
+  const reasons = ['ProvisioningFailed', 'VolumeMismatch', 'FailedBinding'];
+  return [
+    { ...pending, graceMs: FAILED_GRACE_MS, event: { reasons, isRequired: true } },
+    { ...pending, graceMs: PROVISIONING_GRACE_MS, event: { reasons: ['ExternalProvisioning'] } },
+  ];
+}
+
+export function findInVolume(object: KubeObject): Finding[] {
+  const { status } = object as PersistentVolume;
+  if (status?.phase !== 'Failed') return [];
+  const cause = `The volume could not be reclaimed: ${sentence(status.message)}`;
+  const advice = 'Remove its data by hand, then delete the PersistentVolume.';
+  return [{ reason: 'VolumeFailed', sinceMs: timeOr(object, status.lastPhaseTransitionTime), cause, advice }];
+}
+
+export function findFullVolume({ usedFraction, usedInodesFraction }: ClaimUsage, nowMs: number): Finding[] {
+  const fraction = Math.max(usedFraction, usedInodesFraction);
+  if (!(fraction >= USED_FRACTION_MAX)) return [];
+  const what = usedFraction >= usedInodesFraction ? 'space' : 'inodes';
+  const cause = `The file system of the claim's volume has used ${Math.floor(fraction * 100)}% of its ${what}.`;
+  const advice = "Delete data or expand the claim. A local volume shares its node's disk.";
+  return [{ reason: 'VolumeFillingUp', sinceMs: nowMs, cause, advice }];
+}

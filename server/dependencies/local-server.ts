@@ -1,0 +1,114 @@
+/** Runs a server from a Debian package on the loopback address, as a child that does not outlive this process. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { type IncomingMessage, request, type RequestOptions } from 'node:http';
+import { type AddressInfo, createServer } from 'node:net';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { backOffMs } from '../../schemas/back-off.js';
+import { findExecutable } from './inspect-dependency.js';
+import { terminateOnRestart } from '../process/restart-process.js';
+import { hideStore } from '../../runtime/process/hide-store.js';
+
+export interface LocalServerOptions {
+  /** Also the name of its Debian package. */
+  readonly program: string;
+  /** Used if it is free; 0 picks any. */
+  readonly port: number;
+  readonly asNobody?: boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const LOOPBACK = '127.0.0.1';
+const STOP_MS = 20_000;
+const ERROR_CHARACTERS_MAX = 600;
+
+export class LocalServer {
+  /** 0 until it has been started. */
+  port = 0;
+  /** Why it is not running. */
+  error: string | undefined;
+  #child: ChildProcess | undefined;
+  #retry: Timer | undefined;
+  #failures = 0;
+
+  constructor(private readonly options: LocalServerOptions) {}
+
+  get address(): string {
+    return `${LOOPBACK}:${this.port}`;
+  }
+
+  /** Whether it runs, or waits to be restarted. */
+  get isStarted(): boolean {
+    return this.#child !== undefined || this.#retry !== undefined;
+  }
+
+  /** Replaces a running process, and restarts the new one whenever it exits. Failures are reported in `error`. */
+  async start(args: readonly string[]): Promise<void> {
+    await this.stop();
+    const { program, port } = this.options;
+    const path = findExecutable(program);
+    this.error = path ? undefined : `${program} is not installed (Debian: apt-get install ${program})`;
+    if (!path) return;
+    this.port = await freePort(this.port || port).catch(() => freePort(0));
+    this.#failures = 0;
+    this.#spawn(path, [...args, `--web.listen-address=${this.address}`, '--log.level=warn']);
+  }
+
+  /** Resolves when the process has exited. Idempotent. */
+  async stop(): Promise<void> {
+    this.#retry?.cancel();
+    const child = this.#child;
+    this.#child = this.#retry = undefined;
+    if (!child) return;
+    const timer = this.options.clock.after(STOP_MS, () => child.kill('SIGKILL'));
+    child.kill();
+    await once(child, 'close').catch(() => undefined);
+    timer.cancel();
+  }
+
+  /** Rejects if the server is not running, or `signal` aborts. */
+  request(options: RequestOptions & { readonly signal: AbortSignal }, body?: string): Promise<IncomingMessage> {
+    return new Promise((resolve, reject) => {
+      // Another process may have taken the port of a server that has exited.
+      if (!this.#child) return reject(new Error(this.error ?? `${this.options.program} is not running`));
+      request({ ...options, host: LOOPBACK, port: this.port }, resolve)
+        .on('error', reject)
+        .end(body);
+    });
+  }
+
+  #spawn(path: string, args: readonly string[]): void {
+    const { program, asNobody, clock, logger } = this.options;
+    const user = asNobody && process.getuid?.() === 0 ? ['--reuid=65534', '--regid=65534', '--clear-groups'] : [];
+    const limits = ['--pdeathsig=TERM', '--no-new-privs', ...user];
+    const child = spawn('setpriv', [...limits, path, ...args], {
+      stdio: hideStore(['ignore', 'ignore', 'pipe']),
+      cwd: '/',
+    });
+    const startedMs = clock.monotonic();
+    let output = '';
+    terminateOnRestart(child);
+    this.#child = child;
+    this.#retry = undefined;
+    child.stderr.on('data', (chunk: Buffer) => (output = `${output}${chunk.toString()}`.slice(-ERROR_CHARACTERS_MAX)));
+    child.on('error', (error) => (output = error.message));
+    child.on('close', (code, signal) => {
+      if (this.#child !== child) return;
+      this.#child = undefined;
+      this.error = `${program} exited with ${signal ?? `code ${code}`}: ${output.trim().split('\n').at(-1)}`;
+      logger.warn({ error: this.error }, 'restarting a monitoring server');
+      if (clock.monotonic() - startedMs > 60_000) this.#failures = 0;
+      this.#retry = clock.after(backOffMs(this.#failures++, 1_000, 60_000), () => this.#spawn(path, args));
+    });
+  }
+}
+
+async function freePort(wanted: number): Promise<number> {
+  const server = createServer().listen(wanted, LOOPBACK);
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+}
