@@ -1,4 +1,5 @@
 /** What a feature can add to the server processes. See README.md. */
+import type { Readable } from 'node:stream';
 import type { AddPlugins } from '../admission/default-plugins.js';
 import type { Bus } from '../bus/bus.js';
 import type { ServiceAccountTokens } from '../gateway/access/service-account-tokens.js';
@@ -14,6 +15,15 @@ import type { ResourceClient } from '../runtime/writes/resource-client.js';
 import type { CustomResourceDefinition } from '../schemas/custom/definition.js';
 import type { FeatureFlags } from '../server/flags/feature-flags.js';
 import type { ProcessContext } from '../server/process/process-ports.js';
+import type { QueryRoutes } from '../gateway/node-queries/query-routes.js';
+import type { NodeLogSinks } from '../actors/node-links/node-log-sinks.js';
+import type { GatewayOptions } from '../gateway/gateway-server.js';
+import type { RequestProxy } from '../gateway/proxy-port.js';
+import type { Progress } from '../server/process/progress.js';
+import type { LogArchiveLimits } from '../server/flags/log-archive-flags.js';
+import type { ReportDamage } from '../node-agent/offline/checkpoint-file.js';
+import type { AgentFeatures } from '../node-agent/node/agent-features.js';
+import type { ContainerRuntime } from '../node-agent/containers/container-runtime.js';
 
 export interface Feature {
   readonly name: string;
@@ -23,6 +33,18 @@ export interface Feature {
   readonly plugins?: AddPlugins;
   /** Called once in each process that runs actors and controllers. Starts nothing. */
   host?(deps: HostDependencies): HostParts;
+  /** Handlers of paths below `/troupe/v1`, whose permissions are in gateway/access/query-permissions.ts. */
+  readonly queries?: QueryRoutes;
+  /** Called once for each API server that listens on a socket. */
+  gateway?(deps: GatewayContext): GatewayParts;
+  /** Called once before a process creates its node agents. */
+  node?(context: NodeContext): Promise<NodeParts>;
+  /** Called on each control-plane node, outside its hosts. Returns the function that stops what it has started. */
+  startClient?(context: ClientContext): () => void;
+  /** Called by `troupe down` once the agent and the containers have stopped. Never rejects. */
+  beforeContainerRemoval?(node: StoppedNode): Promise<void>;
+  /** Removes what the feature has left on a node for other programs. */
+  cleanUpNode?(usesSystemLogs: boolean, dataDirectory: string): Promise<void>;
 }
 
 export interface HostDependencies extends Contained {
@@ -38,6 +60,10 @@ export interface HostDependencies extends Contained {
 export interface HostParts {
   /** Returns new, unstarted controllers. A simulated host has no `process`. */
   controllers?(process: HostProcess | undefined): readonly Controller[];
+  /** Starts work that belongs to no shard, and adds its cleanup to the process. */
+  start?(process: HostProcess): void;
+  /** A port of the node links. */
+  readonly logSinks?: NodeLogSinks;
 }
 
 /** What only a real host has: files, flags, and access to the API over HTTPS. */
@@ -47,4 +73,43 @@ export interface HostProcess extends ProcessContext {
   readonly api: { url(): Promise<string>; caPem(): string };
   readonly tokens: ServiceAccountTokens;
   readonly client: ResourceClient;
+}
+
+export interface GatewayContext extends GatewayOptions {
+  readonly bus: Bus;
+  readonly proxy: RequestProxy;
+}
+
+export type GatewayParts = Pick<GatewayOptions, 'metricsRoutes'>;
+
+export interface NodeContext extends Pick<ProcessContext, 'dataDirectory' | 'logger' | 'metrics'> {
+  readonly clock: Clock;
+  readonly progress: Pick<Progress, 'print'>;
+  readonly logLimits: LogArchiveLimits | undefined;
+  /** Absent for simulated nodes. */
+  readonly machine?: {
+    readonly usesSystemLogs: boolean;
+    /** Whether packages may be installed without asking. */
+    readonly mayInstall: boolean;
+    readonly reportDamage: ReportDamage;
+  };
+}
+
+export interface NodeParts extends AgentFeatures {
+  readonly exporter?: { scrape(): Promise<Readable>; stop(): Promise<void> };
+}
+
+export interface ClientContext extends Pick<NodeContext, 'dataDirectory' | 'clock' | 'logger' | 'progress'> {
+  /** The path of an administrator's kubeconfig, whose content may change. */
+  readonly kubeconfig: string;
+  readonly node: string;
+  /** Whether a machine is still a control-plane node. */
+  readonly isMember: (node: string) => boolean;
+}
+
+export interface StoppedNode {
+  readonly dataDirectory: string;
+  readonly runtime: Pick<ContainerRuntime, 'readLog'>;
+  readonly clock: Clock;
+  readonly print: (line: string) => void;
 }

@@ -20,7 +20,6 @@ import type { RequestMetrics } from './request-metrics.js';
 import type { FlowTicket } from './fairness/flow-ticket.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
 import { Query, queryOf, splitTarget } from './query.js';
-import { queryRoutes } from './node-queries/query-routes.js';
 import { runWithRecheck } from './node-queries/recheck-grants.js';
 import { wantsPretty } from './negotiation.js';
 import type { GatewayDependencies, ResourceCall } from './resource-call.js';
@@ -161,7 +160,7 @@ export class ApiServer implements RequestHandler {
     if (federation && member !== undefined)
       return federation.proxy(member, request, await this.#remoteUserOf(request, visit));
     const route = findQueryRoute(request.method, path);
-    const run = route && queryRoutes[route];
+    const run = route && this.deps.queries?.[route];
     if (run) {
       const attributes = requestAttributes(await this.#access.userOf(request), request.method, path, query);
       await visit?.enter(attributes);

@@ -30,10 +30,12 @@ import type { Query } from './query.js';
 import type { ResourcePath } from './resource-path.js';
 import type { TokenIssuer } from './verbs/token-request.js';
 import type { WatchHubs } from './watch/watch-hubs.js';
-import type { ContainmentSources } from '../features/problems/finder/containment-reports.js';
+import type { QueryRoutes } from './node-queries/query-routes.js';
+import type { Contained } from '../runtime/containment/containment.js';
+import type { SnapshotStore } from '../runtime/snapshots/snapshot-store.js';
 
 /** The dependencies of verbs. */
-export interface GatewayDependencies extends ContainmentSources {
+export interface GatewayDependencies extends Contained {
   readonly catalog: KindCatalog;
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;
@@ -67,6 +69,10 @@ export interface GatewayDependencies extends ContainmentSources {
   readonly placements?: PlacementExplainer | undefined;
   /** GET sites/report, which is Troupe's own; 404 without. Rejects if the node's link does not respond. */
   readonly readLinkReport?: ((node: string) => Promise<LinkReport>) | undefined;
+  /** The handlers of the paths below `/troupe/v1`; 404 without. */
+  readonly queries?: QueryRoutes;
+  /** Cluster-wide records, which some of those handlers read. */
+  readonly records?: Pick<SnapshotStore, 'getRecord'> | undefined;
   /** Reaches nodes for the queries below `/troupe/v1`; 404 without. */
   readonly nodeStreams?: Pick<Bus, 'openStream'> | undefined;
   /** GET /troupe/v1/findings; 404 without. */

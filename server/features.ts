@@ -1,5 +1,15 @@
 /** The features that the server processes include. No other file in server/ or below it imports one. */
 import type { Feature } from '../features/feature.js';
 import { helmFeature } from '../features/helm/helm-feature.js';
+import { logsFeature } from '../features/logs/logs-feature.js';
+import { manifestsFeature } from '../features/manifests/manifests-feature.js';
+import { monitoringFeature } from '../features/monitoring/monitoring-feature.js';
+import { problemsFeature } from '../features/problems/problems-feature.js';
 
-export const features: readonly Feature[] = [helmFeature()];
+export const features: readonly Feature[] = [
+  logsFeature(),
+  problemsFeature(),
+  monitoringFeature(),
+  manifestsFeature(),
+  helmFeature(),
+];

@@ -58,10 +58,6 @@ import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
 import { jobWorkload } from './workloads/job/job-workload.js';
 import { TtlAfterFinishedController } from './workloads/ttl-after-finished-controller.js';
-import {
-  type AlertDependencies,
-  AlertReceiverController,
-} from '../../features/problems/alerts/alert-receiver-controller.js';
 import type { BuiltInMetricsDependencies } from './autoscaling/built-in/built-in-metrics.js';
 import { MetricAdapters } from './autoscaling/metric-adapters.js';
 import { PodAutoscaler } from './autoscaling/pod-autoscaler.js';
@@ -81,12 +77,11 @@ import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
 import { WorkloadController } from './workloads/workload-controller.js';
 import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
-import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
-import { LogSinkController } from './log-sinks/log-sink-controller.js';
 import { MemberAgentController, type RunMemberAgent } from './membership/member-agent-controller.js';
 import { FederationController, type FederationPorts } from './federation/federation-controller.js';
 import { SitePlacementController } from './federation/sites/site-placement-controller.js';
 import { OutsideFederation } from './namespaces/outside-federation.js';
+import { podsHome } from '../../runtime/shards/ranking.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -101,8 +96,6 @@ export interface ControllerRegistryDependencies {
   readonly usage: Pick<UsageReader, 'of'>;
   /** Without it, custom and external metrics need an adapter. */
   readonly builtInMetrics?: BuiltInMetricsDependencies;
-  /** Without it, nothing is posted to AlertReceivers. */
-  readonly alerts?: AlertDependencies;
   /** Without it, StorageVersionMigrations are ignored. */
   readonly toStorageVersion?: ToStorageVersion;
   /** Cluster-wide records, which mark one-time actions as done. */
@@ -125,8 +118,6 @@ export interface ControllerRegistryDependencies {
   readonly nodeGraceMs?: number | undefined;
   /** How many pods in sites may pull images in advance at once. */
   readonly imagePullsMax?: number | undefined;
-  /** Without it, LogSinks get neither Events nor a status. */
-  readonly logSinks?: SinkLookup;
   /** Without it, the cluster needs an external agent to be a member of a federation. */
   readonly memberAgent?: RunMemberAgent | undefined;
   /** Without it, the objects of federated namespaces are sent to no member. */
@@ -166,7 +157,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [
       new PodGarbageCollector(),
       deviceTaintController(),
-      ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
+      ...featureControllers().filter(({ home }) => home === podsHome),
     ]),
     ControllerShard.sharingState(() => {
       const silence = new SilentNodes();
@@ -227,8 +218,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     // Shared, so that hosts of earlier releases agree on the list of shards.
     new ControllerShard(() => [
       new PolicyStatusController(kinds),
-      ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
-      ...featureControllers(),
+      ...featureControllers().filter(({ home }) => home !== podsHome),
       ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
       new SitePlacementController(kinds),
       ...(dependencies.memberAgent ? [new MemberAgentController(dependencies.memberAgent)] : []),

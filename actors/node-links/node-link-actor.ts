@@ -31,7 +31,7 @@ import { recordAgentEvent } from './agent-events.js';
 import type { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
 import { LastHeartbeat } from './last-heartbeat.js';
-import type { LogSinks } from './log-sinks/log-sinks.js';
+import type { NodeLogSinks } from './node-log-sinks.js';
 import { NodeObject } from './node-object.js';
 import { NodeUsages } from './node-usages.js';
 import { PodFeed } from './pod-feed.js';
@@ -53,7 +53,7 @@ export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLin
   readonly feeds: SharedFeeds;
   readonly policies: PolicyFeeds;
   readonly serviceRange: string;
-  readonly logSinks?: LogSinks | undefined;
+  readonly logSinks?: NodeLogSinks | undefined;
   readonly recordSpans?: ((node: string, spans: Message<'spans'>['spans']) => void) | undefined;
 }
 
@@ -324,7 +324,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#logSinks().ship(this.self.name, message);
   }
 
-  #logSinks(): LogSinks {
+  #logSinks(): NodeLogSinks {
     if (!this.deps.logSinks) throw new ServiceUnavailableError('this host does not serve log sinks');
     return this.deps.logSinks;
   }

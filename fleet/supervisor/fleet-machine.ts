@@ -26,7 +26,6 @@ import { machineAddress } from '../../server/process/machine-address.js';
 import { MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
-import { watchManifests } from '../../features/manifests/watch-manifests.js';
 import { controlPlaneOwner, controlPlaneRules } from './control-plane-ports.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
 import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-ca.js';
@@ -46,6 +45,7 @@ import { StoreUserSync } from './store-user-sync.js';
 import type { Supervisor } from './supervisor.js';
 import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
+import { features } from '../../server/features.js';
 
 const checkEveryMs = 10_000;
 const peerCheckIntervalMs = 30_000;
@@ -100,7 +100,7 @@ export class FleetMachine {
     context.cleanups.push(runDaily(context.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
     this.#watchPodLease();
-    this.#watchManifests();
+    this.#startClients();
     if (usesUpdateStream(this.#fleet)) return this.#followUpdates(settings);
     if (!localControlPlaneNode(this.#fleet)) void this.#watchControlPlane();
     if (!runsControlPlane(this.#fleet)) return;
@@ -252,7 +252,7 @@ export class FleetMachine {
     void watchPodLease({ readOverdueMs, waitForLease, killAgent, clock }, stop.signal);
   }
 
-  #watchManifests(): void {
+  #startClients(): void {
     const { context } = this;
     const { data, machine: node } = this.#fleet;
     const directory = path.join(data, MANIFESTS_DIRECTORY);
@@ -261,7 +261,8 @@ export class FleetMachine {
       const kubeconfig = servesApi(this.#fleet) ? own : this.directory.kubeconfig;
       const isMember = (name: string) =>
         this.#machines.some((record) => record.name === name && Boolean(record.address ?? record.nonVoting));
-      if (!isTrial()) context.cleanups.push(watchManifests({ ...context, directory, kubeconfig, node, isMember }));
+      const client = { ...context, dataDirectory: data, kubeconfig, node, isMember };
+      if (!isTrial()) context.cleanups.push(...features.flatMap((feature) => feature.startClient?.(client) ?? []));
     } else if (existsSync(directory))
       context.progress.print(`troupe: ${directory} is ignored, because this machine is not a control-plane node`);
   }

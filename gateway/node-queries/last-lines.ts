@@ -3,7 +3,7 @@ import { ForbiddenError } from '../../schemas/errors.js';
 import type { LogQuery, NodeSearchItem } from '../../schemas/logs/log-search.js';
 import { authorizePods } from './pod-scope.js';
 import { type QueryCall, querierOf } from './query-call.js';
-import { stamp } from '../../features/logs/api/search-past.js';
+import { stamp } from './stamp-lines.js';
 
 export interface LoggedContainer {
   readonly node: string;

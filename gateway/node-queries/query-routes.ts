@@ -6,14 +6,14 @@ import type { QueryRoute } from '../access/query-permissions.js';
 import type { ApiResponse } from '../api-request.js';
 import type { QueryCall } from './query-call.js';
 
-export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promise<ApiResponse>>> = {
+export type QueryRoutes = Partial<Record<QueryRoute, (call: QueryCall) => Promise<ApiResponse>>>;
+
+export const coreQueries: QueryRoutes = {
   'GET /troupe/v1/hosts': async (call) => (await import('./actors/list-hosts.js')).listHosts(call),
   'GET /troupe/v1/actors': async (call) => (await import('./actors/list-actors.js')).listActors(call),
   'GET /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).listFaults(call),
   'POST /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).createFault(call),
   'DELETE /troupe/v1/faults': async (call) => (await import('./actors/faults.js')).clearFaults(call),
-  'GET /troupe/v1/logs': async (call) => (await import('../../features/logs/api/search-logs.js')).searchLogs(call),
-  'DELETE /troupe/v1/logs': async (call) => (await import('../../features/logs/api/purge-logs.js')).purgeLogs(call),
   'GET /troupe/v1/deleted-volumes': async (call) =>
     (await import('./volumes/deleted-volumes.js')).listDeletedVolumes(call),
   'POST /troupe/v1/deleted-volumes': async (call) =>
@@ -24,12 +24,6 @@ export const queryRoutes: Partial<Record<QueryRoute, (call: QueryCall) => Promis
   'GET /troupe/v1/node-sums': async (call) => (await import('./windows/read-node-sums.js')).readNodeSums(call),
   'GET /troupe/v1/namespaces': async (call) =>
     (await import('./windows/read-user-namespaces.js')).readUserNamespaces(call),
-  'GET /troupe/v1/problems': async (call) =>
-    (await import('../../features/problems/api/list-problems.js')).listProblems(call),
   'GET /troupe/v1/machines': async (call) => (await import('./cluster/list-machines.js')).listMachines(call),
   'GET /troupe/v1/findings': async (call) => (await import('./cluster/list-findings.js')).listFindings(call),
-  'GET /troupe/v1/history/pods': async (call) =>
-    (await import('../../features/monitoring/api/history/read-history.js')).readPodHistory(call),
-  'GET /troupe/v1/history/nodes': async (call) =>
-    (await import('../../features/monitoring/api/history/read-history.js')).readNodeHistory(call),
 };

@@ -5,11 +5,8 @@ import type { CustomResourceDefinition } from '../../schemas/custom/definition.j
 import { multiclusterDefinitions } from '../../schemas/federation/multicluster-definitions.js';
 import { placementDefinitions } from '../../schemas/federation/placement-definitions.js';
 import { serviceDefinitions } from '../../schemas/federation/service-definitions.js';
-import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
-import { manifestFileDefinition } from '../../schemas/manifests/manifest-file.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { alertReceiverDefinition } from '../../schemas/monitoring/alert-receiver.js';
 import { prometheusMetricDefinition } from '../../schemas/monitoring/prometheus-metric.js';
 import { schedulingDefinitions } from '../../schemas/scheduling/scheduling-definitions.js';
 import { siteDefinition } from '../../schemas/sites/site-definition.js';
@@ -49,14 +46,7 @@ const gatewayApi: Bundle = {
   },
 };
 
-const ownDefinitions = [
-  siteDefinition,
-  logSinkDefinition,
-  alertReceiverDefinition,
-  prometheusMetricDefinition,
-  manifestFileDefinition,
-  ...placementDefinitions,
-];
+const ownDefinitions = [siteDefinition, prometheusMetricDefinition, ...placementDefinitions];
 
 const ownBundle = (definitions: readonly CustomResourceDefinition[]): Bundle => ({
   title: `the API group ${definitions[0]!.spec.group}`,

@@ -6,5 +6,7 @@ export const logsDirectory = 'container-logs';
 
 export const logArchiveDirectory = 'log-archive';
 
+export const sinkCursorsFile = 'log-sinks.json';
+
 /** The usage history's directory in the data directory. */
 export const historyDirectory = 'history';

@@ -7,7 +7,6 @@ import type { Turn } from '../../runtime/process/turn.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import type { ClaimHost } from '../claims/claim-host.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
-import type { ArchiveOpener } from '../../features/logs/archive/node-logs.js';
 import type { ClusterDns } from '../network/resolv-conf.js';
 import type { OfflineCache } from '../offline/cache-directory.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
@@ -19,7 +18,7 @@ import type { NodeOptions } from './node-status.js';
 import type { PodServices } from '../pod/pod-services.js';
 import type { SiteStore } from './site-store.js';
 import type { HostAccess } from './node-streams.js';
-import type { LogShippingDependencies } from '../../features/logs/shipping/log-shipping.js';
+import type { AgentFeatures } from './agent-features.js';
 
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;
@@ -38,7 +37,7 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly onRegistrationError?: (error: Error) => void;
 }
 
-export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'sinkCursors' | 'connectEngine'> {
+export interface NodeAgentDependencies extends AgentFeatures {
   readonly nodeName: string;
   readonly bus: Bus;
   readonly runtime: ContainerRuntime;
@@ -76,9 +75,5 @@ export interface NodeAgentDependencies extends Pick<LogShippingDependencies, 'si
   readonly host?: HostAccess;
   /** Loads the node's housekeeping. Absent for simulated nodes. */
   readonly loadHousekeeping?: LoadHousekeeping;
-  /** Opens the log archive. Absent for simulated nodes, except the one that archives its process's own logs. */
-  readonly logArchive?: ArchiveOpener | undefined;
-  /** Where the usage history is stored. Absent for simulated nodes, which record none. */
-  readonly historyDirectory?: string;
   readonly options?: NodeAgentOptions;
 }

@@ -9,8 +9,6 @@ import type { Timer } from '../../runtime/process/clock.js';
 import type { DesiredPods, NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { ConfigMap, Pod, Secret } from '../../schemas/meta/object.js';
 import type { ConfigSource } from '../ingress-proxy/read-config.js';
-import { LogShipping } from '../../features/logs/shipping/log-shipping.js';
-import { NodeLogs } from '../../features/logs/archive/node-logs.js';
 import { Connectivity } from '../offline/connectivity.js';
 import { LocalEndpoints } from '../offline/local-endpoints.js';
 import { ExecSlots } from '../probes/exec-slots.js';
@@ -25,7 +23,6 @@ import { DesiredState } from './desired-state.js';
 import { OwnHeartbeat } from './heartbeat-schedule.js';
 import { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { LazyCustomMetrics } from './lazy-custom-metrics.js';
-import { LazyHistory } from '../../features/monitoring/node/lazy-history.js';
 import { LazyHousekeeping } from './lazy-housekeeping.js';
 import { Machine } from './machine.js';
 import { NamespaceUids } from './namespace-uids.js';
@@ -47,6 +44,7 @@ import { UpLink } from './up-link.js';
 import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { recordVolumeOwner } from '../pod/inherited-volumes.js';
+import type { AgentHistory, AgentLogs, AgentView } from './agent-features.js';
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;
@@ -60,14 +58,12 @@ export class NodeAgent {
   readonly ingressSecrets: ConfigSource<Secret>;
   /** Reads the ConfigMaps with CA certificates that Gateways reference. */
   readonly ingressCaBundles: ConfigSource<ConfigMap>;
-  /** The node's log archive. */
-  readonly logs: NodeLogs;
   readonly claims: NodeClaims;
   readonly #config: ConfigCache;
   readonly #connectivity: Connectivity;
   /** Undefined on simulated nodes. */
   readonly #endpoints: LocalEndpoints | undefined;
-  readonly #shipping: LogShipping;
+  readonly #logs: AgentLogs | undefined;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -85,7 +81,7 @@ export class NodeAgent {
   /** Undefined on simulated nodes. */
   readonly #housekeeping: LazyHousekeeping | undefined;
   /** Undefined on simulated nodes. */
-  readonly #history: LazyHistory | undefined;
+  readonly #history: AgentHistory | undefined;
   readonly #subscriptions: Subscription[] = [];
   /** Loaded with the first pod that has a trace context. */
   #traces: Promise<PodTraces> | undefined;
@@ -128,11 +124,17 @@ export class NodeAgent {
     const recordsNodeEvents = this.#options.nodeEvents !== false;
     const events = (this.#events = new AgentEvents({ ...deps, link, machine, site, recordsNodeEvents }));
     const namespaceUids = new NamespaceUids((worker) => {
-      logs.podChanged(worker);
+      this.#logs?.podChanged(worker);
       void this.#recordVolumeOwner(worker.pod);
     });
-    const logs: NodeLogs = (this.logs = new NodeLogs({ ...deps, namespaceUids, pods: () => pods.all() }));
-    this.#shipping = new LogShipping({ ...deps, link, logs });
+    const view: AgentView = {
+      ...deps,
+      link,
+      machine,
+      pods: () => pods.all(),
+      namespaceUidOf: (worker) => namespaceUids.of(worker),
+    };
+    this.#logs = deps.createLogs?.(view);
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
@@ -177,7 +179,7 @@ export class NodeAgent {
         connectivity.set('offline');
       },
       onConfigSerial: (serial) => config.handleSerial(serial),
-      onLogSinks: (digest) => this.#shipping.handleDigest(digest),
+      onLogSinks: (digest) => this.#logs?.handleSinks(digest),
       onSent: (status) => events.nodeStatusSent(status),
       beforeRegistration: this.#options.beforeRegistration,
       onRegistrationError: this.#options.onRegistrationError,
@@ -186,23 +188,15 @@ export class NodeAgent {
     this.#sync = new PodSync({ ...shared, incarnation, link, desired, saver, reporter, registration });
     this.#runtime = new RuntimeConnection({ ...deps, ...shared, connected: () => this.#connected() });
     this.#shares = new PodCgroupSync({ ...deps, machine, pods: () => pods.all() });
-    const { host, historyDirectory: directory } = deps;
-    const sampled = {
-      clock,
-      logger,
-      machine,
-      pods: () => pods.all(),
-      namespaceUidOf: (worker: PodWorker) => namespaceUids.of(worker),
-    };
-    this.#history = host && directory ? new LazyHistory(host, { ...sampled, directory }) : undefined;
+    this.#history = deps.host && deps.createHistory?.(deps.host, view);
     const queries: Record<string, NodeQueryHandler> = {
-      ...logs.queries,
+      ...this.#logs?.queries,
       ...trashQueries(deps.volumes),
       history: this.#history?.query ?? (async () => {}),
       claims: async (_, send) => send(await this.#streams.claimUsage()),
     };
     this.#streams = new NodeStreams({ ...deps, machine, site, queries, pods: () => pods.all() });
-    const shrinkLogs = (fraction: number) => logs.shrink(fraction);
+    const shrinkLogs = async (fraction: number) => this.#logs?.shrink(fraction);
     const housekeepingDeps = {
       ...deps,
       machine,
@@ -285,7 +279,7 @@ export class NodeAgent {
         void this.#streams.serve(open as StreamOpen, stream);
       }),
     );
-    this.logs.start();
+    this.#logs?.start();
     this.#runtime.watch();
     await this.site.load();
     await this.#lease.start();
@@ -319,7 +313,7 @@ export class NodeAgent {
     this.#shares.stop();
     this.#housekeeping?.stop();
     void this.#traces?.then((traces) => traces.stop());
-    await Promise.all([this.#saver.stop(), this.#shipping.stop(), this.#history?.stop(), this.logs.stop()]);
+    await Promise.all([this.#saver.stop(), this.#history?.stop(), this.#logs?.stop()]);
   }
 
   #recordVolumeOwner(pod: Pod): Promise<void> {
@@ -359,12 +353,12 @@ export class NodeAgent {
       applyPodCgroups: (uid) => this.#shares.apply(uid),
       changed: (actor) => {
         this.#shares.changed();
-        this.logs.podChanged(actor);
+        this.#logs?.podChanged(actor);
         this.#endpoints?.podChanged();
         this.#pods.changed(actor);
       },
       onRemoved: (actor) => {
-        this.logs.podRemoved(actor);
+        this.#logs?.podRemoved(actor);
         void this.#pods.onRemoved(actor);
       },
     };
@@ -372,7 +366,7 @@ export class NodeAgent {
 
   /** Called when the container runtime has listed the node's containers. */
   #connected(): void {
-    void this.logs.releaseMissing();
+    void this.#logs?.releaseMissing();
     if (this.#registration.isRegistered) this.#pods.removeOrphans();
     this.#sync.resume();
     this.#pods.applyLease();

@@ -7,7 +7,6 @@ import type { Turn } from '../../runtime/process/turn.js';
 import { SimulatedNetwork } from '../containers/simulated-network.js';
 import { SimulatedRuntime, type SimulatedRuntimeOptions } from '../containers/simulated-runtime.js';
 import { SimulatedTransport } from '../containers/simulated-transport.js';
-import type { ArchiveOpener } from '../../features/logs/archive/node-logs.js';
 import { SimulatedVolumes } from '../volumes/simulated-volumes.js';
 import { type AgentState, MemoryAgentState } from './agent-state.js';
 import { SharedHeartbeat } from './heartbeat-schedule.js';
@@ -16,6 +15,7 @@ import type { LoadHousekeeping } from './lazy-housekeeping.js';
 import { NodeAgent } from './node-agent.js';
 import type { NodeOptions } from './node-status.js';
 import type { Contained } from '../../runtime/containment/containment.js';
+import type { AgentFeatures } from './agent-features.js';
 
 type MachineOptions = Omit<SimulatedRuntimeOptions, 'clock' | 'random' | 'network'>;
 
@@ -30,8 +30,7 @@ export interface SimulatedFleetDependencies extends Contained {
   /** Housekeeping for all nodes. Simulated nodes never run out of resources by themselves. */
   readonly loadHousekeeping?: LoadHousekeeping | undefined;
   readonly machine?: MachineOptions;
-  /** For the first node, which archives this process's Events and own logs. */
-  readonly logArchive?: ArchiveOpener | undefined;
+  readonly createLogs?: AgentFeatures['createLogs'];
 }
 
 /** The settings in which one node differs from the rest of its fleet. */
@@ -126,7 +125,7 @@ export class SimulatedFleet {
       containment: this.deps.containment,
       dataStore: state,
       ...(loadHousekeeping && { loadHousekeeping }),
-      logArchive: name === (this.machines.keys().next().value ?? name) ? this.deps.logArchive : undefined,
+      createLogs: this.deps.createLogs,
       heartbeats: this.#heartbeats,
       resume: (pods) => runtime.resume(pods),
       options: {

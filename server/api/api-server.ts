@@ -52,10 +52,11 @@ import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { listen } from '../process/listen.js';
 import { type AccessControls } from './access-controls.js';
-import type { MetricsRoutes } from '../../features/monitoring/api/metrics-routes.js';
 import { gatewaySeries } from './gateway-series.js';
 import { addProcessSeries } from '../process/process-series.js';
-import { bundles } from './served-extensions.js';
+import { bundles, queries } from './served-extensions.js';
+import type { GatewayParts } from '../../features/feature.js';
+import { features } from '../features.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
@@ -125,6 +126,7 @@ export class ApiServerFactory {
       omitsItemTypeMeta: this.ports.omitsItemTypeMeta,
       readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,
+      queries,
       nodeStreams: this.ports.bus,
       hostBus: this.ports.bus,
       containment: this.ports.containment,
@@ -168,10 +170,9 @@ export class ApiServerFactory {
     };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
-    let routes: Promise<MetricsRoutes> | undefined;
-    const loadRoutes = async () =>
-      new (await import('../../features/monitoring/api/metrics-routes.js')).MetricsRoutes({ ...deps, bus, proxy });
-    const monitored = { metrics: this.ports.metrics?.gateway, metricsRoutes: () => (routes ??= loadRoutes()) };
+    const context = { ...deps, bus, proxy };
+    const added: GatewayParts = Object.assign({}, ...features.map((feature) => feature.gateway?.(context)));
+    const metrics = this.ports.metrics?.gateway;
     const tls = { ...tlsOf(certificates), proxies };
     const readSecuritySettings = async (): Promise<SecuritySettings> => ({
       certificatePem: server.tls.certificatePem,
@@ -180,7 +181,7 @@ export class ApiServerFactory {
       isEncrypted: await isEncrypted(this.ports.store),
     });
     const secured = { audited, anonymous, authorizer, readSecuritySettings };
-    const server: GatewayServer = new GatewayServer({ ...options, ...monitored, ...secured, traced }, tls);
+    const server: GatewayServer = new GatewayServer({ ...options, ...added, ...secured, metrics, traced }, tls);
     addProcessSeries(server.core.metrics);
     server.core.metrics.collect(
       gatewaySeries(this.caches, () => ({ ca: server.tls.caPem, server: server.tls.certificatePem })),

@@ -19,7 +19,7 @@ import { createCsrSigner } from '../auth/csr-signer.js';
 import { type IngressProxyFlag, persistIngressProxySwitch } from '../control-plane/ingress-proxy-switch.js';
 import { podTokens } from '../auth/pod-tokens.js';
 import type { ProcessContext } from '../process/process-ports.js';
-import type { WiringPorts } from '../wiring/wiring-ports.js';
+import { HOST_PARTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { followCertificates } from '../auth/served-certificates.js';
 import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/service-ranges.js';
 import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-plane/scheduler-config.js';
@@ -45,14 +45,14 @@ import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import { loadTracing } from '../process/tracing.js';
-import { findApiUrl, issueMonitoringToken } from '../../features/monitoring/host/api-access.js';
-import { startHostMonitoring } from '../../features/monitoring/host/host-monitoring.js';
 import { addWriteSeries, shardSeries } from '../control-plane/host-series.js';
 import { addProcessSeries } from '../process/process-series.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
 import { features } from '../features.js';
 import { checkFeatureFlags, type FeatureFlags } from '../flags/feature-flags.js';
+import { findApiUrl } from './find-api-url.js';
+import type { HostParts } from '../../features/feature.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -209,8 +209,7 @@ export async function startHostProcess(
   addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);
   context.metrics.host.collect(() => shardSeries(admin.report()));
   if (!isWatched) addProcessSeries(context.metrics.host); // Otherwise the gateway reports this process.
-  const token = () => issueMonitoringToken(client, tokens);
-  startHostMonitoring({ ...context, name, bus, client, api: { ...api, token } });
+  for (const parts of container.resolve<readonly HostParts[]>(HOST_PARTS)) parts.start?.(hostProcess);
   return {
     bus: untraced,
     containment,

@@ -23,6 +23,8 @@ import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 import { stderr } from '../process/terminal.js';
 import { busEndpoints } from './bus-endpoints.js';
+import { features } from '../features.js';
+import { checkFeatureFlags } from '../flags/feature-flags.js';
 
 const waitForBusMs = 2_000;
 
@@ -33,6 +35,7 @@ export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistra
 }
 
 export function runNode(options: NodeOptions): Promise<void> {
+  checkFeatureFlags(options, features);
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('node', options.data, async (context) => {
     const name = processName(options);

@@ -58,12 +58,12 @@ import { builtInAgent } from '../federation/built-in-agent.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
-import { issueMonitoringToken } from '../../features/monitoring/host/api-access.js';
-import { startHostMonitoring } from '../../features/monitoring/host/host-monitoring.js';
 import { addWriteSeries } from '../control-plane/host-series.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
 import type { FeatureFlags } from '../flags/feature-flags.js';
+import { HOST_PARTS } from '../wiring/wiring-ports.js';
+import type { HostParts } from '../../features/feature.js';
 
 export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, ContainmentFlags {
   readonly dataDirectory: string;
@@ -249,8 +249,7 @@ async function startComponents(
   context.turn.afterThisTurn(() => void startControllers().then(controllers.resolve, options.onFatal));
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
-  const token = () => issueMonitoringToken(client, tokens);
-  startHostMonitoring({ ...context, name: 'local', bus, client, api: { ...api, token } });
+  for (const parts of container.resolve<readonly HostParts[]>(HOST_PARTS)) parts.start?.(facts.process);
   const notice = openAccessWarning(authorization);
   const settled = Promise.all([defaults, controllers.promise]);
   return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice, settled };

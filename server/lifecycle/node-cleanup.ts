@@ -8,13 +8,13 @@ import { performRootTask, type RootWork } from '../../node-agent/root-work/root-
 import { knownClusterId } from '../node/cluster-id.js';
 import { displayPath } from '../process/command-line.js';
 import { readPersistedMachine } from '../node/persisted-machine.js';
-import { removeCollectorLogs } from '../../features/logs/node/log-roots.js';
 import { uninstallIngressProxy } from '../node/machine-ingress-proxy.js';
 import { removeFirewallOf } from '../node/machine-firewall.js';
 import { removeNetworkOf } from '../node/machine-network.js';
 import type { Progress } from '../process/progress.js';
 import { openRuntimeCleanup, type RuntimeCleanup } from './runtime-cleanup.js';
 import { findRunningOriginal } from './twin-cluster.js';
+import { features } from '../features.js';
 
 export class NodeCleanup {
   #runtime: RuntimeCleanup | undefined;
@@ -71,7 +71,7 @@ export class NodeCleanup {
     await uninstallIngressProxy(this.dataDirectory);
     await removeNetworkOf(this.dataDirectory, clusterId);
     await this.#removeFirewall(clusterId);
-    await removeCollectorLogs(runtime.usesSystemLogs, this.dataDirectory);
+    for (const feature of features) await feature.cleanUpNode?.(runtime.usesSystemLogs, this.dataDirectory);
     const counts = Object.entries(removed).filter(([, count]) => count > 0);
     if (counts.length > 0) progress.print(`Removed ${counts.map(([what, count]) => `${count} ${what}`).join(', ')}.`);
   }

@@ -7,7 +7,6 @@ import { NetworkProbeTransport } from '../../node-agent/probes/network-probe-tra
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Progress } from '../process/progress.js';
-import { archiveLastLogs } from '../../features/logs/node/archive-last-logs.js';
 import type { RuntimeCleanup } from './runtime-cleanup.js';
 import type { ContainerRuntime } from '../../node-agent/containers/container-runtime.js';
 import { saveEngineVolumes } from '../../node-agent/volumes/engine-volumes.js';
@@ -15,6 +14,7 @@ import { PodDirectories } from '../../node-agent/volumes/pod-directories.js';
 import { VolumeFiller } from '../../node-agent/volumes/volume-filler.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
+import { features } from '../features.js';
 
 export interface PodShutdownOptions {
   readonly runtime: RuntimeCleanup;
@@ -46,7 +46,13 @@ export async function terminatePods(options: PodShutdownOptions): Promise<void> 
       await runWithProgress(await NodeShutdown.of(services, known), progress);
       await saveJobVolumes(options, runtime, known);
       if (ownsArchive && nodeName === nodeNames.at(-1))
-        await archiveLastLogs({ dataDirectory, runtime, clock, print: (line) => progress.print(line) });
+        for (const feature of features)
+          await feature.beforeContainerRemoval?.({
+            dataDirectory,
+            runtime,
+            clock,
+            print: (line) => progress.print(line),
+          });
     } finally {
       await runtime.close();
     }

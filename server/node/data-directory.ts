@@ -9,6 +9,7 @@ import {
   logArchiveDirectory,
   logsDirectory,
   pulledImagesFile,
+  sinkCursorsFile,
 } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { firewallFile } from '../../node-agent/network/firewall/firewall-file.js';
@@ -26,7 +27,6 @@ import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { containerdDirectory, criDirectory } from './runtimes/runtime-directories.js';
 import { ignoreInGit } from './git-ignore.js';
-import { sinkCursorsFile } from '../../features/logs/node/sink-cursors-file.js';
 import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { describeUnclaimedData } from './unclaimed-data.js';
 import { incidentsDirectory } from '../watchdog/incident-file.js';

@@ -23,7 +23,6 @@ import type { IngressProxyFlags } from '../flags/ingress-proxy-flags.js';
 import type { LogArchiveLimits } from '../flags/log-archive-flags.js';
 import type { ContainerNodeOptions } from './container/container-node.js';
 import type { EngineLocation } from './runtimes/docker-location.js';
-import { createArchiveOpener } from '../../features/logs/node/machine-logs.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';
@@ -32,6 +31,7 @@ import type { OpenKubeletPort } from '../api/kubelet-port.js';
 import type { OpenPodsApi } from '../api/pods-api.js';
 import type { Progress } from '../process/progress.js';
 import type { Contained } from '../../runtime/containment/containment.js';
+import { openNodeParts } from './open-node-parts.js';
 
 /** The settings of an agent that runs real containers. */
 interface AgentSettings {
@@ -230,7 +230,7 @@ async function startSimulated(
     logger,
     options,
     containment: deps.containment,
-    logArchive: createArchiveOpener(deps, logs),
+    ...(await openNodeParts({ ...deps, logLimits: logs })),
   });
   const registered = fleet.start(nodeNames, shapes && ((index) => shapes[index]!));
   return { nodeNames, registered, stop: () => fleet.stop() };

@@ -8,7 +8,6 @@ import { MachineClaimHost } from '../../node-agent/claims/machine-claim-host.js'
 import type { NodePlugins } from '../../node-agent/volumes/csi/node-plugins.js';
 import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
-import { historyDirectory } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { addressOwnersOf } from '../../node-agent/offline/address-owners.js';
 import { DamageReports } from '../../node-agent/offline/damage-reports.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -28,8 +27,6 @@ import { openDataPath } from './machine-data-path.js';
 import { openFirewall } from './machine-firewall.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
-import { createArchiveOpener } from '../../features/logs/node/machine-logs.js';
-import { createCollectorDirectories, logRootsOf } from '../../features/logs/node/log-roots.js';
 import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, isInUserNamespace, machineIds, podsMaxOf } from './machine-facts.js';
@@ -37,7 +34,7 @@ import { openExternalNetwork, openGuardedLinks, openHostPorts, openNetwork } fro
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 import { loadNodeRuntime } from './runtimes/node-runtime.js';
-import { openSinkCursors } from '../../features/logs/node/sink-cursors-file.js';
+import { openNodeParts } from './open-node-parts.js';
 
 /** A node's default pod CIDR has 256 addresses. */
 const RANGE_PODS_MAX = 250;
@@ -98,8 +95,15 @@ export async function startRealMachine(
   const thresholds = chosen ?? defaultThresholds(deps.isControlPlane);
   const guarded = await openGuardedLinks({ ...deps, policies, reportDamage: damage.report }, network);
   const hostPorts = await openHostPorts(deps, network);
-  const logRoots = logRootsOf(nodeRuntime.usesSystemLogs, deps.dataDirectory);
-  createCollectorDirectories(logRoots[0]);
+  const { exporter, ...agentFeatures } = await openNodeParts({
+    ...deps,
+    logLimits: machine.logs,
+    machine: {
+      usesSystemLogs: nodeRuntime.usesSystemLogs,
+      mayInstall: edgeFlags.yes === true,
+      reportDamage: damage.report,
+    },
+  });
   const runtime = nodeRuntime.openDriver({
     nodeName,
     clusterId,
@@ -110,8 +114,7 @@ export async function startRealMachine(
     loginFiles: inContainer?.loginFiles ?? registryCredentialFiles(),
     credentials: await credentialsOf(machine, deps),
   });
-  const mayInstall = edgeFlags.yes === true;
-  const metrics = openMachineMetrics(deps, { thresholds, routesServices: network?.taken !== undefined, mayInstall });
+  const metrics = openMachineMetrics(deps, { thresholds, routesServices: network?.taken !== undefined, exporter });
   metrics.work.instrument(runtime);
   const hasKubeletDirectory = !privileges.isRootless && !inContainer;
   const plugins = hasKubeletDirectory ? await nodePlugins(deps, () => agent) : undefined;
@@ -193,7 +196,6 @@ export async function startRealMachine(
     localApi,
     workMetrics: metrics.work,
     containment: deps.containment,
-    sinkCursors: openSinkCursors(deps.dataDirectory, damage.report),
     siteStore: openSiteStore(deps.dataDirectory, damage.report),
     devices: () => plugins?.devices,
     claimHost: new MachineClaimHost({
@@ -219,8 +221,7 @@ export async function startRealMachine(
       },
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
-    logArchive: createArchiveOpener(deps, machine.logs, logRoots),
-    historyDirectory: path.join(deps.dataDirectory, historyDirectory),
+    ...agentFeatures,
     loadHousekeeping: createHousekeeping(deps, {
       thresholds,
       shutdownSeconds,
@@ -258,7 +259,7 @@ export async function startRealMachine(
       await dataPath?.stop();
       await agent.stop();
       await ingressProxy.stop();
-      await metrics.stop();
+      await exporter?.stop();
       await Promise.all([caches.feedCache.close(), caches.configCache?.close()]);
       plugins?.stop();
       await dns?.stop();

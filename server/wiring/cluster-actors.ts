@@ -9,7 +9,6 @@ import type { SecretTokens } from '../../actors/controllers/access/secret-tokens
 import type { RunMemberAgent } from '../../actors/controllers/membership/member-agent-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
-import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { memberLinkDefinition } from '../../actors/node-links/members/member-link-definition.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
@@ -21,9 +20,9 @@ import { NO_ROUTES } from '../../runtime/views/pod-routes.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
-import { PORTS, type WiringPorts } from './wiring-ports.js';
+import { HOST_PARTS, PORTS, type WiringPorts } from './wiring-ports.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
-import type { HostProcess } from '../../features/feature.js';
+import type { HostParts, HostProcess } from '../../features/feature.js';
 
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper', 'member-link'];
 
@@ -62,7 +61,7 @@ export class ClusterActors {
     @inject(TypeCaches) private readonly caches: TypeCaches,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
-    @inject(LogSinks) private readonly logSinks: LogSinks,
+    @inject(HOST_PARTS) private readonly features: readonly HostParts[],
     @inject(PORTS) private readonly ports: WiringPorts,
   ) {}
 
@@ -88,7 +87,7 @@ export class ClusterActors {
         hasMachineRecords: !caches.isSoleWriter,
         tokens,
         serviceRange: facts.serviceRange,
-        logSinks: this.logSinks,
+        logSinks: this.features.find(({ logSinks }) => logSinks)?.logSinks,
         recordSpans: this.ports.tracing?.recordNodeSpans,
       }),
       memberLinkDefinition(caches),

@@ -3,7 +3,6 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
-import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { customVersion } from '../../gateway/versions/custom-version.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
@@ -34,7 +33,6 @@ export class ClusterControllers {
     @inject(KindCatalog) private readonly kinds: KindCatalog,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
-    @inject(LogSinks) private readonly logSinks: LogSinks,
     @inject(BusDirectory) private readonly directory: BusDirectory,
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(RemoteApis) private readonly apis: RemoteApis,
@@ -60,13 +58,11 @@ export class ClusterControllers {
       kinds: this.kinds,
       heartbeats: this.heartbeats,
       sites: this.sites,
-      logSinks: this.logSinks,
       explainPlacement: (key) =>
         this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, DRY_RUN_MS),
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
       builtInMetrics: { bus, caches, kinds, callPrometheus },
-      alerts: { bus, caches, call, containment: this.ports.containment, records: this.ports.store },
       toStorageVersion: (type, object) => customVersion(type.stored, type, { caches, random, post }).stored(object),
       records: this.ports.store,
       tokens,

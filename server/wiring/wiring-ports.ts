@@ -18,7 +18,6 @@ import type { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
 import type { PostJson } from '../../runtime/webhooks/post-json.js';
 import type { EventLog } from '../process/event-log.js';
-import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Tracing } from '../process/tracing.js';
 import type { Contained } from '../../runtime/containment/containment.js';
 import type { Feature } from '../../features/feature.js';
@@ -59,8 +58,6 @@ export interface WiringPorts extends Contained {
   readonly pluginSelection?: PluginSelection | undefined;
   /** Absent if tracing is off. `bus` is already traced. */
   readonly tracing?: Tracing | undefined;
-  /** Replaces the connections to LogSinks in the simulation. */
-  readonly connectEngine?: ConnectEngine | undefined;
   /** Replace the features of the same names in a simulated host. */
   readonly simulatedFeatures?: readonly Feature[] | undefined;
   /** Replaces the connections to admission webhooks in the simulation. */

@@ -14,7 +14,6 @@ import {
 } from 'tsyringe';
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
-import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
 import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
@@ -210,7 +209,6 @@ function registerHosting(container: DependencyContainer, ports: WiringPorts, sha
   });
   provide(container, Heartbeats, () => sharing?.heartbeats ?? new Heartbeats(clock));
   provide(container, NodeSites, () => new NodeSites(container.resolve(TypeCaches)));
-  provide(container, LogSinks, () => new LogSinks({ ...ports, caches: container.resolve(TypeCaches) }));
   provide(container, HOST_PARTS, () => {
     const caches = container.resolve(TypeCaches);
     const deps = { ...ports, caches, kinds: container.resolve(KindCatalog), guards: new StoreNamespaceGuards(store) };

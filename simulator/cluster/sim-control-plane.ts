@@ -27,6 +27,7 @@ import type { Containment } from '../../runtime/containment/containment.js';
 import { bundles } from '../../server/api/served-extensions.js';
 import type { Delegation } from '../../gateway/access/delegation.js';
 import { helmFeature } from '../../features/helm/helm-feature.js';
+import { logsFeature } from '../../features/logs/logs-feature.js';
 
 /** The points in a commit or in startup at which the process may crash. */
 export type CrashPoint = 'before commit' | 'in commit' | 'before answer' | 'in start';
@@ -81,9 +82,8 @@ export class SimControlPlane {
       logger,
       bus: bus.of(life),
       incarnation: random.uuid(),
-      connectEngine: this.parts.connectEngine,
       plugins: authorization?.plugins,
-      simulatedFeatures: [helmFeature(helm)],
+      simulatedFeatures: [helmFeature(helm), logsFeature(this.parts.connectEngine)],
       postToWebhook,
       containment: this.parts.startContainment && (await this.parts.startContainment(life, store)),
     };

@@ -1,7 +1,7 @@
 /** Generates inputs for what no schema lists: annotations, labels, typed Secrets and query parameters. */
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { queryRoutes } from '../../gateway/node-queries/query-routes.js';
+import { queries } from '../../server/api/served-extensions.js';
 import { supportedAnnotations } from '../../networking/ingress/annotations/ingress-settings.js';
 import { ownRoot } from '../harness/checkout.js';
 import type { Call } from './api-session.js';
@@ -85,15 +85,18 @@ const NEEDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 /** Each route below `/troupe` gets every parameter that any of them reads. The others get all of the gateway's. */
 export function queryInputs(): Input[] {
   const readIn = (glob: string) => findInSources(glob, /[qQ]uery(?:\.\w+\(|, )'([a-z]\w*)'/g);
-  const [own, all] = [readIn('gateway/{access,node-queries}/**/*.ts'), [...readIn('gateway/**/*.ts'), 'service']];
+  const own = readIn(
+    '{gateway/{access,node-queries},features/{logs/api,problems/api,monitoring/api/history,dashboard/windows}}/**/*.ts',
+  );
+  const all = [...readIn('{gateway,features}/**/*.ts'), 'service'];
   const subresources = [`${CORE}/pods/x/placement`, `${CORE}/pods/x/log`, `${CORE}/pods`];
   const ofNodes = ['edge', 'network'].map((name) => `/api/v1/nodes/node-1/${name}`);
-  const routes = [...Object.keys(queryRoutes), ...[...subresources, ...ofNodes].map((route) => `GET ${route}`)];
+  const routes = [...Object.keys(queries), ...[...subresources, ...ofNodes].map((route) => `GET ${route}`)];
   // With escapes, this length fills the limit for headers.
   const texts = { ...hostileTexts(20_000), 'a negative number': '-1', 'a large number': '9000000000000000000' };
   return routes.flatMap((route) => {
     const [method = '', target] = route.split(' ');
-    return (route in queryRoutes ? own : all).flatMap((name) =>
+    return (route in queries ? own : all).flatMap((name) =>
       Object.entries(texts).map(([title, text]) => ({
         title: `${route}?${name}: ${title}`,
         isAlsoForAdmin: true,

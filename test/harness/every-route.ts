@@ -100,7 +100,14 @@ export const titleOf = ({ method, path: target, isUpgrade }: Route): string =>
 export async function everyRoute(read: Read): Promise<Route[]> {
   const { paths } = await read('/');
   const documents = Object.keys((await read('/openapi/v3')).paths).map((name) => `/openapi/v3/${name}`);
-  const others = [...paths, ...documents, ...findPathLiterals('gateway'), '/logs', '/debug/pprof', '/no/such/path'];
+  const others = [
+    ...paths,
+    ...documents,
+    ...findPathLiterals('gateway', 'features/*/api', 'features/dashboard/{server,windows}'),
+    '/logs',
+    '/debug/pprof',
+    '/no/such/path',
+  ];
   const all = [
     ...others.flatMap((target) => METHODS.map((method) => pathRoute(method, target))),
     ...[...builtIn(), ...(await discovered(read, paths))].flatMap(routesOf),

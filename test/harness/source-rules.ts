@@ -72,7 +72,7 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 const portRooms =
   /^(schemas|networking|admission|actors|runtime|gateway|features|client\/transport|member-agent|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
-const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/|features\/(helm\/runner)\/)/;
+const adapters = /^(runtime\/process\/|gateway\/(http|streams)\/|features\/(helm\/runner|manifests)\/)/;
 const pastThePorts =
   /\b(Date\.now|new Date\(\)|performance\.now|setTimeout|setInterval|setImmediate|process\.nextTick|Math\.random|randomUUID|randomBytes|process\.env)\b/;
 

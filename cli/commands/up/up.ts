@@ -16,8 +16,6 @@ import { isRuntimeChanged, persistMachine, readPersistedMachine } from '../../..
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import { machineName, type MachineOptions } from '../../../server/node/machine.js';
 import { describeRuntime } from '../../../server/flags/runtime-name.js';
-import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
-import { watchManifests } from '../../../features/manifests/watch-manifests.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
@@ -39,6 +37,7 @@ import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
 import type { ContainmentFlags } from '../../../server/flags/containment-flags.js';
 import { features } from '../../../server/features.js';
 import { checkFeatureFlags, type FeatureFlags } from '../../../server/flags/feature-flags.js';
+import type { ClientContext } from '../../../features/feature.js';
 
 export interface UpOptions
   extends MachineChoice,
@@ -166,12 +165,10 @@ async function startInForeground(
     ...remembered,
   });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
-  const stopManifests =
-    options.controllers === false
-      ? undefined
-      : applyManifests(cluster, dataDirectory, options.bus !== undefined, progress);
+  const clientStops =
+    options.controllers === false ? [] : startClients(cluster, dataDirectory, options.bus !== undefined, progress);
   const stop = () => {
-    stopManifests?.();
+    for (const stopClient of clientStops) stopClient();
     return cluster.stop();
   };
   stopOnSignals({ ...cluster, stop }, dataDirectory, machine, progress);
@@ -198,17 +195,18 @@ async function startInForeground(
 }
 
 /** On a shared store, other machines may have the same files. An embedded cluster survives a change of hostname. */
-function applyManifests({ kubeconfigPath }: Cluster, dataDirectory: string, isShared: boolean, progress: Progress) {
+function startClients({ kubeconfigPath }: Cluster, dataDirectory: string, isShared: boolean, progress: Progress) {
   const node = isShared ? machineName() : 'local';
-  return watchManifests({
-    directory: path.join(dataDirectory, MANIFESTS_DIRECTORY),
+  const context: ClientContext = {
+    dataDirectory,
     kubeconfig: kubeconfigPath,
     node,
     isMember: (name) => name === node || (isShared && name !== 'local'),
     clock: new SystemClock(),
     logger: fileLogger(path.join(dataDirectory, 'troupe.log')),
     progress,
-  });
+  };
+  return features.flatMap((feature) => feature.startClient?.(context) ?? []);
 }
 
 /** The two clusters would remove each other's containers. */

@@ -4,7 +4,8 @@ import type { CacheEntry, ResourceCache } from '../../../runtime/views/resource-
 import { logTimeOf } from '../../../schemas/logs/log-run.js';
 import type { FoundGap, FoundLine, LogQuery, NodeSearchItem } from '../../../schemas/logs/log-search.js';
 import { compileLabelSelector } from '../../../schemas/meta/label-selector.js';
-import { type Search, stamp } from './search-past.js';
+import { type Search } from './search-past.js';
+import { stamp } from '../../../gateway/node-queries/stamp-lines.js';
 
 /** Each followed node keeps a stream open. */
 const NODES_MAX = 500;

@@ -4,6 +4,7 @@ import { searchLimits } from '../../../schemas/logs/log-search.js';
 import { NewestLines } from '../../../schemas/logs/newest-lines.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
 import type { NodeQuerier } from '../../../runtime/services/node-querier.js';
+import { stamp } from '../../../gateway/node-queries/stamp-lines.js';
 
 export interface Search {
   readonly querier: NodeQuerier;
@@ -14,18 +15,6 @@ export interface Search {
 }
 
 const ITEMS_PER_WRITE = 200;
-
-/** Returns a node's lines and gaps with its name, which the node itself cannot choose. Throws if they are malformed. */
-export function stamp(node: string, items: readonly NodeSearchItem[]): (FoundLine | FoundGap)[] {
-  return items
-    .filter((item) => item.kind !== 'End')
-    .map((item) => {
-      const texts =
-        item.kind === 'Line' ? [item.time, item.text] : item.kind === 'Gap' ? [item.since, item.until] : [0];
-      if (texts.some((text) => typeof text !== 'string')) throw new Error('the node sent a malformed line');
-      return { ...item, node };
-    });
-}
 
 /** Writes the results and the summary. Returns the time up to which each node that answered has searched. */
 export async function searchPast(search: Search, nodes: readonly string[]): Promise<ReadonlyMap<string, string>> {

@@ -2,11 +2,10 @@
  * A node's logs, as its agent sees them. The archive's thread starts when the first container does, or when somebody
  * reads.
  */
-import type { Clock, Timer } from '../../../runtime/process/clock.js';
-import type { Logger } from '../../../runtime/process/logger.js';
+import type { Timer } from '../../../runtime/process/clock.js';
 import type { LogSource } from '../../../schemas/logs/log-run.js';
 import type { LogQuery, RunSelector } from '../../../schemas/logs/log-search.js';
-import type { ContainerRuntime, ContainerState } from '../../../node-agent/containers/container-runtime.js';
+import type { ContainerState } from '../../../node-agent/containers/container-runtime.js';
 import type { NodeQueryHandler } from '../../../node-agent/node/node-queries.js';
 import { namesOfContainers } from '../../../node-agent/pod/pod-facts.js';
 import type { PodWorker } from '../../../node-agent/pod/pod-worker.js';
@@ -15,6 +14,8 @@ import { ContainerTracker } from './container-tracker.js';
 import type { ArchivedRun, LogArchive, LogBatch, LogReader, LogSearcher, ReadOptions } from './log-archive.js';
 import type { LogQueries } from './log-queries.js';
 import type { SimulatedArchive, SimulatedRun } from './simulated-archive.js';
+import type { AgentLogs, AgentView } from '../../../node-agent/node/agent-features.js';
+import { LogShipping, type LogShippingDependencies } from '../shipping/log-shipping.js';
 
 export interface ArchiveOpener {
   /** Called once. */
@@ -23,14 +24,11 @@ export interface ArchiveOpener {
   hasWork(): boolean;
 }
 
-export interface NodeLogsDependencies {
-  readonly runtime: ContainerRuntime;
-  readonly clock: Clock;
-  readonly logger: Logger;
+export interface NodeLogsDependencies
+  extends AgentView,
+    Pick<LogShippingDependencies, 'sinkCursors' | 'connectEngine'> {
   /** Absent for simulated nodes, except the one that archives its process's own logs. */
   readonly logArchive?: ArchiveOpener | undefined;
-  pods(): Iterable<PodWorker>;
-  readonly namespaceUids: { of(worker: PodWorker): string | undefined };
 }
 
 export type Searcher = Omit<LogSearcher, 'onChange'>;
@@ -44,8 +42,7 @@ function containersOf(worker: PodWorker): ContainerState[] {
   return observed.flatMap((known) => (known?.previous ? [known.previous, known.current] : (known?.current ?? [])));
 }
 
-export class NodeLogs implements LogReader {
-  /** The handlers of gateways' queries. */
+export class NodeLogs implements AgentLogs, LogReader {
   readonly queries: Readonly<Record<string, NodeQueryHandler>> = {
     logs: async (request, send, signal) => (await this.#getQueries()).search(request as LogQuery, send, signal),
     'purge-logs': async (request, send) => (await this.#getQueries()).purge(request as RunSelector, send),
@@ -56,10 +53,13 @@ export class NodeLogs implements LogReader {
   #archive: LogArchive | undefined;
   #tracker: ContainerTracker | undefined;
   #simulated: Promise<SimulatedArchive> | undefined;
+  readonly #shipping: LogShipping;
   #timer: Timer | undefined;
   #isStopped = false;
 
-  constructor(private readonly deps: NodeLogsDependencies) {}
+  constructor(private readonly deps: NodeLogsDependencies) {
+    this.#shipping = new LogShipping({ ...deps, logs: this });
+  }
 
   /** Call first: a busy container's files are being rotated away while no agent reads them. */
   start(): void {
@@ -72,7 +72,6 @@ export class NodeLogs implements LogReader {
     this.#openIfNeeded();
   }
 
-  /** Call when the runtime has listed its containers for the first time. Never rejects. */
   async releaseMissing(): Promise<void> {
     if (!this.#archive || this.#isSimulated) return;
     const retain = async () => this.#archive?.retain((await this.deps.runtime.list()).containers.map(({ id }) => id));
@@ -83,14 +82,18 @@ export class NodeLogs implements LogReader {
     this.#isStopped = true;
     this.#timer?.cancel();
     this.#tracker?.stop();
-    await this.#archive?.close();
+    await Promise.all([this.#shipping.stop(), this.#archive?.close()]);
+  }
+
+  handleSinks(digest: string | undefined): void {
+    this.#shipping.handleDigest(digest);
   }
 
   podChanged(worker: PodWorker): void {
     if (worker.closed) return;
     if (!this.#isSimulated)
       for (const state of containersOf(worker))
-        this.#getTracker()?.observe(state, worker.pod, this.deps.namespaceUids.of(worker));
+        this.#getTracker()?.observe(state, worker.pod, this.deps.namespaceUidOf(worker));
     else if (this.#listeners.length > 0) this.#notify(containersOf(worker).map(({ id }) => id));
   }
 
@@ -130,7 +133,6 @@ export class NodeLogs implements LogReader {
     return () => (this.#listeners = this.#listeners.filter((other) => other !== listener));
   }
 
-  /** Deletes archived logs under disk pressure, until this fraction is left. */
   async shrink(fraction: number): Promise<void> {
     await this.#archive?.shrink(fraction);
   }
@@ -151,7 +153,7 @@ export class NodeLogs implements LogReader {
   }
 
   #simulatedRunsOf(worker: PodWorker): SimulatedRun[] {
-    const namespaceUid = this.deps.namespaceUids.of(worker);
+    const namespaceUid = this.deps.namespaceUidOf(worker);
     return containersOf(worker).map((state) => ({ state, run: containerRunOf(state, worker.pod, namespaceUid) }));
   }
 

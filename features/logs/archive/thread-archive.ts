@@ -102,7 +102,7 @@ export class ThreadArchive implements LogArchive {
 
   #start(): Worker {
     // In the bundle, all entry points are in one directory.
-    const entry = import.meta.url.endsWith('/logs/thread-archive.js') ? './store/log-worker.js' : './log-worker.js';
+    const entry = import.meta.url.endsWith('/archive/thread-archive.js') ? './store/log-worker.js' : './log-worker.js';
     const worker = new Worker(new URL(entry, import.meta.url), { workerData: this.settings, resourceLimits });
     let reason = 'it exited';
     worker.on('message', (message: ArchiveMessage) => this.#receive(message));

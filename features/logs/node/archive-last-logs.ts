@@ -1,21 +1,13 @@
 /** `troupe down`: archives what containers have logged since the agent stopped, before they are removed. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import type { ContainerRuntime } from '../../../node-agent/containers/container-runtime.js';
 import { logArchiveDirectory } from '../../../node-agent/housekeeping/housekeeping-files.js';
 import { DiskArchive } from '../archive/store/disk-archive.js';
-import type { Clock } from '../../../runtime/process/clock.js';
 import { SystemTurn } from '../../../runtime/process/turn.js';
-
-export interface LastLogsOptions {
-  readonly dataDirectory: string;
-  readonly runtime: Pick<ContainerRuntime, 'readLog'>;
-  readonly clock: Clock;
-  readonly print: (line: string) => void;
-}
+import type { StoppedNode } from '../../feature.js';
 
 /** No agent may have the archive open. Never rejects, because a failure must not keep the cluster from stopping. */
-export async function archiveLastLogs({ dataDirectory, runtime, clock, print }: LastLogsOptions): Promise<void> {
+export async function archiveLastLogs({ dataDirectory, runtime, clock, print }: StoppedNode): Promise<void> {
   const directory = path.join(dataDirectory, logArchiveDirectory);
   if (!existsSync(directory)) return;
   let failure: Error | undefined;

@@ -1,12 +1,10 @@
 /** The file in which the agent records how far each LogSink has acknowledged its logs. */
 import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { logArchiveDirectory } from '../../../node-agent/housekeeping/housekeeping-files.js';
+import { logArchiveDirectory, sinkCursorsFile } from '../../../node-agent/housekeeping/housekeeping-files.js';
 import type { SavedCursors } from '../shipping/sink-cursors.js';
 import { type Saved, SavedInFile } from '../../../node-agent/node/site-store.js';
 import type { ReportDamage } from '../../../node-agent/offline/checkpoint-file.js';
-
-export const sinkCursorsFile = 'log-sinks.json';
 
 /** Call before the archive is opened. The cursors of a deleted archive would skip the first lines of the new one. */
 export function openSinkCursors(dataDirectory: string, reportDamage: ReportDamage): Saved<SavedCursors> {

@@ -9,6 +9,7 @@ import type { Cluster } from '../cluster.js';
 import { SiteMachine } from '../sites/site-machine.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import { TOKEN } from './sim-engine.js';
+import { NodeLogs } from '../../../features/logs/archive/node-logs.js';
 
 export class SinkMachine extends SiteMachine {
   readonly logs = new MemoryLogs();
@@ -31,18 +32,16 @@ export class SinkMachine extends SiteMachine {
       this.hasSeenToken ||= JSON.stringify(reply ?? null).includes(TOKEN);
       return reply;
     };
-    const agent = new NodeAgent({
-      ...deps,
-      bus: { ...deps.bus, ask },
-      sinkCursors,
-      connectEngine: this.#connectEngine,
-    });
     const reader: LogReader = {
       runs: (which) => life.scoped(this.logs).runs(which),
       read: (...request) => life.scoped(this.logs).read(...request),
       onChange: (listener) => this.logs.onChange((ids) => void (life.isAlive && listener(ids))),
     };
-    Object.assign(agent.logs, reader);
-    return agent;
+    return new NodeAgent({
+      ...deps,
+      bus: { ...deps.bus, ask },
+      createLogs: (agent) =>
+        Object.assign(new NodeLogs({ ...agent, sinkCursors, connectEngine: this.#connectEngine }), reader),
+    });
   }
 }

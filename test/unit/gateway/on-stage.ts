@@ -8,6 +8,7 @@ import { SystemRandom } from '../../../runtime/process/random.js';
 import { SystemTurn } from '../../../runtime/process/turn.js';
 import { ManualClock } from '../../harness/manual-clock.js';
 import { ADMIN } from './fakes.js';
+import { queries } from '../../../server/api/served-extensions.js';
 
 export interface Answer {
   readonly status: number;
@@ -35,6 +36,7 @@ export function gatewayOptions(controlPlane: ControlPlane): GatewayOptions {
     random,
     turn: new SystemTurn(),
     logger: silentLogger,
+    queries,
   };
 }
 

@@ -1,0 +1,20 @@
+/** Finds what is wrong in the cluster, for `troupe problems`, the dashboard and AlertReceivers. */
+import type { CallDestination } from '../../runtime/services/destination-call.js';
+import { alertReceiverDefinition } from '../../schemas/monitoring/alert-receiver.js';
+import type { Feature } from '../feature.js';
+import { AlertReceiverController } from './alerts/alert-receiver-controller.js';
+
+export const problemsFeature = (): Feature => ({
+  name: 'problems',
+  definitions: [[alertReceiverDefinition]],
+  queries: {
+    'GET /troupe/v1/problems': async (call) => (await import('./api/list-problems.js')).listProblems(call),
+  },
+  host({ bus, caches, random, kinds, containment, store }) {
+    const call: CallDestination = async (...request) =>
+      (await import('../../runtime/services/destination-call.js')).callDestination({ bus, caches, random }, ...request);
+    return {
+      controllers: () => [new AlertReceiverController(kinds, { bus, caches, call, containment, records: store })],
+    };
+  },
+});
