@@ -2,8 +2,8 @@
 import { type IncomingMessage, request } from 'node:http';
 import { checkServerIdentity, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { createKeyProof } from '../../bus/key-proof.js';
-import { dialTls } from '../../bus/nats/dial-tls.js';
-import { endpointOf, type ProxyVariables } from '../../bus/nats/https-proxy.js';
+import { dialTls } from '../../bus/dial/dial.js';
+import { endpointOf, type ProxyVariables } from '../../bus/dial/proxy.js';
 import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
 import {
   hubPaths,
@@ -13,7 +13,7 @@ import {
   type Membership,
 } from '../../schemas/federation/membership.js';
 import { hashCaKey } from '../../schemas/fleet/join-token.js';
-import { readStatusError } from '../../client/transport/api-requests.js';
+import { readStatusError } from '../../client/transport/read-response.js';
 
 /** Every certificate of the API has this name, whichever address or load balancer a member reaches it through. */
 const SERVER_NAME = 'kubernetes.default.svc';

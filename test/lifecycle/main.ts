@@ -45,7 +45,6 @@ interface NodeList {
 }
 
 async function main(): Promise<boolean> {
-  if (process.getuid?.() !== 0) throw new Error('this check starts a lab, which requires root');
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
   if (etcd.kind === 'absent') throw new Error(etcd.reason);
   const executableDirectories = [path.dirname(etcd.binary)];
@@ -78,7 +77,7 @@ async function live(lab: BareLab): Promise<boolean> {
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
   const runtime = simulated ? ['--runtime', 'simulated'] : [];
   const printed = await progress.step('init on m1', () => mustRunOn(m1, 'init', ...addresses, ...runtime));
-  const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) });
+  const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) }, { retry: 'never' });
   const writer = new Writer(client);
   const results: boolean[] = [];
 

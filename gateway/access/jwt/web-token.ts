@@ -1,5 +1,5 @@
-/** Parses JSON Web Tokens and verifies their signatures. */
-import { constants, createPublicKey, type KeyObject, verify } from 'node:crypto';
+/** Parses JSON Web Tokens and verifies the signatures that `jose` does not: the cluster's own, and short RSA keys'. */
+import { constants, type KeyObject, verify } from 'node:crypto';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 
 export interface WebToken {
@@ -16,6 +16,10 @@ export interface IssuerKey {
 }
 
 /** The algorithms that Kubernetes accepts. `none` and shared-secret algorithms are deliberately excluded. */
+export const ISSUER_ALGORITHMS = ['RS', 'PS', 'ES'].flatMap((family) => [256, 384, 512].map((bits) => family + bits));
+/** Tolerance for an external issuer's clock when checking `nbf`. */
+export const LEEWAY_SECONDS = 300;
+
 const ALGORITHM = /^(RS|PS|ES)(256|384|512)$/;
 const CURVES: Readonly<Record<string, string>> = { 256: 'prime256v1', 384: 'secp384r1', 512: 'secp521r1' };
 
@@ -41,20 +45,6 @@ export function parseWebToken(text: string): WebToken | undefined {
     signed: Buffer.from(`${head}.${body}`),
     signature: Buffer.from(signature, 'base64url'),
   };
-}
-
-/** Returns the signing keys of a JWKS. Other keys are skipped, since they may serve other purposes. */
-export function keysIn(keySet: unknown): readonly IssuerKey[] {
-  const keys = isJsonObject(keySet) && Array.isArray(keySet['keys']) ? keySet['keys'] : [];
-  return keys.filter(isJsonObject).flatMap((jwk) => {
-    if (jwk['use'] !== undefined && jwk['use'] !== 'sig') return [];
-    try {
-      const id = typeof jwk['kid'] === 'string' ? jwk['kid'] : undefined;
-      return { id, key: createPublicKey({ key: jwk, format: 'jwk' }) };
-    } catch {
-      return [];
-    }
-  });
 }
 
 /** Verifies the signature. The key's type must match the token's algorithm. */
