@@ -23,9 +23,13 @@ import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
-import { federatedDeletion } from './plugins/federated-deletion.js';
-import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
-import { allocationWriters } from './plugins/federated-workloads.js';
+import { federatedDeletion } from '../features/federation/admission/federated-deletion.js';
+import {
+  federatedNamespaces,
+  federatedPods,
+  unlessFederated,
+} from '../features/federation/admission/federated-namespaces.js';
+import { allocationWriters } from '../features/federation/admission/federated-workloads.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
 import { mutatingAdmissionWebhook } from './plugins/mutating-admission-webhook.js';
@@ -33,8 +37,8 @@ import { namespaceLifecycle } from './plugins/namespace-lifecycle.js';
 import { nodeDeclaredFeatureValidator } from './plugins/node-declared-feature-validator.js';
 import { nodeRestriction } from './plugins/node-restriction.js';
 import { persistentVolumeClaimResize } from './plugins/persistent-volume-claim-resize.js';
-import { placementMetadata } from './plugins/placement-metadata.js';
-import { placementRules } from './plugins/placement-rules.js';
+import { placementMetadata } from '../features/federation/admission/placement-metadata.js';
+import { placementRules } from '../features/federation/admission/placement-rules.js';
 import { podResizeValidator } from './plugins/pod-resize-validator.js';
 import { podSecurity } from './plugins/pod-security.js';
 import { podTopologyLabels } from './plugins/pod-topology-labels.js';

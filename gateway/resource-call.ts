@@ -19,7 +19,7 @@ import type { PolledUserRegistry } from './access/polled-user-registry.js';
 import type { User } from './access/user.js';
 import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
-import type { FederationRoutes } from './federation/federation-routes.js';
+import type { FederationRoutes } from '../features/federation/api/federation-routes.js';
 import type { Fairness } from './fairness/fairness.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
 import type { Bus } from '../bus/bus.js';

@@ -77,9 +77,15 @@ import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
 import { WorkloadController } from './workloads/workload-controller.js';
 import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
-import { MemberAgentController, type RunMemberAgent } from './membership/member-agent-controller.js';
-import { FederationController, type FederationPorts } from './federation/federation-controller.js';
-import { SitePlacementController } from './federation/sites/site-placement-controller.js';
+import {
+  MemberAgentController,
+  type RunMemberAgent,
+} from '../../features/federation/membership/member-agent-controller.js';
+import {
+  FederationController,
+  type FederationPorts,
+} from '../../features/federation/controller/federation-controller.js';
+import { SitePlacementController } from '../../features/federation/controller/sites/site-placement-controller.js';
 import { OutsideFederation } from './namespaces/outside-federation.js';
 import { podsHome } from '../../runtime/shards/ranking.js';
 

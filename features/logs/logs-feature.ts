@@ -1,10 +1,10 @@
 /** Archives logs on each node, searches them, and delivers them to LogSinks. */
 import { logSinkDefinition } from '../../schemas/log-sinks/log-sink-definition.js';
 import type { Feature } from '../feature.js';
-import { LogSinkController } from '../../actors/controllers/log-sinks/log-sink-controller.js';
-import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
+import { LogSinkController } from './controller/log-sink-controller.js';
+import type { ConnectEngine } from './engines/connect-engine.js';
 import { removeCollectorLogs } from './node/log-roots.js';
-import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
+import { LogSinks } from './relay/log-sinks.js';
 
 /** `connectEngine` replaces a host's connections to LogSinks in the simulation. */
 export const logsFeature = (connectEngine?: ConnectEngine): Feature => ({

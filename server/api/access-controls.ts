@@ -10,7 +10,7 @@ import type { PluginSelection } from '../../admission/plugin-selection.js';
 import { type AccessFlags, hasTokenSources } from '../auth/access-options.js';
 import { loadPluginSelection } from '../admission/admission-flags.js';
 import { type Audit, loadAudit } from '../audit/audit-flags.js';
-import type { ServeDashboard } from '../dashboard/team-dashboard.js';
+import type { ServeDashboard } from '../../features/dashboard/listeners/team-dashboard.js';
 import { teamDashboardFlagValues } from '../flags/dashboard-flags.js';
 import { loadTokenRules } from '../auth/token-flags.js';
 import type { TokenSources } from '../auth/token-sources.js';
@@ -37,7 +37,7 @@ export async function loadAccessControls(flags: AccessFlags, context: ProcessCon
       ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, context)
       : {}),
     serveDashboard: Object.values(teamDashboardFlagValues(flags)).some((value) => value !== undefined)
-      ? (await import('../dashboard/team-dashboard.js')).loadTeamDashboard(flags, context)
+      ? (await import('../../features/dashboard/listeners/team-dashboard.js')).loadTeamDashboard(flags, context)
       : undefined,
     proxies:
       requestheaderClientCaFile === undefined

@@ -14,7 +14,7 @@ import { DelegatedTokens } from '../../gateway/access/delegated-tokens.js';
 import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import { versionInfo } from '../../gateway/discovery/version.js';
-import { FederationRoutes } from '../../gateway/federation/federation-routes.js';
+import { FederationRoutes } from '../../features/federation/api/federation-routes.js';
 import { Fairness } from '../../gateway/fairness/fairness.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';

@@ -8,7 +8,7 @@ import type { Node } from '../../schemas/meta/object.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
 import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
-import { startLocalDashboard } from '../dashboard/local-dashboard.js';
+import { startLocalDashboard } from '../../features/dashboard/listeners/local-dashboard.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
 import type { ProcessContext } from '../process/process-ports.js';

@@ -37,7 +37,7 @@ import {
   persistIngressProxySwitch,
   warnAboutUnservedIngresses,
 } from '../control-plane/ingress-proxy-switch.js';
-import { startLocalDashboard } from '../dashboard/local-dashboard.js';
+import { startLocalDashboard } from '../../features/dashboard/listeners/local-dashboard.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
 import { loadMachine, type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
@@ -54,7 +54,7 @@ import { maintainCertificates, whenInvalid } from '../auth/served-certificates.j
 import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
-import { builtInAgent } from '../federation/built-in-agent.js';
+import { builtInAgent } from '../../features/federation/membership/built-in-agent.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';

@@ -10,7 +10,7 @@ import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
-import { memberBidsOn } from '../../runtime/reconcile/ask-member.js';
+import { memberBidsOn } from '../../features/federation/ask-member.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import type { CallDestination } from '../../runtime/services/destination-call.js';

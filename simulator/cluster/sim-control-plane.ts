@@ -14,7 +14,7 @@ import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js'
 import { createContainer } from '../../server/wiring/wiring.js';
 import type { SimProcess } from '../world/sim-process.js';
 import type { SimBus } from '../world/sim-bus.js';
-import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
+import type { ConnectEngine } from '../../features/logs/engines/connect-engine.js';
 import type { HelmSession } from '../../features/helm/helm-runner.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { AgentClaim } from '../../member-agent/agent-claim.js';
+import { AgentClaim } from '../../features/federation/member-agent/agent-claim.js';
 import { ManualClock, settle } from '../harness/manual-clock.js';
 import { ModelledMember } from './modelled-member.js';
 

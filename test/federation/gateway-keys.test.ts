@@ -1,5 +1,5 @@
 import test from 'ava';
-import { RECORD_TYPE } from '../../actors/node-links/members/services/record-definition.js';
+import { RECORD_TYPE } from '../../features/federation/links/services/record-definition.js';
 import { memberUpSubject } from '../../bus/subjects.js';
 import { HubStage } from './hub-stage.js';
 

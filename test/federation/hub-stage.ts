@@ -1,11 +1,11 @@
 /** A hub with its member links, and the real agents of modelled members, in virtual time. Tests write the Works. */
 import type { ExecutionContext } from 'ava';
 import { CustomNamesController } from '../../actors/controllers/custom-types/custom-names-controller.js';
-import { memberLinkDefinition } from '../../actors/node-links/members/member-link-definition.js';
+import { memberLinkDefinition } from '../../features/federation/links/member-link-definition.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { SerializingBus } from '../../bus/serializing-bus.js';
-import { relayMember } from '../../gateway/federation/relay-member.js';
-import { MemberAgent } from '../../member-agent/member-agent.js';
+import { relayMember } from '../../features/federation/api/relay-member.js';
+import { MemberAgent } from '../../features/federation/member-agent/member-agent.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
@@ -181,7 +181,7 @@ export class HubStage {
   }
 
   async #run(): Promise<void> {
-    await import('../../actors/node-links/members/member-link.js'); // Loading takes real time.
+    await import('../../features/federation/links/member-link.js'); // Loading takes real time.
     const { controlPlane } = this.stage;
     await controlPlane.start([MEMBER_LINK_TYPE]);
     await controlPlane.run([memberLinkDefinition(controlPlane.caches)], [new CustomNamesController()]);

@@ -17,10 +17,14 @@ import {
 } from '../../bus/subjects.js';
 import { newUserKey } from '../../bus/user-keys.js';
 import { createToken } from '../../cli/commands/federation/token.js';
-import { MemberAgent } from '../../member-agent/member-agent.js';
-import { connectToHub, fetchHubCa, requestMembership } from '../../member-agent/transport/hub-client.js';
-import { runSession } from '../../member-agent/transport/run-agent.js';
-import { serveProxy } from '../../member-agent/transport/serve-proxy.js';
+import { MemberAgent } from '../../features/federation/member-agent/member-agent.js';
+import {
+  connectToHub,
+  fetchHubCa,
+  requestMembership,
+} from '../../features/federation/member-agent/transport/hub-client.js';
+import { runSession } from '../../features/federation/member-agent/transport/run-agent.js';
+import { serveProxy } from '../../features/federation/member-agent/transport/serve-proxy.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';

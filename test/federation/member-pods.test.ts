@@ -1,5 +1,5 @@
 import test from 'ava';
-import { checkMemberPods } from '../../gateway/federation/member-pods.js';
+import { checkMemberPods } from '../../features/federation/api/member-pods.js';
 
 const scope = { member: 'eu', namespace: 'shop', name: undefined };
 const pod = (metadata = {}, more = {}) => ({ metadata: { name: 'web', namespace: 'shop', ...metadata }, ...more });

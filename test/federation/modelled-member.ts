@@ -1,5 +1,10 @@
 /** A member's API in memory, for running the real agent in virtual time. modelled-workloads.ts adds its controllers. */
-import type { MemberApi, ObjectListener, ObjectRef, Selection } from '../../member-agent/member-api.js';
+import type {
+  MemberApi,
+  ObjectListener,
+  ObjectRef,
+  Selection,
+} from '../../features/federation/member-agent/member-api.js';
 import { StatusError } from '../../schemas/errors.js';
 import { AGENT_NAMESPACE } from '../../schemas/federation/membership.js';
 import type { Manifest } from '../../schemas/federation/work.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { ClusterView } from '../../member-agent/services/cluster-view.js';
-import { OwnExports } from '../../member-agent/services/own-exports.js';
+import type { ClusterView } from '../../features/federation/member-agent/services/cluster-view.js';
+import { OwnExports } from '../../features/federation/member-agent/services/own-exports.js';
 
 test("a namespace that fills the member's record does not keep out another's newer export", (t) => {
   const items = new Map<string, object>();

@@ -5,9 +5,12 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import test, { type ExecutionContext } from 'ava';
-import type { Backend, GatewayRules, Target } from '../../member-agent/services/service-gateway.js';
-import { TlsGateway } from '../../member-agent/transport/gateway/tls-gateway.js';
-import { newGatewayKey, tunnelLimits } from '../../member-agent/transport/gateway/tunnel-protocol.js';
+import type { Backend, GatewayRules, Target } from '../../features/federation/member-agent/services/service-gateway.js';
+import { TlsGateway } from '../../features/federation/member-agent/transport/gateway/tls-gateway.js';
+import {
+  newGatewayKey,
+  tunnelLimits,
+} from '../../features/federation/member-agent/transport/gateway/tunnel-protocol.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { gatewayPorts, type MemberGateway } from '../../schemas/multicluster/multicluster-service.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { memberUpSubject } from '../../bus/subjects.js';
-import { memberBidsOn } from '../../runtime/reconcile/ask-member.js';
+import { memberBidsOn } from '../../features/federation/ask-member.js';
 import { InternalError, StatusError } from '../../schemas/errors.js';
 import type { CallForClusterBids } from '../../schemas/federation/bid.js';
 import { conditionOf, isReachable } from '../../schemas/federation/cluster-profile.js';

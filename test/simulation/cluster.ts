@@ -18,7 +18,7 @@ import type { SimProcess } from '../../simulator/world/sim-process.js';
 import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 import { SimBus } from '../../simulator/world/sim-bus.js';
 import type { World } from '../../simulator/world/world.js';
-import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
+import type { ConnectEngine } from '../../features/logs/engines/connect-engine.js';
 
 /** The point at which the control-plane process will crash, and on which occurrence of that point. */
 interface ArmedCrash {

@@ -1,10 +1,10 @@
 /** Counts what a hub does, with its real controllers and the real agents, in virtual time. */
 import test, { type ExecutionContext } from 'ava';
-import { Hub } from '../../actors/controllers/federation/hub.js';
-import { HubViews } from '../../actors/controllers/federation/hub-views.js';
-import { Selection } from '../../actors/controllers/federation/selection.js';
-import { MemberLink } from '../../actors/node-links/members/member-link.js';
-import { MemberAgent } from '../../member-agent/member-agent.js';
+import { Hub } from '../../features/federation/controller/hub.js';
+import { HubViews } from '../../features/federation/controller/hub-views.js';
+import { Selection } from '../../features/federation/controller/selection.js';
+import { MemberLink } from '../../features/federation/links/member-link.js';
+import { MemberAgent } from '../../features/federation/member-agent/member-agent.js';
 import { FEDERATION_NAMESPACE, MULTICLUSTER_VERSION } from '../../schemas/federation/cluster-profile.js';
 import { FederationStory } from './federation/federation-story.js';
 import './federation/run-federation-simulation.js';

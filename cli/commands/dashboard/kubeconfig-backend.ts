@@ -14,7 +14,7 @@ import {
   type Backends,
   BackendUnreachableError,
   parseFailure,
-} from '../../../gateway/dashboard/backend.js';
+} from '../../../features/dashboard/server/backend.js';
 import { errorResponse } from '../../../gateway/respond.js';
 
 /** How long the server may take to begin a response. */

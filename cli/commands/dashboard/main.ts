@@ -4,13 +4,17 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { ADMIN_USER, type User } from '../../../gateway/access/user.js';
-import { LinkSessions } from '../../../gateway/dashboard/link-sessions.js';
+import { LinkSessions } from '../../../features/dashboard/server/link-sessions.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
-import { DashboardListener } from '../../../server/dashboard/dashboard-listener.js';
-import { forwarderPortsOf, listenOnLoopback, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
-import { createLoopbackServer } from '../../../server/dashboard/loopback-server.js';
-import { openStoredLinks } from '../../../server/dashboard/stored-links.js';
+import { DashboardListener } from '../../../features/dashboard/listeners/dashboard-listener.js';
+import {
+  forwarderPortsOf,
+  listenOnLoopback,
+  loopbackUrl,
+} from '../../../features/dashboard/listeners/loopback-ports.js';
+import { createLoopbackServer } from '../../../features/dashboard/listeners/loopback-server.js';
+import { openStoredLinks } from '../../../features/dashboard/listeners/stored-links.js';
 import { Progress } from '../../../server/process/progress.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { clusterArguments } from '../../flags/cluster-flags.js';

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
+import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';

@@ -1,5 +1,5 @@
 /** Installs a member's agent and its permissions. A cluster that joins again keeps what the flags do not mention. */
-import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
+import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import { AGENT_NAME, AGENT_NAMESPACE, type Membership } from '../../../schemas/federation/membership.js';
 import { serviceDefinitions } from '../../../schemas/federation/service-definitions.js';
 import { agentNamespace, clusterObjects, hubBindingRef, namespacedObjects } from './agent-objects.js';

@@ -3,9 +3,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { proxyVariablesOf } from '../../../bus/dial/proxy.js';
 import { newUserKey, parseUserSeed } from '../../../bus/user-keys.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
-import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
-import { fetchHubCa, type HubRoute, requestMembership } from '../../../member-agent/transport/hub-client.js';
-import { WorkStore } from '../../../member-agent/work-store.js';
+import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
+import {
+  fetchHubCa,
+  type HubRoute,
+  requestMembership,
+} from '../../../features/federation/member-agent/transport/hub-client.js';
+import { WorkStore } from '../../../features/federation/member-agent/work-store.js';
 import { StatusError } from '../../../schemas/errors.js';
 import {
   AGENT_NAMESPACE,

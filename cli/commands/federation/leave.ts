@@ -2,8 +2,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { proxyVariablesOf } from '../../../bus/dial/proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
-import type { MemberApi } from '../../../member-agent/member-api.js';
-import { requestLeave } from '../../../member-agent/transport/hub-client.js';
+import type { MemberApi } from '../../../features/federation/member-agent/member-api.js';
+import { requestLeave } from '../../../features/federation/member-agent/transport/hub-client.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
 import { commandLine } from '../../../server/process/command-line.js';

@@ -1,6 +1,6 @@
 /** Reads the records of members, and implements `troupe federation remove` and `resume`. */
 import type { ConnectOptions } from '../../../client/cluster-client.js';
-import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
+import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import {
   ACCEPT_RESTORE_ANNOTATION,
   type ClusterProfile,

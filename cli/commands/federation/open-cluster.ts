@@ -3,7 +3,7 @@ import { ClusterClient, type ConnectOptions } from '../../../client/cluster-clie
 import { podEndpoint } from '../../../client/pod-endpoint.js';
 import type { ApiEndpoint } from '../../../client/transport/api-endpoint.js';
 import { printWarning } from '../../../client/warnings.js';
-import { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
+import { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 
 export async function endpointOf(options: ConnectOptions): Promise<ApiEndpoint> {

@@ -1,6 +1,6 @@
 /** `troupe federation status`: on a hub, its members and Placements; on a member, its hub. */
 import type { ConnectOptions } from '../../../client/cluster-client.js';
-import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
+import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import { FEDERATION_NAMESPACE, MULTICLUSTER_VERSION } from '../../../schemas/federation/cluster-profile.js';
 import { FEDERATED_LABEL } from '../../../schemas/federation/federated-namespace.js';
 import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';

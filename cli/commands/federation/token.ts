@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { endpointOf, formatEndpoint } from '../../../bus/dial/proxy.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
-import type { HttpMemberApi } from '../../../member-agent/transport/http-member-api.js';
+import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import type { FieldError } from '../../../schemas/errors.js';
 import { FEDERATION_NAMESPACE, NAME_LABEL } from '../../../schemas/federation/cluster-profile.js';
 import {

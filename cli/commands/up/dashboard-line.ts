@@ -5,7 +5,7 @@ import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 export async function describeDashboard(dashboardUrl: string | undefined, dataDirectory: string): Promise<string> {
   const command = `run \`${commandLine('dashboard', dataFlag(dataDirectory))}\``;
   if (dashboardUrl === undefined || !process.stderr.isTTY) return command;
-  const { openStoredLinks } = await import('../../../server/dashboard/stored-links.js');
+  const { openStoredLinks } = await import('../../../features/dashboard/listeners/stored-links.js');
   try {
     return openStoredLinks(dataDirectory).createLink(dashboardUrl);
   } catch {

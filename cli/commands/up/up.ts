@@ -19,7 +19,7 @@ import { describeRuntime } from '../../../server/flags/runtime-name.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
-import { dashboardPortsOf, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
+import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
 import type { LocalDashboardFlags } from '../../../server/flags/dashboard-flags.js';
 import { describeDashboard } from './dashboard-line.js';
 import { askForNodeContainer, locateNode } from './node-location.js';

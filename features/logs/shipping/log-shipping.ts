@@ -1,6 +1,6 @@
 /** Follows the list of sinks that heartbeat replies announce. A node without sinks loads and sends nothing. */
 import type { Bus } from '../../../bus/bus.js';
-import type { ConnectEngine } from '../../../runtime/log-sinks/connect-engine.js';
+import type { ConnectEngine } from '../engines/connect-engine.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { Random } from '../../../runtime/process/random.js';

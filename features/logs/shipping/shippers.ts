@@ -1,6 +1,6 @@
 /** Runs one shipper per sink. They share nothing but the file of cursors, so a slow sink delays no other. */
 import { zstdCompressSync } from 'node:zlib';
-import type { Engine } from '../../../runtime/log-sinks/engine.js';
+import type { Engine } from '../engines/engine.js';
 import type { NodeSink } from '../../../schemas/log-sinks/log-batch.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { LogShippingDependencies } from './log-shipping.js';
@@ -64,8 +64,8 @@ export class Shippers {
       unreported = undefined;
     };
     return async (streams, backlog) => {
-      const { connectEngine } = await import('../../../runtime/log-sinks/connect-engine.js');
-      const { addResults } = await import('../../../runtime/log-sinks/engine.js');
+      const { connectEngine } = await import('../engines/connect-engine.js');
+      const { addResults } = await import('../engines/engine.js');
       engine ??= (this.deps.connectEngine ?? connectEngine)(target, credentials, this.deps);
       const result = await engine.send({ node, streams });
       const earlier = unreported;

@@ -28,9 +28,9 @@ export const fleetChecks: readonly Check[] = [
     needs: ['root', 'dockerd'],
     partsNeed: ['Debian', 'Go'],
     covers: [
-      'actors/controllers/federation',
+      'features/federation/controller',
       'cli/commands/federation',
-      'gateway/federation',
+      'features/federation/api',
       'member-agent',
       'server/federation',
     ],

@@ -19,9 +19,9 @@ export const observabilityChecks: readonly Check[] = [
     needs: ['root', 'micromamba'],
     partsNeed: ['Go'],
     covers: [
-      'actors/controllers/log-sinks',
+      'features/logs/controller',
       'features/logs/shipping',
-      'runtime/log-sinks',
+      'features/logs/engines',
       'runtime/otlp',
       'runtime/tracing',
     ],

@@ -1,15 +1,15 @@
 /** The mutations of a federation's rules. The federation simulation must detect each. */
 import type { Mutation } from '../mutations.js';
 
-const HUB = 'actors/controllers/federation/';
+const HUB = 'features/federation/controller/';
 const DIVISION = `${HUB}allocation/replica-division.js`;
 const TIMERS = `${HUB}allocation/failover-timers.js`;
 const WHOLE = `${HUB}allocation/place-whole.js`;
 const STAGES = `${HUB}rollout-stages.js`;
 const WORKLOADS = `${HUB}workload-reconciler.js`;
-const SERVICE_LINK = 'actors/node-links/members/services/';
-const SERVICES = 'member-agent/services/';
-const BIDDER = 'actors/scheduler/members/member-bidder.js';
+const SERVICE_LINK = 'features/federation/links/services/';
+const SERVICES = 'features/federation/member-agent/services/';
+const BIDDER = 'features/federation/bidder/member-bidder.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   [
@@ -20,13 +20,18 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ],
   [
     'an agent deletes what the hub no longer has',
-    'member-agent/work-applier.js',
+    'features/federation/member-agent/work-applier.js',
     'this.#watches.forget(name);',
     'this.#watches.forget(name); for (const one of JSON.parse(this.#states.get(name).saved?.text ?? "{}").spec?.workload.manifests ?? []) await this.deps.api.delete(one);',
   ],
   ['an override skips admission', `${HUB}objects/renderer.js`, 'this.verdicts.get(variant)?.error', 'undefined'],
   ['an approved version skips admission', WORKLOADS, 'admitOverrides(approved,', 'admitOverrides(renderer,'],
-  ['an agent follows a restored hub', 'member-agent/accepted-works.js', '!this.#areEquivalent(changes)', 'false'],
+  [
+    'an agent follows a restored hub',
+    'features/federation/member-agent/accepted-works.js',
+    '!this.#areEquivalent(changes)',
+    'false',
+  ],
   ['replicas leave before they are won', DIVISION, '=> views.member(name))', '=> !isLeaving(name))'],
   ['a surplus is removed before its replacement runs', DIVISION, 'this.#availableIn(name) >= replicas', 'true'],
   ['a duplicate is removed before its replacement runs', WORKLOADS, '=> isKept ||', '=>'],
@@ -98,11 +103,16 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a restored hub trusts an owner without a Work', WHOLE, '&& !works.has(owner))', '&& false)'],
   [
     'an overruled member creates a StatefulSet that has left it',
-    'member-agent/accepted-works.js',
+    'features/federation/member-agent/accepted-works.js',
     'item?.spec.singleton',
     'false',
   ],
-  ['a restarted agent forgets what it withholds', 'member-agent/accepted-works.js', 'this.#withheld.size > 0', 'false'],
+  [
+    'a restarted agent forgets what it withholds',
+    'features/federation/member-agent/accepted-works.js',
+    'this.#withheld.size > 0',
+    'false',
+  ],
   ['a workload ignores where its claim is', WHOLE, 'homes.every(', 'homes.slice(0, 0).every('],
   ['the first auction does not wait', DIVISION, 'memory.retries < QUORUM_RETRIES', 'false'],
   ['a restarted hub does not wait for bids', DIVISION, 'auctions.isStarting', 'false'],

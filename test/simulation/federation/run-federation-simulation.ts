@@ -1,8 +1,8 @@
 /** Simulates a hub and its members. Consecutive seeds run each scripted case in turn, and then random faults. */
 // The product imports these on first use, which would take real time in the middle of a run.
 import '../../../actors/controllers/autoscaling/divided-metrics.js';
-import '../../../actors/controllers/federation/hub.js';
-import '../../../actors/node-links/members/member-link.js';
+import '../../../features/federation/controller/hub.js';
+import '../../../features/federation/links/member-link.js';
 import '../../../schemas/federation/validate-placement.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { World } from '../../../simulator/world/world.js';

@@ -1,5 +1,8 @@
 /** Gives a modelled member what multi-cluster Services need: a node, Services with addresses, and a modelled gateway. */
-import type { GatewayRules, ServiceGateway } from '../../../member-agent/services/service-gateway.js';
+import type {
+  GatewayRules,
+  ServiceGateway,
+} from '../../../features/federation/member-agent/services/service-gateway.js';
 import { SERVICE_EXPORT_TYPE, SERVICES_VERSION } from '../../../schemas/multicluster/multicluster-service.js';
 import type { Manifest } from '../../../schemas/federation/work.js';
 import { formatTime } from '../../../schemas/meta/time.js';

@@ -1,8 +1,8 @@
 /** A modelled member with the real agent, whose connection to the hub can be cut. */
 import { AskTimeoutError, type Bus } from '../../../bus/bus.js';
-import { relayMember } from '../../../gateway/federation/relay-member.js';
-import { MemberAgent } from '../../../member-agent/member-agent.js';
-import type { OpenGateway } from '../../../member-agent/services/service-gateway.js';
+import { relayMember } from '../../../features/federation/api/relay-member.js';
+import { MemberAgent } from '../../../features/federation/member-agent/member-agent.js';
+import type { OpenGateway } from '../../../features/federation/member-agent/services/service-gateway.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ModelledMember } from '../../federation/modelled-member.js';

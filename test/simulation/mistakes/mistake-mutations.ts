@@ -1,12 +1,12 @@
 /** Each removes one protection against an operator's mistakes. The simulation of mistakes must detect each. */
 import type { Mutation } from '../mutations.js';
 
-const HUB = 'actors/controllers/federation/';
+const HUB = 'features/federation/controller/';
 const PLAN = `${HUB}sites/copy-plan.js`;
 const COPIES = `${HUB}sites/copy-view.js`;
 const WRITES = `${HUB}objects/work-writes.js`;
-const METADATA = 'admission/plugins/placement-metadata.js';
-const DELETION = 'admission/plugins/federated-deletion.js';
+const METADATA = 'features/federation/admission/placement-metadata.js';
+const DELETION = 'features/federation/admission/federated-deletion.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['an original accepts a site label', METADATA, '[SITE_LABEL, COPY_OF_ANNOTATION,', '[COPY_OF_ANNOTATION,'],
@@ -38,14 +38,24 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a deletion overtakes a release', DELETION, 'await findReleased(lookup, kinds, works)', 'undefined'],
   [
     'a released object is taken over again',
-    'member-agent/work-applier.js',
+    'features/federation/member-agent/work-applier.js',
     'managed.release(manifest, found, spec)',
     '{}',
   ],
   ["hub-only deletes a member's data", WRITES, '&& isIrreplaceable(work)', '&& false'],
-  ['an adopted object is pruned', 'member-agent/managed-object.js', '&& isAdopted(found))', '&& false)'],
+  [
+    'an adopted object is pruned',
+    'features/federation/member-agent/managed-object.js',
+    '&& isAdopted(found))',
+    '&& false)',
+  ],
   ['a custom resource is pruned', WRITES, 'Boolean(isOperated)', 'false'],
-  ["a fence deletes a StatefulSet's claims", 'member-agent/managed-object.js', 'if (isStopping &&', 'if (false &&'],
+  [
+    "a fence deletes a StatefulSet's claims",
+    'features/federation/member-agent/managed-object.js',
+    'if (isStopping &&',
+    'if (false &&',
+  ],
   [
     'a StatefulSet starts again beside a rejoined member',
     `${HUB}allocation/place-whole.js`,

@@ -3,7 +3,7 @@
  * request, no workload may vanish, and everything must run again once the mistakes are corrected.
  */
 // The product imports this on first use, which would take real time in the middle of a run.
-import '../../../actors/controllers/federation/sites/site-placer.js';
+import '../../../features/federation/controller/sites/site-placer.js';
 import { runStory } from '../federation/run-federation-simulation.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { adopted, APP, database, files, migration, operated, web } from './applications.js';

@@ -3,10 +3,10 @@
  * links are cut and the engines misbehave. The seed selects whether nodes send directly, and the length of an outage.
  */
 // The product imports these on first use, which would take real time in the middle of a run.
-import '../../../actors/controllers/log-sinks/sink-monitor.js';
-import '../../../actors/node-links/log-sinks/sink-relay.js';
+import '../../../features/logs/controller/sink-monitor.js';
+import '../../../features/logs/relay/sink-relay.js';
 import '../../../features/logs/shipping/shippers.js';
-import { createEngine } from '../../../runtime/log-sinks/connect-engine.js';
+import { createEngine } from '../../../features/logs/engines/connect-engine.js';
 import { LOG_SINK_TYPE, type LogSink } from '../../../schemas/log-sinks/log-sink.js';
 import { logSinkDefinition } from '../../../schemas/log-sinks/log-sink-definition.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';

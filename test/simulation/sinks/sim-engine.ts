@@ -1,6 +1,6 @@
 /** An engine that speaks the bulk API and OTLP, with the faults that real ones were seen to have. */
 import { decode, list, message, text } from '../../../runtime/grpc/protobuf.js';
-import type { EngineHttp, EngineRequest } from '../../../runtime/log-sinks/engine.js';
+import type { EngineHttp, EngineRequest } from '../../../features/logs/engines/engine.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { HttpsResponse } from '../../../runtime/services/https-call.js';
 import type { SinkCredentials } from '../../../schemas/log-sinks/log-sink.js';

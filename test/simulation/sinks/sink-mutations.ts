@@ -2,11 +2,11 @@
 import type { Mutation } from '../mutations.js';
 
 const SHIPPER = 'features/logs/shipping/sink-shipper.js';
-const BULK = 'runtime/log-sinks/bulk-engine.js';
-const OTLP = 'runtime/log-sinks/otlp-engine.js';
-const DOCUMENTS = 'runtime/log-sinks/ecs-documents.js';
-const RELAY = 'actors/node-links/log-sinks/sink-relay.js';
-const MONITOR = 'actors/controllers/log-sinks/sink-monitor.js';
+const BULK = 'features/logs/engines/bulk-engine.js';
+const OTLP = 'features/logs/engines/otlp-engine.js';
+const DOCUMENTS = 'features/logs/engines/ecs-documents.js';
+const RELAY = 'features/logs/relay/sink-relay.js';
+const MONITOR = 'features/logs/controller/sink-monitor.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   [
@@ -32,7 +32,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'if (response.body[0] === 60) return nothingDelivered; const results =',
   ],
   ['any status 200 acknowledges an export', OTLP, 'parsePartialSuccess(response.body)', '{ rejected: 0 }'],
-  ['a request that is too large is dropped', 'runtime/log-sinks/engine.js', 'items.length <= 1', 'true'],
+  ['a request that is too large is dropped', 'features/logs/engines/engine.js', 'items.length <= 1', 'true'],
   ['document IDs do not include the node', DOCUMENTS, "${node ?? ''}/", ''],
   ['document IDs change when a line is sent again', DOCUMENTS, '${source.id}`', '${source.id}${Math.random()}`'],
   ['the selection is ignored', 'schemas/log-sinks/log-sink.js', 'excludeNamespaces?.includes(namespace)', 'false'],

@@ -1,7 +1,7 @@
 /** The mutations of the rules for Placements that select sites. The simulation of copies must detect each. */
 import type { Mutation } from '../mutations.js';
 
-const SITES = 'actors/controllers/federation/sites/';
+const SITES = 'features/federation/controller/sites/';
 const WORKLOAD = `${SITES}copy-workload.js`;
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [

@@ -3,8 +3,8 @@
  * before one rollout and during another, and the control plane crashes at any point.
  */
 // The product imports these on first use, which would take real time in the middle of a run.
-import '../../../actors/controllers/federation/sites/site-placer.js';
-import '../../../actors/controllers/federation/hub.js';
+import '../../../features/federation/controller/sites/site-placer.js';
+import '../../../features/federation/controller/hub.js';
 import '../../../schemas/federation/validate-placement.js';
 import { placementDefinitions } from '../../../schemas/federation/placement-definitions.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';

@@ -16,7 +16,7 @@ import { setWarningOutput } from '../../../client/warnings.js';
 import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
 import { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
-import { serveProxy } from '../../../member-agent/transport/serve-proxy.js';
+import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { forwardProxy, listenForTest } from '../../harness/forward-proxy.js';
 

@@ -11,7 +11,7 @@ import { endpointOf, withCluster } from '../../../cli/commands/federation/open-c
 import { execInPod } from '../../../cli/commands/k/exec.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
-import { serveProxy } from '../../../member-agent/transport/serve-proxy.js';
+import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
 
 /** Records the identity headers of each request. */
 async function aServer(t: ExecutionContext, user: object) {

@@ -11,7 +11,7 @@ import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { keyOf, splitKey } from '../../../../schemas/meta/object.js';
 import { recordSkippedItems } from '../../../harness/skipped-items.js';
 import { openControllers } from './open-controllers.js';
-import { SiteViews } from '../../../../actors/controllers/federation/sites/site-views.js';
+import { SiteViews } from '../../../../features/federation/controller/sites/site-views.js';
 import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 
 const RBAC = 'rbac.authorization.k8s.io';

@@ -1,0 +1,48 @@
+/**
+ * Chooses the member for a pod that a user creates in a federated namespace, as `kubectl run` and `helm test` do. The
+ * hub keeps no record of it, so it is never created again or moved.
+ */
+import { readApplied } from '../../../schemas/encoding/read-applied.js';
+import { AlreadyExistsError, ServiceUnavailableError } from '../../../schemas/errors.js';
+import { isFenced, NAME_LABEL } from '../../../schemas/federation/cluster-profile.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { Query } from '../../../gateway/query.js';
+import { decodeBody, mediaTypeOf } from '../../../gateway/request-body.js';
+import type { ResourceCall } from '../../../gateway/resource-call.js';
+import { checkCreatePermission } from '../../../gateway/verbs/create-permission.js';
+import type { HubDependencies } from './federation-routes.js';
+import { findMember } from './find-member.js';
+import { queryMembers } from './query-members.js';
+
+const NAMES_ONLY = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
+
+/** Whether the request creates a pod, given that no member has one of the name in its path. */
+export const isPodCreation = ({ request, path }: ResourceCall): boolean =>
+  path.subresource === undefined &&
+  (request.method === 'POST' ||
+    (request.method === 'PATCH' && mediaTypeOf(request) === 'application/apply-patch+yaml'));
+
+async function readMetadata(call: ResourceCall): Promise<Partial<KubeObject['metadata']>> {
+  if (call.request.method === 'POST') return decodeBody(call, call.definition, 'Ignore').metadata ?? {};
+  const denial = await checkCreatePermission(call);
+  if (denial) throw denial;
+  return readApplied(call.request.body ?? new Uint8Array(0), 'Ignore').object.metadata ?? {};
+}
+
+/** The one that the pod's annotation names, or else that with the most pods, where a test finds the application. */
+export async function memberForNewPod(call: ResourceCall, deps: HubDependencies): Promise<string> {
+  const { name, annotations } = await readMetadata(call);
+  const answers = await queryMembers({ ...call, query: new Query(''), warnings: [] }, undefined, NAMES_ONLY, deps);
+  const podsOf = (answer: (typeof answers)[number]) => (answer.body.items ?? []) as readonly KubeObject[];
+  if (name && answers.some((answer) => podsOf(answer).some(({ metadata }) => metadata.name === name)))
+    throw new AlreadyExistsError({ group: '', resource: 'pods', name });
+  const wanted = annotations?.[NAME_LABEL];
+  for (const { member } of answers.sort((a, b) => podsOf(b).length - podsOf(a).length)) {
+    const profile = (wanted ?? member) === member ? await findMember(deps, member) : undefined;
+    if (profile && !isFenced(profile)) return member;
+  }
+  const which = wanted === undefined ? 'no member' : `no member named ${JSON.stringify(wanted)}`;
+  throw new ServiceUnavailableError(
+    `failed to create the pod: ${which} is reachable and has the namespace ${call.path.namespace}; check its Placement`,
+  );
+}

@@ -1,0 +1,128 @@
+/** Sums a workload's progress in its members, and writes the status of the hub's object. */
+import type { Clock } from '../../../runtime/process/clock.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import type { PlacementProblem } from '../../../schemas/federation/placement.js';
+import type { Deployment } from '../../../schemas/meta/object.js';
+import type { DeploymentCondition } from '../../../actors/controllers/workloads/deployment-status.js';
+import type { Assignment } from './allocation/assignment.js';
+import { hasFinished } from './allocation/place-whole.js';
+import { totalOf } from './allocation/shares.js';
+import type { WorkloadMemory } from './allocation/workload-memory.js';
+import type { HubViews } from './hub-views.js';
+import type { Member } from './members.js';
+import {
+  deliveryProblems,
+  type ObjectResult,
+  type ObjectState,
+  renderFor,
+  retryNoteOf,
+  unreachableProblems,
+} from './object-plan.js';
+import { desiredOf, type Source } from './objects/sources.js';
+import { problemWithCause } from './problems.js';
+import { customWorkloadStatusOf } from './status/custom-workload-status.js';
+import { progressDeadlineMs } from './status/deployment-conditions.js';
+import { type Progress, progressOf } from './status/member-progress.js';
+import { combineCounts, describeRollout } from './status/replica-counts.js';
+import { RevisionSets } from './status/revision-sets.js';
+import { type WorkloadReport, workloadStatusOf } from './status/workload-status.js';
+import { writeStatus } from './status/write-status.js';
+
+interface ReportContext {
+  readonly views: HubViews;
+  readonly memory: WorkloadMemory;
+  readonly clock: Clock;
+  readonly client: ResourceClient;
+  readonly problems: readonly PlacementProblem[];
+  readonly stage?: string | undefined;
+}
+
+/** An unreachable member's duplicate is skipped. Its share of divided replicas counts as unavailable. */
+function progressByMember({ source, renderer, works }: ObjectState, assignment: Assignment): Map<string, Progress> {
+  const { mode, shares, members } = assignment;
+  const shareOf = (member: Member) =>
+    mode === 'Divide' ? (shares.get(member.name)?.replicas ?? 0) : renderFor(renderer, member)?.replicas;
+  const counted = members.filter((member) => member.isActive || (mode !== 'Duplicate' && shareOf(member) !== 0));
+  return new Map(
+    counted.map((member) => {
+      const work = member.isActive ? works.get(member.name) : undefined;
+      return [member.name, progressOf(source.type, work, renderFor(renderer, member)?.revision, shareOf(member))];
+    }),
+  );
+}
+
+/** A StatefulSet's partition, and the strategy OnDelete, keep old pods on purpose. */
+function isSettled({ type, object }: Source, progress: Progress): boolean {
+  if (type !== 'statefulsets.apps') return progress.isComplete;
+  const { isObserved, desired, replicas, updated, available } = progress;
+  const { type: strategy, rollingUpdate } = object['spec'].updateStrategy ?? {};
+  const kept: number = strategy === 'OnDelete' ? desired : (rollingUpdate?.partition ?? 0);
+  return isObserved && replicas === desired && available >= desired && updated >= desired - kept;
+}
+
+function reportOf(state: ObjectState, assignment: Assignment, context: ReportContext): WorkloadReport {
+  const { source, works } = state;
+  const { mode, shares, members } = assignment;
+  const progress = progressByMember(state, assignment);
+  const counted = [...progress.values()];
+  const ownerWork = mode === 'Whole' ? works.get(members[0]?.name ?? '') : undefined;
+  const desired = desiredOf(source);
+  const unplaced = mode === 'Divide' ? Math.max(0, desired - totalOf(shares)) : 0;
+  const isPlaced = counted.length > 0 || (mode === 'Divide' && desired === 0);
+  const isFinished = hasFinished(source, ownerWork);
+  const timeouts = [...progress].flatMap(([name, { timeout }]) =>
+    timeout === undefined ? [] : [[name, timeout] as const],
+  );
+  const [halt] = context.problems.filter(({ reason }) => reason === 'RolloutHalted');
+  const [timeout] = problemWithCause('RolloutFailed', timeouts, 'the rollout failed in');
+  const isInSites = state.scope.placements[0]?.spec.sites !== undefined;
+  const problems = [
+    ...context.problems,
+    ...deliveryProblems(state, members),
+    ...(timeout && !halt ? [timeout] : []),
+    ...unreachableProblems(members, isInSites),
+  ];
+  return {
+    desired,
+    members: counted,
+    unplaced,
+    isDuplicated: mode !== 'Divide',
+    isInSites,
+    isComplete: isFinished || (isPlaced && unplaced === 0 && counted.every((one) => isSettled(source, one))),
+    problems: isFinished ? [] : problems,
+    failure: (halt ?? timeout)?.message,
+    ownerStatus: ownerWork?.object?.status,
+    nowMs: context.clock.now(),
+  };
+}
+
+export async function reportWorkload(
+  state: ObjectState,
+  assignment: Assignment,
+  context: ReportContext,
+): Promise<ObjectResult> {
+  const { type, kind, object } = state.source;
+  const { views, memory, client, stage } = context;
+  const report = reportOf(state, assignment, context);
+  const active = assignment.members.flatMap(({ name, isActive }) => (isActive && state.works.get(name)) || []);
+  const status = kind.custom
+    ? customWorkloadStatusOf(state.source, active, report)
+    : workloadStatusOf(type, object, report);
+  const owned = type === 'deployments.apps' && views.by('replicaSets', 'owner', object.metadata.uid);
+  const sets = owned ? new RevisionSets(object as Deployment, owned) : undefined;
+  const next = { ...object, metadata: sets?.metadata ?? object.metadata, status };
+  const invalid = status ? await writeStatus(client, kind, object, next) : [];
+  if (sets) {
+    await sets.write(client, combineCounts(report));
+    const deadlineMs = progressDeadlineMs(
+      object as Deployment,
+      (status as { conditions: DeploymentCondition[] }).conditions,
+    );
+    if (deadlineMs !== undefined) memory.recheckAfter(deadlineMs - report.nowMs + 1_000);
+  }
+  const described = type.endsWith('.batch') ? 'waiting for its member' : describeRollout(report);
+  const progress = report.isComplete
+    ? undefined
+    : `${stage ? `stage ${stage}: ` : ''}${described}${retryNoteOf(active)}`;
+  return { problems: [...report.problems, ...invalid], progress, stage, recheckMs: memory.recheckMs };
+}

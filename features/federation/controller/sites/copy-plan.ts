@@ -1,0 +1,124 @@
+/** What the reconciles of all copied types share: the copies in the form of Works, and the writes that follow. */
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import { targetsObject } from '../../../../schemas/federation/apply-override.js';
+import { CLAIM_TYPE } from '../../../../schemas/federation/site-copies.js';
+import type { Manifest } from '../../../../schemas/federation/work.js';
+import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
+import { matchesSelector } from '../../../../schemas/meta/label-selector.js';
+import { keyOf } from '../../../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../../../schemas/sites/site.js';
+import { inBatches } from '../../../../actors/controllers/in-batches.js';
+import { unlessGone } from '../../../../actors/controllers/write-errors.js';
+import type { Member } from '../members.js';
+import type { ObjectState } from '../object-plan.js';
+import type { Source } from '../objects/sources.js';
+import type { WorkItem } from '../objects/work-view.js';
+import type { RemovalPace } from '../removal-pace.js';
+import type { Scope } from '../scope.js';
+import type { Copy } from './copy-view.js';
+import { type CopyTarget, type CopyWriter, deleteCopy, stopCopy } from './copy-writer.js';
+import { type HasCopy, podSpecOf } from './site-copy.js';
+import type { SiteViews } from './site-views.js';
+
+export interface CopyState extends Pick<ObjectState, 'source' | 'scope' | 'renderer'> {
+  /** By site. */
+  readonly copies: ReadonlyMap<string, Copy>;
+  readonly writer: CopyWriter;
+  readonly pace: RemovalPace;
+  /** See `CopyWriter.plan`. */
+  readonly epoch: number;
+  readonly views: SiteViews;
+  readonly kinds: readonly KindDefinition[];
+}
+
+/** A workload whose own node selector names a site runs only there. */
+export function withinNodeSelector(scope: Scope, manifest: Manifest): Scope {
+  const site = podSpecOf(manifest)?.nodeSelector?.[SITE_LABEL];
+  return site === undefined
+    ? scope
+    : { ...scope, members: new Map([...scope.members].filter(([name]) => name === site)) };
+}
+
+/** Describes each selected site's copy as a member's Work, so that stages and statuses follow the same rules. */
+export function asWorks(state: CopyState, adjust: (work: WorkItem) => WorkItem = (work) => work): ObjectState {
+  const { source, scope, renderer, copies, writer } = state;
+  const works = new Map<string, WorkItem>();
+  for (const member of scope.members.keys()) {
+    const [copy, rejected] = [copies.get(member), writer.rejectionIn(member)];
+    if (!copy && !rejected) continue;
+    const work: WorkItem = {
+      key: copy?.key ?? '',
+      uid: copy?.uid ?? '',
+      member,
+      id: source.id,
+      namespace: source.namespace!,
+      sourceUid: source.object.metadata.uid,
+      isWorkload: false,
+      revision: (rejected ?? copy)!.revision,
+      replicas: copy?.scaledFrom ?? copy?.object.replicas,
+      memberOwnsReplicas: copy?.scaledFrom !== undefined,
+      isTombstone: false,
+      isDeleted: false,
+      isApplied: !rejected && !copy!.isTerminating,
+      rejection: rejected?.message,
+      object: copy?.object,
+      unschedulable: 0,
+    };
+    works.set(member, adjust(work));
+  }
+  return { source, scope, renderer, works, allWorks: [...works.values()] };
+}
+
+/** An object that does not exist yet is expected to be an original, so that no pod starts with the wrong one. */
+export function hasCopyIn({ source, views, kinds }: CopyState, { name: site, labels }: Member): HasCopy {
+  return (type, name) => {
+    if (views.copied.get(type)!.get(keyOf(source.namespace, name))?.isShared) return false;
+    return (
+      type === CLAIM_TYPE ||
+      views
+        .by('placements', 'namespace', source.namespace!)
+        .filter((placement) => views.selectedBy(placement).has(site))
+        .flatMap(({ spec }) => spec.overrides ?? [])
+        .some((one) => matchesSelector(one.clusters ?? {}, labels) && targetsObject(one, kinds, { type, name }))
+    );
+  };
+}
+
+/**
+ * Only a user's change removes a copy: the site is no longer selected, or has neither a Site nor nodes. Without a
+ * Placement, all sites keep what they have. So they do if it selects no site, as after a typo.
+ */
+export function isDeselected({ scope, views }: CopyState, { site }: Copy): boolean {
+  if (!views.member(site)) return !views.hasNodes(site);
+  return !scope.members.has(site) && scope.members.size > 0;
+}
+
+/** Returns the delay after which the object must be reconciled again, or Infinity. */
+export async function writeCopies(
+  { source, copies, writer, epoch }: CopyState,
+  targets: readonly CopyTarget[],
+  removed: readonly Copy[],
+  client: ResourceClient,
+): Promise<number> {
+  writer.retain(targets);
+  const writes = targets.flatMap((target) => writer.plan(source, target, copies.get(target.site), epoch) ?? []);
+  // A copy that has changed meanwhile causes another reconcile.
+  await inBatches(writes, (write) => unlessGone(write(client), [409]));
+  await removeCopies(source, removed, client);
+  return writer.retryMs;
+}
+
+/** An object that the original does not own is a user's, however much it looks like a copy. */
+export const isRemovable = ({ object }: Pick<Source, 'object'>, copy: Copy): boolean =>
+  copy.originalUid === object.metadata.uid && !copy.isTerminating && !copy.isAtRest;
+
+/** For the copies of an original that still exists, so it deletes no data. */
+export const removeCopies = (
+  source: Pick<Source, 'type' | 'object'>,
+  copies: readonly Copy[],
+  client: ResourceClient,
+) =>
+  inBatches(
+    copies.filter((copy) => isRemovable(source, copy)),
+    (copy) => (copy.hasClaims ? stopCopy : deleteCopy)(client, source.type, copy),
+  );

@@ -1,0 +1,22 @@
+import test from 'ava';
+import { PendingRuns } from '../../../../../features/logs/shipping/pending-runs.js';
+import { SinkCursors } from '../../../../../features/logs/shipping/sink-cursors.js';
+import { silentLogger } from '../../../../../runtime/process/logger.js';
+import { ManualClock } from '../../../../harness/manual-clock.js';
+import { MemoryLogs } from '../../../../harness/memory-logs.js';
+
+test('deleted runs are a gap only for a sink that has not received their lines', async (t) => {
+  const [logs, clock] = [new MemoryLogs(), new ManualClock()];
+  const cursors = new SinkCursors(undefined, { clock, logger: silentLogger });
+  const [caughtUp, behind] = ['a', 'b'].map(
+    (uid) =>
+      new PendingRuns({ uid, name: uid, sources: ['Containers'], maxBytesPerSecond: 1_024 }, { logs, cursors, clock }),
+  );
+  (await caughtUp!.read(1_024)).acknowledge();
+  logs.add({ id: 'forgotten', pod: '' });
+  logs.append('forgotten', ['old'], clock.now() - 60_000);
+  logs.drop('forgotten');
+  caughtUp!.markChanged(['forgotten']);
+  t.like(await caughtUp!.read(1_024), { streams: { length: 0 }, backlog: { gaps: 0 } });
+  t.like(await behind!.read(1_024), { streams: { length: 1 }, backlog: { gaps: 1 } });
+});

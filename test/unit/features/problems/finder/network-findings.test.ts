@@ -1,0 +1,56 @@
+import test from 'ava';
+import {
+  refusedEndpointText,
+  takenPortsOf,
+  toNetworkCondition,
+} from '../../../../../networking/services/node-network-condition.js';
+import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
+import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
+import type { Node } from '../../../../../schemas/meta/object.js';
+import { startStage } from '../../../../harness/stage.js';
+
+const times = <T>(length: number, make: (index: number) => T): T[] => Array.from({ length }, (_, i) => make(i + 1));
+const named = (name: string) => ({ namespace: 'default', name });
+const aService = (name: string, ports: readonly number[], externalIPs: readonly string[] = []) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: named(name),
+  spec: { externalIPs, ports: ports.map((port) => ({ name: `p${port}`, port })) },
+});
+const aPolicy = (name: string, size: number) => {
+  const from = times(size, (i) => ({ podSelector: { matchLabels: { app: `a${i}` } } }));
+  const spec = { podSelector: {}, ingress: [{ from, ports: times(size, (i) => ({ port: `p${i}` })) }] };
+  return { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: named(name), spec };
+};
+
+test('Services and NetworkPolicies that nodes do not implement are problems, and similar ones are not', async (t) => {
+  const { controlPlane, clock, container } = await startStage();
+  t.teardown(() => controlPlane.stop());
+  const condition = toNetworkCondition(['22/TCP', refusedEndpointText('14222/TCP', '192.0.2.9')]);
+  const conditions = [{ type: 'NetworkUnavailable', status: 'False', ...condition }];
+  const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' }, status: { conditions } };
+  t.deepEqual(takenPortsOf(node as Node), ['22/TCP']);
+  await controlPlane.ensure([
+    node,
+    aPolicy('large', 80),
+    aPolicy('small', 2),
+    aService('large', times(500, Number)),
+    aService('without-endpoints', times(500, Number)),
+    aService('capturing', [80, 14_222], ['192.0.2.9']),
+    aService('other-port', [80], ['192.0.2.9']),
+    {
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata: { ...named('large'), labels: { 'kubernetes.io/service-name': 'large' } },
+      addressType: 'IPv4',
+      endpoints: times(500, (i) => ({ addresses: [`10.1.${i >> 8}.${i % 256}`] })),
+    },
+  ]);
+  const finder = new ProblemFinder({ caches: controlPlane.caches, kinds: container.resolve(KindCatalog), clock });
+  const { problems } = await finder.find({ namespace: 'default', mayList: async () => true });
+  t.deepEqual(problems.map(({ problem: { reason, owner } }) => `${reason} ${owner.name}`).sort(), [
+    'ExternalIPRefused capturing',
+    'NetworkPolicyTooLarge large',
+    'ServiceTooLarge large',
+  ]);
+});
