@@ -23,13 +23,6 @@ import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
-import { federatedDeletion } from '../features/federation/admission/federated-deletion.js';
-import {
-  federatedNamespaces,
-  federatedPods,
-  unlessFederated,
-} from '../features/federation/admission/federated-namespaces.js';
-import { allocationWriters } from '../features/federation/admission/federated-workloads.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
 import { mutatingAdmissionWebhook } from './plugins/mutating-admission-webhook.js';
@@ -37,8 +30,6 @@ import { namespaceLifecycle } from './plugins/namespace-lifecycle.js';
 import { nodeDeclaredFeatureValidator } from './plugins/node-declared-feature-validator.js';
 import { nodeRestriction } from './plugins/node-restriction.js';
 import { persistentVolumeClaimResize } from './plugins/persistent-volume-claim-resize.js';
-import { placementMetadata } from '../features/federation/admission/placement-metadata.js';
-import { placementRules } from '../features/federation/admission/placement-rules.js';
 import { podResizeValidator } from './plugins/pod-resize-validator.js';
 import { podSecurity } from './plugins/pod-security.js';
 import { podTopologyLabels } from './plugins/pod-topology-labels.js';
@@ -62,6 +53,7 @@ import type { StaticManifests } from './admission-objects.js';
 import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
 import { WebhookCaller } from './webhooks/webhook-caller.js';
 import type { Contained } from '../runtime/containment/containment.js';
+import { unlessFederated } from './plugins/unless-federated.js';
 
 export interface PluginDependencies extends Contained {
   readonly caches: ResourceCaches;
@@ -80,6 +72,7 @@ export interface PluginDependencies extends Contained {
 
 /** Creates a feature's plugins, by their position. */
 export type AddPlugins = (deps: PluginDependencies & { readonly lookup: ObjectLookup }) => {
+  readonly afterNamespaceLifecycle?: readonly AdmissionPlugin[];
   readonly beforeServiceAccount?: readonly AdmissionPlugin[];
 };
 
@@ -102,12 +95,7 @@ export function defaultPlugins(
   const added = ofFeatures.map((add) => add({ ...deps, lookup }));
   const all = [
     namespaceLifecycle,
-    federatedNamespaces(authorizer),
-    federatedPods(lookup),
-    federatedDeletion(lookup, kinds),
-    placementMetadata(lookup),
-    allocationWriters(authorizer),
-    placementRules({ lookup, kinds, authorizer }),
+    ...added.flatMap(({ afterNamespaceLifecycle = [] }) => afterNamespaceLifecycle),
     enforced(limitRanger(caches)),
     certificateRequester,
     ...added.flatMap(({ beforeServiceAccount = [] }) => beforeServiceAccount),

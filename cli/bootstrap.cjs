@@ -26,7 +26,6 @@ const bundled = [
   'features',
   'fleet',
   'gateway',
-  'member-agent',
   'networking',
   'node-agent',
   'runtime',

@@ -19,7 +19,6 @@ import type { PolledUserRegistry } from './access/polled-user-registry.js';
 import type { User } from './access/user.js';
 import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
-import type { FederationRoutes } from '../features/federation/api/federation-routes.js';
 import type { Fairness } from './fairness/fairness.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
 import type { Bus } from '../bus/bus.js';
@@ -33,6 +32,7 @@ import type { WatchHubs } from './watch/watch-hubs.js';
 import type { QueryRoutes } from './node-queries/query-routes.js';
 import type { Contained } from '../runtime/containment/containment.js';
 import type { SnapshotStore } from '../runtime/snapshots/snapshot-store.js';
+import type { FederationPort } from './federation-port.js';
 
 /** The dependencies of verbs. */
 export interface GatewayDependencies extends Contained {
@@ -80,7 +80,7 @@ export interface GatewayDependencies extends Contained {
   /** Reaches hosts for `/troupe/v1/hosts`, `actors` and `faults`; 404 without. */
   readonly hostBus?: Pick<Bus, 'ask' | 'gather'> | undefined;
   /** `/clusters`, the members' endpoints, and the pods of federated namespaces; 404 without. */
-  readonly federation?: FederationRoutes | undefined;
+  readonly federation?: FederationPort | undefined;
   /** metrics.k8s.io; 503 without. */
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */

@@ -1,5 +1,7 @@
 /** The features that the server processes include. No other file in server/ or below it imports one. */
+import { dashboardFeature } from '../features/dashboard/dashboard-feature.js';
 import type { Feature } from '../features/feature.js';
+import { federationFeature } from '../features/federation/federation-feature.js';
 import { helmFeature } from '../features/helm/helm-feature.js';
 import { logsFeature } from '../features/logs/logs-feature.js';
 import { manifestsFeature } from '../features/manifests/manifests-feature.js';
@@ -12,4 +14,6 @@ export const features: readonly Feature[] = [
   monitoringFeature(),
   manifestsFeature(),
   helmFeature(),
+  federationFeature(),
+  dashboardFeature(),
 ];

@@ -77,17 +77,9 @@ import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
 import { WorkloadController } from './workloads/workload-controller.js';
 import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
-import {
-  MemberAgentController,
-  type RunMemberAgent,
-} from '../../features/federation/membership/member-agent-controller.js';
-import {
-  FederationController,
-  type FederationPorts,
-} from '../../features/federation/controller/federation-controller.js';
-import { SitePlacementController } from '../../features/federation/controller/sites/site-placement-controller.js';
 import { OutsideFederation } from './namespaces/outside-federation.js';
 import { podsHome } from '../../runtime/shards/ranking.js';
+import type { MemberBids } from '../../runtime/reconcile/member-bids.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -124,10 +116,8 @@ export interface ControllerRegistryDependencies {
   readonly nodeGraceMs?: number | undefined;
   /** How many pods in sites may pull images in advance at once. */
   readonly imagePullsMax?: number | undefined;
-  /** Without it, the cluster needs an external agent to be a member of a federation. */
-  readonly memberAgent?: RunMemberAgent | undefined;
-  /** Without it, the objects of federated namespaces are sent to no member. */
-  readonly federation?: FederationPorts;
+  /** Without it, autoscalers in federated namespaces are skipped. */
+  readonly memberBids?: MemberBids | undefined;
   /** Creates the controllers of features. They join existing shards, so the list of shards does not depend on them. */
   readonly featureControllers?: () => readonly Controller[];
 }
@@ -183,10 +173,10 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
           kinds,
           usage,
           new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics),
-          dependencies.federation?.bids,
+          dependencies.memberBids,
         ),
         'horizontalpodautoscalers.autoscaling',
-        dependencies.federation !== undefined,
+        dependencies.memberBids !== undefined,
       ),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),
@@ -225,9 +215,6 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [
       new PolicyStatusController(kinds),
       ...featureControllers().filter(({ home }) => home !== podsHome),
-      ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
-      new SitePlacementController(kinds),
-      ...(dependencies.memberAgent ? [new MemberAgentController(dependencies.memberAgent)] : []),
     ]),
   ];
 }

@@ -20,12 +20,6 @@ export const coreQueries: QueryRoutes = {
     (await import('./volumes/deleted-volumes.js')).assignDeletedVolume(call),
   'DELETE /troupe/v1/deleted-volumes': async (call) =>
     (await import('./volumes/deleted-volumes.js')).purgeDeletedVolume(call),
-  'GET /troupe/v1/window': async (call) =>
-    (await import('../../features/dashboard/windows/read-window.js')).readWindow(call),
-  'GET /troupe/v1/node-sums': async (call) =>
-    (await import('../../features/dashboard/windows/read-node-sums.js')).readNodeSums(call),
-  'GET /troupe/v1/namespaces': async (call) =>
-    (await import('../../features/dashboard/windows/read-user-namespaces.js')).readUserNamespaces(call),
   'GET /troupe/v1/machines': async (call) => (await import('./cluster/list-machines.js')).listMachines(call),
   'GET /troupe/v1/findings': async (call) => (await import('./cluster/list-findings.js')).listFindings(call),
 };

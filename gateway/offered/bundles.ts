@@ -2,9 +2,6 @@
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
-import { multiclusterDefinitions } from '../../schemas/federation/multicluster-definitions.js';
-import { placementDefinitions } from '../../schemas/federation/placement-definitions.js';
-import { serviceDefinitions } from '../../schemas/federation/service-definitions.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { prometheusMetricDefinition } from '../../schemas/monitoring/prometheus-metric.js';
@@ -46,8 +43,6 @@ const gatewayApi: Bundle = {
   },
 };
 
-const ownDefinitions = [siteDefinition, prometheusMetricDefinition, ...placementDefinitions];
-
 const ownBundle = (definitions: readonly CustomResourceDefinition[]): Bundle => ({
   title: `the API group ${definitions[0]!.spec.group}`,
   names: definitions,
@@ -59,12 +54,6 @@ const ownBundle = (definitions: readonly CustomResourceDefinition[]): Bundle => 
 export function bundlesWith(sets: readonly (readonly CustomResourceDefinition[])[]): readonly Bundle[] {
   const shared = sets.filter(([first]) => first?.spec.group === siteDefinition.spec.group);
   const separate = sets.filter((set) => !shared.includes(set));
-  const own = [
-    [...ownDefinitions, ...shared.flat()],
-    schedulingDefinitions,
-    ...separate,
-    multiclusterDefinitions,
-    serviceDefinitions,
-  ];
+  const own = [[siteDefinition, prometheusMetricDefinition, ...shared.flat()], schedulingDefinitions, ...separate];
   return [gatewayApi, ...own.map(ownBundle)];
 }

@@ -1,6 +1,9 @@
 /** The wire types of CustomResourceDefinitions (apiextensions.k8s.io/v1). */
 import type { KubeObject } from '../meta/object.js';
 
+/** For code that nodes load too: the kind itself imports the validation of schemas, and with it CEL. */
+export const CRD_TYPE = 'customresourcedefinitions.apiextensions.k8s.io';
+
 export interface ValidationRule {
   readonly rule: string;
   readonly message?: string;

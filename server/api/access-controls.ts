@@ -10,18 +10,18 @@ import type { PluginSelection } from '../../admission/plugin-selection.js';
 import { type AccessFlags, hasTokenSources } from '../auth/access-options.js';
 import { loadPluginSelection } from '../admission/admission-flags.js';
 import { type Audit, loadAudit } from '../audit/audit-flags.js';
-import type { ServeDashboard } from '../../features/dashboard/listeners/team-dashboard.js';
-import { teamDashboardFlagValues } from '../flags/dashboard-flags.js';
 import { loadTokenRules } from '../auth/token-flags.js';
 import type { TokenSources } from '../auth/token-sources.js';
+import type { Listen } from '../../features/feature.js';
+import { features } from '../features.js';
 
 export interface AccessControls extends TokenSources, Audit {
   /** Authenticating proxies that may identify users in request headers. */
   readonly proxies?: TrustedProxies | undefined;
   /** Builds the authorizer chain, given the built-in RBAC and Node authorizers. */
   readonly authorizers?: ((roles: Authorizer, nodes: Authorizer) => Authorizer) | undefined;
-  /** Set with `--dashboard-url`. */
-  readonly serveDashboard?: ServeDashboard | undefined;
+  /** What the features serve beside the API. */
+  readonly listeners?: readonly (Listen | undefined)[];
   readonly pluginSelection?: PluginSelection | undefined;
   readonly tokenRules?: TokenRules | undefined;
 }
@@ -36,9 +36,7 @@ export async function loadAccessControls(flags: AccessFlags, context: ProcessCon
     ...(hasTokenSources(flags)
       ? await (await import('../auth/token-sources.js')).loadTokenSources(flags, context)
       : {}),
-    serveDashboard: Object.values(teamDashboardFlagValues(flags)).some((value) => value !== undefined)
-      ? (await import('../../features/dashboard/listeners/team-dashboard.js')).loadTeamDashboard(flags, context)
-      : undefined,
+    listeners: await Promise.all(features.flatMap((feature) => feature.prepareListener?.(flags, context) ?? [])),
     proxies:
       requestheaderClientCaFile === undefined
         ? undefined

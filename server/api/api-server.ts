@@ -14,13 +14,11 @@ import { DelegatedTokens } from '../../gateway/access/delegated-tokens.js';
 import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import { versionInfo } from '../../gateway/discovery/version.js';
-import { FederationRoutes } from '../../features/federation/api/federation-routes.js';
 import { Fairness } from '../../gateway/fairness/fairness.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
 import type { SecuritySettings } from '../../gateway/resource-call.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
-import { streamLimits } from '../../gateway/streams/stream-limits.js';
 import { LazyStreams } from '../../gateway/streams/lazy-streams.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -155,13 +153,9 @@ export class ApiServerFactory {
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const deps = { ...this.gatewayOptions(), goawayChance };
     const offered = new OfferedTypes(deps, bundles);
-    // Its own proxy, so that watches of members cannot use up the connections to pods and aggregated APIs.
-    const memberProxy = new HttpProxy(bus, streamLimits.memberSessionsMax);
-    const federation = new FederationRoutes({ ...deps, bus, proxy: memberProxy, caPem: () => server.tls.caPem });
     const options = {
       ...deps,
       offered,
-      federation,
       tokens,
       tokenVerifier: tokens,
       ...streams,
@@ -170,7 +164,8 @@ export class ApiServerFactory {
     };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
-    const context = { ...deps, bus, proxy };
+    const createProxy = (sessionsMax: number) => new HttpProxy(bus, sessionsMax);
+    const context = { ...deps, bus, proxy, createProxy, caPem: (): string => server.tls.caPem };
     const added: GatewayParts = Object.assign({}, ...features.map((feature) => feature.gateway?.(context)));
     const metrics = this.ports.metrics?.gateway;
     const tls = { ...tlsOf(certificates), proxies };
@@ -210,7 +205,7 @@ export class ApiServerFactory {
     const machineAddress = addressForPods();
     const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
     cleanups.push(() => server.stop(this.caches.isSoleWriter ? 0 : IDLE_GRACE_MS));
-    await facts.controls?.serveDashboard?.(server, host);
+    for (const startListener of facts.controls?.listeners ?? []) await startListener?.(server, host);
     const caCertificatePem = trustedPem(certificates.ca);
     const location = {
       apiHost: host,

@@ -8,7 +8,6 @@ import type { Node } from '../../schemas/meta/object.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
 import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
-import { startLocalDashboard } from '../../features/dashboard/listeners/local-dashboard.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
 import type { ProcessContext } from '../process/process-ports.js';
@@ -28,6 +27,7 @@ import { type ClusterOptions, processName } from './settings.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import type { FeatureFlags } from '../flags/feature-flags.js';
+import { features } from '../features.js';
 
 export interface AllInOneOptions
   extends ClusterOptions,
@@ -88,7 +88,8 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     context,
   );
   const { dashboardPorts } = options;
-  const dashboardPort = dashboardPorts && (await startLocalDashboard(server, dashboardPorts, context));
+  const servePage = features.find((feature) => feature.servePage)?.servePage;
+  const dashboardPort = dashboardPorts && (await servePage?.(server, dashboardPorts, context));
   const network = resolveNetworkSwitch(
     context.dataDirectory,
     options.network,

@@ -28,6 +28,8 @@ import type { StallLimitFlag } from '../flags/containment-flags.js';
 import { startContainment } from '../watchdog/start-containment.js';
 import { AdminRequests } from '../../runtime/admin/admin-requests.js';
 import { apiAdminSubject } from '../../bus/subjects.js';
+import { features } from '../features.js';
+import { checkFeatureFlags } from '../flags/feature-flags.js';
 
 export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlags, StallLimitFlag {
   readonly data: string;
@@ -42,6 +44,7 @@ export interface GatewayOptions extends ClusterOptions, AccessFlags, TracingFlag
 const defaultApi = { host: '127.0.0.1', port: 6443 };
 
 export function runGateway(options: GatewayOptions): Promise<void> {
+  checkFeatureFlags(options, features);
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('gateway', options.data, async (context) => {
     const served = await startGateway(options, context);

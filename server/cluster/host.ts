@@ -24,7 +24,6 @@ import { followCertificates } from '../auth/served-certificates.js';
 import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/service-ranges.js';
 import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-plane/scheduler-config.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
-import { builtInAgent } from '../../features/federation/membership/built-in-agent.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
@@ -180,7 +179,6 @@ export async function startHostProcess(
     nodeGraceMs,
     imagePullsMax: options.maxConcurrentImagePulls,
     process: hostProcess,
-    memberAgent: builtInAgent(context, api, tokens),
     areControllersOff: reportControllersOff(watched, context),
   });
   const changed = (next: ClusterCertificates) => {

@@ -37,7 +37,6 @@ import {
   persistIngressProxySwitch,
   warnAboutUnservedIngresses,
 } from '../control-plane/ingress-proxy-switch.js';
-import { startLocalDashboard } from '../../features/dashboard/listeners/local-dashboard.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
 import { loadMachine, type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
@@ -54,7 +53,6 @@ import { maintainCertificates, whenInvalid } from '../auth/served-certificates.j
 import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
-import { builtInAgent } from '../../features/federation/membership/built-in-agent.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
@@ -64,6 +62,7 @@ import { reportControllersOff, startContainment } from '../watchdog/start-contai
 import type { FeatureFlags } from '../flags/feature-flags.js';
 import { HOST_PARTS } from '../wiring/wiring-ports.js';
 import type { HostParts } from '../../features/feature.js';
+import { features } from '../features.js';
 
 export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, ContainmentFlags {
   readonly dataDirectory: string;
@@ -182,7 +181,8 @@ async function startComponents(
     .resolve(ApiServerFactory)
     .serve({ ...access, host, ports, serviceRange, serviceRange6, ensure }, cleanups);
   const { dashboardPorts } = options;
-  const dashboardPort = dashboardPorts && (await startLocalDashboard(served.server, dashboardPorts, context));
+  const servePage = features.find((feature) => feature.servePage)?.servePage;
+  const dashboardPort = dashboardPorts && (await servePage?.(served.server, dashboardPorts, context));
   const services6 = await loadServiceRange6(caches, serviceRange6);
   const api = { url: async () => served.url, caPem: () => served.server.tls.caPem };
   const client = controlPlane.clients.clientFor('gateway');
@@ -197,7 +197,6 @@ async function startComponents(
     nodeGraceMs: options.nodeGraceMs,
     imagePullsMax: options.imagePullsMax,
     process: { ...context, name: 'local', flags: options.featureFlags ?? {}, api, tokens, client },
-    memberAgent: builtInAgent(context, api, tokens),
     areControllersOff,
     serviceRange,
   };

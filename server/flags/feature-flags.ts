@@ -1,13 +1,15 @@
 /** The flags that belong to features. They are defined in this directory, so that parsing a command loads no feature. */
 import type { HelmFlag } from './helm-flag.js';
 import type { LogArchiveFlags } from './log-archive-flags.js';
+import { type LocalDashboardFlags, type TeamDashboardFlags, teamDashboardFlagValues } from './dashboard-flags.js';
 
-export interface FeatureFlags extends HelmFlag, LogArchiveFlags {}
+export interface FeatureFlags extends HelmFlag, LogArchiveFlags, LocalDashboardFlags, TeamDashboardFlags {}
 
 /** By the feature's name. The value of a flag that was not given is undefined. */
 const flagValues = (flags: FeatureFlags): Record<string, Readonly<Record<string, unknown>>> => ({
   helm: { '--helm': flags.helm },
   logs: { '--log-archive-size': flags.logArchiveSize, '--log-retention': flags.logRetention },
+  dashboard: { '--dashboard-port': flags.dashboardPort, ...teamDashboardFlagValues(flags) },
 });
 
 /** Throws a one-line Error if a flag is given whose feature is not included. */

@@ -30,12 +30,12 @@ import { ignoreInGit } from './git-ignore.js';
 import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { describeUnclaimedData } from './unclaimed-data.js';
 import { incidentsDirectory } from '../watchdog/incident-file.js';
+import { dashboardLoginsDirectory } from '../process/machine-directories.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
  */
 const markerFiles = ['run.json', 'admin.kubeconfig', 'cluster-id'];
-export const dashboardLoginsDirectory = 'dashboard-logins';
 const ofAgent = [
   'pods',
   claimedVolumes,

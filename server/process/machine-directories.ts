@@ -9,6 +9,8 @@ export const LOST_AND_FOUND = 'lost+found';
 /** The administrator's directory of manifests, which may be filled before the first start. */
 export const MANIFESTS_DIRECTORY = 'manifests';
 
+export const dashboardLoginsDirectory = 'dashboard-logins';
+
 /** Lists a directory without `lost+found`. Returns nothing if it does not exist. */
 export const entriesIn = (directory: string): readonly string[] =>
   existsSync(directory) ? readdirSync(directory).filter((name) => name !== LOST_AND_FOUND) : [];

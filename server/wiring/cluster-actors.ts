@@ -6,10 +6,8 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
-import type { RunMemberAgent } from '../../features/federation/membership/member-agent-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
-import { memberLinkDefinition } from '../../features/federation/links/member-link-definition.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
 import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
@@ -23,8 +21,15 @@ import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
 import { HOST_PARTS, PORTS, type WiringPorts } from './wiring-ports.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { HostParts, HostProcess } from '../../features/feature.js';
+import { features } from '../features.js';
 
-export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper', 'member-link'];
+export const actorTypes: readonly string[] = [
+  'auctioneer',
+  'bidder',
+  'node-link',
+  'node-link-keeper',
+  ...features.flatMap((feature) => feature.actorTypes ?? []),
+];
 
 export interface ClusterFacts {
   /** All trusted CA certificates. Read each time a controller is created. */
@@ -45,7 +50,6 @@ export interface ClusterFacts {
   readonly areControllersOff?: boolean;
   /** Absent in the simulation. */
   readonly process?: HostProcess;
-  readonly memberAgent?: RunMemberAgent | undefined;
   /**
    * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
    * run. Absent for a store that cannot lose commits.
@@ -61,7 +65,7 @@ export class ClusterActors {
     @inject(TypeCaches) private readonly caches: TypeCaches,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
-    @inject(HOST_PARTS) private readonly features: readonly HostParts[],
+    @inject(HOST_PARTS) private readonly parts: readonly HostParts[],
     @inject(PORTS) private readonly ports: WiringPorts,
   ) {}
 
@@ -87,10 +91,10 @@ export class ClusterActors {
         hasMachineRecords: !caches.isSoleWriter,
         tokens,
         serviceRange: facts.serviceRange,
-        logSinks: this.features.find(({ logSinks }) => logSinks)?.logSinks,
+        logSinks: this.parts.find(({ logSinks }) => logSinks)?.logSinks,
         recordSpans: this.ports.tracing?.recordNodeSpans,
       }),
-      memberLinkDefinition(caches),
+      ...this.parts.flatMap(({ actors = [] }) => actors),
     ];
   }
 }

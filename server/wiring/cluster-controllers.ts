@@ -10,7 +10,6 @@ import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
-import { memberBidsOn } from '../../features/federation/ask-member.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import type { CallDestination } from '../../runtime/services/destination-call.js';
@@ -38,7 +37,7 @@ export class ClusterControllers {
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
     @inject(TypeCaches) private readonly caches: TypeCaches,
-    @inject(HOST_PARTS) private readonly features: readonly HostParts[],
+    @inject(HOST_PARTS) private readonly parts: readonly HostParts[],
   ) {}
 
   shards(facts: ClusterFacts): readonly ControllerShard[] {
@@ -78,12 +77,8 @@ export class ClusterControllers {
       balancerPool,
       nodeGraceMs,
       imagePullsMax: facts.imagePullsMax,
-      featureControllers: () => this.features.flatMap((parts) => parts.controllers?.(facts.process) ?? []),
-      memberAgent: facts.memberAgent,
-      federation: {
-        bids: memberBidsOn(bus),
-        storeGenerationOf: async (type) => (await caches.of(type)).storeGeneration,
-      },
+      featureControllers: () => this.parts.flatMap((parts) => parts.controllers?.(facts.process) ?? []),
+      memberBids: this.parts.find(({ memberBids }) => memberBids)?.memberBids,
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
     });
   }

@@ -16,18 +16,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const foundation = ['schemas', 'networking', 'bus', 'runtime'];
 const components = ['admission', 'actors', 'node-agent', 'gateway'];
-const product = [
-  ...foundation,
-  ...components,
-  'member-agent',
-  'sdk',
-  'client',
-  'compose',
-  'features',
-  'server',
-  'fleet',
-  'cli',
-];
+const product = [...foundation, ...components, 'sdk', 'client', 'compose', 'features', 'server', 'fleet', 'cli'];
 const rooms = [...product, 'simulator', 'tools', 'bench', 'test'];
 
 /** The top-level directories that each one may import, besides itself. */
@@ -39,11 +28,10 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   compose: ['schemas', 'client'],
   runtime: ['schemas', 'networking', 'bus'],
   ...Object.fromEntries(components.map((name) => [name, foundation])),
-  'member-agent': [...foundation, 'actors', 'node-agent', 'gateway', 'client'],
   sdk: ['schemas', 'runtime', 'client'],
   features: [...foundation, ...components, 'client'],
-  server: [...foundation, ...components, 'client', 'member-agent'],
-  fleet: [...foundation, ...components, 'member-agent', 'client', 'server'],
+  server: [...foundation, ...components, 'client'],
+  fleet: [...foundation, ...components, 'client', 'server'],
   simulator: product.filter((name) => !['fleet', 'cli'].includes(name)),
   cli: [...product, 'simulator'],
   tools: product,
@@ -70,10 +58,10 @@ const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[]
 ];
 
 const portRooms =
-  /^(schemas|networking|admission|actors|runtime|gateway|features|client\/transport|member-agent|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
+  /^(schemas|networking|admission|actors|runtime|gateway|features|client\/transport|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters =
-  /^(client\/transport\/api-connections|runtime\/process\/|gateway\/(http|streams)\/|features\/(helm\/runner|manifests)\/)/;
+  /^(client\/transport\/api-connections|runtime\/process\/|gateway\/(http|streams)\/|features\/(helm\/runner\/|manifests\/|federation\/membership\/built-in-agent))/;
 const pastThePorts =
   /\b(Date\.now|new Date\(\)|performance\.now|setTimeout|setInterval|setImmediate|process\.nextTick|Math\.random|randomUUID|randomBytes|process\.env)\b/;
 

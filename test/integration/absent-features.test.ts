@@ -48,6 +48,7 @@ for (const [absent, ...args] of [
   ['helm', 'up', '--helm', 'helm', '--runtime', 'simulated'],
   ['helm', 'host', '--helm', 'helm', ...CLUSTER],
   ['logs', 'node', '--log-retention', '1d', '--runtime', 'simulated', ...BUS],
+  ['dashboard', 'gateway', '--dashboard-url', 'https://localhost', ...CLUSTER],
 ] as const)
   test.serial(`without ${absent}, ${args[0]} refuses ${args[1]}`, async (t) => {
     const data = newDataDirectory();

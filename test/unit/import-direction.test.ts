@@ -54,7 +54,9 @@ test("only Docker's wiring imports the Docker driver", (t) => {
 });
 
 test('the agent and the control plane name Docker in no message outside its driver', (t) => {
-  const shared = outsideDocker.filter(({ name }) => /^(node-agent|runtime|actors|admission|gateway)\//.test(name));
+  const shared = outsideDocker.filter(({ name }) =>
+    /^(node-agent|runtime|actors|admission|gateway|features\/(?!helm|manifests)\w+)\//.test(name),
+  );
   const naming = shared.filter(({ text }) => /\bDocker\b/.test(withoutComments(text))).map(({ name }) => name);
   t.deepEqual(naming, []);
 });

@@ -1,7 +1,7 @@
 /** Follows the objects of a built-in type, or of a custom type whose CRD may not exist yet. */
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../../../runtime/views/resource-cache.js';
-import { customResourceDefinition } from '../../../schemas/custom/custom-resource-definition.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
+import { CRD_TYPE } from '../../../schemas/custom/definition.js';
 
 /** An undefined entry means that the object was deleted. */
 export type ChangedEntries = ReadonlyMap<string, CacheEntry | undefined>;
@@ -38,7 +38,7 @@ export async function followType(
   }
   // Retried on each change of the definition, because the type is served only shortly after it is created.
   const followDefined = async () => follow(await caches.of(type).catch(() => undefined));
-  const definitions = await caches.of(customResourceDefinition.type);
+  const definitions = await caches.of(CRD_TYPE);
   definitions.subscribe((changes) => {
     if (changes.some(({ key }) => key === type)) void followDefined();
   });

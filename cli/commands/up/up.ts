@@ -20,7 +20,6 @@ import { SystemClock } from '../../../runtime/process/clock.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
-import type { LocalDashboardFlags } from '../../../server/flags/dashboard-flags.js';
 import { describeDashboard } from './dashboard-line.js';
 import { askForNodeContainer, locateNode } from './node-location.js';
 import { printNextSteps } from './next-steps.js';
@@ -43,7 +42,6 @@ export interface UpOptions
   extends MachineChoice,
     AccessFlags,
     BalancerPoolFlag,
-    LocalDashboardFlags,
     NodeGraceFlag,
     ImagePullsFlag,
     FeatureFlags,

@@ -7,11 +7,11 @@ import { dashboardPaths } from '../../../schemas/dashboard/protocol.js';
 import { decodeText } from '../../../schemas/encoding/yaml/decode-text.js';
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
 import { ServiceUnavailableError } from '../../../schemas/errors.js';
-import type { AccessFlags } from '../../../server/auth/access-options.js';
 import { callIssuer } from '../../../server/auth/call-issuer.js';
+import type { ListenerFlags } from '../../feature.js';
 
 /** Returns undefined without `--dashboard-oidc-client-id`. Throws a one-line Error. */
-export function loadOidcClient(flags: AccessFlags, publicUrl: URL, clock: Clock): OidcClient | undefined {
+export function loadOidcClient(flags: ListenerFlags, publicUrl: URL, clock: Clock): OidcClient | undefined {
   const { dashboardOidcClientId: clientId, dashboardOidcClientSecretFile: secretFile, authenticationConfig } = flags;
   const scopes = flags.dashboardOidcScopes?.split(/[\s,]+/).filter(Boolean);
   if (clientId === undefined) {

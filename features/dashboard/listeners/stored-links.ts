@@ -10,7 +10,7 @@ import { SystemClock } from '../../../runtime/process/clock.js';
 import { ensureDirectory } from '../../../runtime/process/make-directory.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { flushDirectorySync } from '../../../runtime/process/sync-directory.js';
-import { dashboardLoginsDirectory } from '../../../server/node/data-directory.js';
+import { dashboardLoginsDirectory } from '../../../server/process/machine-directories.js';
 
 class FileExpiryStore implements ExpiryStore {
   constructor(private readonly directory: string) {}

@@ -6,22 +6,18 @@ import { createSecureContext, createServer, type Server } from 'node:tls';
 import { DashboardServer } from '../server/dashboard-server.js';
 import { InProcessBackends } from '../server/in-process-backends.js';
 import { TokenSessions } from '../server/token-sessions.js';
-import type { GatewayServer } from '../../../gateway/gateway-server.js';
 import { joinHostPort } from '../../../schemas/addresses/listen-address.js';
-import type { AccessFlags } from '../../../server/auth/access-options.js';
 import { dashboardDirectory } from '../../../server/process/installation.js';
 import type { ProcessContext } from '../../../server/process/process-ports.js';
 import { watchConfigFile } from '../../../server/process/watch-config-file.js';
 import { DashboardListener } from './dashboard-listener.js';
 import { loadOidcClient } from './oidc-settings.js';
-
-/** Starts listening. Throws a one-line Error. */
-export type ServeDashboard = (gateway: GatewayServer, apiHost: string) => Promise<void>;
+import type { Listen, ListenerFlags } from '../../feature.js';
 
 const HANDSHAKE_DEADLINE_MS = 30_000;
 
 /** Checks the flags and their files before anything else starts. Throws a one-line Error. */
-export function loadTeamDashboard(flags: AccessFlags, context: ProcessContext): ServeDashboard {
+export function loadTeamDashboard(flags: ListenerFlags, context: ProcessContext): Listen {
   const { dashboardUrl, dashboardTlsCertFile: certFile, dashboardTlsKeyFile: keyFile } = flags;
   if (dashboardUrl === undefined)
     throw new Error('--dashboard-listen, --dashboard-tls-* and --dashboard-oidc-* require --dashboard-url');

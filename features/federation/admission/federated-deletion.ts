@@ -16,10 +16,10 @@ import { type Manifest, type Work, WORK_TYPE, type WorkSpec } from '../../../sch
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import { copiesOf, isPlaceable } from './placement-metadata.js';
+import { CRD_TYPE } from '../../../schemas/custom/definition.js';
 
 /** Keeps a warning on one line. */
 const NAMES_MAX = 10;
-const CRD_TYPE = 'customresourcedefinitions.apiextensions.k8s.io';
 
 /** The Works of an object, or of all that is deleted with a namespace or a CRD. Tombstones do not count. */
 async function worksOf(lookup: ObjectLookup, type: string, { metadata }: KubeObject): Promise<Work[]> {

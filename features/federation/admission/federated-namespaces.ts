@@ -3,16 +3,13 @@ import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/
 import { andThen, type ObjectLookup } from '../../../runtime/writes/object-lookup.js';
 import { type FieldError, ForbiddenError, InvalidError } from '../../../schemas/errors.js';
 import { FEDERATION_NAMESPACE, memberOfNamespace } from '../../../schemas/federation/cluster-profile.js';
-import {
-  FEDERATED_LABEL,
-  isFederated,
-  PERMITTED_CLUSTERS_ANNOTATION,
-} from '../../../schemas/federation/federated-namespace.js';
+import { FEDERATED_LABEL, PERMITTED_CLUSTERS_ANNOTATION } from '../../../schemas/federation/federated-namespace.js';
 import { forbidden, invalid, notSupported } from '../../../schemas/meta/field-errors.js';
 import { parseLabelSelector } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import type { AdmissionAuthorizer } from '../../../admission/permissions/process-authorizer.js';
 import { forbidPod, isNewPod } from '../../../admission/plugins/completed-pod.js';
+import { isInFederatedNamespace } from '../../../admission/plugins/unless-federated.js';
 
 const LABEL_VALUES = ['true', 'sites'];
 const LABEL_PATH = `metadata.labels[${FEDERATED_LABEL}]`;
@@ -82,9 +79,6 @@ export const federatedNamespaces = (authorizer: AdmissionAuthorizer): AdmissionP
   },
 });
 
-const isInFederatedNamespace = (known: ObjectLookup, { object }: AdmissionRequest) =>
-  andThen(known.find('namespaces', object?.metadata.namespace ?? ''), isFederated);
-
 /** Denies in the mutating stage, which unlike the validating one adds no work to other pods. */
 export const federatedPods = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'FederatedPods',
@@ -99,14 +93,3 @@ export const federatedPods = (known: ObjectLookup): AdmissionPlugin => ({
         : undefined,
     ),
 });
-
-/** Skips a plugin that depends on the hub's own classes or nodes. Each member's admission decides instead. */
-export function unlessFederated(known: ObjectLookup, plugin: AdmissionPlugin): AdmissionPlugin {
-  const unless = <R>(request: AdmissionRequest, act: () => R | Promise<R>) =>
-    andThen<boolean, R | undefined>(isInFederatedNamespace(known, request), (is) => (is ? undefined : act()));
-  return {
-    ...plugin,
-    ...(plugin.change && { change: (request, round) => unless(request, () => plugin.change!(request, round)) }),
-    ...(plugin.check && { check: (request) => unless(request, () => plugin.check!(request)) }),
-  };
-}

@@ -10,6 +10,7 @@ import type { GatewayDependencies, ResourceCall } from '../../../gateway/resourc
 import type { Action } from '../../../gateway/verbs/verb-of.js';
 import type { User } from '../../../gateway/access/user.js';
 import type { Hub } from './hub.js';
+import type { FederationPort } from '../../../gateway/federation-port.js';
 
 export interface HubDependencies
   extends Pick<GatewayDependencies, 'catalog' | 'caches' | 'client' | 'clock' | 'random' | 'turn' | 'logger'> {
@@ -19,12 +20,11 @@ export interface HubDependencies
   readonly caPem: () => string;
 }
 
-export class FederationRoutes {
+export class FederationRoutes implements FederationPort {
   #hub: Promise<Hub> | undefined;
 
   constructor(private readonly deps: HubDependencies) {}
 
-  /** Whether members call the path. They authenticate with a token or their key, which are no credentials of the API. */
   isOfMembers(path: string): boolean {
     return path.startsWith(HUB_PATH_PREFIX) && this.#isHub();
   }
@@ -37,7 +37,6 @@ export class FederationRoutes {
     return (await this.#load()).upgrade(request, path, socket, head);
   }
 
-  /** For an authorized request below `/clusters/NAME`. */
   async proxy(member: string, request: ApiRequest, user: User): Promise<ApiResponse> {
     return (await this.#load()).proxy.pass(member, request, user);
   }
@@ -46,7 +45,6 @@ export class FederationRoutes {
     return (await this.#load()).proxy.upgrade(member, request, user, socket, head);
   }
 
-  /** For an authorized request. The pods of a federated namespace are in its members. */
   actionFor(definition: ResourceCall['definition'], path: ResourceCall['path'], own: Action): Action {
     if (definition.type !== 'pods' || path.namespace === undefined || !this.#isHub()) return own;
     const { caches } = this.deps;

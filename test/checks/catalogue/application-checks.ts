@@ -8,7 +8,7 @@ export const applicationChecks: readonly Check[] = [
     run: ['test/addons/main.ts'],
     needs: ['Helm 4'],
     input: 'build/addon-charts',
-    covers: ['cli/commands/addon', 'features/helm/controller', 'features/helm/runner'],
+    covers: ['cli/commands/addon', 'features/helm'],
     minutes: 5,
   },
   {
@@ -39,7 +39,7 @@ export const applicationChecks: readonly Check[] = [
     run: tests('--timeout=60m', 'test/helm', 'test/federation/placement.test.ts'),
     env: { TROUPE_TEST_HELM: '1' },
     needs: ['Helm 4'],
-    covers: ['features/helm/controller', 'features/helm/runner'],
+    covers: ['features/helm'],
     minutes: 15,
     short: { minutes: 1, args: ['--match=values are layered*'] },
   },

@@ -9,6 +9,9 @@ import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { frontProxy, inertCa } from '../../../../simulator/cluster/stand-ins.js';
 import { noApis, noServers } from '../../../harness/remote-servers.js';
 import { Stage } from './fakes.js';
+import { SitePlacementController } from '../../../../features/federation/controller/sites/site-placement-controller.js';
+import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
+import { kinds } from '../../../../schemas/kind-registry.js';
 
 const dependencies = {
   namespaceGuards: { close: async () => {}, open: async () => {} },
@@ -24,6 +27,7 @@ const dependencies = {
   frontProxy,
   ca: inertCa,
   caCertificatePem: 'PEM',
+  featureControllers: () => [new SitePlacementController(new KindCatalog(kinds))],
 };
 
 /** Whether the controller makes its host parse every pod change, judging by the views that it opens on start. */
