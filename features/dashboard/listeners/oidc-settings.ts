@@ -7,7 +7,7 @@ import { dashboardPaths } from '../../../schemas/dashboard/protocol.js';
 import { decodeText } from '../../../schemas/encoding/yaml/decode-text.js';
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
 import { ServiceUnavailableError } from '../../../schemas/errors.js';
-import { callIssuer } from '../../../server/auth/call-issuer.js';
+import { callIssuer } from '../../../gateway/access/jwt/call-issuer.js';
 import type { ListenerFlags } from '../../feature.js';
 
 /** Returns undefined without `--dashboard-oidc-client-id`. Throws a one-line Error. */
