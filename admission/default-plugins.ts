@@ -23,12 +23,6 @@ import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
 import { disruptionBudgets } from './plugins/disruption-budgets.js';
-import { federatedDeletion } from './plugins/federated-deletion.js';
-import { federatedNamespaces, federatedPods, unlessFederated } from './plugins/federated-namespaces.js';
-import { allocationWriters } from './plugins/federated-workloads.js';
-import { helmDataProtection } from './plugins/helm-data-protection.js';
-import { helmRecordWriters } from './plugins/helm-record-writers.js';
-import { helmChartPermissions, helmRollbackRequester } from './plugins/helm-requester.js';
 import { limitRanger } from './plugins/limit-ranger.js';
 import { mutatingAdmissionPolicy } from './plugins/mutating-admission-policy.js';
 import { mutatingAdmissionWebhook } from './plugins/mutating-admission-webhook.js';
@@ -36,8 +30,6 @@ import { namespaceLifecycle } from './plugins/namespace-lifecycle.js';
 import { nodeDeclaredFeatureValidator } from './plugins/node-declared-feature-validator.js';
 import { nodeRestriction } from './plugins/node-restriction.js';
 import { persistentVolumeClaimResize } from './plugins/persistent-volume-claim-resize.js';
-import { placementMetadata } from './plugins/placement-metadata.js';
-import { placementRules } from './plugins/placement-rules.js';
 import { podResizeValidator } from './plugins/pod-resize-validator.js';
 import { podSecurity } from './plugins/pod-security.js';
 import { podTopologyLabels } from './plugins/pod-topology-labels.js';
@@ -61,6 +53,7 @@ import type { StaticManifests } from './admission-objects.js';
 import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
 import { WebhookCaller } from './webhooks/webhook-caller.js';
 import type { Contained } from '../runtime/containment/containment.js';
+import { unlessFederated } from './plugins/unless-federated.js';
 
 export interface PluginDependencies extends Contained {
   readonly caches: ResourceCaches;
@@ -77,7 +70,16 @@ export interface PluginDependencies extends Contained {
   readonly denials?: DenialReport;
 }
 
-export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlugin[] {
+/** Creates a feature's plugins, by their position. */
+export type AddPlugins = (deps: PluginDependencies & { readonly lookup: ObjectLookup }) => {
+  readonly afterNamespaceLifecycle?: readonly AdmissionPlugin[];
+  readonly beforeServiceAccount?: readonly AdmissionPlugin[];
+};
+
+export function defaultPlugins(
+  deps: PluginDependencies,
+  ofFeatures: readonly AddPlugins[],
+): readonly AdmissionPlugin[] {
   const { caches, clock, random, turn, kinds, directory, authorizer, choice, containment } = deps;
   const lookup = new ObjectLookup(caches);
   const asks = new ObjectAsks({ directory, random, mayRetransmit: false }, 'system');
@@ -90,20 +92,13 @@ export function defaultPlugins(deps: PluginDependencies): readonly AdmissionPlug
     return [...(fromFiles ? [{ ...fromFiles, name: `Static${fromFiles.name}` }] : []), enforced(create())];
   };
   const policyDeps = { lookup, kinds, authorizer, turn, containment };
+  const added = ofFeatures.map((add) => add({ ...deps, lookup }));
   const all = [
     namespaceLifecycle,
-    federatedNamespaces(authorizer),
-    federatedPods(lookup),
-    federatedDeletion(lookup, kinds),
-    placementMetadata(lookup),
-    allocationWriters(authorizer),
-    placementRules({ lookup, kinds, authorizer }),
+    ...added.flatMap(({ afterNamespaceLifecycle = [] }) => afterNamespaceLifecycle),
     enforced(limitRanger(caches)),
     certificateRequester,
-    helmRollbackRequester,
-    helmChartPermissions(authorizer),
-    helmDataProtection(caches, kinds),
-    helmRecordWriters(authorizer),
+    ...added.flatMap(({ beforeServiceAccount = [] }) => beforeServiceAccount),
     serviceAccountPlugin(lookup, clock, random),
     enforced(nodeRestriction(lookup, authorizer)),
     taintNodesByCondition,

@@ -19,7 +19,6 @@ import type { PolledUserRegistry } from './access/polled-user-registry.js';
 import type { User } from './access/user.js';
 import type { LinkReport } from '../schemas/sites/site-report.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
-import type { FederationRoutes } from './federation/federation-routes.js';
 import type { Fairness } from './fairness/fairness.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
 import type { Bus } from '../bus/bus.js';
@@ -30,10 +29,13 @@ import type { Query } from './query.js';
 import type { ResourcePath } from './resource-path.js';
 import type { TokenIssuer } from './verbs/token-request.js';
 import type { WatchHubs } from './watch/watch-hubs.js';
-import type { ContainmentSources } from '../runtime/problems/containment-reports.js';
+import type { QueryRoutes } from './node-queries/query-routes.js';
+import type { Contained } from '../runtime/containment/containment.js';
+import type { SnapshotStore } from '../runtime/snapshots/snapshot-store.js';
+import type { FederationPort } from './federation-port.js';
 
 /** The dependencies of verbs. */
-export interface GatewayDependencies extends ContainmentSources {
+export interface GatewayDependencies extends Contained {
   readonly catalog: KindCatalog;
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;
@@ -67,6 +69,10 @@ export interface GatewayDependencies extends ContainmentSources {
   readonly placements?: PlacementExplainer | undefined;
   /** GET sites/report, which is Troupe's own; 404 without. Rejects if the node's link does not respond. */
   readonly readLinkReport?: ((node: string) => Promise<LinkReport>) | undefined;
+  /** The handlers of the paths below `/troupe/v1`; 404 without. */
+  readonly queries?: QueryRoutes;
+  /** Cluster-wide records, which some of those handlers read. */
+  readonly records?: Pick<SnapshotStore, 'getRecord'> | undefined;
   /** Reaches nodes for the queries below `/troupe/v1`; 404 without. */
   readonly nodeStreams?: Pick<Bus, 'openStream'> | undefined;
   /** GET /troupe/v1/findings; 404 without. */
@@ -74,7 +80,7 @@ export interface GatewayDependencies extends ContainmentSources {
   /** Reaches hosts for `/troupe/v1/hosts`, `actors` and `faults`; 404 without. */
   readonly hostBus?: Pick<Bus, 'ask' | 'gather'> | undefined;
   /** `/clusters`, the members' endpoints, and the pods of federated namespaces; 404 without. */
-  readonly federation?: FederationRoutes | undefined;
+  readonly federation?: FederationPort | undefined;
   /** metrics.k8s.io; 503 without. */
   readonly usage?: UsageReader | undefined;
   /** POST serviceaccounts/token; 501 without. */

@@ -58,7 +58,6 @@ import { NodeLifecycleController } from './nodes/node-lifecycle-controller.js';
 import { JobOrphansController } from './workloads/job/job-orphans-controller.js';
 import { jobWorkload } from './workloads/job/job-workload.js';
 import { TtlAfterFinishedController } from './workloads/ttl-after-finished-controller.js';
-import { type AlertDependencies, AlertReceiverController } from './alerts/alert-receiver-controller.js';
 import type { BuiltInMetricsDependencies } from './autoscaling/built-in/built-in-metrics.js';
 import { MetricAdapters } from './autoscaling/metric-adapters.js';
 import { PodAutoscaler } from './autoscaling/pod-autoscaler.js';
@@ -78,14 +77,9 @@ import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
 import { WorkloadController } from './workloads/workload-controller.js';
 import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
-import type { SinkLookup } from '../../runtime/log-sinks/sink-lookup.js';
-import { LogSinkController } from './log-sinks/log-sink-controller.js';
-import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
-import { MemberAgentController, type RunMemberAgent } from './membership/member-agent-controller.js';
-import { HelmController } from './helm/helm-controller.js';
-import { FederationController, type FederationPorts } from './federation/federation-controller.js';
-import { SitePlacementController } from './federation/sites/site-placement-controller.js';
 import { OutsideFederation } from './namespaces/outside-federation.js';
+import { podsHome } from '../../runtime/shards/ranking.js';
+import type { MemberBids } from '../../runtime/reconcile/member-bids.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -100,8 +94,6 @@ export interface ControllerRegistryDependencies {
   readonly usage: Pick<UsageReader, 'of'>;
   /** Without it, custom and external metrics need an adapter. */
   readonly builtInMetrics?: BuiltInMetricsDependencies;
-  /** Without it, nothing is posted to AlertReceivers. */
-  readonly alerts?: AlertDependencies;
   /** Without it, StorageVersionMigrations are ignored. */
   readonly toStorageVersion?: ToStorageVersion;
   /** Cluster-wide records, which mark one-time actions as done. */
@@ -124,14 +116,10 @@ export interface ControllerRegistryDependencies {
   readonly nodeGraceMs?: number | undefined;
   /** How many pods in sites may pull images in advance at once. */
   readonly imagePullsMax?: number | undefined;
-  /** Without it, LogSinks get neither Events nor a status. */
-  readonly logSinks?: SinkLookup;
-  /** Without it, HelmCharts and HelmRollbacks are ignored. */
-  readonly helm?: OpenHelmSession | undefined;
-  /** Without it, the cluster needs an external agent to be a member of a federation. */
-  readonly memberAgent?: RunMemberAgent | undefined;
-  /** Without it, the objects of federated namespaces are sent to no member. */
-  readonly federation?: FederationPorts;
+  /** Without it, autoscalers in federated namespaces are skipped. */
+  readonly memberBids?: MemberBids | undefined;
+  /** Creates the controllers of features. They join existing shards, so the list of shards does not depend on them. */
+  readonly featureControllers?: () => readonly Controller[];
 }
 
 const local = (controller: Controller, copiedType?: string): Controller =>
@@ -142,7 +130,8 @@ const byNamespace = (create: ControllerShard['create']): ControllerShard => new 
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
   const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;
-  const { sites, explainPlacement, imagePullsMax, helm } = dependencies;
+  const { sites, explainPlacement, imagePullsMax } = dependencies;
+  const { featureControllers = () => [] } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
     byNamespace(() => [local(new WorkloadController(replicaSetWorkload), 'replicasets.apps')]),
@@ -164,7 +153,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     new ControllerShard(() => [
       new PodGarbageCollector(),
       deviceTaintController(),
-      ...(dependencies.alerts ? [new AlertReceiverController(kinds, dependencies.alerts)] : []),
+      ...featureControllers().filter(({ home }) => home === podsHome),
     ]),
     ControllerShard.sharingState(() => {
       const silence = new SilentNodes();
@@ -184,10 +173,10 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
           kinds,
           usage,
           new MetricAdapters(apis, servers, kinds, dependencies.builtInMetrics),
-          dependencies.federation?.bids,
+          dependencies.memberBids,
         ),
         'horizontalpodautoscalers.autoscaling',
-        dependencies.federation !== undefined,
+        dependencies.memberBids !== undefined,
       ),
     ]),
     new ControllerShard(() => [new CustomNamesController()]),
@@ -225,11 +214,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     // Shared, so that hosts of earlier releases agree on the list of shards.
     new ControllerShard(() => [
       new PolicyStatusController(kinds),
-      ...(dependencies.logSinks ? [new LogSinkController(dependencies.logSinks)] : []),
-      ...(helm ? [new HelmController({ kinds, guards: namespaceGuards, openSession: helm })] : []),
-      ...(dependencies.federation ? [new FederationController({ ...dependencies.federation, kinds })] : []),
-      new SitePlacementController(kinds),
-      ...(dependencies.memberAgent ? [new MemberAgentController(dependencies.memberAgent)] : []),
+      ...featureControllers().filter(({ home }) => home !== podsHome),
     ]),
   ];
 }

@@ -14,13 +14,11 @@ import { DelegatedTokens } from '../../gateway/access/delegated-tokens.js';
 import { TokenChain } from '../../gateway/access/token-chain.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import { versionInfo } from '../../gateway/discovery/version.js';
-import { FederationRoutes } from '../../gateway/federation/federation-routes.js';
 import { Fairness } from '../../gateway/fairness/fairness.js';
 import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
 import { OfferedTypes } from '../../gateway/offered/offered-types.js';
 import type { SecuritySettings } from '../../gateway/resource-call.js';
 import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
-import { streamLimits } from '../../gateway/streams/stream-limits.js';
 import { LazyStreams } from '../../gateway/streams/lazy-streams.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -52,9 +50,11 @@ import { ComponentClients } from '../wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { listen } from '../process/listen.js';
 import { type AccessControls } from './access-controls.js';
-import type { MetricsRoutes } from '../../gateway/metrics/metrics-routes.js';
-import { gatewaySeries } from '../monitoring/gateway-series.js';
+import { gatewaySeries } from './gateway-series.js';
 import { addProcessSeries } from '../process/process-series.js';
+import { bundles, queries } from './served-extensions.js';
+import type { GatewayParts } from '../../features/feature.js';
+import { features } from '../features.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
@@ -124,6 +124,7 @@ export class ApiServerFactory {
       omitsItemTypeMeta: this.ports.omitsItemTypeMeta,
       readLinkReport: (node) => this.directory.ref<NodeLinkProtocol>('node-link', node).describe({}, LINK_REPORT_MS),
       usage: this.usage,
+      queries,
       nodeStreams: this.ports.bus,
       hostBus: this.ports.bus,
       containment: this.ports.containment,
@@ -151,14 +152,10 @@ export class ApiServerFactory {
     const aggregation = { apis: this.apis, servers: this.servers, proxy };
     const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
     const deps = { ...this.gatewayOptions(), goawayChance };
-    const offered = new OfferedTypes(deps);
-    // Its own proxy, so that watches of members cannot use up the connections to pods and aggregated APIs.
-    const memberProxy = new HttpProxy(bus, streamLimits.memberSessionsMax);
-    const federation = new FederationRoutes({ ...deps, bus, proxy: memberProxy, caPem: () => server.tls.caPem });
+    const offered = new OfferedTypes(deps, bundles);
     const options = {
       ...deps,
       offered,
-      federation,
       tokens,
       tokenVerifier: tokens,
       ...streams,
@@ -167,10 +164,10 @@ export class ApiServerFactory {
     };
     const { audited, anonymous, proxies } = controls ?? {};
     const traced = this.ports.tracing?.traceApi;
-    let routes: Promise<MetricsRoutes> | undefined;
-    const loadRoutes = async () =>
-      new (await import('../../gateway/metrics/metrics-routes.js')).MetricsRoutes({ ...deps, bus, proxy });
-    const monitored = { metrics: this.ports.metrics?.gateway, metricsRoutes: () => (routes ??= loadRoutes()) };
+    const createProxy = (sessionsMax: number) => new HttpProxy(bus, sessionsMax);
+    const context = { ...deps, bus, proxy, createProxy, caPem: (): string => server.tls.caPem };
+    const added: GatewayParts = Object.assign({}, ...features.map((feature) => feature.gateway?.(context)));
+    const metrics = this.ports.metrics?.gateway;
     const tls = { ...tlsOf(certificates), proxies };
     const readSecuritySettings = async (): Promise<SecuritySettings> => ({
       certificatePem: server.tls.certificatePem,
@@ -179,7 +176,7 @@ export class ApiServerFactory {
       isEncrypted: await isEncrypted(this.ports.store),
     });
     const secured = { audited, anonymous, authorizer, readSecuritySettings };
-    const server: GatewayServer = new GatewayServer({ ...options, ...monitored, ...secured, traced }, tls);
+    const server: GatewayServer = new GatewayServer({ ...options, ...added, ...secured, metrics, traced }, tls);
     addProcessSeries(server.core.metrics);
     server.core.metrics.collect(
       gatewaySeries(this.caches, () => ({ ca: server.tls.caPem, server: server.tls.certificatePem })),
@@ -208,7 +205,7 @@ export class ApiServerFactory {
     const machineAddress = addressForPods();
     const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
     cleanups.push(() => server.stop(this.caches.isSoleWriter ? 0 : IDLE_GRACE_MS));
-    await facts.controls?.serveDashboard?.(server, host);
+    for (const startListener of facts.controls?.listeners ?? []) await startListener?.(server, host);
     const caCertificatePem = trustedPem(certificates.ca);
     const location = {
       apiHost: host,

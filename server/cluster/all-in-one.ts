@@ -8,12 +8,10 @@ import type { Node } from '../../schemas/meta/object.js';
 import type { AccessFlags } from '../auth/access-options.js';
 import { loadAccessControls } from '../api/access-controls.js';
 import { type AuthorizationMode, createAuthorization, openAccessWarning } from '../auth/authorization.js';
-import { startLocalDashboard } from '../dashboard/local-dashboard.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { IngressProxyFlag } from '../control-plane/ingress-proxy-switch.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import type { BalancerPoolFlag } from '../flags/balancer-pool-flag.js';
-import type { HelmFlag } from '../flags/helm-flag.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import type { NodeGraceFlag } from '../flags/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../node/machine.js';
@@ -28,13 +26,14 @@ import { createProcessContext } from './process-lifecycle.js';
 import { type ClusterOptions, processName } from './settings.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
+import type { FeatureFlags } from '../flags/feature-flags.js';
+import { features } from '../features.js';
 
 export interface AllInOneOptions
   extends ClusterOptions,
     BalancerPoolFlag,
     NodeGraceFlag,
     ImagePullsFlag,
-    HelmFlag,
     ContainmentFlags,
     TracingFlags,
     IngressProxyFlag,
@@ -44,6 +43,7 @@ export interface AllInOneOptions
   readonly machine: MachineOptions;
   readonly scheduler?: SchedulerConfiguration | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
+  readonly featureFlags: FeatureFlags;
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
 }
@@ -88,7 +88,8 @@ async function startComponents(options: AllInOneOptions, context: ProcessContext
     context,
   );
   const { dashboardPorts } = options;
-  const dashboardPort = dashboardPorts && (await startLocalDashboard(server, dashboardPorts, context));
+  const servePage = features.find((feature) => feature.servePage)?.servePage;
+  const dashboardPort = dashboardPorts && (await servePage?.(server, dashboardPorts, context));
   const network = resolveNetworkSwitch(
     context.dataDirectory,
     options.network,

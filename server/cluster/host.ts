@@ -19,14 +19,11 @@ import { createCsrSigner } from '../auth/csr-signer.js';
 import { type IngressProxyFlag, persistIngressProxySwitch } from '../control-plane/ingress-proxy-switch.js';
 import { podTokens } from '../auth/pod-tokens.js';
 import type { ProcessContext } from '../process/process-ports.js';
-import type { WiringPorts } from '../wiring/wiring-ports.js';
+import { HOST_PARTS, type WiringPorts } from '../wiring/wiring-ports.js';
 import { followCertificates } from '../auth/served-certificates.js';
 import { parseServiceRangeFlag, ensureServiceRange } from '../control-plane/service-ranges.js';
 import { loadSchedulerConfiguration, type SchedulingOptions } from '../control-plane/scheduler-config.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../flags/balancer-pool-flag.js';
-import type { HelmFlag } from '../flags/helm-flag.js';
-import { builtInAgent } from '../federation/built-in-agent.js';
-import { lazyHelm } from '../helm/lazy-helm.js';
 import type { ImagePullsFlag } from '../flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../flags/node-grace-flag.js';
 import { type PodRangeFlags, parsePodRangeFlags } from '../flags/pod-range-flags.js';
@@ -47,12 +44,14 @@ import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
 import { loadTracing } from '../process/tracing.js';
-import { findApiUrl, issueMonitoringToken } from '../monitoring/api-access.js';
-import { startHostMonitoring } from '../monitoring/host-monitoring.js';
-import { addWriteSeries, shardSeries } from '../monitoring/host-series.js';
+import { addWriteSeries, shardSeries } from '../control-plane/host-series.js';
 import { addProcessSeries } from '../process/process-series.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
+import { features } from '../features.js';
+import { checkFeatureFlags, type FeatureFlags } from '../flags/feature-flags.js';
+import { findApiUrl } from './find-api-url.js';
+import type { HostParts } from '../../features/feature.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -64,7 +63,7 @@ export interface HostOptions
     SchedulingOptions,
     NodeGraceFlag,
     ImagePullsFlag,
-    HelmFlag,
+    FeatureFlags,
     ContainmentFlags,
     TracingFlags,
     PodRangeFlags,
@@ -76,6 +75,7 @@ export interface HostOptions
 }
 
 export function runHost(options: HostOptions): Promise<void> {
+  checkFeatureFlags(options, features);
   const notifyReady = takeReadinessNotifier(process.env);
   const scheduler = loadSchedulerConfiguration(options);
   return runUntilSignal('host', options.data, async (context) => {
@@ -86,7 +86,13 @@ export function runHost(options: HostOptions): Promise<void> {
       tokenRules: await loadTokenRules(options),
     };
     const { auditedClient } = await loadAudit(options, context);
-    await startHostProcess(options, name, { ...hosting, auditedClient }, scheduler, false);
+    await startHostProcess(
+      { ...options, featureFlags: options },
+      name,
+      { ...hosting, auditedClient },
+      scheduler,
+      false,
+    );
     context.progress.print(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
     notifyReady();
   });
@@ -102,11 +108,10 @@ export async function startHostProcess(
     BalancerPoolFlag &
     NodeGraceFlag &
     ImagePullsFlag &
-    HelmFlag &
     ContainmentFlags &
     TracingFlags &
     IngressProxyFlag &
-    ServiceRangeFlag,
+    ServiceRangeFlag & { readonly featureFlags: FeatureFlags },
   name: string,
   context: ProcessContext &
     Pick<WiringPorts, 'plugins' | 'pluginSelection' | 'auditedClient'> & {
@@ -158,6 +163,7 @@ export async function startHostProcess(
   );
   const client = container.resolve(ComponentClients).clientFor('gateway');
   const api = { url: () => findApiUrl(client), caPem: () => trustedPem(ca) };
+  const hostProcess = { ...context, name, flags: options.featureFlags, api, tokens, client };
   const clusterHost = await container.resolve(ClusterHostFactory).start(sharing, {
     get caCertificatePem() {
       return trustedPem(ca);
@@ -172,8 +178,7 @@ export async function startHostProcess(
     balancerPool,
     nodeGraceMs,
     imagePullsMax: options.maxConcurrentImagePulls,
-    helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
-    memberAgent: builtInAgent(context, api, tokens),
+    process: hostProcess,
     areControllersOff: reportControllersOff(watched, context),
   });
   const changed = (next: ClusterCertificates) => {
@@ -202,8 +207,7 @@ export async function startHostProcess(
   addWriteSeries(context.metrics.host, clusterHost.running.commits, clusterHost.running.resources);
   context.metrics.host.collect(() => shardSeries(admin.report()));
   if (!isWatched) addProcessSeries(context.metrics.host); // Otherwise the gateway reports this process.
-  const token = () => issueMonitoringToken(client, tokens);
-  startHostMonitoring({ ...context, name, bus, client, api: { ...api, token } });
+  for (const parts of container.resolve<readonly HostParts[]>(HOST_PARTS)) parts.start?.(hostProcess);
   return {
     bus: untraced,
     containment,

@@ -37,7 +37,6 @@ import {
   persistIngressProxySwitch,
   warnAboutUnservedIngresses,
 } from '../control-plane/ingress-proxy-switch.js';
-import { startLocalDashboard } from '../dashboard/local-dashboard.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
 import { loadMachine, type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, resolveNetworkSwitch } from '../node/machine-network.js';
@@ -54,19 +53,18 @@ import { maintainCertificates, whenInvalid } from '../auth/served-certificates.j
 import { EventLog } from '../process/event-log.js';
 import { createContainer } from '../wiring/wiring.js';
 import type { TracingFlags } from '../flags/tracing-flags.js';
-import type { HelmFlag } from '../flags/helm-flag.js';
-import { builtInAgent } from '../federation/built-in-agent.js';
-import { lazyHelm } from '../helm/lazy-helm.js';
 import { loadTracing } from '../process/tracing.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';
-import { issueMonitoringToken } from '../monitoring/api-access.js';
-import { startHostMonitoring } from '../monitoring/host-monitoring.js';
-import { addWriteSeries } from '../monitoring/host-series.js';
+import { addWriteSeries } from '../control-plane/host-series.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import { reportControllersOff, startContainment } from '../watchdog/start-containment.js';
+import type { FeatureFlags } from '../flags/feature-flags.js';
+import { HOST_PARTS } from '../wiring/wiring-ports.js';
+import type { HostParts } from '../../features/feature.js';
+import { features } from '../features.js';
 
-export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFlag, ContainmentFlags {
+export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, ContainmentFlags {
   readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
@@ -81,6 +79,7 @@ export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, HelmFl
   /** The cluster's name in its kubeconfig. Derived from the data directory if absent. */
   readonly cluster?: string | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
+  readonly featureFlags?: FeatureFlags;
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
   readonly edge?: IngressProxySetting | undefined;
@@ -182,9 +181,11 @@ async function startComponents(
     .resolve(ApiServerFactory)
     .serve({ ...access, host, ports, serviceRange, serviceRange6, ensure }, cleanups);
   const { dashboardPorts } = options;
-  const dashboardPort = dashboardPorts && (await startLocalDashboard(served.server, dashboardPorts, context));
+  const servePage = features.find((feature) => feature.servePage)?.servePage;
+  const dashboardPort = dashboardPorts && (await servePage?.(served.server, dashboardPorts, context));
   const services6 = await loadServiceRange6(caches, serviceRange6);
   const api = { url: async () => served.url, caPem: () => served.server.tls.caPem };
+  const client = controlPlane.clients.clientFor('gateway');
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
     rangesSeed: certificates.ca.firstPem,
@@ -195,8 +196,7 @@ async function startComponents(
     balancerPool: options.balancerPool,
     nodeGraceMs: options.nodeGraceMs,
     imagePullsMax: options.imagePullsMax,
-    helm: lazyHelm({ helm: options.helm, dataDirectory: context.dataDirectory, api, tokens }),
-    memberAgent: builtInAgent(context, api, tokens),
+    process: { ...context, name: 'local', flags: options.featureFlags ?? {}, api, tokens, client },
     areControllersOff,
     serviceRange,
   };
@@ -248,9 +248,7 @@ async function startComponents(
   context.turn.afterThisTurn(() => void startControllers().then(controllers.resolve, options.onFatal));
   const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
-  const client = controlPlane.clients.clientFor('gateway');
-  const token = () => issueMonitoringToken(client, tokens);
-  startHostMonitoring({ ...context, name: 'local', bus, client, api: { ...api, token } });
+  for (const parts of container.resolve<readonly HostParts[]>(HOST_PARTS)) parts.start?.(facts.process);
   const notice = openAccessWarning(authorization);
   const settled = Promise.all([defaults, controllers.promise]);
   return { url: served.url, port: served.port, dashboardPort, controlPlane, caches, kubeconfigPath, notice, settled };

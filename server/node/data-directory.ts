@@ -9,6 +9,7 @@ import {
   logArchiveDirectory,
   logsDirectory,
   pulledImagesFile,
+  sinkCursorsFile,
 } from '../../node-agent/housekeeping/housekeeping-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { firewallFile } from '../../node-agent/network/firewall/firewall-file.js';
@@ -26,16 +27,15 @@ import { dataPathFile } from './data-path-file.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 import { containerdDirectory, criDirectory } from './runtimes/runtime-directories.js';
 import { ignoreInGit } from './git-ignore.js';
-import { sinkCursorsFile } from './sink-cursors-file.js';
 import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { describeUnclaimedData } from './unclaimed-data.js';
 import { incidentsDirectory } from '../watchdog/incident-file.js';
+import { dashboardLoginsDirectory } from '../process/machine-directories.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
  */
 const markerFiles = ['run.json', 'admin.kubeconfig', 'cluster-id'];
-export const dashboardLoginsDirectory = 'dashboard-logins';
 const ofAgent = [
   'pods',
   claimedVolumes,

@@ -6,11 +6,8 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
-import type { RunMemberAgent } from '../../actors/controllers/membership/member-agent-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
-import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
-import { memberLinkDefinition } from '../../actors/node-links/members/member-link-definition.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
 import { schedulerDefinitions } from '../../actors/scheduler/definitions.js';
@@ -21,11 +18,18 @@ import { NO_ROUTES } from '../../runtime/views/pod-routes.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
 import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
-import type { OpenHelmSession } from '../../runtime/reconcile/helm-runner.js';
-import { PORTS, type WiringPorts } from './wiring-ports.js';
+import { HOST_PARTS, PORTS, type WiringPorts } from './wiring-ports.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
+import type { HostParts, HostProcess } from '../../features/feature.js';
+import { features } from '../features.js';
 
-export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper', 'member-link'];
+export const actorTypes: readonly string[] = [
+  'auctioneer',
+  'bidder',
+  'node-link',
+  'node-link-keeper',
+  ...features.flatMap((feature) => feature.actorTypes ?? []),
+];
 
 export interface ClusterFacts {
   /** All trusted CA certificates. Read each time a controller is created. */
@@ -44,8 +48,8 @@ export interface ClusterFacts {
   readonly imagePullsMax?: number | undefined;
   /** With `--no-controllers`, the shards of controllers and the scheduler are claimed, but nothing runs in them. */
   readonly areControllersOff?: boolean;
-  readonly helm?: OpenHelmSession | undefined;
-  readonly memberAgent?: RunMemberAgent | undefined;
+  /** Absent in the simulation. */
+  readonly process?: HostProcess;
   /**
    * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
    * run. Absent for a store that cannot lose commits.
@@ -61,7 +65,7 @@ export class ClusterActors {
     @inject(TypeCaches) private readonly caches: TypeCaches,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
-    @inject(LogSinks) private readonly logSinks: LogSinks,
+    @inject(HOST_PARTS) private readonly parts: readonly HostParts[],
     @inject(PORTS) private readonly ports: WiringPorts,
   ) {}
 
@@ -87,10 +91,10 @@ export class ClusterActors {
         hasMachineRecords: !caches.isSoleWriter,
         tokens,
         serviceRange: facts.serviceRange,
-        logSinks: this.logSinks,
+        logSinks: this.parts.find(({ logSinks }) => logSinks)?.logSinks,
         recordSpans: this.ports.tracing?.recordNodeSpans,
       }),
-      memberLinkDefinition(caches),
+      ...this.parts.flatMap(({ actors = [] }) => actors),
     ];
   }
 }

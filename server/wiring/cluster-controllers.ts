@@ -3,7 +3,6 @@ import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
-import { LogSinks } from '../../actors/node-links/log-sinks/log-sinks.js';
 import { NodeSites } from '../../actors/node-links/sites/node-sites.js';
 import { customVersion } from '../../gateway/versions/custom-version.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
@@ -11,7 +10,6 @@ import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { callMonitoring } from '../../runtime/metrics/monitoring-call.js';
-import { memberBidsOn } from '../../runtime/reconcile/ask-member.js';
 import type { ControllerShard } from '../../runtime/reconcile/controller-shard.js';
 import { NodeDirectories } from '../../runtime/reconcile/node-directories.js';
 import type { CallDestination } from '../../runtime/services/destination-call.js';
@@ -21,7 +19,8 @@ import { createPostJson } from '../../runtime/webhooks/post-json.js';
 import type { AuctioneerProtocol } from '../../schemas/messages/auction.js';
 import type { ClusterFacts } from './cluster-actors.js';
 import { StoreNamespaceGuards } from './store-namespace-guards.js';
-import { PORTS, type WiringPorts } from './wiring-ports.js';
+import { HOST_PARTS, PORTS, type WiringPorts } from './wiring-ports.js';
+import type { HostParts } from '../../features/feature.js';
 
 /** Longer than the auctioneer waits for its bidders. */
 const DRY_RUN_MS = 5_000;
@@ -33,12 +32,12 @@ export class ClusterControllers {
     @inject(KindCatalog) private readonly kinds: KindCatalog,
     @inject(Heartbeats) private readonly heartbeats: Heartbeats,
     @inject(NodeSites) private readonly sites: NodeSites,
-    @inject(LogSinks) private readonly logSinks: LogSinks,
     @inject(BusDirectory) private readonly directory: BusDirectory,
     @inject(UsageReader) private readonly usage: UsageReader,
     @inject(RemoteApis) private readonly apis: RemoteApis,
     @inject(RemoteServers) private readonly servers: RemoteServers,
     @inject(TypeCaches) private readonly caches: TypeCaches,
+    @inject(HOST_PARTS) private readonly parts: readonly HostParts[],
   ) {}
 
   shards(facts: ClusterFacts): readonly ControllerShard[] {
@@ -58,13 +57,11 @@ export class ClusterControllers {
       kinds: this.kinds,
       heartbeats: this.heartbeats,
       sites: this.sites,
-      logSinks: this.logSinks,
       explainPlacement: (key) =>
         this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, DRY_RUN_MS),
       directories: new NodeDirectories(this.ports.bus),
       usage: this.usage,
       builtInMetrics: { bus, caches, kinds, callPrometheus },
-      alerts: { bus, caches, call, containment: this.ports.containment, records: this.ports.store },
       toStorageVersion: (type, object) => customVersion(type.stored, type, { caches, random, post }).stored(object),
       records: this.ports.store,
       tokens,
@@ -80,12 +77,8 @@ export class ClusterControllers {
       balancerPool,
       nodeGraceMs,
       imagePullsMax: facts.imagePullsMax,
-      helm: facts.helm,
-      memberAgent: facts.memberAgent,
-      federation: {
-        bids: memberBidsOn(bus),
-        storeGenerationOf: async (type) => (await caches.of(type)).storeGeneration,
-      },
+      featureControllers: () => this.parts.flatMap((parts) => parts.controllers?.(facts.process) ?? []),
+      memberBids: this.parts.find(({ memberBids }) => memberBids)?.memberBids,
       namespaceGuards: new StoreNamespaceGuards(this.ports.store),
     });
   }

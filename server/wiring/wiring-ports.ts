@@ -18,15 +18,18 @@ import type { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
 import type { PostJson } from '../../runtime/webhooks/post-json.js';
 import type { EventLog } from '../process/event-log.js';
-import type { ConnectEngine } from '../../runtime/log-sinks/connect-engine.js';
 import type { Tracing } from '../process/tracing.js';
 import type { Contained } from '../../runtime/containment/containment.js';
+import type { Feature } from '../../features/feature.js';
 
 /** The injection token of the process's WiringPorts. */
 export const PORTS = Symbol('ports');
 
 /** The injection token of the process's Sharing, which is undefined in a single-process cluster. */
 export const SHARING = Symbol('sharing');
+
+/** The injection token of the HostParts of all features. */
+export const HOST_PARTS = Symbol('host parts');
 
 export interface WiringPorts extends Contained {
   readonly clock: Clock;
@@ -55,8 +58,8 @@ export interface WiringPorts extends Contained {
   readonly pluginSelection?: PluginSelection | undefined;
   /** Absent if tracing is off. `bus` is already traced. */
   readonly tracing?: Tracing | undefined;
-  /** Replaces the connections to LogSinks in the simulation. */
-  readonly connectEngine?: ConnectEngine | undefined;
+  /** Replace the features of the same names in a simulated host. */
+  readonly simulatedFeatures?: readonly Feature[] | undefined;
   /** Replaces the connections to admission webhooks in the simulation. */
   readonly postToWebhook?: PostJson | undefined;
   /** Absent if audit logging is off. */

@@ -1,7 +1,7 @@
 /** What checks need from the machine. The probes change nothing. */
 import { spawnSync } from 'node:child_process';
 import { onPath } from '../../server/dependencies/inspect-dependency.js';
-import { findHelm } from '../../server/helm/find-helm.js';
+import { findHelm } from '../../features/helm/runner/find-helm.js';
 import { resolveDockerAddress } from '../../server/node/runtimes/docker-address.js';
 import { isEngineReachable } from '../../server/node/runtimes/docker-engine.js';
 import { machineSuite } from '../../tools/debian-package.js';

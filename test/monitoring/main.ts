@@ -4,7 +4,7 @@
  * With `--real-time`, the alerts must wait out their own durations, which takes 15 minutes longer.
  */
 import assert from 'node:assert/strict';
-import { dashboards } from '../../server/monitoring/dashboards.js';
+import { dashboards } from '../../features/monitoring/host/dashboards.js';
 import { Progress } from '../../server/process/progress.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import { lastLogLines } from '../harness/machine-commands.js';

@@ -5,7 +5,6 @@ import { apiPortsOf } from '../../../server/api/api-ports.js';
 import type { AuthorizationMode } from '../../../server/auth/authorization.js';
 import { resolveMachineOptions, type MachineChoice } from '../../../server/node/resolve-machine-options.js';
 import { type BalancerPoolFlag, parseBalancerFlags } from '../../../server/flags/balancer-pool-flag.js';
-import type { HelmFlag } from '../../../server/flags/helm-flag.js';
 import type { ImagePullsFlag } from '../../../server/flags/image-pulls-flag.js';
 import { type NodeGraceFlag, parseNodeGraceMs } from '../../../server/flags/node-grace-flag.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
@@ -17,13 +16,10 @@ import { isRuntimeChanged, persistMachine, readPersistedMachine } from '../../..
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import { machineName, type MachineOptions } from '../../../server/node/machine.js';
 import { describeRuntime } from '../../../server/flags/runtime-name.js';
-import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
-import { watchManifests } from '../../../fleet/manifests/watch-manifests.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { IngressProxySetting } from '../../../networking/proxy/ingress-proxy-setting.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
-import { dashboardPortsOf, loopbackUrl } from '../../../server/dashboard/loopback-ports.js';
-import type { LocalDashboardFlags } from '../../../server/flags/dashboard-flags.js';
+import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
 import { describeDashboard } from './dashboard-line.js';
 import { askForNodeContainer, locateNode } from './node-location.js';
 import { printNextSteps } from './next-steps.js';
@@ -38,15 +34,17 @@ import { holdDataDirectoryOpen } from '../../../server/lifecycle/running-cluster
 import { findRunningOriginal } from '../../../server/lifecycle/twin-cluster.js';
 import type { TracingFlags } from '../../../server/flags/tracing-flags.js';
 import type { ContainmentFlags } from '../../../server/flags/containment-flags.js';
+import { features } from '../../../server/features.js';
+import { checkFeatureFlags, type FeatureFlags } from '../../../server/flags/feature-flags.js';
+import type { ClientContext } from '../../../features/feature.js';
 
 export interface UpOptions
   extends MachineChoice,
     AccessFlags,
     BalancerPoolFlag,
-    LocalDashboardFlags,
     NodeGraceFlag,
     ImagePullsFlag,
-    HelmFlag,
+    FeatureFlags,
     ContainmentFlags,
     TracingFlags {
   readonly config?: string;
@@ -88,6 +86,7 @@ const unnamedCluster = 'troupe';
 export async function up(options: UpOptions): Promise<void> {
   if (options.demo && options.controllers === false)
     throw new Error('--demo needs the controllers: remove --no-controllers');
+  checkFeatureFlags(options, features);
   const scheduler = await schedulerOf(options);
   const progress = new Progress();
   const dataDirectory = path.resolve(options.data);
@@ -164,12 +163,10 @@ async function startInForeground(
     ...remembered,
   });
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataDirectory, name)));
-  const stopManifests =
-    options.controllers === false
-      ? undefined
-      : applyManifests(cluster, dataDirectory, options.bus !== undefined, progress);
+  const clientStops =
+    options.controllers === false ? [] : startClients(cluster, dataDirectory, options.bus !== undefined, progress);
   const stop = () => {
-    stopManifests?.();
+    for (const stopClient of clientStops) stopClient();
     return cluster.stop();
   };
   stopOnSignals({ ...cluster, stop }, dataDirectory, machine, progress);
@@ -196,17 +193,18 @@ async function startInForeground(
 }
 
 /** On a shared store, other machines may have the same files. An embedded cluster survives a change of hostname. */
-function applyManifests({ kubeconfigPath }: Cluster, dataDirectory: string, isShared: boolean, progress: Progress) {
+function startClients({ kubeconfigPath }: Cluster, dataDirectory: string, isShared: boolean, progress: Progress) {
   const node = isShared ? machineName() : 'local';
-  return watchManifests({
-    directory: path.join(dataDirectory, MANIFESTS_DIRECTORY),
+  const context: ClientContext = {
+    dataDirectory,
     kubeconfig: kubeconfigPath,
     node,
     isMember: (name) => name === node || (isShared && name !== 'local'),
     clock: new SystemClock(),
     logger: fileLogger(path.join(dataDirectory, 'troupe.log')),
     progress,
-  });
+  };
+  return features.flatMap((feature) => feature.startClient?.(context) ?? []);
 }
 
 /** The two clusters would remove each other's containers. */
@@ -255,7 +253,7 @@ async function startCluster(
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
         maxConcurrentImagePulls: options.maxConcurrentImagePulls,
-        helm: options.helm,
+        featureFlags: options,
         stallLimit: options.stallLimit,
         controllers: options.controllers,
         tracingEndpoint: options.tracingEndpoint,
@@ -289,7 +287,7 @@ async function startCluster(
     balancerPool: parseBalancerFlags(options),
     nodeGraceMs: parseNodeGraceMs(options),
     imagePullsMax: options.maxConcurrentImagePulls,
-    helm: options.helm,
+    featureFlags: options,
     stallLimit: options.stallLimit,
     controllers: options.controllers,
     tracingEndpoint: options.tracingEndpoint,

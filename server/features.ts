@@ -1,0 +1,19 @@
+/** The features that the server processes include. No other file in server/ or below it imports one. */
+import { dashboardFeature } from '../features/dashboard/dashboard-feature.js';
+import type { Feature } from '../features/feature.js';
+import { federationFeature } from '../features/federation/federation-feature.js';
+import { helmFeature } from '../features/helm/helm-feature.js';
+import { logsFeature } from '../features/logs/logs-feature.js';
+import { manifestsFeature } from '../features/manifests/manifests-feature.js';
+import { monitoringFeature } from '../features/monitoring/monitoring-feature.js';
+import { problemsFeature } from '../features/problems/problems-feature.js';
+
+export const features: readonly Feature[] = [
+  logsFeature(),
+  problemsFeature(),
+  monitoringFeature(),
+  manifestsFeature(),
+  helmFeature(),
+  federationFeature(),
+  dashboardFeature(),
+];
