@@ -1,7 +1,11 @@
 /** Downloads one file into memory, through `HTTPS_PROXY` if it is set. */
 import http, { type IncomingMessage } from 'node:http';
-import https from 'node:https';
-import { isIP } from 'node:net';
+import { urlToHttpOptions } from 'node:url';
+import { routeHttp } from '../../../bus/dial/dial.js';
+import { endpointOf, isLoopback } from '../../../bus/dial/proxy.js';
+import { processProxy } from '../../../runtime/process/process-proxy.js';
+import { redirectOf } from '../../../runtime/services/redirect.js';
+import { USER_AGENT } from '../../../schemas/release.js';
 
 export interface DownloadOptions {
   readonly bytesMax: number;
@@ -9,7 +13,6 @@ export interface DownloadOptions {
   readonly onProgress?: (bytes: number, totalBytes: number | undefined) => void;
 }
 
-const REDIRECTS_MAX = 5;
 /** A slow link may take long in all, but a connection that is silent for this long is dead. */
 const SILENCE_MS = 30_000;
 
@@ -30,29 +33,26 @@ async function follow(url: URL, redirects = 0): Promise<IncomingMessage> {
   const { statusCode = 0, statusMessage, headers } = response;
   if (statusCode === 200) return response;
   response.destroy();
-  if (statusCode < 300 || statusCode > 399 || !headers.location)
-    throw new Error(`the server responded with ${statusCode} ${statusMessage}`);
-  if (redirects === REDIRECTS_MAX) throw new Error(`more than ${REDIRECTS_MAX} redirects`);
-  const next = new URL(headers.location, url);
-  if (url.protocol === 'https:' && next.protocol !== 'https:') throw new Error('it redirects to a URL without HTTPS');
+  const next = redirectOf(url, statusCode, headers.location, redirects);
+  if (!next) throw new Error(`the server responded with ${statusCode} ${statusMessage}`);
   return follow(next, redirects + 1);
 }
 
-const isLoopback = ({ hostname }: URL): boolean =>
-  ['localhost', '[::1]'].includes(hostname) || (isIP(hostname) === 4 && hostname.startsWith('127.'));
-
-function request(url: URL): Promise<IncomingMessage> {
+async function request(url: URL): Promise<IncomingMessage> {
   const isSecure = url.protocol === 'https:';
   // Over plain HTTP, an attacker could replace a file together with its checksum.
-  if (!isSecure && !(url.protocol === 'http:' && isLoopback(url)))
+  if (!isSecure && !(url.protocol === 'http:' && isLoopback(endpointOf(url))))
     throw new Error('only HTTPS is allowed, except on the loopback address');
-  const agent = isSecure && !isLoopback(url) && new https.Agent({ proxyEnv: process.env, timeout: SILENCE_MS });
+  const { auth, path } = urlToHttpOptions(url);
+  const route = routeHttp(endpointOf(url), isSecure ? {} : undefined, processProxy());
+  const socket = await route.dial({ signal: AbortSignal.timeout(SILENCE_MS) });
+  const headers = { host: url.host, 'user-agent': USER_AGENT };
   return new Promise((resolve, reject) => {
     let response: IncomingMessage | undefined;
-    const sent = (isSecure ? https : http).get(url, { agent, timeout: SILENCE_MS }, (received) =>
+    const sent = http.get({ auth, path, headers, createConnection: () => socket }, (received) =>
       resolve((response = received)),
     );
-    sent.on('timeout', () => (response ?? sent).destroy(new Error(`no data for ${SILENCE_MS / 1000} s`)));
+    socket.setTimeout(SILENCE_MS, () => (response ?? sent).destroy(new Error(`no data for ${SILENCE_MS / 1000} s`)));
     sent.on('error', reject);
   });
 }

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import tls, { type TLSSocket } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
+import { download } from '../../../../features/helm/runner/download.js';
 import { Certificates } from '../../../../gateway/access/certificates.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -121,6 +122,21 @@ test.serial("only an issuer's documents follow redirects, and not to plain HTTP 
   await t.throwsAsync(call(`/?to=https://127.0.0.1:${port}`), { message: /loopback address$/ });
   await t.throwsAsync(call('/loop'), { message: /more than 5 redirects$/ });
 });
+
+test.serial(
+  "a download uses the proxy, the machine's CAs and its URL's login, which no other server gets",
+  async (t) => {
+    const port = await serve(t);
+    const proxy = await forwardProxy(t, port);
+    process.env['HTTPS_PROXY'] = proxy.url;
+    const from = async (target: string): Promise<unknown> =>
+      JSON.parse(String(await download(`https://a:b@shop.test/?to=${target}`, { bytesMax: 1000 })));
+    t.like(await from('/helm'), { url: '/helm', host: 'shop.test', authorization: `Basic ${btoa('a:b')}` });
+    t.like(await from('https://shop.test:8443/'), { host: 'shop.test:8443', authorization: undefined });
+    t.is(proxy.targets.length, 4);
+    await t.throwsAsync(from(`https://127.0.0.1:${port}`), { message: /loopback address$/ });
+  },
+);
 
 test.serial('Redis gets the server name, and the failure of all addresses has a cause', async (t) => {
   const names: unknown[] = [];
