@@ -1,6 +1,7 @@
 import { type ReactElement, useEffect, useState } from 'react';
 import { matchesSelector, type SelectorInput } from '../../schemas/meta/label-selector.js';
 import { keyOfObject, type Pod, type PodDisruptionBudget } from '../../schemas/meta/object.js';
+import { hasLocalData, isUnmanaged, staysOnNode } from '../../schemas/workloads/drain-rules.js';
 import { resources } from '../data/resource.js';
 import { useList } from '../data/use-list.js';
 import { Button } from '../ui/button.js';
@@ -13,15 +14,7 @@ import { Status } from '../ui/status.js';
 import { type Column, Table } from '../ui/table.js';
 import { plural, Text } from '../ui/text.js';
 import { ConfirmDialog } from './confirm-dialog.js';
-import {
-  drain,
-  drainBlocker,
-  type DrainOptions,
-  type Eviction,
-  hasLocalData,
-  isUnmanaged,
-  staysOnNode,
-} from './drain.js';
+import { drain, drainBlocker, type DrainOptions, type Eviction } from './drain.js';
 import { kubectl } from './kubectl.js';
 
 interface Props {
@@ -111,7 +104,7 @@ function DrainPlan({ node, onClose, onStart }: Props & { onStart: (options: Drai
         </Notice>
       )}
       {consent('force', 'Delete pods that no controller will recreate', pods.filter(isUnmanaged))}
-      {consent('deleteEmptyDirData', 'Delete the emptyDir data of', pods.filter(hasLocalData))}
+      {consent('deleteEmptyDirData', 'Delete the ephemeral volumes and emptyDir data of', pods.filter(hasLocalData))}
     </ConfirmDialog>
   );
 }

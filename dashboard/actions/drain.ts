@@ -1,5 +1,6 @@
 /** Drains a node as `kubectl drain` does: cordons it, and evicts its pods within their disruption budgets. */
-import { controllerOf, type Pod } from '../../schemas/meta/object.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { evictionOf, hasLocalData, isUnmanaged, staysOnNode } from '../../schemas/workloads/drain-rules.js';
 import { request, withQuery } from '../api/request.js';
 import { isTemporary, toApiError } from '../data/live.js';
 import { resourcePath, resources } from '../data/resource.js';
@@ -19,30 +20,16 @@ export interface Eviction {
 
 const RETRY_MS = 2000;
 
-const hasFinished = ({ status }: Pod): boolean => status?.phase === 'Succeeded' || status?.phase === 'Failed';
-
-/** DaemonSets ignore a cordon, and the API server does not control static pods. */
-export const staysOnNode = (pod: Pod): boolean =>
-  pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined ||
-  (controllerOf(pod)?.kind === 'DaemonSet' && !hasFinished(pod));
-export const isUnmanaged = (pod: Pod): boolean => !controllerOf(pod) && !hasFinished(pod);
-export const hasLocalData = (pod: Pod): boolean =>
-  !hasFinished(pod) && pod.spec.volumes?.some(({ emptyDir }) => emptyDir) === true;
-
 export function drainBlocker(pods: readonly Pod[], { force, deleteEmptyDirData }: DrainOptions): string | undefined {
   if (!force && pods.some(isUnmanaged)) return 'Confirm that pods without a controller may be deleted.';
-  if (!deleteEmptyDirData && pods.some(hasLocalData)) return 'Confirm that emptyDir data may be deleted.';
+  if (!deleteEmptyDirData && pods.some(hasLocalData))
+    return 'Confirm that ephemeral volumes and emptyDir data may be deleted.';
   return undefined;
 }
 
 async function evict(pod: Pod, signal: AbortSignal): Promise<Eviction> {
-  const { name, namespace, uid } = pod.metadata;
-  const body = {
-    apiVersion: 'policy/v1',
-    kind: 'Eviction',
-    metadata: { name, namespace },
-    deleteOptions: { preconditions: { uid } },
-  };
+  const { name, namespace } = pod.metadata;
+  const body = evictionOf(pod);
   try {
     await request(resourcePath(resources.pods, namespace, name, 'eviction'), { method: 'POST', body, signal });
     return { pod, state: 'terminating' };

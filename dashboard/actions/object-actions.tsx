@@ -1,5 +1,6 @@
 /** The actions on objects, as buttons. Their dialogs are loaded on demand. */
 import type { ReactElement } from 'react';
+import { restartedSpec } from '../../schemas/workloads/revisions.js';
 import { request } from '../api/request.js';
 import type { ObjectRef } from '../shell/details.js';
 import { showDialog } from '../shell/dialogs.js';
@@ -94,10 +95,7 @@ export function RestartButton({ target: ref, ...look }: { target: ObjectRef } & 
   const { data: target } = useTarget(ref);
   if (!target || !RESTARTABLE.has(target.kind.type)) return null;
   const { name, namespace } = target.object.metadata;
-  const restart = (): Promise<unknown> => {
-    const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
-    return patch(target, { spec: { template: { metadata: { annotations } } } });
-  };
+  const restart = (): Promise<unknown> => patch(target, { spec: restartedSpec(new Date().toISOString()) });
   return (
     <ActionButton
       icon="restart"

@@ -1,10 +1,16 @@
 /** `troupe machines drain` and `uncordon`: prepares a machine for shutdown, and returns it to service. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MachineRecord, nodesOf } from '../../schemas/fleet/machine-record.js';
-import type { Volume } from '../../schemas/meta/object.js';
+import { keyOfObject, type Pod } from '../../schemas/meta/object.js';
+import {
+  evictionOf,
+  hasFinished,
+  hasLocalData,
+  isUnmanaged,
+  staysOnNode,
+} from '../../schemas/workloads/drain-rules.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
-import type { ApiObject } from '../../client/session.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
@@ -37,11 +43,11 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     if (around?.hasFailover) await assertCanDrain(name, options);
     const nodes = nodesOf(machine);
     const hasClaims = await warnOfLocalClaims(machine, client, 'Their pods stay Pending until it is uncordoned');
-    const pods = (await podsOn(nodes, client)).filter((pod) => !isSkippedByDrain(pod));
-    const bare = pods.filter((pod) => !controllerOf(pod)).map(keyOf);
+    const pods = await podsToEvict(nodes, client);
+    const bare = pods.filter(isUnmanaged).map(keyOfObject);
     if (bare.length > 0 && !options.force)
       throw new Error(`cannot drain pods without a controller: ${bare.join(', ')}. Use --force to delete them`);
-    const scratch = pods.filter(hasScratchVolume).map(keyOf);
+    const scratch = pods.filter(hasLocalData).map(keyOfObject);
     if (scratch.length > 0)
       progress.print(`Warning: these pods lose their emptyDir or ephemeral volumes: ${scratch.join(', ')}.`);
     if (options.dryRun) return undefined;
@@ -94,24 +100,19 @@ async function setCordoned(nodes: readonly string[], isOn: boolean, client: Clus
   for (const node of nodes) await client.json('PATCH', `/api/v1/nodes/${node}`, call).catch(ignoreNotFound);
 }
 
-async function podsOn(nodes: readonly string[], client: ClusterClient): Promise<readonly ApiObject[]> {
+/** Finished pods are kept, with their logs: they do not keep the machine from shutting down. */
+async function podsToEvict(nodes: readonly string[], client: ClusterClient): Promise<readonly Pod[]> {
   const listPods = (node: string) =>
-    client.get<{ items: readonly ApiObject[] }>('/api/v1/pods', { fieldSelector: `spec.nodeName=${node}` });
-  return (await Promise.all(nodes.map(listPods))).flatMap(({ items }) => items);
+    client.get<{ items: readonly Pod[] }>('/api/v1/pods', { fieldSelector: `spec.nodeName=${node}` });
+  return (await Promise.all(nodes.map(listPods)))
+    .flatMap(({ items }) => items)
+    .filter((pod) => !staysOnNode(pod) && !hasFinished(pod));
 }
-
-const controllerOf = ({ metadata }: ApiObject) => metadata.ownerReferences?.find(({ controller }) => controller);
-const keyOf = ({ metadata }: ApiObject): string => `${metadata.namespace}/${metadata.name}`;
-const hasScratchVolume = ({ spec }: ApiObject): boolean =>
-  spec?.volumes?.some(({ emptyDir, ephemeral }: Volume) => emptyDir ?? ephemeral) === true;
-/** Drain skips DaemonSet pods, which tolerate cordoned nodes, and pods that have finished. */
-const isSkippedByDrain = (pod: ApiObject): boolean =>
-  controllerOf(pod)?.kind === 'DaemonSet' || ['Succeeded', 'Failed'].includes(pod.status?.phase);
 
 /** Respects PodDisruptionBudgets, so it may wait as long as replacement pods take to become ready. */
 async function evictAllPods(nodes: readonly string[], client: ClusterClient, progress: Progress): Promise<void> {
   for (let reportedMs = Date.now(); ; await pause(pollIntervalMs)) {
-    const left = (await podsOn(nodes, client)).filter((pod) => !isSkippedByDrain(pod));
+    const left = await podsToEvict(nodes, client);
     if (left.length === 0) return;
     let reason = 'terminating';
     for (const pod of left.filter(({ metadata }) => metadata.deletionTimestamp === undefined))
@@ -121,16 +122,16 @@ async function evictAllPods(nodes: readonly string[], client: ClusterClient, pro
       });
     if (Date.now() - reportedMs < reportIntervalMs) continue;
     reportedMs = Date.now();
-    progress.print(`  waiting for ${left.map(keyOf).join(', ')} (${reason})`);
+    progress.print(`  waiting for ${left.map(keyOfObject).join(', ')} (${reason})`);
   }
 }
 
-async function evict({ metadata }: ApiObject, client: ClusterClient): Promise<void> {
-  const { name, namespace } = metadata;
-  const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
-  await client
-    .json('POST', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, { body, retry: 'never' })
-    .catch(ignoreNotFound);
+async function evict(pod: Pod, client: ClusterClient): Promise<void> {
+  const path = `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/eviction`;
+  await client.json('POST', path, { body: evictionOf(pod) }).catch((error: unknown) => {
+    // After a conflict, the next list shows whether the pod was replaced.
+    if (!(error instanceof ServerError) || error.status.code !== 409) ignoreNotFound(error);
+  });
 }
 
 function ignoreNotFound(error: unknown): void {

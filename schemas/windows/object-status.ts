@@ -1,5 +1,6 @@
 /** Summarizes the state of any object in one word, and judges whether it needs attention. Pure. */
 import type { Condition, KubeObject } from '../meta/object.js';
+import { isObserved, podCountsOf } from '../workloads/rollout-progress.js';
 
 /** Most severe first. `neutral` is for objects that have finished, are switched off or have no status. */
 export const HEALTHS = ['error', 'warning', 'progressing', 'ok', 'neutral'] as const;
@@ -48,15 +49,12 @@ function nodeStatus(_: KubeObject, status: string): ObjectStatus {
 
 function workloadStatus(workload: KubeObject): ObjectStatus {
   const { spec = {}, status = {}, metadata, kind } = workload;
-  const isDaemonSet = kind === 'DaemonSet';
-  const wanted: number = (isDaemonSet ? status.desiredNumberScheduled : spec.replicas) ?? 0;
-  const ready: number = (isDaemonSet ? status.numberReady : status.readyReplicas) ?? 0;
-  const updated: number = (isDaemonSet ? status.updatedNumberScheduled : status.updatedReplicas) ?? 0;
+  const { wanted, ready, updated } = podCountsOf(workload);
   if (metadata.deletionTimestamp) return fromWord('Terminating');
   if (conditionOf(workload, 'Progressing')?.status === 'False') return { status: 'Stalled', health: 'error' };
   if (spec.paused) return { status: 'Paused', health: 'warning' };
-  if ((status.observedGeneration ?? 0) < (metadata.generation ?? 0)) return fromWord('Progressing');
-  if (wanted === 0) return { status: isDaemonSet ? 'NoNodes' : 'ScaledDown', health: 'neutral' };
+  if (!isObserved(workload)) return fromWord('Progressing');
+  if (wanted === 0) return { status: kind === 'DaemonSet' ? 'NoNodes' : 'ScaledDown', health: 'neutral' };
   // With OnDelete or a partition, old pods remain on purpose.
   const { type, rollingUpdate } = spec.updateStrategy ?? {};
   const rollsOut = !kind.startsWith('Replica') && type !== 'OnDelete' && !rollingUpdate?.partition;

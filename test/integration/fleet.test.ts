@@ -32,6 +32,11 @@ kind: PersistentVolumeClaim
 metadata: { name: ${name}, annotations: { volume.kubernetes.io/selected-node: ${node} } }
 spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }`;
 
+const BARE_POD = `apiVersion: v1
+kind: Pod
+metadata: { name: bare }
+spec: { nodeName: m1-1, containers: [{ name: a, image: a }], volumes: [{ name: a, emptyDir: {} }] }`;
+
 const usersOf = (machine: LabMachine): string => readFileSync(machine.fileIn('etc/passwd'), 'utf8');
 
 inLab(`init and the printed join command create a cluster, and reset removes it completely${skipped}`, async (t) => {
@@ -80,6 +85,10 @@ inLab(`init and the printed join command create a cluster, and reset removes it 
   t.regex((await runOn(m1, 'machines', 'drain', 'm1')).stderr, /m1 is drained, but it runs the only Redis primary/);
 
   const k = (...args: string[]) => mustRunOn(m1, 'k', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...args);
+  writeFileSync(m1.fileIn('var/lib/pod.yaml'), BARE_POD);
+  await k('create', '-f', '/var/lib/pod.yaml');
+  t.regex((await runOn(m1, 'machines', 'drain', 'm1')).stderr, /without a controller: default\/bare/);
+  t.regex((await runOn(m1, 'machines', 'drain', 'm1', '--force')).stderr, /volumes: default\/bare.*m1 is drained/s);
   writeFileSync(m1.fileIn('var/lib/claims.yaml'), [aClaim('users', 'm1-1'), aClaim('orders', 'm2-1')].join('\n---\n'));
   await k('create', '-f', '/var/lib/claims.yaml');
   await until(

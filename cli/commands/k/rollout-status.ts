@@ -2,7 +2,7 @@
 import { followInCommand } from '../../../client/follow-in-command.js';
 import { collectionOf } from '../../../client/resource-types.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { hasRollouts, type RolloutStatus, rolloutStatusOf } from './rollout-progress.js';
+import { hasRollouts, type RolloutStatus, rolloutStatusOf } from '../../../schemas/workloads/rollout-progress.js';
 import type { Session } from '../../../client/session.js';
 
 export async function rolloutStatus(

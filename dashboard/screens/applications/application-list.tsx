@@ -1,6 +1,7 @@
 import { type ReactElement, useMemo, useState } from 'react';
 import { Link } from 'wouter';
 import type { ObjectStatus } from '../../../schemas/windows/object-status.js';
+import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
 import { useNamespaces } from '../../shell/namespaces.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
 import { Age } from '../../ui/age.js';
@@ -14,7 +15,7 @@ import { Status } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
 import { useProblems } from '../overview/use-problems.js';
-import { hasRollouts, imagesOf, podCountsOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
+import { imagesOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
 import { type Application, applicationPath, groupApplications, statusOf, toneOf } from './application.js';
 import { FirstSteps } from './first-steps.js';
 import { displayNameOf, isStack } from './stack.js';

@@ -1,6 +1,7 @@
 /** One application: its tree, rollouts, logs, usage and events. */
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
 import type { Live } from '../../data/live.js';
 import { useShortcut } from '../../shell/shortcuts.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';
@@ -14,7 +15,7 @@ import { Tabs } from '../../ui/tabs.js';
 import { plural } from '../../ui/text.js';
 import { ProblemList } from '../overview/problem-list.js';
 import { useProblems } from '../overview/use-problems.js';
-import { hasRollouts, workloadId } from '../rollouts/workload.js';
+import { workloadId } from '../rollouts/workload.js';
 import { type Application, groupApplications, INSTANCE_LABEL, problemsOf, statusOf, toneOf } from './application.js';
 import { originOf } from './application-origin.js';
 import { EventsTab, LogsTab, MERGED_LOGS_MAX, MetricsTab, RolloutsTab } from './application-tabs.js';

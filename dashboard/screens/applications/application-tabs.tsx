@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
 import { stackLabels } from '../../../schemas/stacks/stack-labels.js';
+import { podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
 import { resources } from '../../data/resource.js';
 import { cellText, useWindow } from '../../data/use-window.js';
 import { Card } from '../../ui/card.js';
@@ -14,7 +15,7 @@ import { LogViewer } from '../logs/log-viewer.js';
 import { containersOf } from '../logs/object-logs.js';
 import { cellOf, EventList } from '../overview/event-list.js';
 import { RolloutHistory } from '../rollouts/rollout-history.js';
-import { podCountsOf, podSelectorOf, workloadId } from '../rollouts/workload.js';
+import { podSelectorOf, workloadId } from '../rollouts/workload.js';
 import { isStack, stackOf } from './stack.js';
 import { WorkloadCard } from './workload-card.js';
 

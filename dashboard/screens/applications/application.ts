@@ -2,10 +2,11 @@
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem, ProblemObject } from '../../../schemas/problems/problem.js';
 import { type Health, HEALTHS, objectStatus, type ObjectStatus } from '../../../schemas/windows/object-status.js';
+import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
 import { typeOf } from '../../data/resource.js';
 import type { Tone } from '../../ui/status.js';
 import { titleOf } from '../overview/use-problems.js';
-import { hasRollouts, podTemplateOf, resourceOf } from '../rollouts/workload.js';
+import { podTemplateOf, resourceOf } from '../rollouts/workload.js';
 import { displayNameOf, isStack, stackOf } from './stack.js';
 
 export const INSTANCE_LABEL = 'app.kubernetes.io/instance';

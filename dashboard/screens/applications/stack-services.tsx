@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Service } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
+import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
 import { resources } from '../../data/resource.js';
 import { useList } from '../../data/use-list.js';
 import { ObjectLink } from '../../shell/details.js';
@@ -10,7 +11,7 @@ import { Card } from '../../ui/card.js';
 import { Status } from '../../ui/status.js';
 import { type Column, Table } from '../../ui/table.js';
 import { Text } from '../../ui/text.js';
-import { hasRollouts, imagesOf, podCountsOf, podTemplateOf, shortImage, workloadRef } from '../rollouts/workload.js';
+import { imagesOf, podTemplateOf, shortImage, workloadRef } from '../rollouts/workload.js';
 import { statusOf, toneOf } from './application.js';
 import { displayNameOf } from './stack.js';
 

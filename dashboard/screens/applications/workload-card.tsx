@@ -1,6 +1,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
+import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
 import { ActionButton } from '../../actions/action-button.js';
 import { RestartButton, ScaleButton } from '../../actions/object-actions.js';
 import { Card } from '../../ui/card.js';
@@ -8,7 +9,7 @@ import { Status } from '../../ui/status.js';
 import { Text } from '../../ui/text.js';
 import { openLogs } from '../logs/open-logs.js';
 import { PauseButton, RollbackButton } from '../rollouts/rollout-actions.js';
-import { hasRollouts, workloadRef } from '../rollouts/workload.js';
+import { workloadRef } from '../rollouts/workload.js';
 import { statusOf, toneOf } from './application.js';
 import { displayNameOf } from './stack.js';
 

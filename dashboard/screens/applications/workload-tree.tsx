@@ -2,6 +2,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import { controllerOf, type KubeObject, type Service } from '../../../schemas/meta/object.js';
 import type { Problem } from '../../../schemas/problems/problem.js';
+import { hasRollouts, podCountsOf } from '../../../schemas/workloads/rollout-progress.js';
 import type { Live } from '../../data/live.js';
 import { resources } from '../../data/resource.js';
 import { useList } from '../../data/use-list.js';
@@ -12,7 +13,7 @@ import { Badge } from '../../ui/status.js';
 import { Text } from '../../ui/text.js';
 import { httpRouteRows, ingressRows } from '../network/routes.js';
 import { useRevisions } from '../rollouts/use-revisions.js';
-import { hasRollouts, imagesOf, podCountsOf, podSelectorOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
+import { imagesOf, podSelectorOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
 import { jobStatusOf } from './application.js';
 import { PodGroup } from './pod-group.js';
 import { mountsOf, type Relation, routesTo, servicesOf } from './relations.js';

@@ -2,6 +2,7 @@
 import { type ReactElement, useId, useState } from 'react';
 import { Link } from 'wouter';
 import { CONTROL_PLANE_KIND, type Problem } from '../../../schemas/problems/problem.js';
+import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
 import { useObject } from '../../data/use-object.js';
 import { ObjectLink } from '../../shell/details.js';
 import { Age } from '../../ui/age.js';
@@ -12,7 +13,7 @@ import { plural, Text, visibleText } from '../../ui/text.js';
 import { workloadPath } from '../applications/application.js';
 import { LogText } from '../logs/log-text.js';
 import { useRevisions } from '../rollouts/use-revisions.js';
-import { hasRollouts, WORKLOAD_RESOURCES } from '../rollouts/workload.js';
+import { WORKLOAD_RESOURCES } from '../rollouts/workload.js';
 import { ProblemActions, toRef } from './problem-actions.js';
 import { titleOf } from './use-problems.js';
 import './overview.css';

@@ -1,6 +1,7 @@
 /** The actions on the selected rows. */
 import type { ReactElement } from 'react';
 import type { WindowRow } from '../../../schemas/windows/window.js';
+import { restartedSpec } from '../../../schemas/workloads/revisions.js';
 import { ActionButton } from '../../actions/action-button.js';
 import { kubectl } from '../../actions/kubectl.js';
 import { confirmDelete } from '../../actions/object-actions.js';
@@ -43,10 +44,7 @@ export function BulkActions(props: Props): ReactElement {
       .map(([namespace, some]) => kubectl([...words, ...some.map(({ name }) => name)], namespace))
       .join(' && ');
   const subject = plural(rows.length, kind.kind);
-  const restart = (): Promise<void> => {
-    const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
-    return patchAll(props, { template: { metadata: { annotations } } });
-  };
+  const restart = (): Promise<void> => patchAll(props, restartedSpec(new Date().toISOString()));
   const refs = rows.map(({ namespace, name }) => ({ resource: kind.type, namespace, name }));
   return (
     <div className="resources-bulk" role="group" aria-label="Selected rows">

@@ -1,6 +1,6 @@
 /** Asks before a rollback, and shows what it changes. */
 import { type ReactElement, useState } from 'react';
-import { type Revision, rollbackPatch } from '../../../schemas/dashboard/revisions.js';
+import { type Revision, rollbackPatch } from '../../../schemas/workloads/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ConfirmDialog } from '../../actions/confirm-dialog.js';
 import { kubectl } from '../../actions/kubectl.js';
@@ -30,10 +30,12 @@ export function RollbackDialog({ workload: opened, earlier, initial, onClose }: 
   const workload = current?.metadata.uid === uid ? current : opened;
   const [target, setTarget] = useState(initial);
   const run = async (): Promise<void> => {
+    // The user confirmed the differences from this generation.
+    const unchanged = { op: 'test', path: '/metadata/generation', value: workload.metadata.generation };
     const options = {
       method: 'PATCH',
       contentType: 'application/json-patch+json',
-      body: rollbackPatch(workload, target),
+      body: [unchanged, ...rollbackPatch(workload, target)],
     } as const;
     await request(patchPath(workload), options).catch((error: ApiError) => {
       const isStale = error.code === 422 && !error.status.details?.causes?.length;

@@ -1,6 +1,6 @@
 /** The buttons of `kubectl rollout`. */
 import type { ReactElement } from 'react';
-import { type Revision, suggestRollback } from '../../../schemas/dashboard/revisions.js';
+import { type Revision, suggestRollback } from '../../../schemas/workloads/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ActionButton, type Needs } from '../../actions/action-button.js';
 import { kubectl } from '../../actions/kubectl.js';

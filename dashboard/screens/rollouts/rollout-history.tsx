@@ -1,6 +1,6 @@
 /** A workload's revisions, and the differences between any two. */
 import { type ReactElement, Suspense } from 'react';
-import type { Revision } from '../../../schemas/dashboard/revisions.js';
+import type { Revision } from '../../../schemas/workloads/revisions.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { lazyComponent } from '../../shell/screens.js';
 import { setQueryParams, useQueryParam } from '../../shell/url-state.js';

@@ -1,10 +1,11 @@
 import { useMemo } from 'react';
-import { type Revision, revisionsOf } from '../../../schemas/dashboard/revisions.js';
+import { type Revision, revisionsOf } from '../../../schemas/workloads/revisions.js';
 import type { ControllerRevision, KubeObject, ReplicaSet } from '../../../schemas/meta/object.js';
+import { hasRollouts } from '../../../schemas/workloads/rollout-progress.js';
 import type { Live } from '../../data/live.js';
 import { type Resource, resources } from '../../data/resource.js';
 import { useList } from '../../data/use-list.js';
-import { hasRollouts, podSelectorOf } from './workload.js';
+import { podSelectorOf } from './workload.js';
 
 const CONTROLLER_REVISIONS: Resource = { group: 'apps', version: 'v1', plural: 'controllerrevisions' };
 

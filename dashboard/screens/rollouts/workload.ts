@@ -13,8 +13,6 @@ export const WORKLOAD_RESOURCES: ReadonlyMap<string, Resource> = new Map([
   ['Job', resources.jobs],
 ]);
 
-export const hasRollouts = (kind: string): boolean => ['Deployment', 'StatefulSet', 'DaemonSet'].includes(kind);
-
 export const resourceOf = ({ kind }: KubeObject): Resource => WORKLOAD_RESOURCES.get(kind)!;
 
 /** `Deployment/web` */
@@ -48,20 +46,3 @@ export const shortImage = (image: string): string => image.replace(/^.*\//, '').
 
 /** Drops the template hash from the name of a Deployment's pod. */
 export const shortPodName = (pod: string): string => pod.replace(/-[b-df-hj-np-tv-xz24-9]{6,10}(?=-[a-z\d]{5}$)/, '');
-
-export interface PodCounts {
-  readonly wanted: number;
-  readonly ready: number;
-  readonly updated: number;
-}
-
-/** Only for kinds with rollouts. */
-export function podCountsOf({ kind, spec, status = {} }: KubeObject): PodCounts {
-  if (kind === 'DaemonSet')
-    return {
-      wanted: status.desiredNumberScheduled ?? 0,
-      ready: status.numberReady ?? 0,
-      updated: status.updatedNumberScheduled ?? 0,
-    };
-  return { wanted: spec?.replicas ?? 0, ready: status.readyReplicas ?? 0, updated: status.updatedReplicas ?? 0 };
-}

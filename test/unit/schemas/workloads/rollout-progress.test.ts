@@ -1,11 +1,11 @@
 import test from 'ava';
-import { rolloutStatusOf } from '../../../../../cli/commands/k/rollout-progress.js';
-import type { ApiObject } from '../../../../../client/session.js';
+import { rolloutStatusOf } from '../../../../schemas/workloads/rollout-progress.js';
+import type { KubeObject, ObjectMeta } from '../../../../schemas/meta/object.js';
 
-const deployment = (status: object, replicas = 3): ApiObject => ({
+const deployment = (status: object, replicas = 3): KubeObject => ({
   apiVersion: 'apps/v1',
   kind: 'Deployment',
-  metadata: { name: 'web', generation: 2 },
+  metadata: { name: 'web', generation: 2 } as ObjectMeta,
   spec: { replicas },
   status: { observedGeneration: 2, ...status },
 });
@@ -38,10 +38,10 @@ test('a rollout past its progress deadline has failed', (t) => {
   });
 });
 
-const aSet = (kind: string, status: object, spec: object = {}): ApiObject => ({
+const aSet = (kind: string, status: object, spec: object = {}): KubeObject => ({
   apiVersion: 'apps/v1',
   kind,
-  metadata: { name: 'db', generation: 2 },
+  metadata: { name: 'db', generation: 2 } as ObjectMeta,
   spec: { replicas: 3, ...spec },
   status: { observedGeneration: 2, ...status },
 });

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { revisionsOf, suggestRollback } from '../../../../schemas/dashboard/revisions.js';
+import { revisionsOf, suggestRollback } from '../../../../schemas/workloads/revisions.js';
 import type { KubeObject, ReplicaSet } from '../../../../schemas/meta/object.js';
 
 const deployment = { kind: 'Deployment', metadata: { name: 'web', uid: 'web' } } as KubeObject;

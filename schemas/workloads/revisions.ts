@@ -53,7 +53,7 @@ export function suggestRollback([, ...earlier]: readonly Revision[]): Revision |
   return earlier.find(({ pods }) => (pods?.ready ?? 0) > 0) ?? earlier[0];
 }
 
-/** A JSON patch, which fails if the workload has been changed or replaced since it was read. */
+/** A JSON patch, which fails if the workload has been replaced since it was read. */
 export function rollbackPatch({ kind, metadata }: KubeObject, { template, source }: Revision): object[] {
   const select = (annotations: object = {}, isOwn: boolean) =>
     Object.entries(annotations).filter(([name]) => OWN_ANNOTATION.test(name) === isOwn);
@@ -63,9 +63,13 @@ export function rollbackPatch({ kind, metadata }: KubeObject, { template, source
   ]);
   return [
     { op: 'test', path: '/metadata/uid', value: metadata.uid },
-    { op: 'test', path: '/metadata/generation', value: metadata.generation },
     { op: 'replace', path: '/spec/template', value: template },
     // The controller copies a Deployment's annotations to the revision, which would overwrite its change cause.
     ...(kind === 'Deployment' ? [{ op: 'add', path: '/metadata/annotations', value: annotations }] : []),
   ];
 }
+
+/** The merge patch of a workload's `spec` that restarts its pods. `time` is in RFC 3339. */
+export const restartedSpec = (time: string): object => ({
+  template: { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': time } } },
+});
