@@ -1,7 +1,7 @@
 /** Runs the real Helm for the Helm controller, with a token of its own and a directory that is removed afterwards. */
 import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
-import { request } from 'node:https';
 import path from 'node:path';
+import { ApiConnections } from '../../../client/transport/api-connections.js';
 import { type ApiCall, HelmError, type HelmSession } from '../helm-runner.js';
 import { parseDurationMs } from '../../../schemas/go/duration.js';
 import { HELM_KEEPS_DATA, keptObjectsIn } from '../../../schemas/helm/kept-objects.js';
@@ -104,26 +104,34 @@ const kubeconfigOf = ({ url, caPem, token }: ApiAccess) => ({
   'current-context': 'troupe',
 });
 
-function send(
+async function send(
   { url, caPem, token }: ApiAccess,
   call: ApiCall,
   stopping: AbortSignal,
 ): ReturnType<HelmSession['request']> {
   const { method, body, contentType = 'application/json', accept = 'application/json' } = call;
   const headers = {
-    authorization: `Bearer ${token}`,
     'content-type': contentType,
     accept,
     'user-agent': 'troupe-helm-controller',
   };
   const signal = AbortSignal.any([stopping, AbortSignal.timeout(REQUEST_MS)]);
-  return new Promise((resolve, reject) => {
-    request(url + call.path, { method, headers, ca: caPem, signal, agent: false }, (response) => {
-      readJson(response).then((parsed) => resolve({ code: response.statusCode!, body: parsed as KubeObject }), reject);
-    })
-      .on('error', reject)
-      .end(body instanceof Uint8Array ? body : body && JSON.stringify(body));
-  });
+  const access = { url, tls: { ca: caPem }, authorization: `Bearer ${token}` };
+  const bytes = body instanceof Uint8Array ? body : body && Buffer.from(JSON.stringify(body));
+  const connections = new ApiConnections();
+  try {
+    const response = await connections.send(access, {
+      method,
+      target: call.path,
+      headers,
+      body: bytes,
+      signal,
+      silenceMs: 0,
+    });
+    return { code: response.statusCode!, body: (await readJson(response)) as KubeObject };
+  } finally {
+    connections.close();
+  }
 }
 
 async function readJson(response: AsyncIterable<Buffer>): Promise<unknown> {
