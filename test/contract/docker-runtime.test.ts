@@ -32,7 +32,8 @@ const clock = new SystemClock();
 const clusterId = `test-${randomUUID()}`;
 const newRuntime = () =>
   new DockerRuntime({ asRoot: performRootTask, docker, nodeName: 'test', clusterId, clock, logger: silentLogger });
-const runtime = newRuntime();
+// Without an engine, no test uses it.
+const runtime = (found.docker && newRuntime()) as DockerRuntime;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -65,9 +66,8 @@ async function started(sandbox: Partial<SandboxSpec>, ...containers: Partial<Con
   return { pod, sandboxId, ip: ips[0] ?? '', ids, id: ids[0] ?? '' };
 }
 
-test.before(async (t) => {
+test.before(async () => {
   if (found.docker) await ensureTestImage(found.docker);
-  else t.log(`skipped: ${found.why}`);
 });
 test.after.always(async (t) => {
   if (!found.docker) return;

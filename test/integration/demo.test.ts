@@ -8,10 +8,11 @@ import { deadlineFor } from '../harness/deadlines.js';
 import { findDocker } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
+import { skipIf } from '../harness/skip-if.js';
 
 const program = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 const found = await findDocker();
-const withDocker = found.docker ? test.serial : test.serial.skip;
+const withDocker = skipIf(found.docker ? undefined : found.why, test.serial);
 
 interface Who {
   readonly pod: string;

@@ -17,7 +17,7 @@ export class TestProgress {
     if (mark) this.#files.add(line.slice(mark.length).split(' › ').slice(0, -1).join('/'));
     this.#isAfterPass = mark.includes('✔');
     if (this.#isAfterPass) this.#passed++;
-    if (mark.includes('✘')) this.#failed++;
+    if (line.startsWith('  ✘ ')) this.#failed++;
     return this.#isAfterPass;
   }
 
