@@ -128,7 +128,7 @@ async function evictAllPods(nodes: readonly string[], client: ClusterClient, pro
 
 async function evict(pod: Pod, client: ClusterClient): Promise<void> {
   const path = `/api/v1/namespaces/${pod.metadata.namespace}/pods/${pod.metadata.name}/eviction`;
-  await client.json('POST', path, { body: evictionOf(pod) }).catch((error: unknown) => {
+  await client.json('POST', path, { body: evictionOf(pod), retry: 'never' }).catch((error: unknown) => {
     // After a conflict, the next list shows whether the pod was replaced.
     if (!(error instanceof ServerError) || error.status.code !== 409) ignoreNotFound(error);
   });
