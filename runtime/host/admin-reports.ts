@@ -119,14 +119,12 @@ export class AdminReports {
 
   workers(type: string, slot: number): RunningActorReport[] {
     const { controllers } = this.host;
-    return controllers
-      .stats(type, slot)
-      .map(({ name, depth, lastError }) => ({
-        address: name,
-        waiting: depth,
-        restarts: controllers.restartCount(name, slot),
-        lastError,
-      }));
+    return controllers.stats(type, slot).map(({ name, depth, lastError }) => ({
+      address: name,
+      waiting: depth,
+      restarts: controllers.restartCount(name, slot),
+      lastError,
+    }));
   }
 
   #controller(address: string): ActorReport | undefined {
