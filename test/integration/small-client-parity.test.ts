@@ -64,7 +64,7 @@ test('each verb has the same effect and exit code as in kubectl', async (t, {
   troupe: { kubeconfig },
 }) => {
   const verbs = createClientCommand(() => {}).commands.map((command) => command.name());
-  t.deepEqual([...new Set(steps.map(([line]) => line.split(' ')[0]))].sort(), verbs.sort());
+  t.deepEqual([...new Set(steps.map(([line]) => line.split(' ')[0]!))].sort(), verbs.sort());
   for (const [line, code, ...objects] of steps) {
     const input = objects.map((object) => JSON.stringify(object)).join('\n');
     const [theirs, ours] = await Promise.all([k.run(line, { input }), runSmallClient(kubeconfig, line, input)]);
