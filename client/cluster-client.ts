@@ -116,11 +116,13 @@ function rethrow(error: unknown): never {
   throw commandError(error);
 }
 
-function connectionProblem({ cause: error, url: server }: ConnectionError): string {
+function connectionProblem({ cause: error, url: server, hasProxy }: ConnectionError): string {
   if (error.code === 'ECONNREFUSED')
     return `failed to connect to ${server}: is Troupe running? (\`${startCommand()}\`)`;
   if (error.code === 'CERT_NOT_YET_VALID' || error.code === 'CERT_HAS_EXPIRED')
     return `cannot verify ${server}: ${error.message}. Check the clocks of this machine and of the cluster, then get a new kubeconfig`;
+  if (hasProxy && /CERT|^UNABLE_TO_VERIFY/.test(error.code ?? ''))
+    return `cannot verify ${server}: ${error.message}. If the proxy intercepts TLS, add the server to NO_PROXY or remove proxy-url`;
   if (error.code?.includes('CERT') || error.code?.startsWith('ERR_TLS'))
     return `${server} is not the cluster that the kubeconfig was written for: ${error.message}`;
   return `${server}: ${error.message}`;

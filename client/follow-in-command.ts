@@ -18,7 +18,7 @@ const FINAL_CODES = [400, 401, 403, 405];
 export function followInCommand(
   requests: ApiTransport,
   collection: Collection,
-  { listener, onVersion, listed }: Pick<Follower, 'listener' | 'onVersion' | 'listed'>,
+  { listener, onVersion, onError, listed }: Pick<Follower, 'listener' | 'onVersion' | 'onError' | 'listed'>,
   signal: AbortSignal = new AbortController().signal,
   clock: Clock = new ForegroundClock(),
 ): Promise<void> {
@@ -41,6 +41,7 @@ export function followInCommand(
       onVersion?.(version);
     },
     onError(error) {
+      onError?.(error);
       outageStartMs ??= clock.monotonic();
       const isFinal = error instanceof StatusError && FINAL_CODES.includes(error.code);
       if (isFinal || clock.monotonic() - outageStartMs > OUTAGE_MS_MAX) fail(error);

@@ -32,6 +32,8 @@ export function kubeconfigEndpoint(config: Kubeconfig, environment: NodeJS.Proce
   let untilMs = 0;
   const load = async (): Promise<ApiAccess> => {
     const ca = cluster.content('certificate-authority');
+    if (source && rejectUnauthorized && ca && !ca.includes('-----BEGIN'))
+      throw cluster.invalid('its certificate-authority has no PEM certificate');
     const credentials = (await source?.()) ?? {};
     const { authorization, cert, key, expiresAtMs = Date.now() + FILES_MS } = credentials;
     current = credentials;

@@ -28,6 +28,7 @@ export class ConnectionError extends Error {
   constructor(
     readonly url: string,
     error: Error,
+    readonly hasProxy = false,
   ) {
     // If all addresses of a name fail, Node reports an AggregateError without a message.
     const cause: Error = error instanceof AggregateError ? error.errors[0] : error;
@@ -74,7 +75,7 @@ export class ApiConnections {
       if (response.statusCode === 401) access.expire?.();
       return response.on('error', () => {}); // Its reader gets the error as well.
     } catch (error) {
-      throw new ConnectionError(access.url, error as Error);
+      throw new ConnectionError(access.url, error as Error, access.dial !== undefined);
     }
   }
 

@@ -9,6 +9,8 @@ const PAGE_ITEMS = 500;
 const WATCH_SECONDS = 300;
 const RETRY_FIRST_MS = 200;
 const RETRY_MAX_MS = 15_000;
+/** A watch that ends sooner without an event was refused: some proxies do that instead of sending 410. */
+const WATCH_MS_MIN = 1_000;
 
 export interface Collection {
   readonly apiVersion: string;
@@ -97,7 +99,9 @@ export async function followCollection(
   const watch = async () => {
     const path = `${collection.path}watch=true&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}&resourceVersion=${version}`;
     const startMs = clock.monotonic();
+    const from = version;
     await requests.watch(path, handleEvent, signal);
+    if (version === from && clock.monotonic() - startMs < WATCH_MS_MIN) version = undefined;
     if (clock.monotonic() - startMs > RETRY_MAX_MS) retries.reset();
   };
   const follow = async () => {

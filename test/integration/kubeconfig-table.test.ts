@@ -47,6 +47,10 @@ const other = 'users: [{name: b, user: {token: b}}]\ncontexts: [{name: b, contex
 
 const rows: Readonly<Record<string, Row>> = {
   'a token': {},
+  'a CA as `kubectl config view` prints it': {
+    cluster: { 'certificate-authority': undefined, 'certificate-authority-data': 'DATA+OMITTED' },
+    refusal: /has no PEM certificate/,
+  },
   'a final ---': { edit: (text) => `${text}---\n` },
   'a second document': { edit: (text) => `---\n${text}---\ncurrent-context: b\n` },
   'a BOM and CRLF': { edit: (text) => `\ufeff${text.replaceAll('\n', '\r\n')}` },

@@ -1,5 +1,6 @@
 /** `get`: prints server-side tables, or objects as YAML, JSON or names. */
 import { followInCommand } from '../../../client/follow-in-command.js';
+import { StatusError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { yamlText } from '../../../schemas/openapi/yaml-text.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
@@ -79,7 +80,7 @@ async function printObjects(session: Session, targets: readonly Target[], option
   return 0;
 }
 
-/** Prints each change until the user interrupts. Tables start with the current state. */
+/** Prints each change until the user interrupts or the type is deleted. Tables start with the current state. */
 async function watch(session: Session, target: Target, options: GetOptions): Promise<number> {
   const { requests } = session.client;
   const query = {
@@ -95,7 +96,8 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
   let isListed = false;
   // After an outage, the informer reports the unchanged objects too.
   const listener = (key: string, object: KubeObject | undefined, last = known.get(key)): void => {
-    if (object && object.metadata.resourceVersion === known.get(key)?.metadata.resourceVersion) return;
+    const version = object?.metadata.resourceVersion;
+    if (version && version === known.get(key)?.metadata.resourceVersion) return;
     changed.push(object ?? last!);
     if (object) known.set(key, object);
     else known.delete(key);
@@ -108,7 +110,13 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
     isListed = true;
   };
   const transport = asTable ? tableTransport(requests, (columns) => (columnDefinitions = columns)) : requests;
-  await followInCommand(transport, collection, { listener, onVersion });
+  const ended = new AbortController();
+  const onError = (error: Error): void => {
+    if (!(error instanceof StatusError) || error.code !== 404) return;
+    stderr.line(`The server no longer has the resource type "${target.type.plural}"`);
+    ended.abort();
+  };
+  await followInCommand(transport, collection, { listener, onVersion, onError }, ended.signal);
   return 0;
 }
 

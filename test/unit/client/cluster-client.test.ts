@@ -1,5 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import https from 'node:https';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -19,6 +20,7 @@ import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { forwardProxy, listenForTest } from '../../harness/forward-proxy.js';
+import { tlsFiles } from '../../harness/tls-files.js';
 
 type Answer = (response: ServerResponse) => unknown;
 
@@ -267,4 +269,22 @@ test('short outages of a quiet watch do not add up', async (t) => {
     message: /403/,
   });
   t.true(clock.now() > 100_000);
+});
+
+test('a watch that ends at once without an event is not repeated from the same version', async (t) => {
+  const { connect, clock, seen } = await aServer(t, list('1'), status(200), list('9'), status(403));
+  await t.throwsAsync(followInCommand((await connect()).requests, pods, { listener() {} }, undefined, clock));
+  t.deepEqual(
+    seen.map(({ url }) => url!.split('resourceVersion=')[1]),
+    [undefined, '1', undefined, '9'],
+  );
+});
+
+test('the error for an unknown certificate behind a proxy names the proxy as a cause', async (t) => {
+  const { certificatePem: cert, keyPem: key } = await tlsFiles();
+  const port = await listenForTest(t, https.createServer({ cert, key }));
+  const { url } = await forwardProxy(t, port);
+  const { connect } = await aServer(t, ok);
+  const cluster = { server: `https://127.0.0.1:${port}`, 'proxy-url': url, 'insecure-skip-tls-verify': false };
+  await t.throwsAsync((await connect({}, cluster)).get('/version'), { message: /If the proxy intercepts TLS/ });
 });
