@@ -1,6 +1,7 @@
 /** The flags that select a cluster. */
 import { type Command, Option } from 'commander';
 import type { ConnectOptions } from '../../client/cluster-client.js';
+import { setSelectedCluster } from '../../server/process/command-line.js';
 import { CLUSTER_OPTIONS } from '../help-layout.js';
 
 const option = (flags: string, description: string): Option =>
@@ -9,6 +10,7 @@ const option = (flags: string, description: string): Option =>
 /** Adds `--kubeconfig` and `--context`, for a command with its own default. `conflicts` names other options. */
 export const withKubeconfig = (command: Command, description: string, conflicts: string[] = []): Command =>
   command
+    .hook('preAction', () => setSelectedCluster(clusterArguments(command.opts())))
     .addOption(option('--kubeconfig <file>', description).conflicts(conflicts))
     .addOption(
       option('--context <name>', "The kubeconfig's context to use (default: the current one)").conflicts(conflicts),

@@ -6,7 +6,7 @@ import type { PublicEndpoint } from '../../schemas/fleet/public-endpoint.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { findPortConflicts } from '../state/port-conflicts.js';
-import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
+import { assertOwnCluster, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { publicAddresses } from '../state/join-addresses.js';
 import { fetchFleetFacts } from './join-client.js';
@@ -32,6 +32,7 @@ export async function expose(options: ExposeOptions): Promise<string> {
     throw new Error('--off cannot be combined with --port or --public-address');
   const { port = DEFAULT_PORT, publicAddress: address } = options;
   const publicEndpoint = options.off ? undefined : { port, ...(address && { address }) };
+  await assertOwnCluster(options);
   await withCluster(options, async (records) => {
     const name = machineSecretName(fleet.machine);
     const stored = await records.read<MachineRecord>(name);

@@ -9,7 +9,7 @@ import {
   isUnmanaged,
   staysOnNode,
 } from '../../schemas/workloads/drain-rules.js';
-import { commandLine } from '../../server/process/command-line.js';
+import { followUpLine } from '../../server/process/command-line.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -69,7 +69,7 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
       : `${name} is drained and can be shut down`;
   const volumes = hasClaims ? ' Its volumes were not moved: do not reset it while you need their data.' : '';
   progress.print(
-    `${verdict}.${volumes} To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`,
+    `${verdict}.${volumes} To schedule pods on it again, run \`${followUpLine('machines', ['uncordon', name])}\`.`,
   );
 }
 

@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { storeHost } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../../server/process/command-line.js';
+import { followUpLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
@@ -32,7 +32,7 @@ export async function assertCanDrain(name: string, options: MachinesOptions): Pr
   const other = machines.find((member) => member.isLeaving && member.name !== name);
   if (other)
     throw new Error(
-      `${other.name} is already drained, and only one control-plane node can be drained at a time: run \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
+      `${other.name} is already drained, and only one control-plane node can be drained at a time: run \`${followUpLine('machines', ['uncordon', other.name])}\` when it is back`,
     );
   // Queries as if from the leaving node, so that this node's own processes must respond too.
   const responding = await queryPeers({ ...fleet, machine: name }, directory.secret('ca'));
@@ -63,7 +63,7 @@ export async function leaveOrRevert(name: string, steps: HandoverSteps): Promise
   await steps.waitForTakeover().catch(async (error: Error) => {
     const end = await steps.setLeaving(false).then(
       () => `${name} remains in service`,
-      () => `Run \`${commandLine('machines', ['uncordon', name])}\` to return ${name} to service`,
+      () => `Run \`${followUpLine('machines', ['uncordon', name])}\` to return ${name} to service`,
     );
     throw new Error(`${error.message}. ${end}`);
   });

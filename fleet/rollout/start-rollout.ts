@@ -4,7 +4,7 @@ import { ROLLOUT_SECRET } from '../../schemas/fleet/machine-record.js';
 import { describeWrongRole } from '../../schemas/fleet/machines.js';
 import { findAgentVersionSkew, release } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
+import { assertOwnCluster, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
 import type { StoreClient } from '../../runtime/snapshots/redis/connection-names.js';
@@ -34,6 +34,7 @@ export async function startRollout(options: StartRolloutOptions, clock: Pick<Clo
   const fleet = directory.read();
   // Only voting nodes serve the package to workers.
   if (fleet.nonVoting) refuse(describeWrongRole(fleet));
+  await assertOwnCluster(options);
   const { data } = fleet;
   refuse(findHostProblem(await withFormat(storeAccess(options), (store) => store.clients())));
   const previous = await withCluster(options, async (records) => {

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type FleetSettings, isNewer, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
-import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
+import { assertOwnCluster, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { findPluginChangeProblems, PLUGIN_FLAG } from './plugin-change.js';
 import { poolProblems } from './pool-problems.js';
@@ -56,6 +56,7 @@ async function changeClusterSettings(
   apply: (before: SettingValues) => SettingValues,
   options: ChangeOptions,
 ): Promise<void> {
+  await assertOwnCluster(options);
   const progress = new Progress();
   const directory = new FleetDirectory(options.fleet);
   const states = await nodeStates(directory);

@@ -1,7 +1,9 @@
 /** Connects a fleet command to the cluster's API and its machine records. */
 import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { isSameMachine } from '../../schemas/fleet/machines.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { commandLine } from '../../server/process/command-line.js';
+import { followUpLine } from '../../server/process/command-line.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { FleetDirectory } from './fleet-directory.js';
 import { FleetRecords } from './fleet-records.js';
@@ -18,7 +20,7 @@ export interface MachinesOptions {
 export async function getMachine(name: string, records: FleetRecords): Promise<MachineRecord> {
   const machine = await records.read<MachineRecord>(machineSecretName(name));
   if (machine) return machine.value;
-  throw new Error(`machine ${name} not found: \`${commandLine('machines')}\` lists the cluster's machines`);
+  throw new Error(`machine ${name} not found: \`${followUpLine('machines')}\` lists the cluster's machines`);
 }
 
 export async function withCluster<T>(
@@ -39,4 +41,21 @@ export async function withCluster<T>(
   } finally {
     client.close();
   }
+}
+
+/** For commands that also use this machine's fleet file. Throws one line if the flags select another cluster. */
+export async function assertOwnCluster(options: MachinesOptions): Promise<void> {
+  const directory = new FleetDirectory(options.fleet);
+  const { kubeconfig = directory.kubeconfig, context } = options;
+  if (path.resolve(kubeconfig) === directory.kubeconfig && context === undefined) return;
+  const { controlMachines } = directory.read();
+  await withCluster(options, async (records, { server }) => {
+    const { value: machines } = await records.machines();
+    // Without `since`, which a restore changes.
+    if (machines.some(({ name, address }) => controlMachines.some((own) => isSameMachine(own, { name, address }))))
+      return;
+    throw new Error(
+      `${server} is not this machine's cluster: run this command on one of its control-plane nodes, or omit --kubeconfig and --context`,
+    );
+  });
 }

@@ -22,6 +22,18 @@ export function commandLine(command: string, args: readonly string[] = []): stri
   return commandText(command, args.map(shellWord).join(' '));
 }
 
+let selectedCluster: readonly string[] = [];
+
+/** Records the flags with which the running command selected its cluster. */
+export function setSelectedCluster(args: readonly string[]): void {
+  selectedCluster = args;
+}
+
+/** Like `commandLine`, for a command that must act on the same cluster as the running one. */
+export function followUpLine(command: string, args: readonly string[] = []): string {
+  return commandLine(command, [...args, ...selectedCluster]);
+}
+
 /** Like `commandLine`, for arguments that are already in shell syntax, such as `apply -f - < web.yaml`. */
 export function commandText(command: string, args = '', inCheckout = isCheckout): string {
   const start = commandStart(command, inCheckout);

@@ -48,7 +48,7 @@ export interface ProcessOwner {
 
 const spawnOptions = ({ uid, gid, env }: ProcessOwner = {}) => ({ uid, gid, env: { ...process.env, ...env } });
 
-function commandOf(args: readonly string[], owner: ProcessOwner = {}): [string, string[]] {
+export function commandOf(args: readonly string[], owner: ProcessOwner = {}): [string, string[]] {
   const { entering = [], program = [troupeEntryPoint] } = owner;
   const [executable, ...line] = [...entering, process.execPath, ...program, ...args];
   return [executable!, line];

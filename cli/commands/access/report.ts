@@ -3,6 +3,7 @@ import { isEnforced } from '../../../schemas/kinds/core/enforcement.js';
 import { ACCESS_REPORT, type AccessReport, type ReportedDenial } from '../../../schemas/messages/access-report.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { clusterArguments } from '../../flags/cluster-flags.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import path from 'node:path';
@@ -63,8 +64,8 @@ export function formatReport(
   options: ConnectOptions,
 ): string[] {
   if (enforces) return ['Access rules are enforced in this cluster, so there is nothing to report.'];
-  const data = options.data === undefined ? [] : dataFlag(path.resolve(options.data));
-  const next = `\`${commandLine('access', ['enforce', ...data])}\` enforces the rules.`;
+  const [, data] = options.data === undefined ? [] : dataFlag(path.resolve(options.data));
+  const next = `\`${commandLine('access', ['enforce', ...clusterArguments({ ...options, data })])}\` enforces the rules.`;
   if (refusals.length === 0) return [`No request would have been denied so far. ${next}`];
   const rows = refusals.map(({ who, what, why, count, last }) => [who, what, why, String(count), last]);
   return [

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { HELM_CHART_TYPE, HELM_GROUP, type HelmChart } from '../../../schemas/helm/helm-chart.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { ADDON_NAMESPACE, type AddonState, stateOf } from './addon-chart.js';
 import type { Addon } from './catalogue.js';
@@ -42,7 +42,7 @@ export async function waitForAddon(
   timeoutMs: number,
 ): Promise<AddonState> {
   const [startMs, progress] = [performance.now(), new Progress()];
-  const next = `The cluster keeps trying; see \`${commandLine('addon', ['status', addon.name])}\``;
+  const next = `The cluster keeps trying; see \`${followUpLine('addon', ['status', addon.name])}\``;
   for (let shown = { text: '', atMs: 0 }; ; await sleep(POLL_MS)) {
     const state = stateOf(addon, await findObject<HelmChart>(client, pathsOf(addon)[2]));
     if (state.status === wanted) return state;

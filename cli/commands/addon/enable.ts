@@ -6,7 +6,7 @@ import type { ApiObject } from '../../../client/session.js';
 import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 import { mergeValues } from '../../../features/manifests/chart-values.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { addonObjects, pinOf, stateOf } from './addon-chart.js';
 import { pathsOf, readChart, waitForAddon, withClient } from './addon-client.js';
 import { type Addon, findAddon } from './catalogue.js';
@@ -40,7 +40,7 @@ export async function enableAddon(name: string, options: EnableOptions): Promise
     if (options.wait) await waitForAddon(client, addon, 'Ready', options.timeout);
     const result = options.wait ? 'is ready' : 'is being installed';
     stdout.line(`${name} ${version} ${result} in the namespace ${addon.namespace}.`);
-    const upgrade = commandLine('addon', ['enable', name, '--upgrade']);
+    const upgrade = followUpLine('addon', ['enable', name, '--upgrade']);
     if (version !== addon.version) stdout.line(`The catalogue has ${addon.version}: run \`${upgrade}\`.`);
   });
 }

@@ -9,7 +9,7 @@ import type { Extension } from '../../../sdk/definitions/extension.js';
 import type { Resource } from '../../../sdk/definitions/resource.js';
 import { crdManifest } from '../../../sdk/manifests/crd-manifest.js';
 import { EXTENSION_LABEL, groupOf, isResource, versionOf } from '../../../sdk/manifests/names.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { Crd, type ExtensionCluster } from './extension-cluster.js';
 import { describeObjects, findHeld, operatorKindOf } from './held-objects.js';
 
@@ -26,7 +26,7 @@ async function checkFinalizers(cluster: ExtensionCluster, extension: Extension):
   const stranded = held.filter(({ metadata }) => !watched.includes(metadata.namespace!));
   if (stranded.length > 0)
     throw new Error(
-      `${describeObjects(stranded, kind)} could never be deleted, because this version of ${name} does not watch them: delete them first, or skip their cleanup with \`${commandLine('extension remove', [name, '--force'])}\``,
+      `${describeObjects(stranded, kind)} could never be deleted, because this version of ${name} does not watch them: delete them first, or skip their cleanup with \`${followUpLine('extension remove', [name, '--force'])}\``,
     );
 }
 
@@ -46,7 +46,7 @@ async function findSchemaHarm(cluster: ExtensionCluster, resource: Resource) {
   const versions = (installed.versions as readonly { name: string }[]).map((version) => version.name).join(', ');
   if (versions !== versionOf(resource) || installed.scope !== spec.scope || installed.names.kind !== resource.kind)
     throw new Error(
-      `${metadata.name} is installed with kind ${installed.names.kind}, version ${versions} and scope ${installed.scope}, which cannot change: keep them, or delete it and all its objects with \`${commandLine('extension remove', [owner, '--purge'])}\``,
+      `${metadata.name} is installed with kind ${installed.names.kind}, version ${versions} and scope ${installed.scope}, which cannot change: keep them, or delete it and all its objects with \`${followUpLine('extension remove', [owner, '--purge'])}\``,
     );
   const schema = new SchemaNode(spec.versions[0]!.schema.openAPIV3Schema as JsonSchema);
   const harmed = (await cluster.list(resource)).filter((object) => harmTo(object, schema));

@@ -14,7 +14,7 @@ import {
   workloadManifests,
 } from '../../../sdk/manifests/workload-manifests.js';
 import { loadExtension } from '../../../sdk/process/load-extension.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { awaitRollout } from './await-rollout.js';
 import { checkKinds } from './check-kinds.js';
@@ -79,13 +79,13 @@ async function install(extension: Extension, code: PodFiles, options: DeployOpti
       await progress
         .step('Restoring the previous version', () => cluster.restore(first, existing))
         .catch((failure: Error) => progress.print(`The previous version was not restored: ${failure.message}`));
-    else progress.print(`Deploy it again once it is fixed, or run \`${commandLine('extension remove', [name])}\`.`);
+    else progress.print(`Deploy it again once it is fixed, or run \`${followUpLine('extension remove', [name])}\`.`);
     throw error;
   }
   // Last, because a webhook without pods would reject the writes that it matches.
   await registerWebhooks(cluster, webhooks);
   await cluster.prune(name, [...first, ...webhooks]);
-  const logs = commandLine('k', ['logs', '-n', EXTENSION_NAMESPACE, `deployment/${name}`]);
+  const logs = followUpLine('k', ['logs', '-n', EXTENSION_NAMESPACE, `deployment/${name}`]);
   stdout.line(`Deployed ${name}. Its log: ${logs}`);
 }
 

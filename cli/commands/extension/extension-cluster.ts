@@ -18,7 +18,7 @@ import {
   ScoringPolicy,
 } from '../../../sdk/manifests/names.js';
 import { collectionPath, hasCode, ObjectApi } from '../../../sdk/runner/object-api.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { endpointOf } from '../federation/open-cluster.js';
 
 const MANAGER = 'troupe-extension';
@@ -113,7 +113,7 @@ export class ExtensionCluster {
       // The CRD that a removed extension has left is free, which allows renaming an extension.
       if (object.kind !== Crd.kind || (await this.findParts(owner)).length > 0)
         throw new Error(
-          `${describe(object)} belongs to the extension ${owner}: give it another name, or first run \`${commandLine('extension remove', [owner])}\``,
+          `${describe(object)} belongs to the extension ${owner}: give it another name, or first run \`${followUpLine('extension remove', [owner])}\``,
         );
     }
     return existing;

@@ -11,7 +11,7 @@ import type { Node } from '../../../schemas/meta/object.js';
 import { BASE_IMAGE } from '../../../server/node/container/node-image.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import type { Progress } from '../../../server/process/progress.js';
 import { findNodeDirectory } from '../image/import.js';
 
@@ -77,7 +77,7 @@ export function chooseImage(all: readonly Node[], given: string | undefined, opt
   const nodes = all.filter(({ status }) => !status?.nodeInfo?.containerRuntimeVersion?.startsWith('simulated'));
   if (nodes.length === 0)
     throw new Error(
-      `this cluster has no node that runs real containers: use \`${commandLine('extension run', ['FILE'])}\` instead`,
+      `this cluster has no node that runs real containers: use \`${followUpLine('extension run', ['FILE'])}\` instead`,
     );
   if (given !== undefined) return { image: given };
   const directory = nodes.length === 1 ? localDirectoryOf(nodes[0]!, options) : undefined;

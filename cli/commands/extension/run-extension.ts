@@ -13,7 +13,7 @@ import { loadExtension } from '../../../sdk/process/load-extension.js';
 import { startInProcess } from '../../../sdk/process/start-in-process.js';
 import { serveWebhook } from '../../../sdk/process/webhook-server.js';
 import type { RunningExtension } from '../../../sdk/runner/start-extension.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { checkKinds } from './check-kinds.js';
 import { checkUpdate } from './check-update.js';
@@ -55,7 +55,7 @@ async function cleanUp(cluster: ExtensionCluster, name: string, temporary: reado
   try {
     if (!(await isDeployed(cluster, name))) await cluster.delete(temporary);
   } catch (error) {
-    lineLogger.error({ error }, `failed to clean up: run \`${commandLine('extension remove', [name])}\``);
+    lineLogger.error({ error }, `failed to clean up: run \`${followUpLine('extension remove', [name])}\``);
   }
 }
 
@@ -63,7 +63,7 @@ async function checkCluster(cluster: ExtensionCluster, extension: Extension): Pr
   const [{ name }, { url }] = [extension, await cluster.endpoint()];
   if (await isDeployed(cluster, name))
     throw new Error(
-      `${name} is deployed in this cluster: use another cluster, or first run \`${commandLine('extension remove', [name])}\``,
+      `${name} is deployed in this cluster: use another cluster, or first run \`${followUpLine('extension remove', [name])}\``,
     );
   if (extension.type === 'admission' && !/^(127\.|localhost$|\[::1\]$)/.test(new URL(url).hostname))
     throw new Error(

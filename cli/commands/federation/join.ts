@@ -22,7 +22,7 @@ import {
 } from '../../../schemas/federation/membership.js';
 import { type JoinToken, parseJoinToken } from '../../../schemas/fleet/join-token.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { commandLine, followUpLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { agentNamespace } from './agent-objects.js';
 import { type AgentFlags, installAgent, planAgent } from './install-agent.js';
@@ -83,7 +83,7 @@ async function join(api: HttpMemberApi, token: JoinToken, options: JoinOptions) 
   const isRepeated = known?.tokenId === token.id;
   if (known && ((options.name ?? known.name) !== known.name || !(isRepeated || token.isReplacing)))
     throw new Error(
-      `this cluster is already the member ${known.name} of the hub at ${known.places[0]}: run \`${commandLine('federation', ['leave'])}\` first`,
+      `this cluster is already the member ${known.name} of the hub at ${known.places[0]}: run \`${followUpLine('federation', ['leave'])}\` first`,
     );
   const plan = await planAgent(api, options, known);
   const enrolled = isRepeated ? known : await enrol(api, token, options.name, secret);

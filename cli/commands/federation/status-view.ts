@@ -12,7 +12,7 @@ import type { Work } from '../../../schemas/federation/work.js';
 import { formatLabels } from '../../../schemas/meta/label-selector.js';
 import { keyOfObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { commandLine, followUpLine } from '../../../server/process/command-line.js';
 import { ageText } from '../../output/age-text.js';
 import { columnsOf } from '../../output/table.js';
 
@@ -61,7 +61,7 @@ function section(title: string, lines: readonly string[]): string[] {
 }
 
 export function statusLines({ members, placements, problems }: FederationReport, nowMs: number): string[] {
-  const noMembers = `The federation has no members. \`${commandLine('federation', ['token'])}\` invites one.`;
+  const noMembers = `The federation has no members. \`${followUpLine('federation', ['token'])}\` invites one.`;
   const memberRows = members.map((member) => [
     member.name,
     member.isFenced ? `${member.state},Fenced` : member.state,

@@ -6,7 +6,7 @@ import { FEDERATED_LABEL } from '../../../schemas/federation/federated-namespace
 import { type Membership, membershipIn, membershipRef } from '../../../schemas/federation/membership.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
 import type { Work } from '../../../schemas/federation/work.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { listProfiles, readConnection } from './members.js';
 import { withCluster } from './open-cluster.js';
 import { type FederationReport, reportOf, statusLines } from './status-view.js';
@@ -53,7 +53,7 @@ export function showStatus(options: StatusOptions): Promise<void> {
     );
     if (!report && !membership)
       throw new Error(
-        `the cluster at ${url} is neither a hub nor a member: \`${commandLine('federation', ['token'])}\` makes it a hub`,
+        `the cluster at ${url} is neither a hub nor a member: \`${followUpLine('federation', ['token'])}\` makes it a hub`,
       );
     const { memberOf, lines: ownLines = [] } = membership ? await describeMembership(api, membership) : {};
     const lines = [...ownLines, ...(report ? statusLines(report, Date.now()) : [])];

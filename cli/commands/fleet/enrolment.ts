@@ -2,12 +2,12 @@
 import { withDecision } from '../../../fleet/join/approval-queue.js';
 import type { Applicant, TokenRecord } from '../../../schemas/fleet/token-record.js';
 import { createJoinToken, readTokens, tokenContextOf } from '../../../fleet/join/join-tokens.js';
-import { type MachinesOptions, withCluster } from '../../../fleet/state/cluster-access.js';
+import { assertOwnCluster, type MachinesOptions, withCluster } from '../../../fleet/state/cluster-access.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { parseJoinToken } from '../../../schemas/fleet/join-token.js';
 import { tokenSecretName } from '../../../schemas/fleet/machine-record.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { commandLine, followUpLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
 
 /** The record also changes whenever a machine applies or joins. */
@@ -25,6 +25,7 @@ export function createEnrolmentToken(options: CreateOptions): Promise<string> {
   const enrolment = options.requireApproval ? { applicants: [] } : {};
   const wanted = { ...options, isControl: false, hours: options.days * 24, enrolment };
   return withCluster(options, async (records) => {
+    await assertOwnCluster(options);
     const token = await createJoinToken(wanted, tokenContextOf(new FleetDirectory(options.fleet), records), Date.now());
     return `Created enrolment token ${parseJoinToken(token).id} for site ${options.site}. Run this in the disk image:\n\n  ${commandLine('enrolment', ['prepare', token])}\n`;
   });
@@ -56,7 +57,7 @@ export async function listEnrolment(options: MachinesOptions): Promise<string> {
   );
   if (options.output === 'json') return `${JSON.stringify({ tokens, machines }, undefined, 2)}\n`;
   if (tokens.length === 0)
-    return `No enrolment tokens. Create one with \`${commandLine('enrolment', ['create', '--site', 'NAME'])}\`.\n`;
+    return `No enrolment tokens. Create one with \`${followUpLine('enrolment', ['create', '--site', 'NAME'])}\`.\n`;
   const table = (head: string[], rows: readonly object[]) =>
     rows.length === 0 ? [] : `${columnsOf([head, ...rows.map((row) => Object.values(row).map(String))]).join('\n')}\n`;
   return [
@@ -70,7 +71,7 @@ export async function listEnrolment(options: MachinesOptions): Promise<string> {
 export function revokeEnrolmentToken(id: string, options: MachinesOptions): Promise<string> {
   return withCluster(options, async (records) => {
     if (!(await enrolmentTokens(records)).some((token) => token.id === id))
-      throw new Error(`enrolment token ${id} not found: \`${commandLine('enrolment')}\` lists the tokens`);
+      throw new Error(`enrolment token ${id} not found: \`${followUpLine('enrolment')}\` lists the tokens`);
     await records.remove(tokenSecretName(id));
     return `Revoked enrolment token ${id}. Machines that have joined with it stay in the cluster.\n`;
   });
@@ -87,7 +88,7 @@ export function decideEnrolment(
         ({ id, value }) => id === (options.token ?? id) && applicantsOf(value).some((other) => other.name === name),
       );
       if (!token)
-        throw new Error(`machine ${name} has not applied: \`${commandLine('enrolment')}\` lists those that have`);
+        throw new Error(`machine ${name} has not applied: \`${followUpLine('enrolment')}\` lists those that have`);
       if (another)
         throw new Error(`machine ${name} has applied with several tokens: choose one with --token ${token.id}`);
       if (

@@ -15,7 +15,12 @@ import { availabilityWarning } from '../../../fleet/install/shared-addresses.js'
 import { setNonVotingLeaving, waitUntilDrained } from '../../../fleet/maintenance/drain-non-voting.js';
 import { type AbandonOptions, confirmAbandon } from '../../../fleet/maintenance/local-claims.js';
 import { findRemoveBlocker, findReplaceBlocker } from '../../../fleet/maintenance/quorum-rules.js';
-import { type MachinesOptions, getMachine, withCluster } from '../../../fleet/state/cluster-access.js';
+import {
+  assertOwnCluster,
+  type MachinesOptions,
+  getMachine,
+  withCluster,
+} from '../../../fleet/state/cluster-access.js';
 import { readControlPlane } from '../../../fleet/maintenance/control-plane-members.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
@@ -58,6 +63,7 @@ export async function printJoinToken(
     throw new Error('a control-plane node cannot belong to a site: omit --site or --non-voting');
   const isControl = options.control && !options.nonVoting;
   const wanted = { ...options, isControl, isNonVoting: options.nonVoting };
+  await assertOwnCluster(options);
   stdout.line(await withCluster(options, (records) => createJoinCommand(records, options, wanted)));
   const warning = isControl && availabilityWarning(new FleetDirectory(options.fleet).read(), CONTROL_PLANE_NODES_MAX);
   if (warning) stderr.line(`Warning: ${warning}.`);
@@ -74,6 +80,7 @@ export async function replaceMachine(
   name: string,
   options: MachinesOptions & Pick<TokenOptions, 'public'> & AbandonOptions,
 ): Promise<void> {
+  await assertOwnCluster(options);
   const line = await withCluster(options, async (records, client) => {
     const machine = await getMachine(name, records);
     const { address, nonVoting, site } = machine;

@@ -2,7 +2,7 @@
 import { removeStack } from '../../../compose/deploy/remove-stack.js';
 import { CLAIM } from '../../../compose/deploy/stack-api.js';
 import { serviceOf } from '../../../compose/deploy/stack-objects.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { type ClusterOptions, missingStack, reporter, reportingFailure, shortList, withApi } from './stack-session.js';
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import { stdout } from '../../../server/process/terminal.js';
@@ -34,7 +34,7 @@ export const remove = (stack: string, flags: RemoveFlags): Promise<void> =>
         if (names.length > 0) stdout.line(`${flags.dryRun ? 'Would delete' : 'Deleted'} ${what}: ${shortList(names)}`);
       const kept = flags.dryRun ? 'Would keep' : 'Kept';
       if (keptClaims.length > 0) {
-        const command = commandLine('stack', [
+        const command = followUpLine('stack', [
           'rm',
           '--volumes',
           ...(flags.namespace ? ['-n', flags.namespace] : []),

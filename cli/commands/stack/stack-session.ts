@@ -4,7 +4,7 @@ import { namespaceOf } from '../../../schemas/stacks/object-names.js';
 import { StackApi } from '../../../compose/deploy/stack-api.js';
 import { type Reporter, StackError } from '../../../compose/deploy/stack-error.js';
 import { type ContainerSummary, listContainers, listStacks } from '../../../compose/deploy/stack-status.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { plainLogLine } from '../../output/plain-log-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 
@@ -62,7 +62,7 @@ export async function missingStack(api: StackApi, stack: string): Promise<Error>
   const hint =
     stacks.length > 0
       ? `the stacks are ${shortList(stacks.map(({ name }) => name))}`
-      : `\`${commandLine('stack', ['deploy'])}\` deploys one`;
+      : `\`${followUpLine('stack', ['deploy'])}\` deploys one`;
   return new Error(`stack ${stack} is not deployed: ${hint}`);
 }
 

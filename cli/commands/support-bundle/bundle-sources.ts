@@ -68,7 +68,7 @@ export function bundleSources(target: BundleTarget, known: KnownSecrets): Source
   const data = fleet ? dataOf(fleet) : path.resolve(target.data ?? DEFAULT_DATA);
   const machine = readPersistedMachine(fleet ? path.join(data, 'node') : data);
   const local = fleet ? ['--fleet', fleet.file] : ['--data', data];
-  const isRemote = kubeconfig !== undefined && !fleet && target.data === undefined;
+  const isRemote = (kubeconfig ?? context) !== undefined && !fleet && target.data === undefined;
   const hasEngine = (machine?.runtime ?? 'docker') === 'docker';
   return [
     ...machineSources([...(fleet ? ['troupe-machine'] : []), ...(hasEngine ? ['docker'] : [])]),
@@ -78,7 +78,9 @@ export function bundleSources(target: BundleTarget, known: KnownSecrets): Source
     nodeContainerSource(data),
     doctorSource(isRemote ? clusterArguments(target) : local),
     clusterSource(
-      { kubeconfig: kubeconfig ?? fleet?.kubeconfig ?? path.join(data, 'admin.kubeconfig'), context },
+      isRemote
+        ? target
+        : { kubeconfig: kubeconfig ?? fleet?.kubeconfig ?? path.join(data, 'admin.kubeconfig'), context },
       known,
     ),
   ];

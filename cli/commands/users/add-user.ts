@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
 import { type RegisteredUser, registeredUserKey } from '../../../schemas/kinds/access/user-registry.js';
-import { commandLine, displayPath } from '../../../server/process/command-line.js';
+import { followUpLine, displayPath } from '../../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { issueCertificate, type IssuedCertificate, type CertificateSpec } from './issue-certificate.js';
 import { readUsers, writeUser } from './user-records.js';
@@ -98,7 +98,7 @@ function report(
     '',
     ...(mayAll
       ? [
-          `${name} has full access, because this cluster does not enforce RBAC. To change that, run \`${commandLine('access', ['enforce'])}\` or restart with --authorization-mode=RBAC.`,
+          `${name} has full access, because this cluster does not enforce RBAC. To change that, run \`${followUpLine('access', ['enforce'])}\` or restart with --authorization-mode=RBAC.`,
         ]
       : [
           `Next, grant ${group === undefined ? name : `the group ${group}`} a role, for example in the default namespace:`,

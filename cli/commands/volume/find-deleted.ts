@@ -5,7 +5,7 @@ import {
   type DeletedVolume,
   type DeletedVolumeList,
 } from '../../../schemas/messages/deleted-volumes.js';
-import { commandLine } from '../../../server/process/command-line.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { explainOldServer } from '../../output/old-server.js';
 import { stderr } from '../../../server/process/terminal.js';
 
@@ -35,7 +35,7 @@ export async function findDeleted(
   const found = items.filter((item) => item.claim === claim && (volume === undefined || item.volume === volume));
   if (!found[0])
     throw new Error(
-      `found no such deleted volume of ${key}; see \`${commandLine('volume', ['list', '--deleted'])}\`. A claim is deleted only after its pods, and only administrators see the volumes of a deleted namespace`,
+      `found no such deleted volume of ${key}; see \`${followUpLine('volume', ['list', '--deleted'])}\`. A claim is deleted only after its pods, and only administrators see the volumes of a deleted namespace`,
     );
   if (found.length === 1) return found[0];
   const choices = found.map((item) => `${item.volume} (deleted ${item.deletedAt})`).join(', ');

@@ -14,7 +14,7 @@ import {
 import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { withClient } from '../addon/addon-client.js';
 import { type DeletedClaimOptions, findDeleted } from './find-deleted.js';
-import { shellWord } from '../../../schemas/text/shell-word.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 
 interface UndeleteOptions extends DeletedClaimOptions {
@@ -33,7 +33,7 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
     const existing = await findObject<PersistentVolumeClaim>(client, path);
     if (existing && (existing.metadata.deletionTimestamp || existing.spec.volumeName !== undeletedName(volume)))
       throw new Error(
-        `cannot undelete ${key}: a claim of that name exists. Scale its workload to 0, run \`kubectl delete pvc -n ${namespace} ${claim}\`, and repeat this command with --volume ${volume}${recreationAdviceOf(existing)}`,
+        `cannot undelete ${key}: a claim of that name exists. Scale its workload to 0, run \`${followUpLine('k', ['delete', 'pvc', '-n', namespace, claim])}\`, and repeat this command with --volume ${volume}${recreationAdviceOf(existing)}`,
       );
     const body = claimOf(deleted);
     if (deleted.isFromDeletedNamespace) {
@@ -68,7 +68,7 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
 function recreationAdviceOf({ metadata: { namespace, annotations = {} } }: PersistentVolumeClaim): string {
   const original = annotations[COPY_OF_ANNOTATION];
   if (original)
-    return `. Its original would recreate it, so first run \`kubectl delete pvc -n ${namespace} ${shellWord(original)} --cascade=orphan\`, and apply that claim again at the end`;
+    return `. Its original would recreate it, so first run \`${followUpLine('k', ['delete', 'pvc', '-n', namespace!, original, '--cascade=orphan'])}\`, and apply that claim again at the end`;
   return annotations[WORK_ANNOTATION]
     ? `. The hub would recreate it, so annotate it there with ${HUB_ONLY_ANNOTATION}=true until you have finished`
     : '';
