@@ -19,6 +19,7 @@ const PROBES = {
   /** For engines in the check's own namespaces. */
   dockerd: () => onPath('dockerd'),
   'Docker Compose': () => findCompose() !== undefined,
+  debootstrap: () => onPath('debootstrap'),
   Go: () => onPath('go'),
   'Helm 4': async () => 'path' in (await findHelm()),
   micromamba: () => onPath('micromamba'),

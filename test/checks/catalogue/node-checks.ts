@@ -51,7 +51,7 @@ export const nodeChecks: readonly Check[] = [
     about:
       "Each package on a bare Debian without a network, including that `troupe reset` leaves no trace. `image` runs one. `deb` and `rpm` also run `troupe init` with the real apt and dnf; `arm64` runs that .deb under QEMU (Linux 6.7 or later); `dockerfile` builds the Dockerfile from local mirrors and runs `deploy/compose`. `offline` needs Helm's download site or `TROUPE_HELM_DIR`",
     run: ['test/packages/main.ts'],
-    needs: ['root', 'Debian'],
+    needs: ['root', 'Debian', 'debootstrap'],
     covers: ['deploy', 'docs/install/packages.md', 'fleet/install', 'tools/bundle.mjs', 'tools/package'],
     minutes: 40,
     short: { minutes: 4, args: ['file'] },
