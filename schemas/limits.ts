@@ -83,6 +83,8 @@ export const ask = {
   unavailableAfterMs: 10_000,
   /** Attempts of a read-modify-write that conflicts. */
   conflictTriesMax: 5,
+  /** Attempts of a write without a resourceVersion that others overtake during admission. Its client expects no 409. */
+  overtakenTriesMax: 100,
   /** Attempts after generateName collisions, as in Kubernetes. */
   nameTriesMax: 8,
 } as const;

@@ -63,7 +63,7 @@ export class WritePipeline {
     matchingPlugins: MatchingPlugins,
     change: Exclude<Change, { method: 'create' }>,
   ): Promise<Written> {
-    return this.#seen(write, async (current) => {
+    return this.#seen(write, change, async (current) => {
       const next =
         matchingPlugins.change.length > 0 ? await this.#mutate(write, matchingPlugins, change, current) : change;
       return this.#finish(write, matchingPlugins, next, current);
@@ -71,7 +71,7 @@ export class WritePipeline {
   }
 
   remove(write: WriteAttributes, matchingPlugins: MatchingPlugins, removal: Removal): Promise<Written> {
-    return this.#seen(write, (current) =>
+    return this.#seen(write, removal, (current) =>
       withHolds(async (holds) => {
         const request = { ...write, oldObject: objectForPlugins(write, matchingPlugins, current, current) };
         // There is nothing to mutate but, as in Kubernetes, mutating plugins may deny a deletion.
@@ -85,7 +85,11 @@ export class WritePipeline {
   }
 
   /** Retries after a 4xx error if the object has changed, because the error may not apply to the new version. */
-  async #seen(write: WriteAttributes, attempt: (current: ObjectVersion) => Promise<Written>): Promise<Written> {
+  async #seen(
+    write: WriteAttributes,
+    { message }: Exclude<Change, { method: 'create' }> | Removal,
+    attempt: (current: ObjectVersion) => Promise<Written>,
+  ): Promise<Written> {
     const { definition, key } = write;
     let current = await this.deps.current(definition.type, key, false);
     for (let tries = 1; ; tries++) {
@@ -93,7 +97,9 @@ export class WritePipeline {
         if (!current) throw new NotFoundError(aboutKey(definition, key));
         return await attempt(current);
       } catch (error) {
-        if (!(error instanceof StatusError) || error.code >= 500 || tries >= limits.conflictTriesMax) throw error;
+        if (!(error instanceof StatusError) || error.code >= 500) throw error;
+        const isOvertaken = error.reason === 'Conflict' && !message.preconditions.resourceVersion;
+        if (tries >= (isOvertaken ? limits.overtakenTriesMax : limits.conflictTriesMax)) throw error;
         const newest = await this.deps.current(definition.type, key, true);
         if (newest?.resourceVersion === current?.resourceVersion) throw error;
         current = newest;
