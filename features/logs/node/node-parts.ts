@@ -11,7 +11,7 @@ export function createNodeParts(context: NodeContext): NodeParts {
   if (roots) createCollectorDirectories(roots[0]);
   const sinkCursors = machine && openSinkCursors(dataDirectory, machine.reportDamage);
   const opener = createArchiveOpener(context, logLimits, roots);
-  // Of several simulated nodes, the first archives this process's Events and own logs.
+  // Only the first simulated node archives the Events and logs of this process.
   let first: string | undefined;
   return {
     createLogs(agent) {
