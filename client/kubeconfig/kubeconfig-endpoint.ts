@@ -1,4 +1,5 @@
 /** Turns a kubeconfig's context into an endpoint whose credentials are renewed. */
+import { type Clock, SystemClock } from '../../runtime/process/clock.js';
 import { impersonationHeadersOf } from '../../schemas/access/impersonation-headers.js';
 import type { ApiAccess, ApiEndpoint } from '../transport/api-endpoint.js';
 import { type Credentials, credentialSource } from './credential-source.js';
@@ -18,7 +19,11 @@ export function serverOf(cluster: KubeconfigEntry): string {
 }
 
 /** `environment` has the proxy variables. Concurrent requests run a plugin once. Throws a one-line Error. */
-export function kubeconfigEndpoint(config: Kubeconfig, environment: NodeJS.ProcessEnv): ApiEndpoint {
+export function kubeconfigEndpoint(
+  config: Kubeconfig,
+  environment: NodeJS.ProcessEnv,
+  clock: Clock = new SystemClock(),
+): ApiEndpoint {
   const { cluster, user } = config;
   const url = serverOf(cluster);
   const rejectUnauthorized = cluster.fields['insecure-skip-tls-verify'] !== true;
@@ -35,7 +40,7 @@ export function kubeconfigEndpoint(config: Kubeconfig, environment: NodeJS.Proce
     if (source && rejectUnauthorized && ca && !ca.includes('-----BEGIN'))
       throw cluster.invalid('its certificate-authority has no PEM certificate');
     const credentials = (await source?.()) ?? {};
-    const { authorization, cert, key, expiresAtMs = Date.now() + FILES_MS } = credentials;
+    const { authorization, cert, key, expiresAtMs = clock.now() + FILES_MS } = credentials;
     current = credentials;
     untilMs = expiresAtMs;
     const expire = (): void => {
@@ -51,7 +56,7 @@ export function kubeconfigEndpoint(config: Kubeconfig, environment: NodeJS.Proce
     return { url, tls, authorization, impersonation, dial, expire };
   };
   return () => {
-    if (Date.now() < untilMs) return access;
+    if (clock.now() < untilMs) return access;
     current = undefined;
     untilMs = Infinity;
     access = load();

@@ -20,6 +20,7 @@ import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { forwardProxy, listenForTest } from '../../harness/forward-proxy.js';
+import { ManualClock } from '../../harness/manual-clock.js';
 import { tlsFiles } from '../../harness/tls-files.js';
 
 type Answer = (response: ServerResponse) => unknown;
@@ -191,6 +192,20 @@ test('a replaced token file is read again, in each spelling that a release has a
     await client.get('/');
     t.deepEqual(tokens(), ['old', 'new']);
   }
+});
+
+test('a token file is read again after ten seconds, even if the server still accepts the old token', async (t) => {
+  const { connect, directory } = await aServer(t, ok);
+  const tokenFile = path.join(directory, 'token');
+  writeFileSync(tokenFile, 'old');
+  const clock = new ManualClock();
+  const endpoint = kubeconfigEndpoint((await connect({ tokenFile })).config, {}, clock);
+  await endpoint();
+  writeFileSync(tokenFile, 'new');
+  await clock.advance(9_999);
+  t.is((await endpoint()).authorization, 'Bearer old');
+  await clock.advance(1);
+  t.is((await endpoint()).authorization, 'Bearer new');
 });
 
 test('no credentials are sent without TLS, unless the cluster is marked as insecure', async (t) => {
