@@ -1,6 +1,7 @@
 /** Probes this machine's gateway. A machine whose gateway is down must not get the API's virtual IP. */
 import { readFile } from 'node:fs/promises';
-import { Agent, request } from 'node:https';
+import { finished } from 'node:stream/promises';
+import { ApiConnections } from '../../client/transport/api-connections.js';
 import type { Clock } from '../../runtime/process/clock.js';
 
 const PROBE_INTERVAL_MS = 500;
@@ -25,7 +26,7 @@ type GatewayState = 'alive' | 'slow' | 'down';
 
 export class ApiProbe {
   /** A busy gateway serves an open connection long before a new one, which waits in its queue. */
-  readonly #agent = new Agent({ keepAlive: true, rejectUnauthorized: false });
+  readonly #connections = new ApiConnections();
   #state: GatewayState = 'down';
   #hasConnections = false;
   #probes = 0;
@@ -36,7 +37,7 @@ export class ApiProbe {
     private readonly port: number,
     private readonly clock: Clock,
   ) {
-    this.#probe();
+    void this.#probe();
   }
 
   get isAlive(): boolean {
@@ -55,27 +56,28 @@ export class ApiProbe {
    * Checks liveness, not readiness: without a store all gateways are unready, yet some still serve reads. The
    * certificate is not verified, because the probe sends nothing secret.
    */
-  #probe(): void {
+  async #probe(): Promise<void> {
     const { port, clock } = this;
     const headers = ++this.#probes % PROBES_PER_CONNECTION === 0 ? { connection: 'close' } : {};
+    const timeout = new AbortController();
+    const timers = [
+      clock.after(SLOW_MS, () => void this.#record('slow')),
+      clock.after(PROBE_TIMEOUT_MS, () => timeout.abort()),
+    ];
     let state: GatewayState = 'down';
-    const outgoing = request({ host: '127.0.0.1', port, path: '/livez', headers, agent: this.#agent }, (response) => {
-      state = 'alive';
-      response.resume();
-    });
-    const giveUp = () => {
-      state = 'slow';
-      outgoing.destroy();
-    };
-    const timers = [clock.after(SLOW_MS, () => void this.#record('slow')), clock.after(PROBE_TIMEOUT_MS, giveUp)];
-    outgoing.on('error', () => {}); // `close` follows.
-    outgoing.on('close', () => {
-      for (const timer of timers) timer.cancel();
-      void this.#record(state).then(() =>
-        clock.after(this.isDraining(false) ? DRAINING_INTERVAL_MS : PROBE_INTERVAL_MS, () => this.#probe()),
+    try {
+      const response = await this.#connections.send(
+        { url: `https://127.0.0.1:${port}`, tls: { rejectUnauthorized: false } },
+        { method: 'GET', target: '/livez', headers, signal: timeout.signal, silenceMs: 0 },
       );
-    });
-    outgoing.end();
+      state = 'alive';
+      await finished(response.resume());
+    } catch {
+      if (timeout.signal.aborted) state = 'slow';
+    }
+    for (const timer of timers) timer.cancel();
+    await this.#record(state);
+    clock.after(this.isDraining(false) ? DRAINING_INTERVAL_MS : PROBE_INTERVAL_MS, () => void this.#probe());
   }
 
   async #record(state: GatewayState): Promise<void> {
