@@ -66,7 +66,7 @@ const values = new Command('npm run simulate --')
     wholeNumber,
   )
   .option('--mutations', 'Apply one mutation at a time, and print the seed that detects it')
-  .option('--only <text>', 'With --mutations, apply only those whose name contains this text', '')
+  .option('--only <text>', 'With --mutations, apply only those whose name or path contains this text', '')
   .addHelpText(
     'after',
     `
@@ -139,9 +139,10 @@ async function judgeSeeds(): Promise<boolean> {
 /** Each mutation must be detected within `--seeds` seeds (1,000 by default). */
 async function judgeMutations(): Promise<boolean> {
   const left = allMutations.filter(
-    ({ by, name }) => (by === kind || kind === 'clusters') && name.includes(values.only),
+    ({ by, name, module }) =>
+      (by === kind || kind === 'clusters') && [name, module].some((text) => text.includes(values.only)),
   );
-  if (left.length === 0) console.log(`no mutation's name contains "${values.only}"`);
+  if (left.length === 0) console.log(`no mutation's name or path contains "${values.only}"`);
   let isAllFound = left.length > 0;
   const judge = async () => {
     for (let mutation = left.shift(); mutation; mutation = left.shift())

@@ -45,7 +45,8 @@ export const suiteChecks: readonly Check[] = [
   },
   {
     name: 'mutations',
-    about: 'Removes each safety rule in turn; the simulation must detect every removal. `--only TEXT` selects rules',
+    about:
+      'Removes each safety rule in turn; the simulation must detect every removal. `--only TEXT` selects rules by name or path',
     run: ['test/simulation/simulate.ts', '--mutations'],
     covers: [
       'actors',
