@@ -25,10 +25,13 @@ export function declareSimulationTests(
 ): void {
   const totals = new Map<string, number>();
   const live = simulationKinds[kind];
+  /** The first two seeds serve both the test of determinism and the range. */
+  const reports = new Map<number, Awaited<ReturnType<typeof live>>>();
   Error.stackTraceLimit = 0; // Runs create thousands of errors. For a stack trace, run the failed seed alone.
 
   test.serial('the same seed repeats a run exactly, and a different seed does not', async (t) => {
     const [one, again, other] = [await live(first), await live(first), await live(first + 1)];
+    reports.set(first, one).set(first + 1, other);
     t.is(again.digest, one.digest);
     t.is(again.steps, one.steps);
     t.not(other.digest, one.digest);
@@ -39,7 +42,7 @@ export function declareSimulationTests(
     test.serial(`${kind} of seeds ${from} to ${last} ${promise}`, async (t) => {
       t.timeout(deadlineFor(300_000));
       for (let seed = from; seed <= last; seed++) {
-        const report = await live(seed);
+        const report = reports.get(seed) ?? (await live(seed));
         for (const [fault, times] of report.faults) totals.set(fault, (totals.get(fault) ?? 0) + times);
         if (report.failure) return t.fail(failureText(kind, report, LINES));
       }

@@ -20,8 +20,8 @@ export interface Programs {
 
 export async function providePrograms(names: readonly Program[], progress: Progress): Promise<Programs> {
   const programs: Programs = { binaries: [], missing: [], environment: {} };
-  for (const name of names) {
-    const program = await provide(name, progress);
+  const provided = await Promise.all(names.map(async (name) => ({ name, program: await provide(name, progress) })));
+  for (const { name, program } of provided) {
     const variable = `TROUPE_TEST_${name.toUpperCase().replace('-', '_')}`;
     if (program.kind === 'found') {
       programs.binaries.push(program.binary);
