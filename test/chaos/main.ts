@@ -4,7 +4,7 @@
  * (30), TROUPE_CHAOS_PAIRS (0.25, the share of faults that overlap with a second one) and TROUPE_CHAOS_COUNT (100
  * kills, 20 restarts, 12 changes of shard counts or 2000 pods).
  */
-import { selectParts } from '../checks/parts.js';
+import { parseAmount, selectParts } from '../checks/parts.js';
 import { chaosRun } from './chaos-run.js';
 import { isGood, reportOf } from './report/report.js';
 import { outages } from './scenarios/outages.js';
@@ -24,12 +24,14 @@ const [name = 'by-chance', ...names] = process.argv.slice(2);
 /** The latest released version. */
 const released = 'cc81587';
 const setting = (variable: string, otherwise: number) => Number(process.env[variable] ?? otherwise);
-const count = (otherwise: number) => setting('TROUPE_CHAOS_COUNT', otherwise);
+const amount = (variable: string, otherwise: number): number =>
+  parseAmount(variable, process.env[variable] ?? String(otherwise));
+const count = (otherwise: number) => amount('TROUPE_CHAOS_COUNT', otherwise);
 const seed = setting('TROUPE_CHAOS_SEED', Math.floor(Math.random() * 1_000_000));
 const say = (line: string) => void process.stdout.write(`${line}\n`);
 
 const scenarios: Readonly<Record<string, () => Scenario>> = {
-  'by-chance': () => randomFaults(setting('TROUPE_CHAOS_MINUTES', 30), names, setting('TROUPE_CHAOS_PAIRS', 0.25)),
+  'by-chance': () => randomFaults(amount('TROUPE_CHAOS_MINUTES', 30), names, setting('TROUPE_CHAOS_PAIRS', 0.25)),
   kills: () => kills(count(100)),
   rolls: () => rolls(count(20)),
   rollout: () => rollout(count(2_000)),

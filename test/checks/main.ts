@@ -16,7 +16,7 @@ import {
   readLocalResults,
 } from './results.js';
 import { findUnmetNeeds, runCheck } from './run-check.js';
-import { changedFiles, readTreeState } from './working-tree.js';
+import { changedFiles, followTreeState } from './working-tree.js';
 
 /** A Docker Engine gets 30 s to stop. */
 const GRACE_MS = 45_000;
@@ -63,6 +63,9 @@ function parseMinutes(text: string): number {
 
 function select(): readonly Check[] {
   const { all, changed } = options;
+  // npm keeps the options that come before `--`, and passes them on only as variables.
+  const swallowed = ['short', 'list', 'resume', 'changed', 'deadline'].find((key) => process.env[`npm_config_${key}`]);
+  if (swallowed) throw new Error(`npm took --${swallowed} as its own option: write npm run check -- --${swallowed} …`);
   const selectors = [name, all, changed].filter((given) => given !== undefined).length;
   if (selectors > 1 || (selectors === 0 && !options.list))
     throw new Error('give one of NAME, --all and --changed; `npm run check -- --list` shows the names');
@@ -98,7 +101,8 @@ async function run(checks: readonly Check[]): Promise<number> {
   for (const event of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(event, () => interruption.abort());
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => interruption.abort());
   signal.addEventListener('abort', () => console.error('Stopping the check, and cleaning up …'));
-  const tree = readTreeState(root);
+  const readTree = followTreeState(root);
+  const tree = readTree();
   const kept = options.resume ? readLocalResults(LOCAL_DIRECTORY).filter((result) => isReusable(result, tree)) : [];
   const plans = checks.map((check) => planRun(check, request)).sort((a, b) => a.minutes - b.minutes);
   const onOutput = (stream: 'stdout' | 'stderr', bytes: Buffer) => void process[stream].write(bytes);
@@ -109,14 +113,16 @@ async function run(checks: readonly Check[]): Promise<number> {
     const title = `Check ${results.length + 1} of ${plans.length}: ${plan.name}, ${plan.form} form`;
     console.error(`${title} (${earlier ? 'keeping its result' : `deadline: ${plan.deadlineMinutes} min`})`);
     results.push(
-      earlier ?? (await runCheck(plan, { directory: LOCAL_DIRECTORY, tree, signal, graceMs: GRACE_MS, onOutput })),
+      earlier ?? (await runCheck(plan, { directory: LOCAL_DIRECTORY, readTree, signal, graceMs: GRACE_MS, onOutput })),
     );
   }
-  console.error(`\nResults at ${describeCommit(tree)}, with logs in build/checks:`);
+  console.error(`\nResults at ${describeCommit(readTree())}, with logs in build/checks:`);
   for (const result of results)
     console.error(
       `${result.name.padEnd(NAME_WIDTH)} ${String(result.seconds).padStart(5)} s  ${describeOutcome(result)}`,
     );
   if (signal.aborted && plans.length > 1) console.error('To continue, repeat the command with --resume.');
-  return signal.aborted ? 130 : exitCodeOf(results, options.allowSkips ?? false);
+  if (signal.aborted) return 130;
+  const code = exitCodeOf(results, options.allowSkips ?? false);
+  return code === 2 && plans[0]!.isHelp ? 0 : code;
 }

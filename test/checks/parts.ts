@@ -9,6 +9,13 @@ export function selectParts<T extends string>(known: readonly T[], given: readon
   return process.exit(1);
 }
 
+/** Parses a number that the user gave as `name`. Any other text ends the process, as a loop over it would test nothing. */
+export function parseAmount(name: string, text: string): number {
+  if (Number(text) > 0 && Number.isFinite(Number(text))) return Number(text);
+  process.stderr.write(`troupe: ${name} must be a positive number, not "${text}"\n`);
+  return process.exit(1);
+}
+
 /** Prints the line that ava prints for a skipped test, so that the runner records the check as incomplete. */
 export function reportSkip(part: string, reason: string): void {
   process.stdout.write(`  - [skip] ${part} (skipped: ${reason})\n`);

@@ -25,6 +25,8 @@ export interface Plan extends Pick<Result, 'name' | 'form'>, Pick<Check, 'needs'
   /** The arguments of Node.js. */
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
+  /** The program is asked for its help, and so tests nothing. */
+  readonly isHelp?: boolean;
   readonly minutes: number;
   readonly deadlineMinutes: number;
 }
@@ -33,9 +35,13 @@ export function planRun(check: Check, request: Request): Plan {
   const form = (request.short && check.short) || check;
   const args = request.args.length > 0 ? request.args : (form.args ?? []);
   const input = args.length === 0 ? check.input : undefined;
+  // An empty variable counts as unset. Otherwise it would replace a number of requests, say, by zero.
+  const env = Object.fromEntries(
+    Object.entries(request.env).filter(([name, value]) => value || !name.startsWith('TROUPE_')),
+  );
   const isCustom =
     request.args.length > 0 ||
-    Object.keys(request.env).some((name) => name.startsWith('TROUPE_') && !NEUTRAL_VARIABLES.includes(name));
+    Object.keys(env).some((name) => name.startsWith('TROUPE_') && !NEUTRAL_VARIABLES.includes(name));
   const usualDeadline = (3 * form.minutes + SETUP_MINUTES) * (Number(request.env['TROUPE_SLOWNESS']) || 1);
   const [program, ...fixed] = check.run;
   return {
@@ -46,7 +52,8 @@ export function planRun(check: Check, request: Request): Plan {
     input,
     command: [path.join('build', program.replace(/\.ts$/, '.js')), ...fixed, ...(input ? [input] : args)],
     // A command that names no cluster must not reach the developer's own.
-    env: { ...check.env, ...form.env, ...request.env, KUBECONFIG: '/dev/null' },
+    env: { ...check.env, ...form.env, ...env, KUBECONFIG: '/dev/null' },
+    isHelp: args.includes('--help') || args.includes('-h'),
     minutes: form.minutes,
     deadlineMinutes: request.deadline ?? (isCustom ? CUSTOM_DEADLINE_MINUTES : usualDeadline),
   };

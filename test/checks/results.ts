@@ -8,12 +8,15 @@ import type { TreeState } from './working-tree.js';
 export const LOCAL_DIRECTORY = path.join(root, 'build', 'checks');
 export const PUBLISHED_FILE = path.join(root, 'test', 'checks', 'results.json');
 
+const FORMS = ['full', 'short', 'custom'] as const;
+const OUTCOMES = ['passed', 'incomplete', 'failed', 'not run'] as const;
+
 export interface Result extends TreeState {
   readonly name: string;
   /** A `custom` run had the user's own arguments or variables, so it says nothing about the other forms. */
-  readonly form: 'full' | 'short' | 'custom';
+  readonly form: (typeof FORMS)[number];
   /** `incomplete` means that nothing failed, but tests or parts were skipped. */
-  readonly outcome: 'passed' | 'incomplete' | 'failed' | 'not run';
+  readonly outcome: (typeof OUTCOMES)[number];
   /** What failed or is lacking. */
   readonly reasons: readonly string[];
   readonly startedAt: string;
@@ -28,11 +31,43 @@ export const fileOf = (directory: string, { name, form }: Run, extension: 'json'
 export const saveResult = (directory: string, result: Result): void =>
   writeFileAtomicSync(fileOf(directory, result, 'json'), JSON.stringify(result), 0o644);
 
-export const readLocalResults = (directory: string): Result[] =>
-  globSync('*.json', { cwd: directory }).map((name) => JSON.parse(readFileSync(path.join(directory, name), 'utf8')));
+function isResult(value: unknown): value is Result {
+  const { name, form, outcome, reasons, startedAt, seconds } = (value ?? {}) as Partial<Result>;
+  return (
+    typeof name === 'string' &&
+    FORMS.some((known) => known === form) &&
+    OUTCOMES.some((known) => known === outcome) &&
+    Array.isArray(reasons) &&
+    typeof startedAt === 'string' &&
+    typeof seconds === 'number'
+  );
+}
 
-export const readPublishedResults = (): Result[] =>
-  existsSync(PUBLISHED_FILE) ? JSON.parse(readFileSync(PUBLISHED_FILE, 'utf8')) : [];
+/** Undefined if the file is unreadable or not JSON. */
+function readJson(file: string): unknown {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+/** A damaged file counts as no result. The check's next run replaces it. */
+export const readLocalResults = (directory: string, warn: (line: string) => void = console.error): Result[] =>
+  globSync('*.json', { cwd: directory }).flatMap((name) => {
+    const file = path.join(directory, name);
+    const value = readJson(file);
+    if (isResult(value) && fileOf(directory, value, 'json') === file) return [value];
+    warn(`Ignoring ${file}, which is not a result of that check.`);
+    return [];
+  });
+
+/** Throws one line if the file is damaged, because writing it again would lose other machines' results. */
+export function readPublishedResults(file: string = PUBLISHED_FILE): Result[] {
+  const value = existsSync(file) ? readJson(file) : [];
+  if (Array.isArray(value) && value.every(isResult)) return value;
+  throw new Error(`${file} is not a list of results: resolve its merge conflict, or restore it with Git`);
+}
 
 export const findResult = (results: readonly Result[], { name, form }: Run): Result | undefined =>
   results.find((result) => result.name === name && result.form === form);

@@ -14,12 +14,22 @@ export interface ProcessOptions {
   readonly onLine: (line: string) => void;
 }
 
+/**
+ * Stops the group $0 within $1 seconds once its input closes, which happens if the runner is killed. A check that
+ * waits for a child synchronously could not notice that itself.
+ */
+const STOP_WHEN_ORPHANED = `read _; kill -s INT -- -$0; left=$1
+  while [ $left -gt 0 ] && kill -s 0 -- -$0; do sleep 1; left=$((left - 1)); done
+  kill -s KILL -- -$0`;
+
 /** Returns why the program failed, or undefined if it exited with 0. No process of its group remains. */
 export async function runProcess(command: readonly string[], options: ProcessOptions): Promise<string | undefined> {
   const { env, signal, graceMs, onOutput, onLine } = options;
   if (signal.aborted) return 'interrupted';
   const args = [`--import=${import.meta.resolve('./exit-on-interrupt.js')}`, ...command];
   const child = spawn(process.execPath, args, { cwd: root, env, detached: true, stdio: ['inherit', 'pipe', 'pipe'] });
+  const guardArgs = ['-c', STOP_WHEN_ORPHANED, String(child.pid), String(Math.ceil(graceMs / 1_000))];
+  const guard = spawn('/bin/sh', guardArgs, { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
   for (const name of ['stdout', 'stderr'] as const) {
     child[name].on('data', (bytes: Buffer) => onOutput(name, bytes));
     createInterface(child[name]).on('line', onLine);
@@ -30,6 +40,7 @@ export async function runProcess(command: readonly string[], options: ProcessOpt
   // Labs and engines have their own groups. They remove themselves once the program is gone, and then close its output.
   await Promise.race([closed, pause(graceMs, undefined, { ref: false })]);
   signalGroup(child.pid!, 'SIGKILL');
+  guard.kill('SIGKILL');
   for (const stream of [child.stdout, child.stderr]) stream.destroy();
   await closed;
   return child.exitCode === 0 ? undefined : `exited with ${child.exitCode ?? child.signalCode}`;

@@ -18,6 +18,8 @@ else {
 
 async function main(folder: string): Promise<void> {
   const { definitions, objects } = manifestsIn(folder);
+  if (definitions.length + objects.length === 0)
+    return report(folder, { read: 'there is no manifest in a .yaml, .yml or .json file' });
   const troupe = await startTroupe(undefined);
   try {
     const k = troupe.kubectl.in('default');

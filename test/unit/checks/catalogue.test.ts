@@ -66,3 +66,7 @@ test("the user's arguments and variables override a form's, and such a run does 
   t.like(plan('addons'), { input: 'build/addon-charts' });
   t.like(plan('addons', { args: ['charts'] }), { input: undefined });
 });
+
+test("an empty variable does not replace a check's own value", (t) => {
+  t.like(plan('edge', { env: { TROUPE_EDGE_SECONDS: '' } }), { form: 'full', env: { TROUPE_EDGE_SECONDS: '600' } });
+});

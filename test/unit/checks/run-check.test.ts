@@ -1,5 +1,6 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -11,11 +12,13 @@ import {
   isReusable,
   type Result,
   readLocalResults,
+  readPublishedResults,
+  saveResult,
   selectPublished,
 } from '../../checks/results.js';
-import { runCheck } from '../../checks/run-check.js';
+import { type RunOptions, runCheck } from '../../checks/run-check.js';
 import { changedFiles, readTreeState } from '../../checks/working-tree.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, waitFor } from '../../harness/deadlines.js';
 import { skipIf } from '../../harness/skip-if.js';
 import { root } from '../../harness/source-rules.js';
 
@@ -28,30 +31,37 @@ function temporaryDirectory(t: ExecutionContext): string {
   return directory;
 }
 
+const planOf = (script: string): Plan => ({
+  name: 'a',
+  form: 'full',
+  command: ['-e', script],
+  env: {},
+  minutes: 1,
+  deadlineMinutes: 10,
+});
+
 /** Runs a script as a check, and interrupts it if it prints `ready`. */
 async function run(t: ExecutionContext, script: string, changes: Partial<Plan> = {}, graceMs = deadlineFor(30_000)) {
   const directory = temporaryDirectory(t);
-  const plan: Plan = {
-    name: 'a',
-    form: 'full',
-    command: ['-e', script],
-    env: {},
-    minutes: 1,
-    deadlineMinutes: 10,
-    ...changes,
-  };
+  const plan: Plan = { ...planOf(script), ...changes };
   const interruption = new AbortController();
   const onOutput = (_: string, bytes: Buffer) => {
     if (bytes.includes('ready')) interruption.abort();
   };
-  const result = await runCheck(plan, { directory, tree, signal: interruption.signal, graceMs, onOutput });
+  const result = await runCheck(plan, {
+    directory,
+    readTree: () => tree,
+    signal: interruption.signal,
+    graceMs,
+    onOutput,
+  });
   t.deepEqual(readLocalResults(directory), [result]);
   const codes = [exitCodeOf([result], false), exitCodeOf([result], true)];
   return { ...result, codes, readLog: () => readFileSync(fileOf(directory, plan, 'log'), 'utf8') };
 }
 
 test('a check passes or fails by its exit code, and only a pass on the same source is kept on resuming', async (t) => {
-  const passed = await run(t, '');
+  const passed = await run(t, 'console.log(1)');
   const failed = await run(t, 'process.exit(3)');
   t.like(passed, { outcome: 'passed', commit: 'abc', codes: [0, 0] });
   t.like(failed, { outcome: 'failed', reasons: ['exited with 3'], codes: [1, 1] });
@@ -95,6 +105,74 @@ test('an interruption reaches the children of a check, and its clean-up runs', a
 test('a check that ignores the interruption is killed', async (t) => {
   const { readLog } = await run(t, `console.log(process.pid + ' ready'); for (;;);`, {}, 10);
   t.throws(() => process.kill(Number.parseInt(readLog()), 0), { code: 'ESRCH' });
+});
+
+test('a check that exits with 0 having run nothing has not passed', async (t) => {
+  const notRun = (reason: string) => ({ outcome: 'not run', reasons: [reason], codes: [2, 2] });
+  t.like(await run(t, 'new Promise(() => {}).then(console.log)'), notRun('exited without any output'));
+  t.like(await run(t, `console.log('0 passed, 0 failed, 0 skipped')`), notRun('ran no test'));
+  t.like(await run(t, `console.log('Usage')`, { isHelp: true }), notRun('--help was given'));
+});
+
+test('a second run of a check does not start, and leaves the files of the first alone', async (t) => {
+  const directory = temporaryDirectory(t);
+  const interruption = new AbortController();
+  const started = Promise.withResolvers<void>();
+  const { signal } = interruption;
+  const options: RunOptions = {
+    directory,
+    readTree: () => tree,
+    signal,
+    graceMs: 10,
+    onOutput: () => started.resolve(),
+  };
+  const first = runCheck(planOf(`console.log('first'); ${forever}`), options);
+  await started.promise;
+  const second = planOf(`console.log('second')`);
+  t.like(await runCheck(second, options), { outcome: 'not run', reasons: ['another process is running it'] });
+  t.deepEqual(readLocalResults(directory), []);
+  t.is(readFileSync(fileOf(directory, second, 'log'), 'utf8'), 'first\n');
+  t.is((await runCheck({ ...second, name: 'b' }, options)).outcome, 'passed');
+  interruption.abort();
+  await first;
+  t.is((await runCheck(second, { ...options, signal: new AbortController().signal })).outcome, 'passed');
+});
+
+test('a check cleans up if its runner is killed, and can then run again', async (t) => {
+  const directory = temporaryDirectory(t);
+  const cleaned = path.join(directory, 'cleaned');
+  const check = `process.on('exit', () => require('fs').writeFileSync(${JSON.stringify(cleaned)}, ''));
+    console.log('ready'); setTimeout(() => process.abort(), ${2 * deadlineFor()});`;
+  const script = `const { runCheck } = await import('./build/test/checks/run-check.js');
+    const options = { ...${JSON.stringify({ directory, graceMs: deadlineFor() })}, signal: new AbortController().signal };
+    await runCheck(${JSON.stringify(planOf(check))}, { ...options, onOutput: console.log });`;
+  const runner = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root });
+  await once(runner.stdout, 'data');
+  runner.kill('SIGKILL');
+  await once(runner, 'exit');
+  await waitFor(() => existsSync(cleaned));
+  t.deepEqual(readLocalResults(directory), []);
+  const { signal } = new AbortController();
+  const options: RunOptions = { directory, readTree: () => tree, signal, graceMs: deadlineFor(), onOutput: () => {} };
+  t.is((await runCheck(planOf('console.log(1)'), options)).outcome, 'passed');
+});
+
+test('a damaged local result counts as none, and damaged published results are refused', (t) => {
+  const directory = temporaryDirectory(t);
+  const good: Result = { name: 'a', form: 'full', outcome: 'passed', reasons: [], startedAt: '1', seconds: 1 };
+  saveResult(directory, good);
+  const damaged = ['', '{"name":', 'null', '{"name":"3","form":"full","outcome":"passed"}', JSON.stringify(good)];
+  for (const [index, text] of damaged.entries()) {
+    const file = path.join(directory, `${index}.full.json`);
+    writeFileSync(file, text);
+    t.throws(() => readPublishedResults(file), { message: /\.full\.json is not a list of results/ });
+  }
+  const warnings: string[] = [];
+  t.deepEqual(
+    readLocalResults(directory, (line) => warnings.push(line)),
+    [good],
+  );
+  t.is(warnings.length, damaged.length);
 });
 
 test('the manual gets the latest real result of a declared form', (t) => {
