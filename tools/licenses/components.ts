@@ -9,7 +9,7 @@ export interface Component {
   /** The identifiers by which scanners look up vulnerabilities. */
   readonly purl: string;
   readonly cpe?: string;
-  /** An SPDX expression. */
+  /** An SPDX expression, or NOASSERTION if only the text is known. */
   readonly license: string;
   readonly text: string;
 }
@@ -21,6 +21,11 @@ const STANDARD_TERMS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['MIT', ['react', 'Permission is hereby granted']],
   ['ISC', ['yaml', 'Permission to use']],
   ['Unlicense', ['tweetnacl', 'This is free']],
+]);
+
+/** Packages whose published files contain copies of their dependencies, which esbuild therefore does not see. */
+const INLINED: ReadonlyMap<string, readonly string[]> = new Map([
+  ['node_modules/jsonpath-plus', ['jsep', '@jsep-plugin/assignment', '@jsep-plugin/regex']],
 ]);
 
 const read = (...parts: string[]): string => readFileSync(path.resolve(...parts), 'utf8').trim();
@@ -72,9 +77,11 @@ export function bundledComponents(root: string, metafiles: readonly Metafile[]):
     license: 'Apache-2.0',
     text: `Copyright The Kubernetes Authors\n\n${read(root, 'LICENSE')}`,
   });
+  const directories = packageDirectoriesOf(files);
+  const inlined = directories.flatMap((each) => INLINED.get(each) ?? []).map((name) => `node_modules/${name}`);
   const crds = files.filter((file) => file.includes('/gateway-api-packed.'));
   return [
-    ...packageDirectoriesOf(files).map((directory) => npmComponent(root, directory)),
+    ...[...directories, ...inlined].map((directory) => npmComponent(root, directory)),
     ...crds.map((file) => ofKubernetes('gateway-api-crds', /Gateway API ([\d.]+)/.exec(read(root, file))![1]!)),
     // All of Troupe is built on the types that are generated from this file.
     ofKubernetes('kubernetes-api-types', JSON.parse(read(root, 'tools/openapi/kubernetes-types.json')).version),

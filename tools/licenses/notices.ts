@@ -14,7 +14,7 @@ const toEntry = ({ license, text, ...identity }: Component) =>
     type: 'library',
     'bom-ref': identity.purl,
     ...identity,
-    licenses: [{ expression: license }],
+    licenses: license === 'NOASSERTION' ? undefined : [{ expression: license }],
     evidence: { licenses: [{ license: { name: license, text: { content: text } } }] },
   }) as const;
 

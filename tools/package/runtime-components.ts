@@ -19,6 +19,7 @@ export function runtimeComponents(root: string, cpu: Cpu, staged: string): Compo
     ...['bundle', 'dashboard', 'sdk-package'].flatMap((name) => readNotices(path.join(root, 'build', name))),
     ...modules.map((directory) => npmComponent(root, path.resolve(staged, directory))),
     ...LINKED.map((library) => linkedComponent(root, library)),
+    npmComponent(root, 'node_modules/node-addon-api'), // C++ headers, which lmdb's native module also contains.
     {
       name: 'node',
       version,

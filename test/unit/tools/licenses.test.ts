@@ -4,7 +4,10 @@ import path from 'node:path';
 import test from 'ava';
 import { build } from 'esbuild';
 import { bundledComponents, type Component } from '../../../tools/licenses/components.js';
+import { readGoBuildInfo } from '../../../tools/licenses/go-build-info.js';
+import { goComponents, UNKNOWN_LICENSE } from '../../../tools/licenses/go-components.js';
 import { readNotices } from '../../../tools/licenses/notices.js';
+import { runtimeComponents } from '../../../tools/package/runtime-components.js';
 import { root } from '../../harness/source-rules.js';
 
 async function componentOf(license: string | undefined, more: Record<string, string> = {}): Promise<Component> {
@@ -53,4 +56,49 @@ test('the bundles list each documented dependency with its version and license t
       t.true(found !== undefined && read(`build/${directory}/licenses.txt`).includes(found.text), name);
     }
   }
+});
+
+test('a package lists the code that its dependencies have inlined or compiled in', (t) => {
+  const staged = mkdtempSync(path.join(tmpdir(), 'troupe-licenses-'));
+  t.teardown(() => rmSync(staged, { recursive: true }));
+  mkdirSync(path.join(staged, 'node_modules/troupe'), { recursive: true });
+  const listed = runtimeComponents(root, 'x64', staged);
+  for (const name of ['jsep', '@jsep-plugin/assignment', '@jsep-plugin/regex', 'node-addon-api', 'liblmdb', 'lz4'])
+    t.regex(listed.find((each) => each.name === name)?.text ?? '', /copyright/i, name);
+});
+
+/** The first copy of the marker is only a string, as in a program that reads such lists itself. */
+function goExecutable(lines: readonly string[]): Buffer {
+  const header = Buffer.from('\xff Go buildinf:\x08\x02'.padEnd(32, '\0'), 'latin1');
+  const list = Buffer.from(lines.map((line) => `${line.replaceAll(' ', '\t')}\n`).join(''));
+  const length = Buffer.of(0x80 | (list.length & 0x7f), list.length >> 7);
+  return Buffer.concat([header, header, Buffer.from('\x08go1.26.3'), length, list]);
+}
+
+test("a Go executable's modules are listed, each with the license of the source that has its hash", (t) => {
+  const executable = goExecutable([
+    'mod example.com/main (devel) ',
+    'dep golang.org/x/net v0.1.0 h1:net',
+    'dep example.com/old v1.0.0',
+    '=> example.com/fork v2.0.0+incompatible h1:fork',
+    'dep example.com/local v1.1.0',
+    '=> ../local (devel) ',
+    'build GOOS=linux',
+  ]);
+  const sources = [
+    { Path: 'golang.org/x/net', Version: 'v0.1.0', Sum: 'h1:net', Dir: root },
+    { Path: 'example.com/fork', Version: 'v2.0.0+incompatible', Sum: 'h1:other', Dir: root },
+  ];
+  const license = readFileSync(path.join(root, 'LICENSE'), 'utf8').trim();
+  t.deepEqual(
+    goComponents(readGoBuildInfo(executable)!, sources).map(({ purl, text }) => [purl, text]),
+    [
+      ['pkg:golang/golang.org/x/net@v0.1.0', license],
+      ['pkg:golang/example.com/fork@v2.0.0%2Bincompatible', UNKNOWN_LICENSE],
+      ['pkg:golang/example.com/local@v1.1.0', UNKNOWN_LICENSE],
+      ['pkg:golang/stdlib@1.26.3', license],
+    ],
+  );
+  t.is(readGoBuildInfo(executable.subarray(0, -1)), undefined);
+  t.is(readGoBuildInfo(Buffer.from('#!/bin/sh')), undefined);
 });
