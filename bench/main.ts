@@ -3,6 +3,8 @@
  * the documentation, and `--beside COMMIT` compares with another build instead.
  */
 import { Command, InvalidArgumentError } from 'commander';
+import { readTreeState } from '../test/checks/working-tree.js';
+import { root } from '../test/harness/source-rules.js';
 import { type Figure, type Benchmark, tableOf } from './harness/report.js';
 import { describeMachine, resultsPage, splitPage, writeResults } from './harness/results-page.js';
 
@@ -105,6 +107,7 @@ function rejectUnknown(names: readonly string[], known: object): void {
 async function runBenchmarks(names: readonly string[], shouldWrite: boolean): Promise<void> {
   rejectUnknown(names, benchmarks);
   if (shouldWrite) splitPage(resultsPage); // Fails before the run instead of after it.
+  const tree = readTreeState(root);
   const results = new Map<string, readonly Figure[]>();
   for (const name of names.length > 0 ? names : Object.keys(benchmarks).filter((one) => !optional.has(one))) {
     process.stderr.write(`${name} …\n`);
@@ -119,7 +122,7 @@ async function runBenchmarks(names: readonly string[], shouldWrite: boolean): Pr
   }
   const machine = describeMachine();
   process.stdout.write(`\n${tableOf([...results.values()].flat())}\n\n${machine}\n`);
-  if (shouldWrite) writeResults(resultsPage, { command: commandLine(names), machine, results });
+  if (shouldWrite) writeResults(resultsPage, { command: commandLine(names), machine, tree, results });
 }
 
 function commandLine(names: readonly string[]): string {

@@ -2,6 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { describeCommit } from '../../test/checks/results.js';
+import type { TreeState } from '../../test/checks/working-tree.js';
 import type { Figure } from './report.js';
 
 export const resultsPage = fileURLToPath(new URL('../../../docs/development/benchmarks.md', import.meta.url));
@@ -13,6 +15,7 @@ export interface Run {
   /** The command that repeats the run, including its environment variables. */
   readonly command: string;
   readonly machine: string;
+  readonly tree: TreeState;
   /** The figures of each benchmark, by its name. */
   readonly results: ReadonlyMap<string, readonly Figure[]>;
 }
@@ -30,13 +33,18 @@ export function splitPage(file: string): readonly [string, string] {
   return [page.slice(0, begin + BEGIN.length), page.slice(end)];
 }
 
-export function writeResults(file: string, { command, machine, results }: Run): void {
+export function writeResults(file: string, { command, machine, tree, results }: Run): void {
   const [before, after] = splitPage(file);
   const rows = [...results].flatMap(([name, figures]) => figures.map((figure) => formatRow(name, figure)));
   const table = ['| Benchmark | Figure | Result | Baseline | Ratio | Notes |', '|---|---|---|---|---|---|', ...rows];
   writeFileSync(
     file,
-    [before, `Measured in one run of \`${command}\` on ${machine}.`, table.join('\n'), after].join('\n\n'),
+    [
+      before,
+      `Measured in one run of \`${command}\` at ${describeCommit(tree)} on ${machine}.`,
+      table.join('\n'),
+      after,
+    ].join('\n\n'),
   );
 }
 

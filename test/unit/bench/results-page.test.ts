@@ -5,7 +5,12 @@ import test, { type ExecutionContext } from 'ava';
 import { resultsPage, splitPage, writeResults } from '../../../bench/harness/results-page.js';
 
 const figure = { name: 'a | b', value: '5/s', limit: '10/s', ratio: 0.5, p99: '3 ms' };
-const run = { command: 'npm run bench', machine: 'two cores', results: new Map([['api', [figure]]]) };
+const run = {
+  command: 'npm run bench',
+  machine: 'two cores',
+  tree: { commit: 'abc' },
+  results: new Map([['api', [figure]]]),
+};
 
 function newPage(t: ExecutionContext, text: string): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-results-'));
@@ -21,7 +26,7 @@ test('a run replaces only the text between the markers', (t) => {
   t.deepEqual(readFileSync(file, 'utf8').split('\n').filter(Boolean), [
     'Top',
     '<!-- benchmarks:begin -->',
-    'Measured in one run of `npm run bench` on two cores.',
+    'Measured in one run of `npm run bench` at abc on two cores.',
     '| Benchmark | Figure | Result | Baseline | Ratio | Notes |',
     '|---|---|---|---|---|---|',
     '| `api` | a \\| b | 5/s | 10/s | 0.50 | p99 3 ms |',
