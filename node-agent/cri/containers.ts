@@ -18,6 +18,7 @@ import type { CriImages } from './images.js';
 import type { LogFiles } from './log-files.js';
 import { containerState } from './messages.js';
 import { cri } from './methods.js';
+import { despiteExit } from './despite-exit.js';
 import { whileBusy } from './while-busy.js';
 import type { RuntimeSetUp } from './runtime-set-up.js';
 import type { KnownSandbox } from './sandbox-config.js';
@@ -173,17 +174,19 @@ export class CriContainers {
   }
 
   async stop(id: string, graceSeconds: number): Promise<void> {
-    const { client } = this.deps;
+    const { client, clock } = this.deps;
     const state = graceSeconds > 0 ? (this.known.get(id) ?? (await this.find(id))) : undefined;
     const signal = Number(state?.labels[criLabels.stopSignal]);
     const hasWaited = signal > 0 && (await signalAndWait(client, id, signal, graceSeconds * 1_000));
     const left = hasWaited ? 0 : Math.ceil(graceSeconds);
-    await client.find(cri.stopContainer, { id, graceSeconds: left }, { deadlineMs: left * 1_000 + CALL_MS });
+    const deadlineMs = left * 1_000 + CALL_MS;
+    await despiteExit(clock, () => client.find(cri.stopContainer, { id, graceSeconds: left }, { deadlineMs }));
   }
 
   async remove(id: string): Promise<void> {
     const state = this.known.get(id) ?? (await this.find(id));
-    await whileBusy(this.deps.clock, () => this.deps.client.find(cri.removeContainer, { id }));
+    const { client, clock } = this.deps;
+    await whileBusy(clock, () => despiteExit(clock, () => client.find(cri.removeContainer, { id })));
     if (state) this.deps.logFiles.remove(state);
     this.#forget(id);
   }

@@ -9,6 +9,7 @@ import { CALL_MS, type CriClient } from './cri-client.js';
 import type { LogFiles } from './log-files.js';
 import { SANDBOX_READY } from './messages.js';
 import { cri } from './methods.js';
+import { despiteExit } from './despite-exit.js';
 import { whileBusy } from './while-busy.js';
 import type { RuntimeSetUp } from './runtime-set-up.js';
 import { firstUserIdOf, type KnownSandbox, knownSandboxOf, sandboxConfigOf } from './sandbox-config.js';
@@ -147,11 +148,11 @@ export class CriSandboxes {
 
   /** Also kills the sandbox's containers. */
   async stop(id: string): Promise<void> {
-    const { client, network } = this.deps;
+    const { client, clock, network } = this.deps;
     const known = this.known.get(id);
     if (known) this.known.set(id, { ...known, address: undefined }); // Keeps a listing from connecting it again.
     await network.closePorts(id);
-    await client.find(cri.stopSandbox, { id });
+    await despiteExit(clock, () => client.find(cri.stopSandbox, { id }));
     if (known) this.known.set(id, { ...known, sandbox: { ...known.sandbox, running: false }, hasNetwork: false });
     network.release(id);
   }
@@ -164,7 +165,7 @@ export class CriSandboxes {
     const { uid } = known.sandbox.pod;
     const isLast = () => ![...this.known.values()].some(({ sandbox }) => sandbox.pod.uid === uid && sandbox.id !== id);
     await this.#removeCgroup(known.config.linux?.cgroupParent);
-    await this.deps.client.find(cri.removeSandbox, { id });
+    await despiteExit(this.deps.clock, () => this.deps.client.find(cri.removeSandbox, { id }));
     if (isLast()) this.deps.logFiles.removePod(uid);
     this.#forget(id);
   }
