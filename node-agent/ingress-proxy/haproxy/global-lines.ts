@@ -14,6 +14,12 @@ const LEFT_CONNECTIONS = '1h';
 /** The room in each buffer for headers that the proxy adds, such as a client certificate or a user's tokens. */
 const ADDED_HEADER_BYTES = 16 * 1_024;
 
+/**
+ * The limit of Troupe's systemd units, enough for 130,000 clients. HAProxy allocates 64 bytes for each file that it may
+ * open, and a container can inherit a limit of 2^30.
+ */
+const OPEN_FILES_MAX = 262_144;
+
 export interface GlobalNeeds {
   /** The backend for requests that match no rule. */
   readonly missing: string;
@@ -33,6 +39,7 @@ export const globalLines = (
   `  log fd@${PIPE_NUMBER} len 4096 format raw local0`,
   ...(user ? [`  uid ${user.uid}`, `  gid ${user.gid}`] : []),
   `  hard-stop-after ${LEFT_CONNECTIONS}`,
+  `  fd-hard-limit ${OPEN_FILES_MAX}`,
   '  noreuseport', // Otherwise two processes could share a port, each getting half of the requests.
   `  tune.bufsize ${Math.max(settings.headerBytesMax ?? DEFAULT_HEADER_BYTES, headerBytes) + ADDED_HEADER_BYTES}`,
   `  tune.maxrewrite ${ADDED_HEADER_BYTES}`,
