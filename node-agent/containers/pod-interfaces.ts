@@ -1,3 +1,6 @@
+/** A sandbox's network namespace: the ID of a process in it, or its file if the sandbox has no process. */
+export type NetworkNamespace = number | string;
+
 /** The `ip` commands that connect a pod. */
 export interface LinkCommands {
   /** The name of the veth pair's host side. */
@@ -28,21 +31,21 @@ export interface PodInterfaces {
    */
   join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void>;
   /** Like `join`, but does nothing if the sandbox is fully connected. */
-  rejoin(pid: number, address: string): Promise<void>;
+  rejoin(namespace: NetworkNamespace, address: string): Promise<void>;
   /**
    * For a runtime whose CNI plug-in connects the sandbox in place of `join`. `hostPid` stands for a process in the
    * machine's network namespace.
    */
   linkCommands?(address: string, hostPid: string): LinkCommands | undefined;
   /** Makes `hasNewClients` work for a sandbox that was connected with `linkCommands`. Idempotent. */
-  watchClients?(pid: number, address: string): void;
+  watchClients?(namespace: NetworkNamespace, address: string): void;
   /**
    * Inspects the host's interfaces once and returns a predicate for whether an address is fully connected, so that
    * `rejoin` can be skipped.
    */
   checkConnected?(): Promise<((address: string) => boolean) | undefined>;
   /** Forwards a connected sandbox's DNS queries for 127.0.0.11 to `server`. Idempotent. */
-  redirectLoopbackDns?(pid: number, address: string, server: string): Promise<void>;
+  redirectLoopbackDns?(namespace: NetworkNamespace, address: string, server: string): Promise<void>;
   /** Whether new connections still arrive at a terminating pod, so that it should wait. */
   hasNewClients?(address: string): boolean;
   /** Enforces the pod's network policies on these addresses until `release`. Idempotent. */

@@ -1,6 +1,7 @@
 /** Translates between the port's sandboxes and CRI's. Pure. */
 import type { PortMapping, Sandbox, SandboxSpec } from '../containers/container-runtime.js';
 import { labels, type Owner, podOf, sandboxLabels } from '../containers/identity.js';
+import type { NetworkNamespace } from '../containers/pod-interfaces.js';
 import { joinLabels, splitLabels } from './long-labels.js';
 import { msOf, namespaceMode, profileType, SANDBOX_READY, type SandboxConfig, type SandboxStatus } from './messages.js';
 import { parseInfo } from './runtime-facts.js';
@@ -83,7 +84,21 @@ export interface KnownSandbox {
   readonly ports: readonly PortMapping[] | undefined;
   /** Its network exists until it is stopped, even if its process has died. */
   readonly hasNetwork: boolean;
-  readonly pid: number | undefined;
+  readonly namespace: NetworkNamespace | undefined;
+}
+
+/** The part of a sandbox's verbose status that containerd and CRI-O share. */
+interface SandboxInfo {
+  readonly pid: number;
+  readonly runtimeSpec: {
+    readonly linux?: { readonly namespaces?: readonly { readonly type?: string; readonly path?: string }[] };
+  } | null;
+}
+
+/** CRI-O starts no process for a sandbox unless its containers share their PID namespace. */
+function networkNamespaceOf(info: string | undefined): NetworkNamespace | undefined {
+  const { pid, runtimeSpec } = parseInfo<SandboxInfo>(info);
+  return pid || runtimeSpec?.linux?.namespaces?.find(({ type }) => type === 'network')?.path || undefined;
 }
 
 export function knownSandboxOf(status: SandboxStatus, info: string | undefined): KnownSandbox {
@@ -103,8 +118,15 @@ export function knownSandboxOf(status: SandboxStatus, info: string | undefined):
     ...(known[labels.runtimeHandler] ? { runtimeHandler: known[labels.runtimeHandler] } : {}),
     labels: known,
   };
-  const pid = parseInfo<{ pid: number }>(info).pid || undefined;
-  return { sandbox, config, address: own[0], ports: ports && JSON.parse(ports), hasNetwork: Boolean(network?.ip), pid };
+  const namespace = networkNamespaceOf(info);
+  return {
+    sandbox,
+    config,
+    address: own[0],
+    ports: ports && JSON.parse(ports),
+    hasNetwork: Boolean(network?.ip),
+    namespace,
+  };
 }
 
 export const isOnHostNetwork = ({ linux }: SandboxConfig): boolean =>

@@ -58,12 +58,12 @@ export class SandboxNetwork {
   }
 
   /** Reserves a sandbox's addresses and applies its policies, until `release`. Idempotent. */
-  hold({ sandbox: { id, ips, pod, running }, ports, pid }: KnownSandbox): void {
+  hold({ sandbox: { id, ips, pod, running }, ports, namespace }: KnownSandbox): void {
     const { interfaces, hostPorts } = this.ports;
     if (ips[0] === undefined) return;
     interfaces?.hold(id, ips[0]);
     interfaces?.guard?.(id, ips, pod.uid);
-    if (pid && running) interfaces?.watchClients?.(pid, ips[0]);
+    if (namespace && running) interfaces?.watchClients?.(namespace, ips[0]);
     if (ports && running) hostPorts?.open(id, { addresses: ips, ports });
     else hostPorts?.close(id);
   }
@@ -79,14 +79,19 @@ export class SandboxNetwork {
   async repair(all: readonly KnownSandbox[]): Promise<void> {
     const { interfaces } = this.ports;
     const isWhole = await interfaces?.checkConnected?.();
-    for (const { sandbox, address, pid } of all)
-      if (sandbox.running && address && pid && isWhole?.(address) === false)
-        await interfaces?.rejoin(pid, address).catch(() => {});
+    for (const { sandbox, address, namespace } of all)
+      if (sandbox.running && address && namespace && isWhole?.(address) === false)
+        await interfaces?.rejoin(namespace, address).catch(() => {});
   }
 
-  async redirectDns({ sandbox, address, pid }: KnownSandbox, server: string): Promise<void> {
-    if (sandbox.running && address && pid)
-      await this.ports.interfaces?.redirectLoopbackDns?.(pid, address, server).catch(startFailed);
+  async redirectDns({ sandbox, address, namespace }: KnownSandbox, server: string): Promise<void> {
+    if (!sandbox.running || !address) return;
+    if (!namespace)
+      throw new RuntimeError(
+        'start-failed',
+        `cannot serve DNS at 127.0.0.11: the runtime does not report the network namespace of sandbox ${sandbox.id}`,
+      );
+    await this.ports.interfaces?.redirectLoopbackDns?.(namespace, address, server).catch(startFailed);
   }
 
   /** Call before the interface is removed, or clients would hang. A failure is retried at the next listing. */

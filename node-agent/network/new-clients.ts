@@ -5,6 +5,8 @@
  */
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../runtime/process/clock.js';
+import type { NetworkNamespace } from '../containers/pod-interfaces.js';
+import { findProcessIn } from './network-namespace.js';
 
 /** The time without a new connection after which the pod counts as drained. */
 const QUIET_MS = 200;
@@ -31,6 +33,15 @@ export class NewClients {
     if (count > this.#count) [this.#count, this.#lastMs] = [count, now];
     return now - this.#lastMs < QUIET_MS && now - this.#firstMs < WAIT_MAX_MS;
   }
+}
+
+/** Returns a function that counts the connections accepted in a namespace. Only a process in it can show them. */
+export function acceptedIn(namespace: NetworkNamespace): () => number {
+  let pid: number | undefined;
+  return () => {
+    pid = findProcessIn(namespace, pid);
+    return pid === undefined ? 0 : acceptedBy(pid);
+  };
 }
 
 /** Returns the number of TCP connections accepted in a process's network namespace, or 0 if the process has exited. */

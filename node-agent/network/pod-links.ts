@@ -7,9 +7,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import { ipRangeText } from '../../schemas/go/ip-address.js';
 import type { PairedAddresses } from '../../networking/services/paired-addresses.js';
-import type { LinkCommands, PodInterfaces } from '../containers/pod-interfaces.js';
+import type { LinkCommands, NetworkNamespace, PodInterfaces } from '../containers/pod-interfaces.js';
 import { findExecutable, runExecutable } from './executables.js';
-import { acceptedBy, NewClients } from './new-clients.js';
+import { namespaceFileOf } from './network-namespace.js';
+import { acceptedIn, NewClients } from './new-clients.js';
 import type { PodAddresses } from './pod-addresses.js';
 import { SandboxProcesses } from './sandbox-processes.js';
 
@@ -129,8 +130,8 @@ export class PodLinks implements PodInterfaces {
   }
 
   /** Completes the setup of a pod whose agent may have exited before connecting it. */
-  rejoin(pid: number, address: string): Promise<void> {
-    return this.#joinOnce(pid, address, () => this.#rejoin(pid, address));
+  rejoin(namespace: NetworkNamespace, address: string): Promise<void> {
+    return this.#joinOnce(namespace, address, () => this.#rejoin(namespace, address));
   }
 
   /** Connects a process of the data path test like a pod, with a spare address. Throws one line if there is none. */
@@ -148,30 +149,30 @@ export class PodLinks implements PodInterfaces {
     return { address, device: this.#nameOf(address), remove };
   }
 
-  async redirectLoopbackDns(pid: number, address: string, server: string): Promise<void> {
-    await (await import('./loopback-dns.js')).redirectLoopbackDns(pid, address, server);
+  async redirectLoopbackDns(namespace: NetworkNamespace, address: string, server: string): Promise<void> {
+    await (await import('./loopback-dns.js')).redirectLoopbackDns(namespace, address, server);
   }
 
   hasNewClients(address: string): boolean {
     return this.#clients.get(address)?.areArriving() ?? false;
   }
 
-  watchClients(pid: number, address: string): void {
+  watchClients(namespace: NetworkNamespace, address: string): void {
     if (!this.#clients.has(address) && this.options.addresses.indexOf(address) !== undefined)
-      this.#clients.set(address, new NewClients(() => acceptedBy(pid), this.options.clock));
+      this.#clients.set(address, new NewClients(acceptedIn(namespace), this.options.clock));
   }
 
-  #joinOnce(pid: number, address: string, work: () => Promise<void>): Promise<void> {
-    this.watchClients(pid, address);
+  #joinOnce(namespace: NetworkNamespace, address: string, work: () => Promise<void>): Promise<void> {
+    this.watchClients(namespace, address);
     const joining = this.#joining.get(address) ?? work().finally(() => this.#joining.delete(address));
     this.#joining.set(address, joining);
     return joining;
   }
 
   /** Configures the pod's side first, so that the host route indicates a complete setup. */
-  async #join(pid: number, address: string): Promise<void> {
+  async #join(namespace: NetworkNamespace, address: string): Promise<void> {
     const { device, podSide, machineSide } = this.linkCommands(address, String(process.pid));
-    await runExecutable('nsenter', [...ipInside(pid), '-batch', '-'], linesOf(podSide));
+    await runExecutable('nsenter', [...ipInside(namespace), '-batch', '-'], linesOf(podSide));
     // Drop packets with a spoofed source address.
     await writeFile(`/proc/sys/net/ipv4/conf/${device}/rp_filter`, '1');
     await runExecutable('ip', ['-batch', '-'], linesOf(machineSide));
@@ -213,12 +214,13 @@ export class PodLinks implements PodInterfaces {
     };
   }
 
-  async #rejoin(pid: number, address: string): Promise<void> {
-    if (this.options.addresses.indexOf(address) === undefined || !(await this.#processes.isLocal(pid))) return;
+  async #rejoin(namespace: NetworkNamespace, address: string): Promise<void> {
+    if (this.options.addresses.indexOf(address) === undefined) return;
+    if (typeof namespace === 'number' && !(await this.#processes.isLocal(namespace))) return;
     if (await this.#isJoined(address)) return;
     // Remove any half-configured veth pair. Deleting one side deletes both.
-    await runExecutable('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
-    await this.#join(pid, address);
+    await runExecutable('nsenter', [...ipInside(namespace), 'link', 'del', 'eth0']).catch(() => undefined);
+    await this.#join(namespace, address);
   }
 
   /** Returns a predicate for whether a pod is fully connected, judged by its host route, which is created last. */
@@ -240,5 +242,8 @@ export class PodLinks implements PodInterfaces {
 
 const linesOf = (commands: readonly string[]): string => `${commands.join('\n')}\n`;
 
-/** Returns nsenter arguments that run `ip` in a process's network namespace. nsenter itself would search only PATH. */
-const ipInside = (pid: number): readonly string[] => [`--net=/proc/${pid}/ns/net`, findExecutable('ip') ?? 'ip'];
+/** Returns nsenter arguments that run `ip` in a network namespace. nsenter itself would search only PATH. */
+const ipInside = (namespace: NetworkNamespace): readonly string[] => [
+  `--net=${namespaceFileOf(namespace)}`,
+  findExecutable('ip') ?? 'ip',
+];

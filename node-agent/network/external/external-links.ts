@@ -1,7 +1,7 @@
 /** Tracks the addresses of pods whose interfaces a CNI plug-in makes. They need not be in the node's pod CIDR. */
 import type { Clock } from '../../../runtime/process/clock.js';
-import type { PodInterfaces } from '../../containers/pod-interfaces.js';
-import { acceptedBy, NewClients } from '../new-clients.js';
+import type { NetworkNamespace, PodInterfaces } from '../../containers/pod-interfaces.js';
+import { acceptedIn, NewClients } from '../new-clients.js';
 
 export class ExternalLinks implements PodInterfaces {
   /** Sandbox → its addresses. */
@@ -55,8 +55,8 @@ export class ExternalLinks implements PodInterfaces {
     return this.#applied ?? this.#update();
   }
 
-  watchClients(pid: number, address: string): void {
-    if (!this.#clients.has(address)) this.#clients.set(address, new NewClients(() => acceptedBy(pid), this.clock));
+  watchClients(namespace: NetworkNamespace, address: string): void {
+    if (!this.#clients.has(address)) this.#clients.set(address, new NewClients(acceptedIn(namespace), this.clock));
   }
 
   hasNewClients(address: string): boolean {

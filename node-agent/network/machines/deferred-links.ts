@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import type { LinkCommands, PodInterfaces } from '../../containers/pod-interfaces.js';
+import type { LinkCommands, NetworkNamespace, PodInterfaces } from '../../containers/pod-interfaces.js';
 
 /**
  * Longer than a controller's failover to another host. After this, pods use the container engine's own network, because
@@ -59,20 +59,20 @@ export class DeferredLinks implements PodInterfaces {
   }
 
   /** Does not wait: only a previous agent's pods are rejoined, and their range is known at startup. */
-  async rejoin(pid: number, address: string): Promise<void> {
-    await this.#links?.rejoin(pid, address);
+  async rejoin(namespace: NetworkNamespace, address: string): Promise<void> {
+    await this.#links?.rejoin(namespace, address);
   }
 
   linkCommands(address: string, hostPid: string): LinkCommands | undefined {
     return this.#links?.linkCommands?.(address, hostPid);
   }
 
-  watchClients(pid: number, address: string): void {
-    this.#links?.watchClients?.(pid, address);
+  watchClients(namespace: NetworkNamespace, address: string): void {
+    this.#links?.watchClients?.(namespace, address);
   }
 
-  async redirectLoopbackDns(pid: number, address: string, server: string): Promise<void> {
-    await this.#links?.redirectLoopbackDns?.(pid, address, server);
+  async redirectLoopbackDns(namespace: NetworkNamespace, address: string, server: string): Promise<void> {
+    await this.#links?.redirectLoopbackDns?.(namespace, address, server);
   }
 
   async checkConnected(): Promise<((address: string) => boolean) | undefined> {

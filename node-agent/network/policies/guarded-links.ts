@@ -6,7 +6,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { policyFeed } from '../../../networking/policies/policy-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
-import type { LinkCommands, PodInterfaces } from '../../containers/pod-interfaces.js';
+import type { LinkCommands, NetworkNamespace, PodInterfaces } from '../../containers/pod-interfaces.js';
 import type { ReportDamage } from '../../offline/checkpoint-file.js';
 import { policyTableOf } from '../node-network.js';
 import { type LoadedCheckpoint, PolicyCheckpointFile } from './policy-checkpoint.js';
@@ -105,20 +105,20 @@ export class GuardedLinks implements PodInterfaces {
     await this.links?.join(pid, address, isRunning);
   }
 
-  async rejoin(pid: number, address: string): Promise<void> {
-    await this.links?.rejoin(pid, address);
+  async rejoin(namespace: NetworkNamespace, address: string): Promise<void> {
+    await this.links?.rejoin(namespace, address);
   }
 
   linkCommands(address: string, hostPid: string): LinkCommands | undefined {
     return this.links?.linkCommands?.(address, hostPid);
   }
 
-  watchClients(pid: number, address: string): void {
-    this.links?.watchClients?.(pid, address);
+  watchClients(namespace: NetworkNamespace, address: string): void {
+    this.links?.watchClients?.(namespace, address);
   }
 
-  async redirectLoopbackDns(pid: number, address: string, server: string): Promise<void> {
-    await this.links?.redirectLoopbackDns?.(pid, address, server);
+  async redirectLoopbackDns(namespace: NetworkNamespace, address: string, server: string): Promise<void> {
+    await this.links?.redirectLoopbackDns?.(namespace, address, server);
   }
 
   async checkConnected(): Promise<((address: string) => boolean) | undefined> {

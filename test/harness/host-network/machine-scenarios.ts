@@ -1,9 +1,14 @@
 /** Routes, addresses, sysctls and interfaces on a real kernel. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import path from 'node:path';
+import { labels } from '../../../node-agent/containers/identity.js';
+import { knownSandboxOf } from '../../../node-agent/cri/sandbox-config.js';
+import { SandboxNetwork } from '../../../node-agent/cri/sandbox-network.js';
 import { ensureMachineSettings, ensureSourceValidation } from '../../../node-agent/network/machine-settings.js';
 import { Wireguard } from '../../../node-agent/network/machines/wireguard.js';
 import { PodAddresses } from '../../../node-agent/network/pod-addresses.js';
@@ -73,6 +78,49 @@ export const machineScenarios: Scenarios = {
       assert.notEqual(state(), complete);
       await ensureMachineSettings({ ...config, six });
       assert.equal(state(), complete, removal);
+    }
+  },
+
+  /** CRI-O reports only the file of such a sandbox's network namespace. */
+  async sandboxWithoutProcess() {
+    await ensureMachineSettings(config);
+    const addresses = new PodAddresses(parseIpRange(network.pods)!);
+    const interfaces = new PodLinks({ addresses, gateway, mark, clock });
+    const address = (await interfaces.allocate())!;
+    const file = `${mkdtempSync('/var/tmp/troupe-netns-')}/net`;
+    const inPod = `nsenter --net=${file}`;
+    const info = JSON.stringify({
+      runtimeSpec: {
+        linux: {
+          namespaces: [
+            { type: 'ipc', path: '/' },
+            { type: 'network', path: file },
+          ],
+        },
+      },
+    });
+    const status = { id: 'sandbox', labels: { [labels.address]: address } };
+    const known = knownSandboxOf(status, info);
+    const sandboxes = new SandboxNetwork({ clusterId: 'c', nodeName: 'n' }, { interfaces });
+    shell(`touch ${file}; unshare --net=${file} ip link set lo up`);
+    const listen = `require('net').createServer((s) => s.destroy()).listen(8080, () => console.log())`;
+    let server: ChildProcessWithoutNullStreams | undefined;
+    try {
+      sandboxes.hold(known);
+      await sandboxes.repair([known]);
+      await sandboxes.redirectDns(known, gateway);
+      assert.match(shell(`${inPod} ip route show table local`), /local 127\.0\.0\.11/);
+      await assert.rejects(
+        sandboxes.redirectDns(knownSandboxOf(status, '{}'), gateway),
+        /does not report the network namespace/,
+      );
+      server = spawn('nsenter', [`--net=${file}`, process.execPath, '-e', listen]);
+      await once(server.stdout, 'data');
+      await once(connect(8_080, address).resume(), 'close');
+      assert.equal(interfaces.hasNewClients(address), true);
+    } finally {
+      server?.kill();
+      shell(`umount --lazy ${file}; rm -r ${path.dirname(file)}`);
     }
   },
 
