@@ -9,6 +9,8 @@ import { labelOf, labelOptions, relabelingBind } from './selinux.js';
 /** The namespaces that a container shares with its pod's sandbox. */
 export interface SandboxNamespaces {
   readonly id: string;
+  /** 0 unless the sandbox is running. */
+  readonly pid?: number;
   readonly hostNetwork: boolean;
   readonly hostPID: boolean;
   readonly hostIPC: boolean;
@@ -132,9 +134,15 @@ export function containerOptions(
   spec: ContainerSpec,
   owner: Owner,
   sandbox: SandboxNamespaces,
-  machine: { readonly oomScoreAdjMin: number; readonly seccompProfile?: string; readonly isPodman?: boolean },
+  machine: {
+    readonly oomScoreAdjMin: number;
+    readonly seccompProfile?: string;
+    readonly isPodman?: boolean;
+    readonly openFiles?: Ulimit | undefined;
+  },
 ): ContainerCreateOptions {
   const label = labelOf(spec.security, sandbox);
+  const ulimits = machine.openFiles ? { nofile: machine.openFiles, ...spec.ulimits } : spec.ulimits;
   return {
     name: containerNameOf(spec),
     Image: spec.image,
@@ -159,7 +167,7 @@ export function containerOptions(
       ...(spec.devices?.length ? { Devices: spec.devices.map(deviceOf) } : {}),
       ...(spec.cdiDevices?.length ? { DeviceRequests: [{ Driver: 'cdi', DeviceIDs: [...spec.cdiDevices] }] } : {}),
       ...(spec.init === undefined ? {} : { Init: spec.init }),
-      ...(spec.ulimits ? { Ulimits: Object.entries(spec.ulimits).map(ulimitOf) } : {}),
+      ...(ulimits ? { Ulimits: Object.entries(ulimits).map(ulimitOf) } : {}),
       ...mountOptions(spec.mounts, label),
       LogConfig: LOG_CONFIG,
     },

@@ -15,6 +15,7 @@ import { requestCreate } from './create-request.js';
 import { type Engine, messageOf } from './engine.js';
 import { type Labels, labels, type Owner, podOf } from '../identity.js';
 import { containerNameOf } from './names.js';
+import { openFilesFor } from './open-files.js';
 import { removeForcibly } from './remove.js';
 import type { DockerSandboxes } from './sandboxes.js';
 
@@ -93,6 +94,7 @@ export class DockerContainers {
       oomScoreAdjMin: await this.sandboxes.oomScoreAdjMin(),
       seccompProfile: await this.seccompProfile(spec, isPodman),
       isPodman,
+      openFiles: sandbox.pid ? await openFilesFor(sandbox.pid) : undefined,
     };
     if (spec.cgroupParent) this.oomKills.watch(spec.cgroupParent);
     const options = containerOptions(spec, this.owner, sandbox, machine);

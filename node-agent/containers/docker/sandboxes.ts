@@ -41,6 +41,7 @@ function namespacesOf(found: ContainerInspectInfo): SandboxNamespaces {
   const { NetworkMode, PidMode, IpcMode } = found.HostConfig;
   return {
     id: found.Id,
+    pid: found.State.Pid,
     hostNetwork: /^(host$|container:)/.test(NetworkMode ?? ''),
     hostPID: PidMode === 'host',
     hostIPC: IpcMode === 'host',
