@@ -157,6 +157,8 @@ export interface ContainerSpec {
   readonly attempt: number;
   /** The ID or reference of an image that is present. */
   readonly image: string;
+  /** The image as the pod names it. */
+  readonly imageName?: string | undefined;
   readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly workingDir?: string;
@@ -263,7 +265,16 @@ export interface RegistryAuth {
   readonly username?: string;
   readonly password?: string;
   readonly identityToken?: string;
+  /** The key of the entry, which may be a pattern. It is part of the recorded hash, and is not sent to the runtime. */
   readonly serverAddress?: string;
+}
+
+/** A node's own registry credentials for an image. */
+export interface NodeLogins {
+  /** In the format of pull secrets. */
+  readonly configs: readonly string[];
+  /** One phrase for each source that failed. Pods' owners see them, so they quote nothing that a source printed. */
+  readonly failures: readonly string[];
 }
 
 export interface RuntimeEvent {
@@ -369,11 +380,8 @@ export interface ContainerRuntime {
     onProgress?: (text: string) => void,
     silenceMs?: number,
   ): Promise<ImageInfo>;
-  /**
-   * Returns the node's own registry credentials for an image, in the format of pull secrets: those from `docker login`
-   * and those from credential providers.
-   */
-  logins?(reference: string): Promise<readonly string[]>;
+  /** Returns the node's credentials from `docker login`, credential helpers and credential providers. */
+  logins?(reference: string): Promise<NodeLogins | undefined>;
   /** Streams the files of a local image as a tar archive. */
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void>;
   /**
@@ -388,8 +396,8 @@ export interface ContainerRuntime {
   ): Promise<void>;
   listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]>;
   /**
-   * Removes one name of an image; the image is deleted with its last name. A CRI runtime removes all names at once.
-   * Idempotent. Throws `invalid` if a container uses the image.
+   * Removes an image by ID, or one of its names; the image is deleted with its last name. A CRI runtime removes all names
+   * at once. Idempotent. Throws `invalid` if a container uses the image, or on Docker for an ID with several names.
    */
   removeImage(name: string): Promise<void>;
 

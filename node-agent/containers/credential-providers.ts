@@ -2,10 +2,13 @@
  * Runs the kubelet's image credential provider plugins: executables that read a request on stdin and write registry
  * credentials to stdout.
  */
-import { execFile } from 'node:child_process';
+import { basename } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
+import type { NodeLogins } from './container-runtime.js';
+import { runCredentialProgram } from './credential-program.js';
+import { mergeLogins } from './node-logins.js';
 import { matchRegistryPattern, registryOf } from './registry-pattern.js';
 
 export interface CredentialProvider {
@@ -32,9 +35,9 @@ interface ProviderResponse {
 const DEADLINE_MS = 60_000;
 
 export class CredentialProviders {
-  readonly #cache = new Map<string, { readonly logins: string; readonly untilMs: number }>();
+  readonly #cache = new Map<string, { readonly logins: NodeLogins; readonly untilMs: number }>();
   /** Deduplicates requests, since pods that start together often use the same image. */
-  readonly #pending = new Map<string, Promise<string>>();
+  readonly #pending = new Map<string, Promise<NodeLogins>>();
 
   constructor(
     private readonly providers: readonly CredentialProvider[],
@@ -42,18 +45,18 @@ export class CredentialProviders {
     private readonly logger: Logger,
   ) {}
 
-  /** Returns credentials in the format of Docker configuration files. Never rejects: a failing provider is skipped. */
-  loginsFor(reference: string): Promise<readonly string[]> {
+  /** Never rejects. */
+  async loginsFor(reference: string): Promise<NodeLogins> {
     const nowMs = this.clock.monotonic();
     for (const [key, { untilMs }] of this.#cache) if (untilMs <= nowMs) this.#cache.delete(key);
     const image = repositoryOf(reference);
     const fitting = this.providers.filter(({ matchImages }) =>
       matchImages.some((pattern) => matchRegistryPattern(pattern, image) !== undefined),
     );
-    return Promise.all(fitting.map((provider) => this.#loginsOf(provider, image)));
+    return mergeLogins(await Promise.all(fitting.map((provider) => this.#loginsOf(provider, image))));
   }
 
-  async #loginsOf(provider: CredentialProvider, image: string): Promise<string> {
+  async #loginsOf(provider: CredentialProvider, image: string): Promise<NodeLogins> {
     const keys = keysOf(provider, image);
     const cached = [...keys.values()].map((key) => this.#cache.get(key)).find(Boolean);
     if (cached) return cached.logins;
@@ -64,15 +67,15 @@ export class CredentialProviders {
     return request;
   }
 
-  async #query(provider: CredentialProvider, image: string): Promise<string> {
+  async #query(provider: CredentialProvider, image: string): Promise<NodeLogins> {
     try {
-      const answer = parseResponse(await run(provider, image));
+      const answer = parseResponse(await run(provider, image, this.clock));
       const key = keysOf(provider, image).get(answer.cacheKeyType);
       if (answer.apiVersion !== provider.apiVersion || answer.kind !== 'CredentialProviderResponse' || !key)
         throw new Error(
           `the provider's output is not a CredentialProviderResponse of ${provider.apiVersion} with a valid cacheKeyType`,
         );
-      const logins = JSON.stringify({ auths: passwordsIn(answer) });
+      const logins = { configs: [JSON.stringify({ auths: passwordsIn(answer) })], failures: [] };
       const nanos = parseDuration(answer.cacheDuration ?? '')?.nanos;
       const cachedMs = nanos === undefined ? provider.cacheMs : Number(nanos) / 1e6;
       this.#cache.set(key, { logins, untilMs: this.clock.monotonic() + cachedMs });
@@ -80,7 +83,7 @@ export class CredentialProviders {
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.logger.warn({ provider: provider.program, image, error: reason }, 'image credential provider failed');
-      return '';
+      return { configs: [], failures: [`the node's credential provider ${basename(provider.program)} failed`] };
     }
   }
 }
@@ -112,19 +115,14 @@ function parseResponse(text: string): ProviderResponse {
   }
 }
 
-function run({ program, args, env, apiVersion }: CredentialProvider, image: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const child = execFile(
-      program,
-      args,
-      { env, timeout: DEADLINE_MS, killSignal: 'SIGKILL' },
-      (error, stdout, stderr) => {
-        if (error)
-          reject(new Error(`the provider exited with ${error.code ?? error.signal}: ${stderr.trim().slice(-1_000)}`));
-        else resolve(stdout);
-      },
-    );
-    child.stdin?.on('error', () => {}); // The provider exited before reading the request; its exit status says why.
-    child.stdin?.end(`${JSON.stringify({ apiVersion, kind: 'CredentialProviderRequest', image })}\n`);
-  });
+async function run(
+  { program, args, env, apiVersion }: CredentialProvider,
+  image: string,
+  clock: Clock,
+): Promise<string> {
+  const input = `${JSON.stringify({ apiVersion, kind: 'CredentialProviderRequest', image })}\n`;
+  const call = { program, args, env, input, deadlineMs: DEADLINE_MS };
+  const { failure, stdout, stderr } = await runCredentialProgram(call, clock);
+  if (failure !== undefined) throw new Error(`the provider ${failure}: ${stderr.trim().slice(-1_000)}`);
+  return stdout;
 }

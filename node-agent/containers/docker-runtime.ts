@@ -49,12 +49,12 @@ import { DockerSandboxes } from './docker/sandboxes.js';
 import { Stopper } from './docker/stopper.js';
 import { forward } from './forward.js';
 import type { HostPorts } from './host-ports.js';
-import { type LoginSources, readLogins } from './node-logins.js';
+import type { LoginSource } from './node-logins.js';
 import type { PodInterfaces } from './pod-interfaces.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { listAnonymousVolumes } from './docker/anonymous-volumes.js';
 
-export interface DockerRuntimeOptions extends LoginSources {
+export interface DockerRuntimeOptions extends LoginSource {
   readonly docker: Docker | DockerAddress;
   readonly nodeName: string;
   readonly clusterId: string;
@@ -302,8 +302,8 @@ export class DockerRuntime implements ContainerRuntime {
     return this.images.find(reference);
   }
 
-  logins(reference: string): Promise<readonly string[]> {
-    return readLogins(this.options, reference);
+  async logins(reference: string) {
+    return this.options.logins?.(reference);
   }
 
   pullImage(

@@ -8,7 +8,7 @@ export function registryOf(image: string): { host: string; path: string } {
   const slash = image.indexOf('/');
   const first = slash < 0 ? '' : image.slice(0, slash);
   if (first !== 'localhost' && !/[.:]/.test(first)) return { host: 'docker.io', path: image };
-  return { host: first, path: image.slice(slash + 1) };
+  return { host: first === 'index.docker.io' ? 'docker.io' : first, path: image.slice(slash + 1) };
 }
 
 /** Returns the length of the pattern's path, which ranks matches, or undefined if the pattern does not match. */

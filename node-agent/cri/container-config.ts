@@ -72,7 +72,8 @@ export function containerConfigOf(
   const { uids, gids } = sandbox.linux?.security?.namespaces?.users ?? {};
   return {
     metadata: { name: spec.name, attempt: spec.attempt },
-    image: { image: spec.image },
+    // CRI-O applies its signature policy to the name, and refuses a container without one.
+    image: { image: spec.image, userSpecifiedImage: spec.imageName ?? spec.image },
     command: spec.command,
     args: spec.args,
     workingDir: spec.workingDir,

@@ -16,6 +16,7 @@ const DRAIN_MS = 10_000;
 
 interface CallOptions {
   readonly deadlineMs?: number;
+  readonly signal?: AbortSignal;
   /** The kind of the errors that have no code of their own, which are most. `invalid` by default. */
   readonly kind?: RuntimeError['kind'];
 }
@@ -43,10 +44,10 @@ export class CriClient {
   async call<Q extends Fields, A extends Fields>(
     method: Method<Q, A>,
     request: Message<Q>,
-    { deadlineMs = CALL_MS, kind }: CallOptions = {},
+    { deadlineMs = CALL_MS, signal, kind }: CallOptions = {},
   ): Promise<Message<A>> {
     this.#assertOpen();
-    const reply = this.#grpc.call(method, request, deadlineMs).catch((error: Error) => this.#fail(error, kind));
+    const reply = this.#grpc.call(method, request, deadlineMs, signal).catch((error: Error) => this.#fail(error, kind));
     if (BRIEF_CHANGE.test(method.path)) this.#changes.add(reply);
     return reply.finally(() => this.#changes.delete(reply));
   }

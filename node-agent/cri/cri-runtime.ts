@@ -46,9 +46,10 @@ import { CriSandboxes } from './sandboxes.js';
 import { layerBytesOf, usageOf } from './stats.js';
 import { dialFirst, forward } from '../containers/forward.js';
 import type { Owner } from '../containers/identity.js';
-import { type LoginSources, readLogins } from '../containers/node-logins.js';
+import type { LoginSource } from '../containers/node-logins.js';
+import { PULL_SILENCE_MS } from '../containers/pull-error.js';
 
-export interface CriRuntimeOptions extends Owner, NetworkPorts, LoginSources {
+export interface CriRuntimeOptions extends Owner, NetworkPorts, LoginSource {
   readonly socketPath: string;
   /** For the containers' logs and for mounted images. Only this node may use it. */
   readonly directory: string;
@@ -83,7 +84,7 @@ export class CriRuntime implements ContainerRuntime {
     this.#isAdopted = options.isGuest ?? false;
     const client = (this.#client = new CriClient(socketPath, clock, options.isGuest ? undefined : holdConnection));
     const ctr = (this.#ctr = new Ctr({ ...options.ctr, socketPath }));
-    const images = (this.#images = new CriImages(client));
+    const images = (this.#images = new CriImages(client, clock));
     const network = (this.#network = new SandboxNetwork(options, options));
     const logFiles = (this.#logFiles = new LogFiles(join(options.directory, 'logs'), { client, clock, logger }));
     const setUp = (this.#setUp = new RuntimeSetUp({
@@ -211,12 +212,22 @@ export class CriRuntime implements ContainerRuntime {
     return this.#images.find(reference);
   }
 
-  logins(reference: string): Promise<readonly string[]> {
-    return readLogins(this.options, reference);
+  async logins(reference: string) {
+    return this.options.logins?.(reference);
   }
 
-  pullImage(reference: string, auth: RegistryAuth | undefined) {
-    return this.#images.pull(reference, auth);
+  async pullImage(
+    reference: string,
+    auth: RegistryAuth | undefined,
+    _onProgress?: unknown,
+    silenceMs = PULL_SILENCE_MS,
+  ) {
+    const { name, version } = (await this.#setUp.facts()).info;
+    return this.#images.pull(
+      reference,
+      auth,
+      name === 'containerd' && version.startsWith('1.6.') ? silenceMs : undefined,
+    );
   }
 
   unpackImage(id: string, into: Into): Promise<void> {

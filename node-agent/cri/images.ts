@@ -1,9 +1,11 @@
 /** Looks up, pulls, lists and removes the images of a CRI runtime. */
+import type { Clock } from '../../runtime/process/clock.js';
 import { formatImageReference, parseImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import { type ImageInfo, type RegistryAuth, RuntimeError } from '../containers/container-runtime.js';
 import { type HealthConfig, healthcheckOf } from '../containers/image-healthcheck.js';
-import { pullErrorOf } from '../containers/pull-error.js';
+import { pullErrorOf, stalledPullError } from '../containers/pull-error.js';
 import { type CriClient, isKind } from './cri-client.js';
+import { DownloadWatch } from './download-watch.js';
 import type { Image } from './messages.js';
 import { cri, readContent } from './methods.js';
 import { parseInfo } from './runtime-facts.js';
@@ -17,7 +19,7 @@ interface ImageConfig extends HealthConfig {
   readonly Volumes?: Readonly<Record<string, unknown>> | null;
 }
 
-/** CRI reports no progress. containerd ends a stalled pull itself from version 1.7 on, and this is for the others. */
+/** For a runtime that does not end a stalled pull itself, such as CRI-O without `pull_progress_timeout`. */
 const PULL_MS = 6 * 3_600_000;
 const CONFIG_BYTES_MAX = 1024 ** 2;
 const CONFIGS_MAX = 200;
@@ -46,12 +48,25 @@ function infoOf({ id = '', repoDigests = [], sizeBytes = 0, uid, username }: Ima
   };
 }
 
+/**
+ * The server's address is left out: containerd would withhold a login for `index.docker.io` from the registry. It also
+ * ignores an identity token that comes with a user name, which `az acr login` stores.
+ */
+const authOf = ({ username, password, identityToken }: RegistryAuth) =>
+  identityToken && !password ? { identityToken } : { username, password, identityToken };
+
 export class CriImages {
   readonly #pulling = new Map<string, Promise<ImageInfo>>();
   /** By image ID. */
   readonly #configs = new Map<string, ImageConfig>();
+  readonly #downloads: DownloadWatch;
 
-  constructor(private readonly client: CriClient) {}
+  constructor(
+    private readonly client: CriClient,
+    clock: Clock,
+  ) {
+    this.#downloads = new DownloadWatch(client, clock);
+  }
 
   async find(text: string): Promise<ImageInfo | undefined> {
     const image = await this.#status(text);
@@ -88,24 +103,31 @@ export class CriImages {
     return parseInfo<{ imageSpec: { config?: ImageConfig } }>(info?.['info']).imageSpec?.config ?? {};
   }
 
-  /** Concurrent pulls of one image with the same credentials are merged. */
-  pull(text: string, auth: RegistryAuth | undefined): Promise<ImageInfo> {
+  /** Concurrent pulls of one image with the same credentials are merged. `silenceMs` turns on the download watch. */
+  pull(text: string, auth: RegistryAuth | undefined, silenceMs?: number): Promise<ImageInfo> {
     const key = JSON.stringify([text, auth]);
-    const pull = this.#pulling.get(key) ?? this.#pullOnce(text, auth).finally(() => this.#pulling.delete(key));
+    const pull =
+      this.#pulling.get(key) ?? this.#pullOnce(text, auth, silenceMs).finally(() => this.#pulling.delete(key));
     this.#pulling.set(key, pull);
     return pull;
   }
 
-  /** The server's address is left out: containerd would withhold a login for `index.docker.io` from the registry. */
-  async #pullOnce(text: string, auth: RegistryAuth | undefined): Promise<ImageInfo> {
+  async #pullOnce(text: string, auth: RegistryAuth | undefined, silenceMs?: number): Promise<ImageInfo> {
     if (!parseImageReference(text))
       throw new RuntimeError('invalid', `couldn't parse image name "${text}": invalid reference format`);
-    const request = { image: { image: fullNameOf(text) }, auth: auth && { ...auth } };
+    const request = { image: { image: fullNameOf(text) }, auth: auth && authOf(auth) };
+    const ended = new AbortController();
+    if (silenceMs !== undefined)
+      void this.#downloads
+        .waitForStall(text, silenceMs, ended.signal)
+        .then((waitedMs) => waitedMs && ended.abort(stalledPullError(text, waitedMs)));
     const { id = text } = await this.client
-      .call(cri.pullImage, request, { deadlineMs: PULL_MS })
+      .call(cri.pullImage, request, { deadlineMs: PULL_MS, signal: ended.signal })
       .catch((error: Error) => {
+        ended.signal.throwIfAborted();
         throw isKind(error, 'unavailable') ? error : pullErrorOf(error.message);
-      });
+      })
+      .finally(() => ended.abort());
     const image = await this.find(id);
     if (!image) throw new RuntimeError('pull-failed', `image ${text} was not found after it was pulled`);
     return image;

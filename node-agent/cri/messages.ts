@@ -10,7 +10,7 @@ export const containerState = { created: 0, running: 1, exited: 2, unknown: 3 } 
 export const SANDBOX_READY = 0;
 
 export const boxed = message({ value: [1, whole] });
-export const imageSpec = message({ image: [1, text] });
+export const imageSpec = message({ image: [1, text], userSpecifiedImage: [18, text] });
 const idMappings = list(message({ hostId: [1, whole], containerId: [2, whole], length: [3, whole] }));
 const profile = message({ type: [1, whole], localhostRef: [2, text] });
 const seLinux = message({ user: [1, text], role: [2, text], type: [3, text], level: [4, text] });

@@ -131,3 +131,11 @@ export const readContent = {
   reply: { data: [2, bytes] },
   metadata,
 } as const;
+
+/** From containerd's own API: lists the unfinished downloads. */
+export const listDownloads = {
+  path: '/containerd.services.content.v1.Content/ListStatuses',
+  request: {},
+  reply: { items: [1, list(message({ ref: [3, text], offset: [4, whole] }))] },
+  metadata,
+} as const;

@@ -8,10 +8,17 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { imageRequestOf } from '../../schemas/sites/image-pulls.js';
 import { containerNamed, namesOfContainers } from '../pod/pod-facts.js';
 import { type ContainerRuntime, type ContainerState, RuntimeError } from '../containers/container-runtime.js';
-import { fullName, type PulledImages } from './pulled-images.js';
+import { fullName, type PulledImages, repositoryOf } from './pulled-images.js';
 import { retainedImages } from './retained-images.js';
 import type { Observed } from './thresholds.js';
-import { bytesToFree, type ImageGcPolicy, type StoredImage, unusedImages, usedPercent } from './unused-images.js';
+import {
+  bytesToFree,
+  type ImageGcPolicy,
+  type StoredImage,
+  type UnusedImage,
+  unusedImages,
+  usedPercent,
+} from './unused-images.js';
 
 /** A pod whose images are in use. */
 export interface ImageUser {
@@ -21,7 +28,7 @@ export interface ImageUser {
 }
 
 export interface ImageCleanerDependencies {
-  readonly runtime: Pick<ContainerRuntime, 'list' | 'listImages' | 'removeImage'>;
+  readonly runtime: Pick<ContainerRuntime, 'list' | 'image' | 'listImages' | 'removeImage'>;
   readonly pulled: PulledImages;
   readonly gcPolicy: ImageGcPolicy;
   readonly clock: Pick<Clock, 'now'>;
@@ -56,7 +63,9 @@ export class ImageCleaner {
 
   async #unused(includesRetained: boolean) {
     const { runtime, pulled, clock, pods, machine } = this.deps;
+    const listedAtMs = clock.now();
     const images = await runtime.listImages();
+    await pulled.forgetMissing(new Set(images.map(({ id }) => id)), listedAtMs);
     // Query the engine, because a freshly started agent does not know the pods of all its containers yet.
     const { containers } = await runtime.list();
     const inUse = idsInUse(images, containers, pods());
@@ -64,23 +73,28 @@ export class ImageCleaner {
     const all = await pulled.all();
     if (includesRetained || !machine?.isInSite) return unusedImages(images, all, inUse, clock.now());
     const requested = [...pods()].flatMap(({ pod }) => imageRequestOf(pod)?.images ?? []);
-    const next = requested.flatMap(({ image }) => all.get(fullName(image))?.id ?? []);
+    const next = idsNamed(
+      images,
+      requested.map(({ image }) => image),
+    );
     const kept = new Set([...inUse, ...next, ...retainedImages(all, inUse, clock.now())]);
     return unusedImages(images, all, kept, clock.now());
   }
 
   /** Returns the number of bytes freed. Images share layers, so this is measured on the filesystem. */
-  async #remove(unused: ReturnType<typeof unusedImages>, beforeBytes: number, wantedBytes: number): Promise<number> {
+  async #remove(unused: readonly UnusedImage[], beforeBytes: number, wantedBytes: number): Promise<number> {
     const { runtime, pulled, logger, disk } = this.deps;
     let freed = 0;
-    for (const { names } of unused) {
+    for (const { id, names } of unused) {
       if (freed >= wantedBytes) break;
       try {
-        for (const name of names) await runtime.removeImage(name);
-        await pulled.forget(names);
-        logger.info({ image: names[0] }, 'deleted unused image');
+        // Docker deletes by ID only an image with a single name. A name may have moved since the listing.
+        for (const name of names.slice(1)) if ((await runtime.image(name))?.id === id) await runtime.removeImage(name);
+        await runtime.removeImage(id);
+        await pulled.forget(id);
+        logger.info({ image: names[0] ?? id }, 'deleted unused image');
       } catch (error) {
-        // A container that Troupe does not manage uses the image.
+        // The user has a container, a build or a name that depends on the image.
         if (!(error instanceof RuntimeError) || error.kind !== 'invalid') throw error;
       }
       freed = ((await disk())?.available ?? 0) - beforeBytes;
@@ -95,15 +109,26 @@ function idsInUse(
   containers: readonly ContainerState[],
   pods: Iterable<ImageUser>,
 ): ReadonlySet<string> {
-  const ids = new Set(containers.map(({ imageId }) => imageId));
-  const wanted = new Set<string>();
+  const wanted: string[] = [];
   for (const { pod, stopped } of pods) {
     if (stopped) continue;
-    for (const { image } of pod.spec.volumes ?? []) wanted.add(fullName(image?.reference ?? ''));
-    for (const name of namesOfContainers(pod)) wanted.add(fullName(containerNamed(pod, name)?.image ?? ''));
+    for (const { image } of pod.spec.volumes ?? []) wanted.push(image?.reference ?? '');
+    for (const name of namesOfContainers(pod)) wanted.push(containerNamed(pod, name)?.image ?? '');
   }
-  for (const { id, names } of images) if (names.some((name) => wanted.has(fullName(name)))) ids.add(id);
-  return ids;
+  return new Set([...containers.map(({ imageId }) => imageId), ...idsNamed(images, wanted)]);
+}
+
+function idsNamed(images: readonly StoredImage[], references: readonly string[]): string[] {
+  const wanted = new Set(references.map(storedNameOf));
+  return images
+    .filter(({ id, names }) => [id, ...names].some((name) => wanted.has(storedNameOf(name))))
+    .map(({ id }) => id);
+}
+
+/** A runtime ignores the tag of a reference that also has a digest. */
+function storedNameOf(reference: string): string {
+  const at = reference.indexOf('@');
+  return at < 0 ? fullName(reference) : repositoryOf(reference) + reference.slice(at);
 }
 
 /** The kubelet's message. */

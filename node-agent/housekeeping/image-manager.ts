@@ -31,8 +31,8 @@ export class ImageManager {
     this.cleaner = new ImageCleaner({ ...agent, ...deps, pulled: this.#pulled });
   }
 
-  recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
-    return this.#pulled.recordPull(name, id, isNew, by);
+  recordPull(name: string, id: string, previousId: string | undefined, by?: string): Promise<void> {
+    return this.#pulled.recordPull(name, id, previousId, by);
   }
 
   requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {

@@ -64,8 +64,8 @@ export class NodeHousekeeping implements Housekeeping {
     this.#imageList = options.imageList ?? new FileText(path.join(options.dataDirectory, pulledImagesFile));
   }
 
-  async recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
-    await (await this.#getImageManager()).recordPull(name, id, isNew, by);
+  async recordPull(name: string, id: string, previousId: string | undefined, by?: string): Promise<void> {
+    await (await this.#getImageManager()).recordPull(name, id, previousId, by);
   }
 
   async requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {

@@ -1,6 +1,9 @@
 /**
- * Records which images this agent has pulled, by full name. Only those may be deleted, because a machine with Docker
- * also has images that its user built or loaded. The list is persisted across restarts. If it is lost, the images stay.
+ * Records which images this agent has pulled. Only those may be deleted, because a machine with Docker also has images
+ * that its user built or loaded. The list is persisted across restarts. If it is lost, the images stay.
+ *
+ * An entry's key is the full name that was pulled, while that name is this agent's to delete. If the name has moved to
+ * another image, or belongs to the user, the key is `NAME ID`. Version 0.1.0 keeps such entries and never matches them.
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import { formatImageReference, parseImageReference } from '../../schemas/kinds/pod/image-reference.js';
@@ -18,6 +21,8 @@ export interface PulledImage {
 
 /** The maximum number of credentials recorded per image. */
 const CREDENTIALS_MAX = 100;
+/** The maximum number of entries that are kept for private images which the runtime does not have. */
+const MISSING_MAX = 1_000;
 
 export class PulledImages {
   #images: Promise<Map<string, PulledImage>> | undefined;
@@ -28,32 +33,36 @@ export class PulledImages {
     private readonly clock: Pick<Clock, 'now'>,
   ) {}
 
-  /** Returns the pulled images by full name. */
+  /** Returns the pulled images by key. */
   all(): Promise<ReadonlyMap<string, PulledImage>> {
     return this.#all();
   }
 
   /**
-   * Records a pull. `isNew` means that no image had this name before; an image that existed already is not ours to
-   * delete. `by` is undefined if none of the pod's credentials were needed.
+   * Records a pull. `previousId` is the image that had this name before, if any. `by` is undefined if none of the pod's
+   * credentials were needed.
    */
-  async recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+  async recordPull(name: string, id: string, previousId: string | undefined, by?: string): Promise<void> {
     const images = await this.#all();
     const full = fullName(name);
-    const known = images.get(full);
-    const isSame = known?.id === id;
-    if (!isSame && !isNew && !known) return;
-    const before = isSame ? known : { id, pulledAtMs: this.clock.now(), usedAtMs: 0, by: [] };
-    if (isSame && (!before.by || (by !== undefined && before.by.includes(by)))) return;
-    const { by: earlier = [], ...rest } = before;
-    images.set(full, by === undefined ? rest : { ...rest, by: [...earlier, by].slice(-CREDENTIALS_MAX) });
+    const named = images.get(full);
+    const known = findEntry(images, full, id);
+    // The registry only confirmed an image that the user has brought here.
+    if (previousId === id && entriesFor(images, full, id).length === 0) return;
+    const isOwnName = previousId === undefined || named?.id === previousId || named?.id === id;
+    const key = isOwnName ? full : keyById(full, id);
+    const entry = withCredential(known ?? { id, pulledAtMs: this.clock.now(), usedAtMs: 0, by: [] }, by);
+    if (images.get(key) === entry) return;
+    if (named && named.id !== id) images.set(keyById(full, named.id), named);
+    for (const replaced of [full, keyById(full, id)]) images.delete(replaced);
+    images.set(key, entry);
     await this.#save(images);
   }
 
   /** Returns the hashes of credentials, one of which a pod needs, or undefined if it needs none. */
   async requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {
-    const known = (await this.#all()).get(fullName(name));
-    return known?.id === id ? known.by : undefined;
+    const entries = entriesFor(await this.#all(), fullName(name), id);
+    return entries.length > 0 && entries.every(({ by }) => by) ? entries.flatMap(({ by = [] }) => by) : undefined;
   }
 
   /** Updates the last-used time of the images whose IDs are in `inUse`. */
@@ -66,10 +75,27 @@ export class PulledImages {
     await this.#save(images);
   }
 
-  async forget(names: Iterable<string>): Promise<void> {
+  /** Forgets an image that was deleted. */
+  async forget(id: string): Promise<void> {
+    await this.#delete([...(await this.#all())].filter(([, image]) => image.id === id));
+  }
+
+  /**
+   * Forgets the images that something else has deleted, so that they are the user's if they return. Private images stay
+   * protected, because they may be in a runtime that the node used before. `stored` holds the IDs listed at `listedAtMs`.
+   */
+  async forgetMissing(stored: ReadonlySet<string>, listedAtMs: number): Promise<void> {
+    const missing = [...(await this.#all())].filter(
+      ([, { id, pulledAtMs }]) => !stored.has(id) && pulledAtMs < listedAtMs,
+    );
+    const oldestPrivate = missing.filter(([, { by }]) => by).slice(0, -MISSING_MAX);
+    await this.#delete([...missing.filter(([, { by }]) => !by), ...oldestPrivate]);
+  }
+
+  async #delete(entries: readonly (readonly [key: string, image: PulledImage])[]): Promise<void> {
     const images = await this.#all();
-    const known = [...names].filter((name) => images.delete(name));
-    if (known.length > 0) await this.#save(images);
+    for (const [key] of entries) images.delete(key);
+    if (entries.length > 0) await this.#save(images);
   }
 
   #all(): Promise<Map<string, PulledImage>> {
@@ -86,6 +112,33 @@ export class PulledImages {
       .catch(() => undefined);
     return this.#saving;
   }
+}
+
+const keyById = (name: string, id: string): string => `${name} ${id}`;
+
+function findEntry(images: ReadonlyMap<string, PulledImage>, name: string, id: string): PulledImage | undefined {
+  const named = images.get(name);
+  return named?.id === id ? named : images.get(keyById(name, id));
+}
+
+/** A digest or an ID refers to an image under whichever names it was pulled. Any other tag is the user's. */
+function entriesFor(images: ReadonlyMap<string, PulledImage>, name: string, id: string): PulledImage[] {
+  const exact = findEntry(images, name, id);
+  const isByContent = name.includes('@') || name.startsWith('docker.io/library/sha256:');
+  return isByContent ? [...images.values()].filter((image) => image.id === id) : exact ? [exact] : [];
+}
+
+/** Returns the same object if nothing changes. */
+function withCredential(image: PulledImage, by: string | undefined): PulledImage {
+  const { by: earlier, ...rest } = image;
+  if (!earlier || (by !== undefined && earlier.includes(by))) return image;
+  return by === undefined ? rest : { ...rest, by: [...earlier, by].slice(-CREDENTIALS_MAX) };
+}
+
+/** Returns the repository of a name, or of an entry's key. */
+export function repositoryOf(key: string): string {
+  const reference = parseImageReference(key.split(' ', 1)[0]!);
+  return reference ? `${reference.domain}/${reference.path}` : key;
 }
 
 /** `nginx` → `docker.io/library/nginx:latest`. */

@@ -2,25 +2,19 @@
  * Selects the unused images that a node in a site keeps, because downloading them again could take hours: the previous
  * and the next version of each application. Pure.
  */
-import { parseImageReference } from '../../schemas/kinds/pod/image-reference.js';
-import type { PulledImage } from './pulled-images.js';
+import { type PulledImage, repositoryOf } from './pulled-images.js';
 
 /** The images of a repository that the node has not used for this long belong to an application that was removed. */
 const IDLE_MS_MAX = 86_400_000;
 
-function repositoryOf(name: string): string {
-  const reference = parseImageReference(name);
-  return reference ? `${reference.domain}/${reference.path}` : name;
-}
-
-/** Returns image IDs. `pulled` is by full name, and `inUse` holds IDs. */
+/** Returns image IDs. `inUse` holds IDs. */
 export function retainedImages(
   pulled: ReadonlyMap<string, PulledImage>,
   inUse: ReadonlySet<string>,
   nowMs: number,
 ): ReadonlySet<string> {
   const retained = new Set<string>();
-  for (const entries of Map.groupBy(pulled, ([name]) => repositoryOf(name)).values()) {
+  for (const entries of Map.groupBy(pulled, ([key]) => repositoryOf(key)).values()) {
     const newestFirst = entries.map(([, image]) => image).sort((a, b) => b.pulledAtMs - a.pulledAtMs);
     if (newestFirst.every(({ usedAtMs, pulledAtMs }) => nowMs - Math.max(usedAtMs, pulledAtMs) > IDLE_MS_MAX)) continue;
     const unused = newestFirst.filter(({ id }) => !inUse.has(id)).sort((a, b) => b.usedAtMs - a.usedAtMs);

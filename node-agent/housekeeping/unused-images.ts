@@ -2,7 +2,7 @@
  * Decides which images to delete, in what order, and how much space to free, like the kubelet's image garbage
  * collection. Pure.
  */
-import { fullName, type PulledImage } from './pulled-images.js';
+import { fullName, type PulledImage, repositoryOf } from './pulled-images.js';
 import type { Observed } from './thresholds.js';
 
 /** An image in the runtime's store. */
@@ -14,7 +14,7 @@ export interface StoredImage {
 
 export interface UnusedImage {
   readonly id: string;
-  /** Full names, all of which this agent pulled. */
+  /** Its tags, and its digests in repositories where it has no tag. This agent pulled all of them. */
   readonly names: readonly string[];
 }
 
@@ -41,26 +41,30 @@ export function unusedImages(
   inUse: ReadonlySet<string>,
   nowMs: number,
 ): UnusedImage[] {
+  const entries = Map.groupBy(pulled, ([, { id }]) => id);
   const candidates = stored
     .filter(({ id }) => !inUse.has(id))
-    .map((image) => candidateOf(image, pulled))
+    .map((image) => candidateOf(image, new Map(entries.get(image.id))))
     .filter((candidate) => candidate !== undefined)
     .filter(({ pulledAtMs }) => nowMs - pulledAtMs >= AGE_MS_MIN);
   candidates.sort((a, b) => a.usedAtMs - b.usedAtMs || a.pulledAtMs - b.pulledAtMs);
   return candidates.map(({ id, names }) => ({ id, names }));
 }
 
-/** Returns undefined if the image also has a tag that this agent did not pull. */
-function candidateOf({ id, names }: StoredImage, pulled: ReadonlyMap<string, PulledImage>): Candidate | undefined {
-  const full = names.map(fullName);
+/** `entries` are those of this image. Returns undefined if it has none, or also a tag that this agent did not pull. */
+function candidateOf({ id, names }: StoredImage, entries: ReadonlyMap<string, PulledImage>): Candidate | undefined {
+  const full = [...new Set(names.map(fullName))];
   const tags = full.filter((name) => !name.includes('@'));
-  const own = full.filter((name) => pulled.get(name)?.id === id);
-  // Pulling a tag also adds its digest, so digests are ignored.
-  if (own.length === 0 || tags.some((tag) => !own.includes(tag))) return undefined;
-  const images = own.map((name) => pulled.get(name)!);
+  if (entries.size === 0 || tags.some((tag) => !entries.has(tag))) return undefined;
+  // Pulling a tag also adds its digest, which goes with the tag, and stays behind if the tag moves.
+  const [tagged, pulledFrom] = [tags, [...entries.keys()]].map((list) => new Set(list.map(repositoryOf)));
+  const digests = full.filter((name) => pulledFrom!.has(repositoryOf(name)) && !tagged!.has(repositoryOf(name)));
+  // Its only names are digests that the user has pulled from another repository.
+  if (full.length > 0 && tags.length + digests.length === 0) return undefined;
+  const images = [...entries.values()];
   return {
     id,
-    names: own,
+    names: [...tags, ...digests],
     usedAtMs: Math.max(...images.map(({ usedAtMs }) => usedAtMs)),
     pulledAtMs: Math.max(...images.map(({ pulledAtMs }) => pulledAtMs)),
   };

@@ -33,9 +33,9 @@ export interface Housekeeping {
   /** Runs one housekeeping pass and returns the delay until the next, in milliseconds. Never rejects. */
   runOnce(): Promise<number>;
   /**
-   * Records an image pull. `isNew` means that no image had this name before. Rejects if the record cannot be persisted.
+   * Records an image pull. `previousId` is the image that had this name before. Rejects if the record cannot be persisted.
    */
-  recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
+  recordPull(name: string, id: string, previousId: string | undefined, by?: string): Promise<void>;
   /**
    * Returns the hashes of credentials, one of which a pod needs to use a local image, or undefined if it needs none.
    * Rejects if that cannot be determined.
@@ -70,8 +70,8 @@ export class LazyHousekeeping {
     this.#housekeeping?.then((housekeeping) => housekeeping.stop()).catch(() => {});
   }
 
-  async recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
-    await (await this.#loaded()).recordPull(name, id, isNew, by);
+  async recordPull(name: string, id: string, previousId: string | undefined, by?: string): Promise<void> {
+    await (await this.#loaded()).recordPull(name, id, previousId, by);
   }
 
   async requiredCredentials(name: string, id: string): Promise<readonly string[] | undefined> {

@@ -63,6 +63,7 @@ export function containerSpec(pod: Pod, container: Container, inputs: ContainerI
     kind: inputs.kind,
     attempt: inputs.attempt,
     image: inputs.image.id,
+    imageName: container.image,
     ...(command?.length ? { command } : {}),
     ...(args?.length ? { args } : {}),
     ...(container.workingDir ? { workingDir: container.workingDir } : {}),

@@ -17,6 +17,7 @@ import { agentLimits } from '../agent-limits.js';
 import { isRegistryUnreachable } from '../offline/registry-errors.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
 import type { ConfigSource, PodServices } from './pod-services.js';
+import { pullWithAnyAuth } from './pull-attempts.js';
 import { authsFor } from './registry-auth.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
@@ -72,7 +73,7 @@ export async function ensureImage(
   // A pod that already ran this very image has proved that it may use it.
   const cached = present && previous?.imageId === present.id && services.allowsCachedImages?.() ? present : undefined;
   const { image, by } = await pull(services, pod, container, key, backoff, event, hint, cached);
-  if (image !== cached) await services.recordPull(reference, image.id, !present, by);
+  if (image !== cached) await services.recordPull(reference, image.id, present?.id, by);
   return image;
 }
 
@@ -140,7 +141,7 @@ async function pull(
   event('Normal', 'Pulling', `Pulling image "${reference}"`);
   const startedMs = services.clock.monotonic();
   try {
-    const pulled = await pullWithAnyAuth(services, pod, reference);
+    const pulled = await download(services, pod, reference, cached !== undefined);
     const { image } = pulled;
     const took = goDuration(services.clock.monotonic() - startedMs);
     event(
@@ -152,7 +153,7 @@ async function pull(
     return pulled;
   } catch (error) {
     if (error instanceof RuntimeError && error.kind === 'unavailable') throw error;
-    if (cached && isRegistryUnreachable(error)) {
+    if (cached && isRegistryUnreachable((error as Error).cause)) {
       const cause = (error as Error).message;
       event(
         'Warning',
@@ -177,34 +178,17 @@ interface Pulled {
   readonly by: string | undefined;
 }
 
-/**
- * Tries each credential in turn. Throws the first error, because the first credential is the one that the pod was meant
- * to use.
- */
-async function pullWithAnyAuth(services: ImageServices, pod: Pod, reference: string): Promise<Pulled> {
-  const { runtime } = services;
+async function download(services: ImageServices, pod: Pod, reference: string, hasCached: boolean): Promise<Pulled> {
   const secrets = await secretsOf(services, pod, (missing) => {
     const reason = 'Unable to retrieve some image pull secrets';
     const message = `${reason} (${missing.join(', ')}); attempting to pull the image may not succeed.`;
     services.event(pod, 'Warning', 'FailedToRetrieveImagePullSecret', message);
   });
-  const own = authsFor(reference, secrets);
-  const ofMachine = authsFor(reference, [], await runtime.logins?.(reference));
-  // If the pod has no credentials, also try anonymously: an expired login on the node must not block public images.
-  const tried = [...own, ...ofMachine, ...(own.length > 0 ? [] : [undefined])];
   const silenceMs = services.isInSite?.() ? SITE_PULL_SILENCE_MS : undefined;
-  let first: unknown;
-  for (const auth of tried) {
-    try {
-      const image = await runtime.pullImage(reference, auth, undefined, silenceMs);
-      return { image, by: auth && own.includes(auth) ? hashOf(auth) : undefined };
-    } catch (error) {
-      first ??= error;
-      if (!(error instanceof RuntimeError) || (error.kind !== 'unauthorized' && error.kind !== 'image-not-found'))
-        break;
-    }
-  }
-  throw first;
+  // A container that can restart from its local image must not wait for one timeout per credential.
+  const isFinal = (error: unknown) => hasCached && isRegistryUnreachable(error);
+  const { image, podAuth } = await pullWithAnyAuth(services.runtime, { reference, secrets, silenceMs, isFinal });
+  return { image, by: podAuth && hashOf(podAuth) };
 }
 
 async function secretsOf(

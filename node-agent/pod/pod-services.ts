@@ -102,8 +102,8 @@ export interface PodServices extends Contained {
   applyPodCgroups(podUid: string): Promise<void>;
   /** Records an Event. Never throws or blocks. */
   event(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void;
-  /** Records an image pull. `isNew` means that the node had no image with this name before. */
-  recordPull(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
+  /** Records an image pull. `previousId` is the image that had this name before. */
+  recordPull(name: string, id: string, previousId: string | undefined, by?: string): Promise<void>;
   /** Whether the node's site lets a container restart from its local image while the registry is unreachable. */
   allowsCachedImages?(): boolean;
   /** Whether the node is in a site, where images are pulled before running containers stop. */

@@ -3,61 +3,56 @@ import type { Secret } from '../../schemas/meta/object.js';
 import type { RegistryAuth } from '../containers/container-runtime.js';
 import { matchRegistryPattern } from '../containers/registry-pattern.js';
 
-interface Entry {
-  auth?: string;
-  username?: string;
-  password?: string;
-  identitytoken?: string;
-}
-
 /**
- * Returns all matching credentials, longest path first. `own` holds the node's own Docker configuration files, whose
- * credentials come last.
+ * Returns the credentials that match, longest path first. `own` holds the node's own Docker configuration files,
+ * whose credentials come last. Whatever is malformed is skipped.
  */
 export function authsFor(image: string, secrets: readonly Secret[], own: readonly string[] = []): RegistryAuth[] {
   return [...findMatchingAuths(image, secrets.map(entriesOf)), ...findMatchingAuths(image, own.map(loginsOf))];
 }
 
-function findMatchingAuths(image: string, all: readonly Record<string, Entry>[]): RegistryAuth[] {
-  const found = all.flatMap(Object.entries<Entry>).flatMap(([server, entry]) => {
+type Fields = Readonly<Record<string, unknown>>;
+
+function findMatchingAuths(image: string, all: readonly Fields[]): RegistryAuth[] {
+  const found = all.flatMap(Object.entries<unknown>).flatMap(([server, entry]) => {
     const length = matchRegistryPattern(server, image);
-    return length === undefined ? [] : [{ length, auth: authOf(server, entry) }];
+    return length === undefined ? [] : authsOf(server, fieldsOf(entry)).map((auth) => ({ length, auth }));
   });
   return found.sort((a, b) => b.length - a.length).map(({ auth }) => auth);
 }
 
-function entriesOf({ data }: Secret): Record<string, Entry> {
-  const textOf = (base64: string) => Buffer.from(base64, 'base64').toString();
-  const [json, legacy] = [data?.['.dockerconfigjson'], data?.['.dockercfg']];
-  return json ? loginsOf(textOf(json)) : withPasswords(legacy ? tryParseJson(textOf(legacy)) : undefined);
+const fieldsOf = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : {});
+const stringOf = (value: unknown): string => (typeof value === 'string' ? value : '');
+const decode = (base64: unknown): string => Buffer.from(stringOf(base64), 'base64').toString();
+
+function entriesOf({ data }: Secret): Fields {
+  const json = data?.['.dockerconfigjson'];
+  return json ? loginsOf(decode(json)) : tryParseJson(decode(data?.['.dockercfg']));
 }
 
-const loginsOf = (text: string): Record<string, Entry> =>
-  withPasswords(tryParseJson<{ auths?: Record<string, Entry> }>(text)?.auths);
+const loginsOf = (text: string): Fields => fieldsOf(tryParseJson(text)['auths']);
 
-/** Drops entries without credentials, such as those that a credential helper stores. */
-function withPasswords(entries: Record<string, Entry> = {}): Record<string, Entry> {
-  const isUsable = ({ auth, username, identitytoken }: Entry) => Boolean(auth || username || identitytoken);
-  return Object.fromEntries(Object.entries(entries).filter(([, entry]) => isUsable(entry)));
-}
-
-/** Ignores invalid JSON. The pull then fails as unauthorized. */
-function tryParseJson<T extends object>(text: string): T | undefined {
+function tryParseJson(text: string): Fields {
   try {
-    return (JSON.parse(text) as T | null) ?? undefined;
+    return fieldsOf(JSON.parse(text));
   } catch {
-    return undefined;
+    return {};
   }
 }
 
-function authOf(serverAddress: string, entry: Entry): RegistryAuth {
-  const [name, ...rest] = Buffer.from(entry.auth ?? '', 'base64')
-    .toString()
-    .split(':');
-  return {
-    serverAddress,
-    username: entry.username ?? name ?? '',
-    password: entry.password ?? rest.join(':'),
-    ...(entry.identitytoken ? { identityToken: entry.identitytoken } : {}),
+/**
+ * An entry can hold a login twice, and both are returned if they differ. One that a credential helper stores has none.
+ * The order of the result's fields is part of the recorded hash.
+ */
+function authsOf(serverAddress: string, entry: Fields): RegistryAuth[] {
+  const [name = '', ...rest] = decode(entry['auth']).split(':');
+  const encoded = { username: name, password: rest.join(':') };
+  const plain = {
+    username: stringOf(entry['username'] ?? name),
+    password: stringOf(entry['password'] ?? encoded.password),
   };
+  const identityToken = stringOf(entry['identitytoken']);
+  const isSame = plain.username === encoded.username && plain.password === encoded.password;
+  const logins = [...(name && !isSame ? [encoded] : []), ...(plain.username || identityToken ? [plain] : [])];
+  return logins.map((login) => ({ serverAddress, ...login, ...(identityToken && { identityToken }) }));
 }

@@ -29,11 +29,12 @@ export class GrpcClient {
     private readonly options: GrpcClientOptions = {},
   ) {}
 
-  /** Makes a unary call. Throws GrpcError. */
+  /** Makes a unary call. Throws GrpcError, or the abort reason of `signal`. */
   async call<Q extends Fields, A extends Fields>(
     method: Method<Q, A>,
     request: Message<Q>,
     deadlineMs: number,
+    signal?: AbortSignal,
   ): Promise<Message<A>> {
     let reply: Message<A> | undefined;
     const onMessage = (message: Message<A>) => void (reply = message);
@@ -42,7 +43,8 @@ export class GrpcClient {
       deadline.abort(new GrpcError(grpcCode.deadlineExceeded, 'context deadline exceeded')),
     );
     try {
-      await callOver(this.#connected(), { method, request, onMessage, deadlineMs }, deadline.signal);
+      const either = signal ? AbortSignal.any([signal, deadline.signal]) : deadline.signal;
+      await callOver(this.#connected(), { method, request, onMessage, deadlineMs }, either);
     } finally {
       timer.cancel();
     }

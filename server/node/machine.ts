@@ -6,6 +6,7 @@ import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.
 import type { SimulatedShape } from '../../node-agent/node/simulated-fleet.js';
 import type { Threshold } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
+import type { FindLogins } from '../../node-agent/containers/node-logins.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
@@ -113,7 +114,8 @@ export interface MachineDependencies extends Contained {
     /** Docker's network mode for hostNetwork pods. */
     readonly hostNetwork: string;
     readonly asRoot: RootWork;
-    readonly loginFiles: readonly string[];
+    /** Asks `troupe up`, which can reach the user's keychain. */
+    readonly logins: FindLogins;
     readonly annotations: Readonly<Record<string, string>>;
   };
 }

@@ -18,7 +18,6 @@ import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { PLUGIN_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
-import { registryCredentialFiles } from './registry-credential-files.js';
 import type { Machine, MachineDependencies, RealMachineOptions } from './machine.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';
@@ -27,6 +26,7 @@ import { openDataPath } from './machine-data-path.js';
 import { openFirewall } from './machine-firewall.js';
 import { createHousekeeping, defaultThresholds } from './machine-housekeeping.js';
 import { openIngressProxy } from './machine-ingress-proxy.js';
+import { openMachineLogins } from './machine-logins.js';
 import { openMachineMetrics } from './machine-metrics.js';
 import { openSiteStore } from './machine-site.js';
 import { addressesOf, diskOf, isInUserNamespace, machineIds, podsMaxOf } from './machine-facts.js';
@@ -49,12 +49,6 @@ export async function loadAgent(machine: RealMachineOptions) {
     import('../../node-agent/kubelet-api/linux-host.js'),
   ]);
   return { openRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost };
-}
-
-async function credentialsOf({ providers }: RealMachineOptions, { clock, logger }: MachineDependencies) {
-  if (!providers) return undefined;
-  const { CredentialProviders } = await import('../../node-agent/containers/credential-providers.js');
-  return new CredentialProviders(providers, clock, logger);
 }
 
 export async function startRealMachine(
@@ -111,8 +105,7 @@ export async function startRealMachine(
     logger,
     interfaces: guarded ?? network?.links,
     hostPorts,
-    loginFiles: inContainer?.loginFiles ?? registryCredentialFiles(),
-    credentials: await credentialsOf(machine, deps),
+    logins: inContainer?.logins ?? openMachineLogins(deps, machine.providers),
   });
   const metrics = openMachineMetrics(deps, { thresholds, routesServices: network?.taken !== undefined, exporter });
   metrics.work.instrument(runtime);

@@ -1,7 +1,6 @@
 /** The runtime's contract, and what only a real CRI runtime can show. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -10,9 +9,11 @@ import type { BusyboxOptions } from '../../node-agent/containers/busybox-archive
 import type { ContainerSpec, RuntimeEvent, SandboxSpec } from '../../node-agent/containers/container-runtime.js';
 import { SANDBOX_IMAGE } from '../../server/node/runtimes/containerd-config.js';
 import { aContainer, aSandbox, logText, runtimeContract, type RuntimeStage } from '../contract/container-runtime.js';
+import { checkStalledPull, type ImageStage, imageStoreChecks, STALL_TITLE } from '../contract/image-store.js';
 import { readAll } from '../contract/read-all.js';
+import { startImageRegistry } from '../harness/start-image-registry.js';
 
-export interface CriStage extends RuntimeStage {
+export interface CriStage extends RuntimeStage, ImageStage {
   readonly directory: string;
   containerdPid(): number;
   importImage(name: string, content?: BusyboxOptions, config?: object): Promise<void>;
@@ -20,6 +21,7 @@ export interface CriStage extends RuntimeStage {
 
 export const script = (text: string) => ({ command: ['sh', '-c', text] });
 export const RUNS = 'trap "exit 0" TERM; echo one; echo two; while :; do sleep 1000 & wait; done';
+export const REGISTRY_PORT = 5_000;
 const EXEC_MS = 20_000;
 const STREAMS = { stdin: true, stdout: true, stderr: true, tty: false };
 const { security: DEFAULTS } = aContainer({ namespace: '', name: '', uid: '' }, '');
@@ -39,10 +41,8 @@ async function started(stage: CriStage, container: Partial<ContainerSpec> = {}, 
 }
 
 async function withRegistry(work: () => Promise<void>): Promise<void> {
-  const program = path.join(import.meta.dirname, '..', 'harness', 'image-registry.js');
-  const registry = spawn(process.execPath, [program, '5000', 'shop:secret'], { stdio: ['ignore', 'pipe', 'inherit'] });
-  await once(registry.stdout, 'data');
-  await work().finally(() => registry.kill());
+  const registry = await startImageRegistry(REGISTRY_PORT, ['shop:secret']);
+  await work().finally(() => registry.stop());
 }
 
 const criChecks: Readonly<Record<string, (stage: CriStage) => Promise<void>>> = {
@@ -300,6 +300,12 @@ const criChecks: Readonly<Record<string, (stage: CriStage) => Promise<void>>> = 
       assert.match((await runtime.pullImage('127.0.0.1:5000/shop-1:1', login)).repoDigests[0] ?? '', /shop-1@sha256:/);
       assert.ok((await runtime.pullImage('localhost:1/shop-2:1', login)).sizeBytes > 2_000_000);
     });
+  },
+
+  ...imageStoreChecks,
+
+  [`on containerd 1.6, ${STALL_TITLE}`]: async (stage) => {
+    if ((await stage.runtime.info()).version.startsWith('1.6.')) await checkStalledPull(stage);
   },
 
   'containerd is restarted after it was killed, its containers keep running, and later exits are reported': async (

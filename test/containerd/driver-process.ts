@@ -17,7 +17,7 @@ import { criEndpointOf } from '../../server/node/runtimes/cri-endpoint.js';
 import { aSandbox } from '../contract/container-runtime.js';
 import { waitFor } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
-import { type CriStage, driverChecks, RUNS, script } from './driver-checks.js';
+import { type CriStage, driverChecks, REGISTRY_PORT, RUNS, script } from './driver-checks.js';
 
 const GATEWAY = '10.9.0.1';
 const endpoint = criEndpointOf('containerd', process.argv[2]!);
@@ -45,6 +45,12 @@ const stage: CriStage = {
   until: waitFor,
   directory: process.argv[2]!,
   containerdPid: () => containerd.findProcess()!,
+  port: REGISTRY_PORT,
+  async tag(image, name) {
+    const { id } = (await runtime.image(image))!;
+    await runExecutable('ctr', ['-a', options.socketPath, '-n', 'k8s.io', 'images', 'tag', '--force', image, name]);
+    await waitFor(async () => (await runtime.image(name))?.id === id);
+  },
   async importImage(name, ...content) {
     await importImages(options, Readable.from([await busyboxImage(name, ...content)]));
     await waitFor(async () => (await runtime.image(name)) !== undefined);

@@ -54,8 +54,8 @@ function opened({ file, folder }: { file: string; folder: string }) {
 test('a provider is called only for its images, once for pods that start together, and again when its response expires', async (t) => {
   const provider = aProvider(t, answerOf({}));
   const { providers, clock } = opened(provider);
-  const logins = [JSON.stringify({ auths: auth })];
-  t.deepEqual(await providers.loginsFor('other.example/app'), []);
+  const logins = { configs: [JSON.stringify({ auths: auth })], failures: [] };
+  t.deepEqual(await providers.loginsFor('other.example/app'), { configs: [], failures: [] });
   t.deepEqual(await Promise.all([1, 2].map((tag) => providers.loginsFor(`eu.shop.example/app:${tag}`))), [
     logins,
     logins,
@@ -96,7 +96,10 @@ test('a failed or invalid provider response gives no credentials, and is logged 
     [answerOf({ apiVersion: 'v0' }), /^the provider's output is not a CredentialProviderResponse/],
   ] as const) {
     const { providers, warnings } = opened(aProvider(t, answer));
-    t.deepEqual(await providers.loginsFor('eu.shop.example/app'), ['']);
+    t.deepEqual(await providers.loginsFor('eu.shop.example/app'), {
+      configs: [],
+      failures: ["the node's credential provider cloud failed"],
+    });
     t.regex(warnings.join(), said);
   }
 });

@@ -22,8 +22,12 @@ mount --make-rshared /
 export PATH=/usr/sbin:/usr/bin
 `;
 
-/** `$1` is the engine's directory. Docker 29 makes the containerd image store and this minimum version its defaults. */
+/**
+ * `$1` is the engine's directory. Docker 29 makes the containerd image store, this minimum version and this limit of open
+ * files its defaults.
+ */
 const DOCKER = `
+ulimit -S -n 1024
 echo '{"features": {"containerd-snapshotter": true}}' > "$1/features.json"
 dockerd() { shift 2; DOCKER_MIN_API_VERSION=1.44 exec /usr/sbin/dockerd --config-file "$engine/features.json" "$@"; }
 `;

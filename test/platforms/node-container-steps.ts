@@ -1,6 +1,7 @@
 /** What must hold for a node in a container, beyond the main job. The steps use what `runMainJob` leaves running. */
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { V1Pod, V1PodList } from '@kubernetes/client-node';
@@ -8,6 +9,7 @@ import { tarArchive } from '../../node-agent/containers/tar-archive.js';
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
+import { startImageRegistry } from '../harness/start-image-registry.js';
 import type { User, UserMachine } from './user-machine.js';
 
 const LOCAL_IMAGE = 'built-locally:dev';
@@ -81,6 +83,27 @@ export async function checkNodeNetwork(user: User): Promise<void> {
   await until(() => user.request(`http://127.0.0.1:${NODE_PORT}/`), includes('web-'), 15_000);
   assert.match(await kubectl.ok('exec on-node -- wget -qO- http://web.main-job'), /^web-/);
   await kubectl.ok('wait --for=condition=DataPathReady node --all --timeout=60s'); // That includes the API.
+}
+
+/** The user logs in while the cluster runs. The helper exists only on the user's machine. */
+export async function checkCredentialHelper(
+  { engineNetwork }: UserMachine,
+  { kubectl, dataDirectory }: User,
+): Promise<void> {
+  const files = {
+    '.docker/config.json': '{"credsStore": "keychain"}',
+    'bin/docker-credential-keychain': `#!/bin/sh\necho '{"Username": "ann", "Secret": "open-sesame"}'\n`,
+  };
+  for (const [name, content] of Object.entries(files)) {
+    const file = path.join(dataDirectory, '..', name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, content, { mode: 0o755 });
+  }
+  const registry = await startImageRegistry(5_000, ['ann:open-sesame'], engineNetwork);
+  await kubectl
+    .apply(aPod('helped', { image: `${registry.host}/helped-0`, command: ['/busybox', 'sleep', '1000'] }))
+    .then(() => kubectl.ok('wait --for=condition=Ready pod/helped --timeout=60s'))
+    .finally(() => registry.stop());
 }
 
 export async function checkCommands(user: User): Promise<void> {

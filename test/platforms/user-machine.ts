@@ -38,10 +38,16 @@ export interface UserMachine {
   readonly user: User;
   /** Runs a shell script as root on the engine's machine, and returns its output. */
   readonly onEngineMachine: (script: string) => Promise<string>;
+  /** The command prefix for the engine's network namespace. */
+  readonly engineNetwork: readonly string[];
   readonly restartEngine: () => Promise<void>;
 }
 
 const run = promisify(execFile);
+
+/** nsenter forks if it enters a PID namespace, and would not pass signals on. */
+const networkOnly = (entering: readonly string[]) =>
+  entering.filter((word) => !['--mount', '--uts', '--pid'].includes(word));
 
 /**
  * With `desktop`, the engine has other network, process, mount and host name namespaces than the users, and sees none
@@ -70,6 +76,7 @@ export async function startUserMachine(context: PlatformContext, kind: 'desktop'
     root: userOf(0),
     user: userOf(USER_ID),
     onEngineMachine: async (text) => (await run('env', [...engine.entering, 'sh', '-ec', text])).stdout,
+    engineNetwork: networkOnly(engine.entering),
     async restartEngine() {
       await engine.restart();
       await waitForEngine();
@@ -106,11 +113,17 @@ function createUser(id: number, home: string, entering: readonly string[], docke
   mkdirSync(home);
   chownSync(home, id, id);
   const identity = ['setpriv', `--reuid=${id}`, `--regid=${id}`, `--groups=${GROUP.id}`];
-  const environment = ['env', '-i', `--chdir=${home}`, `HOME=${home}`, 'PATH=/usr/bin', `DOCKER_HOST=${dockerHost}`];
+  const environment = [
+    'env',
+    '-i',
+    `--chdir=${home}`,
+    `HOME=${home}`,
+    `PATH=/usr/bin:${home}/bin`,
+    `DOCKER_HOST=${dockerHost}`,
+  ];
   const command = (...args: string[]) =>
     [...entering, ...identity, ...environment, process.execPath, troupeEntryPoint, ...args] as [string, ...string[]];
-  // kubectl needs only the network. nsenter forks if it enters a PID namespace, and would not pass signals on.
-  const network = entering.filter((word) => !['--mount', '--uts', '--pid'].includes(word));
+  const network = networkOnly(entering);
   const dataDirectory = path.join(home, '.troupe');
   return {
     dataDirectory,

@@ -1,11 +1,11 @@
 /** The node agent in the node's container. It talks to `troupe up` on its standard input and output. */
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import type { Link } from '../../../bus/link/link.js';
 import { LinkStreams } from '../../../bus/link/link-streams.js';
 import { LinkedBus } from '../../../bus/link/linked-bus.js';
+import type { FindLogins } from '../../../node-agent/containers/node-logins.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { ENGINE_CLIENT_ANNOTATION } from '../../../schemas/kinds/core/node-labels.js';
@@ -56,7 +56,7 @@ export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPo
 }
 
 async function startAgent(
-  { choice, context, isIngressProxyOff, hasPodsApi, logins, clientHost }: NodeStart,
+  { choice, context, isIngressProxyOff, hasPodsApi, clientHost }: NodeStart,
   { dataDirectory, hostNetwork, asRoot }: EngineMachine,
   link: Link,
   streams: LinkStreams,
@@ -67,10 +67,7 @@ async function startAgent(
   writeFileAtomicSync(path.join(dataDirectory, 'cluster-id'), `${context.clusterId}\n`, 0o644);
   persistMachine(dataDirectory, options);
   writeRunFile(dataDirectory, { url: '', runtime: 'docker' });
-  const loginFiles = logins.map((text, index) => {
-    writeFileSync(`/run/logins-${index}.json`, text, { mode: 0o600 });
-    return `/run/logins-${index}.json`;
-  });
+  const logins: FindLogins = (reference) => link.call('logins', reference);
   const relay = (kind: RelayedServer['kind'], address: string) => relayServer(kind, address, link, streams);
   return startMachine(options, {
     ...ports,
@@ -81,7 +78,7 @@ async function startAgent(
     ingressProxy: { host: '127.0.0.1', isOff: isIngressProxyOff },
     openPort: (_node, address) => relay('kubelet', address),
     openPodsApi: hasPodsApi ? (address) => relay('api', address) : undefined,
-    inContainer: { hostNetwork, asRoot, loginFiles, annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost } },
+    inContainer: { hostNetwork, asRoot, logins, annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost } },
   });
 }
 

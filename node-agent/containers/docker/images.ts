@@ -8,10 +8,10 @@ import {
   parseImageReference,
 } from '../../../schemas/kinds/pod/image-reference.js';
 import { type HealthConfig, healthcheckOf } from '../image-healthcheck.js';
-import { pullErrorOf } from '../pull-error.js';
+import { PULL_SILENCE_MS, pullErrorOf, stalledPullError } from '../pull-error.js';
 import { asRuntimeError, type Engine, messageOf } from './engine.js';
 import { jsonLines } from './json-lines.js';
-import { PULL_SILENCE_MS, type PullProgress, PullWatch } from './pull-watch.js';
+import { type PullProgress, PullWatch } from './pull-watch.js';
 
 interface PullLine extends PullProgress {
   readonly errorDetail?: { readonly message?: string };
@@ -38,14 +38,14 @@ function infoOf(found: ImageInspectInfo, health = (found.Config ?? {}) as Health
   };
 }
 
+/** Leaves out the server's address: the containerd store would withhold a login whose address is a pattern. */
 function authOf(auth: RegistryAuth | undefined) {
   if (!auth) return undefined;
-  const { username, password, identityToken, serverAddress } = auth;
+  const { username, password, identityToken } = auth;
   return {
     ...(username === undefined ? {} : { username }),
     ...(password === undefined ? {} : { password }),
     ...(identityToken === undefined ? {} : { identitytoken: identityToken }),
-    ...(serverAddress === undefined ? {} : { serveraddress: serverAddress }),
   };
 }
 
@@ -145,8 +145,7 @@ export class DockerImages {
         if (line.status) onProgress?.(line.id ? `${line.id}: ${line.status}` : line.status);
       }
     } catch (error) {
-      if (stopped.signal.aborted)
-        throw new RuntimeError('timeout', `pull of ${path} made no progress for ${silenceMs / 1000} s`);
+      if (stopped.signal.aborted) throw stalledPullError(path, silenceMs);
       const failure = asRuntimeError(error);
       throw failure.kind === 'invalid' || failure.kind === 'not-found' ? pullErrorOf(messageOf(error)) : failure;
     } finally {

@@ -1,13 +1,12 @@
 /** Distinguishes stalled pulls from queued ones. Docker downloads only a few layers at a time across all pulls. */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
-
-/** A pull that reports no progress for this long has stalled. */
-export const PULL_SILENCE_MS = 120_000;
+import { PULL_SILENCE_MS } from '../pull-error.js';
 
 export interface PullProgress {
   readonly status?: string;
   /** The layer ID. */
   readonly id?: string;
+  readonly progressDetail?: { readonly current?: number };
 }
 
 export class PullWatch {
@@ -18,17 +17,24 @@ export class PullWatch {
 
   /** Watches one pull. Calls `stalled` once if it stalls before it finishes. */
   begin(stalled: () => void, silenceMs = PULL_SILENCE_MS): { onProgress(progress: PullProgress): void; stop(): void } {
-    const queued = new Map<string, string>();
+    /** The last status of each layer. */
+    const layers = new Map<string, string>();
+    /** The last count of each layer and status. The containerd store repeats its lines while nothing arrives. */
+    const counts = new Map<string, number>();
     let timer: Timer;
     const wait = () => {
-      timer = this.clock.after(silenceMs, () => (this.#isActive(queued, silenceMs) ? stalled() : wait()));
+      timer = this.clock.after(silenceMs, () =>
+        this.#isActive(new Set(layers.values()), silenceMs) ? stalled() : wait(),
+      );
     };
     wait();
     return {
-      onProgress: ({ id, status = '' }) => {
+      onProgress: ({ id, status = '', progressDetail }) => {
+        const [line, count] = [`${id} ${status}`, progressDetail?.current ?? 0];
+        if (id !== undefined) layers.set(id, status);
+        if (counts.get(line) === count) return;
+        counts.set(line, count);
         this.#lastProgressMs = this.clock.monotonic();
-        if (id !== undefined && /^(Waiting|Pulling fs layer)$/.test(status)) queued.set(id, status);
-        else if (id !== undefined) queued.delete(id);
         timer.cancel();
         wait();
       },
@@ -40,8 +46,10 @@ export class PullWatch {
    * Whether the pull is active rather than queued. Not every engine reports waiting layers; a layer then counts as
    * queued while other pulls make progress.
    */
-  #isActive(queued: ReadonlyMap<string, string>, silenceMs: number): boolean {
-    if ([...queued.values()].includes('Waiting')) return false;
-    return queued.size === 0 || this.clock.monotonic() - this.#lastProgressMs >= silenceMs;
+  #isActive(statuses: ReadonlySet<string>, silenceMs: number): boolean {
+    // The pull's other layers may be waiting for this very download.
+    if (statuses.has('Downloading')) return true;
+    if (statuses.has('Pulling fs layer')) return this.clock.monotonic() - this.#lastProgressMs >= silenceMs;
+    return !statuses.has('Waiting');
   }
 }

@@ -18,8 +18,6 @@ export interface NodeStart {
   readonly isIngressProxyOff: boolean;
   /** Whether pods get a route to the API. */
   readonly hasPodsApi: boolean;
-  /** The user's Docker configuration files, reduced to their registry credentials. */
-  readonly logins: readonly string[];
 }
 
 /** The argument of the call `poll`, which also shows the container that `troupe up` is alive. */

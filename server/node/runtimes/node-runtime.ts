@@ -2,12 +2,12 @@
 import type { ContainerRuntime } from '../../../node-agent/containers/container-runtime.js';
 import type { HostPorts } from '../../../node-agent/containers/host-ports.js';
 import type { Owner } from '../../../node-agent/containers/identity.js';
-import type { LoginSources } from '../../../node-agent/containers/node-logins.js';
+import type { LoginSource } from '../../../node-agent/containers/node-logins.js';
 import type { PodInterfaces } from '../../../node-agent/containers/pod-interfaces.js';
 import type { RootWork } from '../../../node-agent/root-work/root-tasks.js';
 import type { MachineDependencies, RealMachineOptions } from '../machine.js';
 
-export interface DriverDependencies extends Owner, LoginSources, Pick<MachineDependencies, 'clock' | 'logger'> {
+export interface DriverDependencies extends Owner, LoginSource, Pick<MachineDependencies, 'clock' | 'logger'> {
   readonly interfaces: PodInterfaces | undefined;
   readonly hostPorts: HostPorts | undefined;
 }

@@ -12,6 +12,7 @@ import { runEngineJob } from '../engine-job.js';
 import { runMainJob } from '../main-job.js';
 import {
   checkCommands,
+  checkCredentialHelper,
   checkLocalImageAndVolumes,
   checkNodeNetwork,
   containerIds,
@@ -42,7 +43,8 @@ export const platform: Platform = {
     await progress.step('A locally built image, subPath and hostPath', () => checkLocalImageAndVolumes(machine, user));
     await progress.step('hostNetwork, a NodePort and the API', () => checkNodeNetwork(user));
     await progress.step('status, logs, doctor, dashboard and top', () => checkCommands(user));
-    await user.kubectl.ok('delete pods mounts on-node');
+    await progress.step("A pull with the user's credential helper", () => checkCredentialHelper(machine, user));
+    await user.kubectl.ok('delete pods mounts on-node helped');
     await checkRestarts(machine, progress);
     await progress.step('troupe down --purge', () => user.troupe('down', '--purge', '--yes'));
     assert.deepEqual(filesLeftBy(user), []);

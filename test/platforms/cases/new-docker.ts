@@ -4,6 +4,7 @@ import type { DockerInfo } from '../../../node-agent/containers/docker/host-info
 import { TEST_IMAGE } from '../../harness/images.js';
 import { startClusterOn } from '../cluster-on-engine.js';
 import { runEngineJob } from '../engine-job.js';
+import { runImageJob } from '../image-job.js';
 import { runMainJob } from '../main-job.js';
 import { startNewerEngine } from '../newer-engine.js';
 import type { Platform } from '../platform.js';
@@ -16,8 +17,13 @@ export const platform: Platform = {
     context.note(`Docker ${Version}, API ${MinAPIVersion} to ${ApiVersion}`);
     const { DriverStatus }: DockerInfo = await engine.docker.info();
     assert.match(String(DriverStatus), /io\.containerd\.snapshotter/, 'the containerd image store is off');
+    await runImageJob(engine, context.progress);
     const troupe = await startClusterOn(context, engine);
     await runMainJob({ kubectl: troupe.kubectl }, context.progress);
+    await context.progress.step('The limit of open files', async () => {
+      const limits = await troupe.kubectl.ok('exec -n main-job client -- cat /proc/1/limits');
+      assert.ok(Number(/^Max open files +(\d+)/m.exec(limits)?.[1]) > 1_024, limits);
+    });
     await runEngineJob(troupe.kubectl, TEST_IMAGE, context.progress);
   },
 };

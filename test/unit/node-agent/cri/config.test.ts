@@ -1,12 +1,12 @@
 import test from 'ava';
 import type { RuntimeInfo } from '../../../../node-agent/containers/container-runtime.js';
-import { findIgnoredOptions, resourcesOf } from '../../../../node-agent/cri/container-config.js';
+import { containerConfigOf, findIgnoredOptions, resourcesOf } from '../../../../node-agent/cri/container-config.js';
 import { containerStateOf, wasStartAbandoned } from '../../../../node-agent/cri/container-state.js';
-import { containerState, containerStatus } from '../../../../node-agent/cri/messages.js';
+import { containerConfig, containerState, containerStatus } from '../../../../node-agent/cri/messages.js';
 import { criSignalOf, signalNumberOf } from '../../../../node-agent/cri/stop-signal.js';
 import { chooseUserIds, IDS_PER_POD } from '../../../../node-agent/cri/user-ids.js';
 import { allocatableOf } from '../../../../node-agent/node/node-status.js';
-import { decode } from '../../../../runtime/grpc/protobuf.js';
+import { decode, encode, message, text } from '../../../../runtime/grpc/protobuf.js';
 import { aContainer } from '../../../contract/container-runtime.js';
 
 const MIB = 1024 ** 2;
@@ -75,4 +75,11 @@ test('a start is repeated only if it was canceled before the process could run',
 test('packed groups are decoded', (t) => {
   const status = decode(containerStatus, Buffer.from('9201090a0708051a0306e807', 'hex'));
   t.deepEqual(containerStateOf(status).user, { uid: 5, gid: 0, supplementalGroups: [6, 1_000] });
+});
+
+test('a container names its image as the pod does, in the field that CRI-O verifies', (t) => {
+  const spec = aContainer({ namespace: 'a', name: 'b', uid: 'c' }, 'sha256:1', { imageName: 'shop:1' });
+  const config = containerConfigOf(spec, { sandbox: {}, labels: {}, info: machine({}), maskedPaths: [] });
+  const sent = decode({ image: [2, message({ id: [1, text], name: [18, text] })] }, encode(containerConfig, config));
+  t.like(sent, { image: { id: 'sha256:1', name: 'shop:1' } });
 });

@@ -9,7 +9,7 @@ test('an image used by a container is kept even if the agent does not know its p
   const clock = new ManualClock();
   const pulled = new PulledImages({ exists: () => false, read: async () => '{}', write: async () => {} }, clock);
   const images = ['used', 'unused'].map((id) => ({ id, names: [`docker.io/library/${id}:1`], sizeBytes: 1 }));
-  for (const { id, names } of images) await pulled.recordPull(names[0]!, id, true);
+  for (const { id, names } of images) await pulled.recordPull(names[0]!, id, undefined);
   clock.jump(3_600_000);
   const removed: string[] = [];
   const runtime = {
@@ -19,7 +19,7 @@ test('an image used by a container is kept even if the agent does not know its p
   };
   const parts = { runtime, pulled, clock, logger: silentLogger, disk: async () => undefined, pods: () => [] };
   await new ImageCleaner(parts as unknown as ImageCleanerDependencies).removeUnused();
-  t.deepEqual(removed, ['docker.io/library/unused:1']);
+  t.deepEqual(removed, ['unused']);
 });
 
 /** The node has run `shop:1` to `shop:3` in turn, and has pulled `shop:4` and `shop:5` since. */
@@ -28,7 +28,7 @@ async function afterUpdates(isInSite: boolean) {
   const pulled = new PulledImages({ exists: () => false, read: async () => '{}', write: async () => {} }, clock);
   const ids = ['removed:1', 'shop:1', 'shop:2', 'shop:3', 'shop:4', 'shop:5'];
   for (const id of ids) {
-    await pulled.recordPull(id, id, true);
+    await pulled.recordPull(id, id, undefined);
     if (id < 'shop:4') await pulled.used(new Set([id]));
     clock.jump(id === 'removed:1' ? 2 * 86_400_000 : 3_600_000);
   }
@@ -73,4 +73,33 @@ test('a node in a site keeps the current and the previous image between a pod an
 
 test('a node without a site keeps only the images in use', async (t) => {
   t.deepEqual(await (await afterUpdates(false)).left(), ['shop:3']);
+});
+
+/** The agent has pulled the image `old` under all of `names`. */
+async function withImage(names: readonly string[], stored: readonly string[], wanted: readonly string[] = []) {
+  const clock = new ManualClock();
+  const pulled = new PulledImages({ exists: () => false, read: async () => '{}', write: async () => {} }, clock);
+  for (const name of names) await pulled.recordPull(name, 'old', undefined);
+  clock.jump(3_600_000);
+  const removed: string[] = [];
+  const runtime = {
+    list: async () => ({ sandboxes: [], containers: [] }),
+    listImages: async () => [{ id: 'old', names: stored, sizeBytes: 1 }],
+    image: async () => ({ id: 'built after the listing' }),
+    removeImage: async (name: string) => void removed.push(name),
+  };
+  const pods = () => wanted.map((image) => ({ pod: { spec: { containers: [{ name: 'c', image }] } }, stopped: false }));
+  const parts = { runtime, pulled, clock, pods, logger: silentLogger, disk: async () => undefined };
+  await new ImageCleaner(parts as unknown as ImageCleanerDependencies).removeUnused();
+  return removed;
+}
+
+test('a tag that the user has moved to a new build since the listing is not removed', async (t) => {
+  t.deepEqual(await withImage(['shop:1', 'shop:2'], ['shop:1', 'shop:2']), ['old']);
+});
+
+test('an image is kept for a pod that names both its tag and its digest', async (t) => {
+  const digest = `@sha256:${'0'.repeat(64)}`;
+  t.deepEqual(await withImage([`shop:1${digest}`], [`shop${digest}`], [`shop:1${digest}`]), []);
+  t.deepEqual(await withImage([`shop:1${digest}`], [`shop${digest}`]), ['old']);
 });

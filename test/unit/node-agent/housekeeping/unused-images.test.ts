@@ -50,3 +50,15 @@ test('with a free space limit, images on a large disk are kept while 2 GB are fr
   t.is(bytesToFree({ capacity: 500 * GB, available: GB }, room), 2 * GB);
   t.is(bytesToFree({ capacity: 10 * GB, available: GB }, room), GB, 'a small disk uses the percentage thresholds');
 });
+
+test('an image whose tag has moved is removed, unless the user has given it a name since', (t) => {
+  const digest = `@sha256:${'0'.repeat(64)}`;
+  const stored = [
+    image('nameless'),
+    image('with-digest', `shop${digest}`),
+    image('rolled-back', 'shop:latest'),
+    image('pulled-elsewhere', `mirror${digest}`),
+  ];
+  const list = Object.fromEntries(stored.map(({ id }) => [`docker.io/library/shop:latest ${id}`, pulled(id)]));
+  t.deepEqual(unused(stored, list), ['nameless', 'with-digest']);
+});

@@ -48,7 +48,7 @@ async function triedBy(secrets: Readonly<Record<string, string>>, logins: readon
     config: { secret },
     runtime: {
       image: async () => undefined,
-      logins: async () => logins,
+      logins: async () => ({ configs: logins, failures: [] }),
       pullImage: async (_image: string, auth?: { username: string }) => {
         users.push(auth?.username);
         throw new RuntimeError('unauthorized', `no right for ${auth?.username}`);
@@ -69,7 +69,7 @@ test('a pull tries the imagePullSecrets of the pod first, then the registry logi
   const own = [config('other.example', 'nobody'), '', 'no JSON', config('shop.example', 'machine')];
   const { users, message } = await triedBy({ mine: config('shop.example', 'pod') }, own);
   t.deepEqual(users, ['pod', 'machine']);
-  t.is(message, 'no right for pod');
+  t.is(message, 'no right for pod; next attempt: no right for machine');
 });
 
 test('a stale node login falls back to an anonymous pull, and a missing pull secret emits an event', async (t) => {
@@ -86,7 +86,7 @@ test('an image pulled with credentials is pulled again for a pod with different 
     event: () => undefined,
     config: { secret: async () => ({ data: { '.dockerconfigjson': btoa(config('shop.example', user)) } }) },
     requiredCredentials: async (name: string) => owners.get(name),
-    recordPull: async (name: string, _id: string, _isNew: boolean, by: string) =>
+    recordPull: async (name: string, _id: string, _previousId: unknown, by: string) =>
       owners.set(name, [...(owners.get(name) ?? []), by]),
     runtime: {
       image: async () => (pulls.length > 0 ? { id: 'i' } : undefined),

@@ -1,5 +1,6 @@
 import test from 'ava';
-import { PULL_SILENCE_MS, PullWatch } from '../../../../../node-agent/containers/docker/pull-watch.js';
+import { PullWatch } from '../../../../../node-agent/containers/docker/pull-watch.js';
+import { PULL_SILENCE_MS } from '../../../../../node-agent/containers/pull-error.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 
 function twoPulls() {
@@ -25,7 +26,7 @@ test('a pull with a longer limit on silence runs for hours while it reports some
   let hasStalled = false;
   const pull = new PullWatch(clock).begin(() => (hasStalled = true), 900_000);
   for (let report = 0; report < 20; report++) {
-    pull.onProgress({ id: 'a', status: 'Downloading' });
+    pull.onProgress({ id: 'a', status: 'Downloading', progressDetail: { current: report } });
     await clock.advance(800_000);
   }
   t.false(hasStalled);
@@ -37,7 +38,7 @@ test('a pull queued behind other pulls has not stalled while those make progress
   const { clock, stalled, first, second } = twoPulls();
   second.onProgress({ id: 'b', status: 'Pulling fs layer' });
   for (let minute = 0; minute < 10; minute++) {
-    first.onProgress({ id: 'a', status: 'Downloading' });
+    first.onProgress({ id: 'a', status: 'Downloading', progressDetail: { current: minute } });
     await clock.advance(60_000);
   }
   t.deepEqual(stalled, []);
@@ -54,4 +55,24 @@ test('a layer that Docker reports as Waiting does not stall, as it may be queued
   first.onProgress({ id: 'a', status: 'Downloading' });
   await clock.advance(PULL_SILENCE_MS);
   t.deepEqual(stalled, ['first']);
+});
+
+test('lines that repeat their counts are no progress', async (t) => {
+  const { clock, stalled, first, second } = twoPulls();
+  second.stop();
+  for (let half = 0; half < 2; half++) {
+    for (const [current, id] of ['a', 'b'].entries())
+      first.onProgress({ id, status: 'Downloading', progressDetail: { current } });
+    await clock.advance(PULL_SILENCE_MS / 2);
+  }
+  t.deepEqual(stalled, ['first']);
+});
+
+test('a pull has stalled if its layers wait behind its own download', async (t) => {
+  const { clock, stalled, first, second } = twoPulls();
+  for (const pull of [first, second]) pull.onProgress({ id: 'b', status: 'Waiting' });
+  first.onProgress({ id: 'a', status: 'Downloading' });
+  second.onProgress({ id: 'c', status: 'Pulling fs layer' });
+  await clock.advance(PULL_SILENCE_MS);
+  t.deepEqual(stalled, ['first', 'second']);
 });
