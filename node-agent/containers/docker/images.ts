@@ -119,10 +119,26 @@ export class DockerImages {
   ) {
     const reference = parseImageReference(text);
     if (!reference) throw new RuntimeError('invalid', `couldn't parse image name "${text}": invalid reference format`);
+    if (reference.digest) await this.confirmAccess(reference, auth);
     await this.download(reference, auth, silenceMs, onProgress);
     const image = await this.findExactly(text);
     if (!image) throw new RuntimeError('pull-failed', `image ${text} was not found in Docker after it was pulled`);
     return image;
+  }
+
+  /**
+   * The classic store pulls a digest that it has from its own cache, with any login or none. A pod would thus get another
+   * pod's private image. In the containerd store, which asks the registry, the digest is the image's ID.
+   */
+  private async confirmAccess({ domain, path, digest }: ImageReference, auth: RegistryAuth | undefined): Promise<void> {
+    const name = `${domain}/${path}@${digest}`;
+    const present = await this.findExactly(name);
+    if (!present || present.id === digest || (await this.engine.isPodman())) return;
+    await this.engine
+      .call((docker) => docker.getImage(name).distribution({ authconfig: authOf(auth) }))
+      .catch((error: RuntimeError) => {
+        throw error.kind === 'unavailable' || error.kind === 'timeout' ? error : pullErrorOf(error.message);
+      });
   }
 
   private async download(
