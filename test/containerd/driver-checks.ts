@@ -42,7 +42,11 @@ async function started(stage: CriStage, container: Partial<ContainerSpec> = {}, 
 
 async function withRegistry(work: () => Promise<void>): Promise<void> {
   const registry = await startImageRegistry(REGISTRY_PORT, ['shop:secret']);
-  await work().finally(() => registry.stop());
+  try {
+    await work();
+  } finally {
+    await registry.stop();
+  }
 }
 
 const criChecks: Readonly<Record<string, (stage: CriStage) => Promise<void>>> = {

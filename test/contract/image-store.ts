@@ -18,7 +18,7 @@ export interface ImageStage {
   /** The command prefix for that namespace. */
   readonly entering?: readonly string[];
   /** Gives an image another name, as a user would. */
-  tag(image: string, name: string): Promise<unknown>;
+  readonly tag: (image: string, name: string) => Promise<unknown>;
 }
 
 const LOGIN = { username: 'shop', password: 'secret' };
@@ -69,7 +69,11 @@ type Scene = ImageStage & ReturnType<typeof openAgent> & { readonly registry: Im
 
 const withRegistry = (check: (scene: Scene) => Promise<void>) => async (stage: ImageStage) => {
   const registry = await startImageRegistry(stage.port, ['shop:secret', 'bearer'], stage.entering);
-  await check({ ...stage, ...openAgent(stage.runtime, registry), registry }).finally(() => registry.stop());
+  try {
+    await check({ ...stage, ...openAgent(stage.runtime, registry), registry });
+  } finally {
+    await registry.stop();
+  }
 };
 
 const digestOf = ({ repoDigests }: ImageInfo): string => repoDigests[0]!.split('@')[1]!;

@@ -37,6 +37,7 @@ else
       writeFileSync(program, wrapper(found.binary, inherited), { mode: 0o755 });
       const stand = await IngressProxyFixture.open(program);
       t.teardown(() => stand.close());
+      await stand.end('web'); // The driver alone does not keep the process alive.
       await stand.serve(table);
       const haproxy = new Haproxy(program, stand.folder, new SystemClock());
       const info = await haproxy.sendCommand('show info').finally(() => haproxy.close());

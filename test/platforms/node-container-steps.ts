@@ -100,10 +100,12 @@ export async function checkCredentialHelper(
     writeFileSync(file, content, { mode: 0o755 });
   }
   const registry = await startImageRegistry(5_000, ['ann:open-sesame'], engineNetwork);
-  await kubectl
-    .apply(aPod('helped', { image: `${registry.host}/helped-0`, command: ['/busybox', 'sleep', '1000'] }))
-    .then(() => kubectl.ok('wait --for=condition=Ready pod/helped --timeout=60s'))
-    .finally(() => registry.stop());
+  try {
+    await kubectl.apply(aPod('helped', { image: `${registry.host}/helped-0`, command: ['/busybox', 'sleep', '1000'] }));
+    await kubectl.ok('wait --for=condition=Ready pod/helped --timeout=60s');
+  } finally {
+    await registry.stop();
+  }
 }
 
 export async function checkCommands(user: User): Promise<void> {
