@@ -8,10 +8,10 @@ import {
   parseImageReference,
 } from '../../../schemas/kinds/pod/image-reference.js';
 import { type HealthConfig, healthcheckOf } from '../image-healthcheck.js';
-import { pullErrorOf } from '../pull-error.js';
+import { PULL_SILENCE_MS, pullErrorOf, stalledPullError } from '../pull-error.js';
 import { asRuntimeError, type Engine, messageOf } from './engine.js';
 import { jsonLines } from './json-lines.js';
-import { PULL_SILENCE_MS, type PullProgress, PullWatch } from './pull-watch.js';
+import { type PullProgress, PullWatch } from './pull-watch.js';
 
 interface PullLine extends PullProgress {
   readonly errorDetail?: { readonly message?: string };
@@ -38,14 +38,14 @@ function infoOf(found: ImageInspectInfo, health = (found.Config ?? {}) as Health
   };
 }
 
+/** Leaves out the server's address: the containerd store would withhold a login whose address is a pattern. */
 function authOf(auth: RegistryAuth | undefined) {
   if (!auth) return undefined;
-  const { username, password, identityToken, serverAddress } = auth;
+  const { username, password, identityToken } = auth;
   return {
     ...(username === undefined ? {} : { username }),
     ...(password === undefined ? {} : { password }),
     ...(identityToken === undefined ? {} : { identitytoken: identityToken }),
-    ...(serverAddress === undefined ? {} : { serveraddress: serverAddress }),
   };
 }
 
@@ -119,10 +119,26 @@ export class DockerImages {
   ) {
     const reference = parseImageReference(text);
     if (!reference) throw new RuntimeError('invalid', `couldn't parse image name "${text}": invalid reference format`);
+    if (reference.digest) await this.confirmAccess(reference, auth);
     await this.download(reference, auth, silenceMs, onProgress);
     const image = await this.findExactly(text);
     if (!image) throw new RuntimeError('pull-failed', `image ${text} was not found in Docker after it was pulled`);
     return image;
+  }
+
+  /**
+   * The classic store pulls a digest that it has from its own cache, with any login or none. A pod would thus get another
+   * pod's private image. In the containerd store, which asks the registry, the digest is the image's ID.
+   */
+  private async confirmAccess({ domain, path, digest }: ImageReference, auth: RegistryAuth | undefined): Promise<void> {
+    const name = `${domain}/${path}@${digest}`;
+    const present = await this.findExactly(name);
+    if (!present || present.id === digest || (await this.engine.isPodman())) return;
+    await this.engine
+      .call((docker) => docker.getImage(name).distribution({ authconfig: authOf(auth) }))
+      .catch((error: RuntimeError) => {
+        throw error.kind === 'unavailable' || error.kind === 'timeout' ? error : pullErrorOf(error.message);
+      });
   }
 
   private async download(
@@ -145,8 +161,7 @@ export class DockerImages {
         if (line.status) onProgress?.(line.id ? `${line.id}: ${line.status}` : line.status);
       }
     } catch (error) {
-      if (stopped.signal.aborted)
-        throw new RuntimeError('timeout', `pull of ${path} made no progress for ${silenceMs / 1000} s`);
+      if (stopped.signal.aborted) throw stalledPullError(path, silenceMs);
       const failure = asRuntimeError(error);
       throw failure.kind === 'invalid' || failure.kind === 'not-found' ? pullErrorOf(messageOf(error)) : failure;
     } finally {
