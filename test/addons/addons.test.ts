@@ -9,6 +9,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import test from 'ava';
+import { addonObjects } from '../../cli/commands/addon/addon-chart.js';
 import { type Addon, catalogue, findAddon } from '../../cli/commands/addon/catalogue.js';
 import { findHelm } from '../../features/helm/runner/find-helm.js';
 import { until } from '../harness/kubectl-session.js';
@@ -103,6 +104,17 @@ for (const addon of catalogue)
     t.regex(await k.fails(`get clusterrolebinding troupe:helm:kube-system:${name}`), /NotFound/);
     t.regex(await k.ok('get -f -', { input: JSON.stringify(dependent) }), /user/);
   });
+
+check(`an add-on is installed from the URL of its archive, and keeps that URL when it is changed${why}`, async (t) => {
+  const addon = findAddon('csi-driver-nfs');
+  const archiveUrl = `${mirror}/commit/${fileOf(addon)}`;
+  for (const object of addonObjects({ ...addon, archiveUrl }, undefined, {}))
+    await troupe.kubectl.ok('apply --server-side --field-manager troupe-addon -f -', { input: JSON.stringify(object) });
+  t.regex(await run('addon', 'enable', addon.name), new RegExp(`${addon.version} is ready`));
+  const { spec, status } = await troupe.kubectl.get(`helmchart ${addon.name} -n kube-system`);
+  t.deepEqual([spec.chart, status.chartDigest], [archiveUrl, addon.digest]);
+  await run('addon', 'disable', addon.name, '--force');
+});
 
 check(`a mirror with another archive installs nothing, and the add-on can still be disabled${why}`, async (t) => {
   const addon = findAddon('keda');

@@ -7,7 +7,7 @@ import { catalogue } from '../../cli/commands/addon/catalogue.js';
 const directory = path.resolve(process.env['INIT_CWD'] ?? '.', process.argv[2] ?? 'build/addon-charts');
 const missing = catalogue.filter(({ name, version }) => !existsSync(path.join(directory, `${name}-${version}.tgz`)));
 if (missing.length > 0) {
-  const pulls = missing.map(({ name, repo, version }) => `helm pull ${name} --repo ${repo} --version ${version}`);
+  const pulls = missing.map(({ archiveUrl }) => `helm pull ${archiveUrl}`);
   process.stderr.write(`troupe: chart archives are missing. In ${directory}, run:\n${pulls.join('\n')}\n`);
   process.exit(1);
 }

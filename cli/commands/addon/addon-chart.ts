@@ -48,11 +48,10 @@ export function addonObjects(addon: Addon, chart: HelmChart | undefined, changes
   if (keepsArchive && digest !== chart.spec.digest)
     throw new Error(`${name} was installed from an archive: add --archive ${name}-${version}.tgz, or --repo URL`);
   const chartContent = keepsArchive ? chart.spec.chartContent : changes.chartContent;
-  const repo = changes.repo ?? chart?.spec.repo ?? addon.repo;
   const [account, binding] = adminAccount(ADDON_NAMESPACE, name);
   const spec = {
     serviceAccountName: account.metadata.name,
-    ...(chartContent === undefined ? { chart: name, repo, version } : { chartContent }),
+    ...(chartContent === undefined ? downloadOf(addon, chart, changes) : { chartContent }),
     digest,
     targetNamespace: addon.namespace,
     createNamespace: true,
@@ -67,6 +66,17 @@ export function addonObjects(addon: Addon, chart: HelmChart | undefined, changes
     { apiVersion: `${HELM_GROUP}/v1`, kind: 'HelmChart', metadata, spec },
   ];
   return objects.map((object) => ({ ...object, metadata: { ...object.metadata, labels: { [ADDON_LABEL]: name } } }));
+}
+
+/** `upgrade` keeps a mirror, but replaces the project's own repository with the pinned URL. */
+function downloadOf(
+  addon: Addon,
+  chart: HelmChart | undefined,
+  { repo: given, upgrade }: AddonChanges,
+): Pick<HelmChartSpec, 'chart' | 'repo' | 'version'> {
+  const repo = given ?? (upgrade && chart?.spec.repo === addon.repo ? undefined : chart?.spec.repo);
+  if (repo !== undefined) return { chart: addon.name, repo, version: pinOf(addon, chart, upgrade).version };
+  return { chart: (upgrade ? undefined : chart?.spec.chart) ?? addon.archiveUrl };
 }
 
 export function stateOf(addon: Addon, chart: HelmChart | undefined): AddonState {

@@ -5,9 +5,12 @@ export interface Addon {
   /** Also the name of the chart, of the release and of the HelmChart. */
   readonly name: string;
   readonly description: string;
+  /** The project's own repository, which earlier releases wrote into the HelmChart. */
   readonly repo: string;
+  /** The archive's URL at a commit, because both projects have rewritten archives in their repositories. */
+  readonly archiveUrl: string;
   readonly version: string;
-  /** From the `index.yaml` that the chart's project publishes. */
+  /** Of the archive. The project's `index.yaml` has the same. */
   readonly digest: string;
   readonly namespace: string;
   /** Troupe's defaults, which `--values` overrides. */
@@ -24,6 +27,8 @@ export const catalogue: readonly Addon[] = [
     name: 'csi-driver-nfs',
     description: 'Provisions ReadWriteMany volumes on your NFS server',
     repo: 'https://raw.githubusercontent.com/kubernetes-csi/csi-driver-nfs/master/charts',
+    archiveUrl:
+      'https://raw.githubusercontent.com/kubernetes-csi/csi-driver-nfs/eb052a9a6723a6eb217ff1141944717d8da6d276/charts/v4.13.4/csi-driver-nfs-4.13.4.tgz',
     version: '4.13.4',
     digest: 'sha256:3b923d981776f37b19808a3ad790d88517ff437ffce6fa1b97e3a10bb5f771a6',
     namespace: 'kube-system',
@@ -34,6 +39,8 @@ export const catalogue: readonly Addon[] = [
     name: 'keda',
     description: 'Scales workloads on queues, schedules and other events',
     repo: 'https://kedacore.github.io/charts',
+    archiveUrl:
+      'https://raw.githubusercontent.com/kedacore/charts/cbb9bb8ce0809dc9048f72302f7c09765d66ed56/docs/keda-2.20.2.tgz',
     version: '2.20.2',
     digest: 'sha256:db60b1fa60f0565fefa4ce2f87e855b6a8854363ee82962fbe28a12a70d64c4c',
     namespace: 'keda',

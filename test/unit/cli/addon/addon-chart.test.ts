@@ -1,6 +1,6 @@
 import test from 'ava';
 import { type AddonChanges, addonObjects, stateOf } from '../../../../cli/commands/addon/addon-chart.js';
-import { type Addon, findAddon } from '../../../../cli/commands/addon/catalogue.js';
+import { type Addon, catalogue, findAddon } from '../../../../cli/commands/addon/catalogue.js';
 import type { HelmChart } from '../../../../schemas/helm/helm-chart.js';
 
 const current = findAddon('keda');
@@ -14,6 +14,23 @@ test('a newer catalogue changes an enabled add-on only with --upgrade, which kee
   t.deepEqual(enable(current, chart), chart);
   const { version, digest } = current;
   t.like(enable(current, chart, { upgrade: true }).spec, { ...kept, version, digest });
+});
+
+test("every add-on is downloaded from a commit, which its project's next rewrite does not change", (t) => {
+  for (const addon of catalogue) {
+    const { chart = '', repo, version, digest } = enable(addon, undefined).spec;
+    t.regex(chart, /^https:\/\/raw\.githubusercontent\.com\/[^/]+\/[^/]+\/[0-9a-f]{40}\//);
+    t.true(chart.endsWith(`/${addon.name}-${addon.version}.tgz`));
+    t.deepEqual([repo, version, digest], [undefined, undefined, addon.digest]);
+  }
+});
+
+test("an add-on keeps its URL, or the project's repository of an earlier release, until --upgrade", (t) => {
+  const fromUrl = enable({ ...older, archiveUrl: 'https://example.com/old.tgz' }, undefined);
+  for (const chart of [fromUrl, enable(older, undefined, { repo: current.repo })]) {
+    t.deepEqual(enable(current, chart), chart);
+    t.deepEqual(enable(current, chart, { upgrade: true }), enable(current, undefined));
+  }
 });
 
 test('an add-on from an archive keeps it, and needs a new one for an upgrade', (t) => {
