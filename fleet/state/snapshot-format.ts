@@ -2,6 +2,9 @@
  * The version of the RDB format that a Redis or Valkey server writes. A replica starts from a snapshot of the primary,
  * so each control-plane node must be able to read that of the others.
  */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { inspectDependency, isAtLeast } from '../../server/dependencies/inspect-dependency.js';
 
@@ -9,10 +12,13 @@ import { inspectDependency, isAtLeast } from '../../server/dependencies/inspect-
 const FIRST_OF_VALKEY = 80;
 const LAST_COMMON = 11;
 
-/** Newest first. */
+const PROBE_MS = 10_000;
+
+/** Newest first. A later server may write a later format, so an installed one is asked instead. */
 const FORMATS = [
   { isValkey: true, since: '9.0', format: FIRST_OF_VALKEY, servers: 'Valkey 9 or newer' },
-  { isValkey: false, since: '8.6', format: 13, servers: 'Redis 8.6 or newer' },
+  { isValkey: false, since: '8.8', format: 14, servers: 'Redis 8.8 or newer' },
+  { isValkey: false, since: '8.6', format: 13, servers: 'Redis 8.6' },
   { isValkey: false, since: '7.4', format: 12, servers: 'Redis 7.4 to 8.4' },
   { isValkey: true, since: '7.2', format: LAST_COMMON, servers: 'Redis 7.2, or Valkey 7.2 to 8.1' },
   { isValkey: false, since: '7.2', format: LAST_COMMON, servers: 'Redis 7.2, or Valkey 7.2 to 8.1' },
@@ -23,8 +29,30 @@ const FORMATS = [
 export const snapshotFormat = (name: string, version: string): number | undefined =>
   FORMATS.find(({ isValkey, since }) => isValkey === /valkey/i.test(name) && isAtLeast(version, since))?.format;
 
-/** Undefined if the server's version is unknown. */
+/**
+ * Reads the header of an empty snapshot. The server replays SAVE from an append-only file, and exits at the unknown
+ * command that follows, before it accepts a client. Undefined if it writes no snapshot.
+ */
+function probeSnapshotFormat(server: string): number | undefined {
+  let cwd: string | undefined;
+  try {
+    cwd = mkdtempSync(path.join(tmpdir(), 'troupe-rdb-'));
+    writeFileSync(path.join(cwd, 'appendonly.aof'), '*1\r\n$4\r\nSAVE\r\n*1\r\n$4\r\nSTOP\r\n');
+    const args = ['--port', '0', '--unixsocket', 'socket', '--appendonly', 'yes'];
+    spawnSync(server, args, { cwd, stdio: 'ignore', timeout: PROBE_MS, killSignal: 'SIGKILL' });
+    const header = readFileSync(path.join(cwd, 'dump.rdb')).toString('latin1', 0, 9);
+    return Number(/^(?:REDIS|VALKEY)(\d+)$/.exec(header)?.[1]) || undefined;
+  } catch {
+    return undefined;
+  } finally {
+    if (cwd) rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+/** Undefined if the server writes no snapshot and its version is unknown. */
 export function snapshotFormatOf(server: string): number | undefined {
+  const written = probeSnapshotFormat(server);
+  if (written !== undefined) return written;
   const state = inspectDependency('redis', [path.dirname(server)], [path.basename(server)]);
   if (state.kind !== 'usable' || !state.version) return undefined;
   // Valkey also installs itself as redis-server.

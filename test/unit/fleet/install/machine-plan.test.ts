@@ -27,6 +27,7 @@ test("a control-plane node joins only with a server that can read the cluster's 
   t.is(outcome('valkey 9.1.0', 'redis 8.0.2'), 'problem');
   t.is(outcome('redis 8.0.2', 'valkey 9.1.0'), 'problem');
   t.is(outcome('redis 7.0.15', 'valkey 8.1.1'), 'problem');
+  t.is(outcome('redis 8.6.1', 'redis 8.8.0'), 'problem');
   t.is(outcome('redis 8.0.2', 'redis 7.0.15'), 'warning');
   t.is(outcome('valkey 9.1.0', 'valkey 8.1.1'), 'warning');
   t.deepEqual(compareSnapshotFormats(10, undefined), {}, 'an earlier release reports no format');
