@@ -8,23 +8,24 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { splitArguments } from '../../cli/commands/helm/split-arguments.js';
-import { helmArchiveUrl } from '../../features/helm/runner/fetch-helm.js';
 import { findHelm } from '../../features/helm/runner/find-helm.js';
 import { newDataDirectory, runTroupe } from '../harness/troupe-process.js';
 
-const [, platform] = /(linux-\w+)\.tar\.gz$/.exec(helmArchiveUrl({}).pathname)!;
+/** Without a pinned checksum, so that the site's own archive can be installed. */
+const UNPINNED_ARCH = 's390x';
 const scriptOf = (version: string) =>
   `#!/bin/sh\n[ "$1" = version ] && echo ${version} && exit\nprintf '%s\\n' "$KUBECONFIG" "$PWD" "$@"\nexit 7\n`;
 const hasSystemHelm = 'path' in (await findHelm(undefined, { TROUPE_HELM_DIR: '/nonexistent' }));
 
 /** A home without Helm, and a site whose `archive` and `checksum` a test may replace. */
-async function setUp(t: ExecutionContext) {
+async function setUp(t: ExecutionContext, arch = UNPINNED_ARCH) {
+  const platform = `linux-${arch}`;
   const home = newDataDirectory();
   const pack = (version: string) => {
-    mkdirSync(path.join(home, platform!), { recursive: true });
-    writeFileSync(path.join(home, platform!, 'helm'), scriptOf(version), { mode: 0o755 });
-    writeFileSync(path.join(home, platform!, 'LICENSE'), 'licence');
-    const archive = execFileSync('tar', ['-cz', '-C', home, platform!]);
+    mkdirSync(path.join(home, platform), { recursive: true });
+    writeFileSync(path.join(home, platform, 'helm'), scriptOf(version), { mode: 0o755 });
+    writeFileSync(path.join(home, platform, 'LICENSE'), 'licence');
+    const archive = execFileSync('tar', ['-cz', '-C', home, platform]);
     const checksum = `${createHash('sha256').update(archive).digest('hex')}  helm.tar.gz\n`;
     return { checksum, archive: (response: ServerResponse): unknown => response.end(archive) };
   };
@@ -41,11 +42,19 @@ async function setUp(t: ExecutionContext) {
   });
   const installed = path.join(home, 'installed');
   const mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const env = { PATH: home, KUBECONFIG: '', TROUPE_HELM_DIR: installed, TROUPE_HELM_MIRROR: mirror };
+  const pretend = path.join(home, 'pretend.cjs');
+  writeFileSync(pretend, `Object.defineProperty(process, 'arch', { value: '${arch}' });`);
+  const env = {
+    PATH: home,
+    KUBECONFIG: '',
+    TROUPE_HELM_DIR: installed,
+    TROUPE_HELM_MIRROR: mirror,
+    NODE_OPTIONS: `--require ${pretend}`,
+  };
   const helm = (...args: readonly string[]): Promise<{ code?: number; stdout: string; stderr: string }> =>
     runTroupe(['helm', ...args], { env }).catch((error) => error);
   writeFileSync(path.join(home, 'admin.kubeconfig'), '');
-  return { home, installed, site, pack, helm };
+  return { home, platform, installed, site, pack, helm };
 }
 
 const withoutHelm = hasSystemHelm ? test.skip : test;
@@ -82,9 +91,15 @@ test('a download that is altered, cut off, missing or of another version install
   }
 });
 
+test('where a checksum is pinned, a site that replaces both the archive and its checksum file is refused', async (t) => {
+  const { installed, helm } = await setUp(t, 'arm64');
+  t.regex((await helm('--fetch')).stderr, /but Troupe has pinned [0-9a-f]{64}; nothing was installed\n$/);
+  t.false(existsSync(installed));
+});
+
 test('without a cluster, troupe helm stops instead of using ~/.kube/config', async (t) => {
-  const { home, helm } = await setUp(t);
-  const own = ['--helm', path.join(home, platform!, 'helm'), '--data', path.join(home, 'none')];
+  const { home, platform, helm } = await setUp(t);
+  const own = ['--helm', path.join(home, platform, 'helm'), '--data', path.join(home, 'none')];
   t.regex((await helm(...own, 'uninstall', 'shop')).stderr, /kubeconfig .*none\/admin\.kubeconfig not found/);
   t.regex((await helm(...own, 'template', 'shop')).stdout, /^\/.*none\/admin\.kubeconfig\n/);
 });

@@ -9,8 +9,14 @@ import { download } from './download.js';
 import { type FoundHelm, probeHelm } from './find-helm.js';
 import { readArchive } from './read-archive.js';
 
-/** The version that `check:helm` and `check:addons` ran. */
-export const HELM_VERSION = 'v4.2.0';
+export const HELM_VERSION = 'v4.2.4';
+/** Of that version's archives. From `hack/installers/checksums` in the repository argoproj/argo-cd. */
+const PINNED_SHA256: Readonly<Record<string, string>> = {
+  'darwin-amd64': '6c163d687ca03c3b5c01928e53bbbcf9518278f47ce7a2f249a5a08e8bdaa2bc',
+  'darwin-arm64': 'd747eb4e28bd2727173d15b759fa0a17822291ec09db7ced3d55af290a3661a2',
+  'linux-amd64': 'c306b46f719b0a4da32d0f78ee21bf90ce8d602f15b22ab753f0674d1670a7f3',
+  'linux-arm64': '564de2191b881e9f71b5606b25345821ea1682f06ab90499d3ab22b530176da1',
+};
 const OFFICIAL_SITE = 'https://get.helm.sh';
 /** The archive has 20 MB. */
 const ARCHIVE_BYTES_MAX = 100 * 1024 * 1024;
@@ -33,21 +39,27 @@ export function helmArchiveUrl(environment = process.env): URL {
  */
 export async function fetchHelm(directory: string, progress: Progress, url = helmArchiveUrl()): Promise<FoundHelm> {
   const name = path.posix.basename(url.pathname);
-  const checksumFile = await download(`${url.href}.sha256sum`, { bytesMax: CHECKSUM_BYTES_MAX });
-  const expected = /^([0-9a-f]{64})(\s|$)/i.exec(checksumFile.toString().trim())?.[1]?.toLowerCase();
-  if (expected === undefined) throw new Error(`${name}.sha256sum on ${url.origin} is not a checksum file`);
+  const pinned = PINNED_SHA256[platform];
+  const expected = pinned ?? (await downloadChecksum(url));
   const options = { bytesMax: ARCHIVE_BYTES_MAX, onProgress: reportTo(progress) };
   const archive = await progress.step(`Downloading ${name}`, () => download(url.href, options));
   const actual = createHash('sha256').update(archive).digest('hex');
   if (actual !== expected)
     throw new Error(
-      `${name} has the SHA-256 ${actual}, but its checksum file specifies ${expected}; nothing was installed`,
+      `${name} has the SHA-256 ${actual}, but ${pinned ? 'Troupe has pinned' : 'its checksum file specifies'} ${expected}; nothing was installed`,
     );
   try {
     return await install(readArchive(archive), directory);
   } catch (error) {
     throw new Error(`failed to install ${name} in ${directory}: ${(error as Error).message}`, { cause: error });
   }
+}
+
+async function downloadChecksum({ href, origin, pathname }: URL): Promise<string> {
+  const file = await download(`${href}.sha256sum`, { bytesMax: CHECKSUM_BYTES_MAX });
+  const checksum = /^([0-9a-f]{64})(\s|$)/i.exec(file.toString().trim())?.[1];
+  if (checksum !== undefined) return checksum.toLowerCase();
+  throw new Error(`${path.posix.basename(pathname)}.sha256sum on ${origin} is not a checksum file`);
 }
 
 function reportTo(progress: Progress): (bytes: number, totalBytes: number | undefined) => void {
