@@ -5,6 +5,7 @@ import { DESTINATION_SECRETS_NAMESPACE, type DestinationSpec } from '../../schem
 import type { Random } from '../process/random.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import { resolveEndpoints } from './endpoints.js';
+import { explainRefusal } from './explain-refusal.js';
 import { type HttpsResponse, httpsCall } from './https-call.js';
 import { parseRequestUrl } from './request-url.js';
 
@@ -22,7 +23,14 @@ export interface DestinationRequest {
   readonly timeoutMs: number;
 }
 
-export type DestinationResponse = Omit<HttpsResponse, 'body'> & { readonly body: string };
+export type DestinationResponse = Omit<HttpsResponse, 'body'> & {
+  readonly body: string;
+  /**
+   * The server's reason for a failure, without credentials. Only for a URL from a Secret: otherwise a user who may write
+   * the spec could read the responses of any server that the control plane reaches.
+   */
+  readonly explanation?: string;
+};
 
 export type CallDestination = (to: DestinationSpec, request: DestinationRequest) => Promise<DestinationResponse>;
 
@@ -60,7 +68,11 @@ export async function callDestination(
       body: Buffer.from(body),
       ...limits,
     });
-    return { ...response, body: response.body.toString() };
+    const text = response.body.toString();
+    if (response.status < 400 || spec.url) return { ...response, body: text };
+    // The word after the scheme is a secret, however short it is.
+    const secrets = [url, ...(authorization?.split(' ').slice(-1) ?? []), authorization ?? ''];
+    return { ...response, body: text, explanation: explainRefusal(text, secrets) };
   } catch (error) {
     throw new Error((error as Error).message.replace(`Post "${url}": `, '').replaceAll(url, 'URL'));
   }

@@ -115,8 +115,9 @@ export class AlertPoster {
         : ['', webhookBody(metadata.name, changes, nowMs)];
     try {
       const request = { path, contentType: 'application/json', body: JSON.stringify(body), timeoutMs: POST_MS };
-      const { status } = await memory.retryAfter.call(() => this.deps.call(spec, request));
-      return status >= 200 && status < 300 ? undefined : `the server responded with status ${status}`;
+      const { status, explanation } = await memory.retryAfter.call(() => this.deps.call(spec, request));
+      if (status >= 200 && status < 300) return undefined;
+      return `the server responded with status ${status}${explanation ? `: ${explanation}` : ''}`;
     } catch (error) {
       return (error as Error).message;
     }

@@ -27,6 +27,8 @@ const STORED_DESCRIPTION_MAX = 200;
 /** Alertmanager resolves an alert by itself if it is not repeated within this time. */
 const VALID_MS = 5 * 60_000;
 const TEXT_LINES_MAX = 20;
+/** Discord refuses a message of more than 2,000 characters. The rest is room for the last line. */
+const TEXT_CHARACTERS_MAX = 1_950;
 
 export const fingerprintOf = ({ labels }: Pick<FiringAlert, 'labels'>): string =>
   createHash('sha256')
@@ -138,7 +140,6 @@ export function webhookBody(receiver: string, { started, resolved, omitted }: Al
     ...started.map((alert) => `FIRING ${subjectOf(alert)}. ${alert.annotations['description']}`),
     ...resolved.map((alert) => `RESOLVED ${subjectOf(alert)}`),
   ];
-  const more = lines.length > TEXT_LINES_MAX ? [`and ${lines.length - TEXT_LINES_MAX} more`] : [];
   return {
     version: '4',
     receiver,
@@ -153,8 +154,21 @@ export function webhookBody(receiver: string, { started, resolved, omitted }: Al
       ...started.map(entry('firing', '0001-01-01T00:00:00Z')),
       ...resolved.map(entry('resolved', formatTime(nowMs))),
     ],
-    text: [...lines.slice(0, TEXT_LINES_MAX).map(escapeChat), ...more].join('\n'),
+    text: chatText(lines),
   };
+}
+
+function chatText(lines: readonly string[]): string {
+  let room = TEXT_CHARACTERS_MAX;
+  const shown = lines
+    .slice(0, TEXT_LINES_MAX)
+    .map((line) =>
+      escapeChat(line)
+        .slice(0, TEXT_CHARACTERS_MAX - 1)
+        .toWellFormed(),
+    )
+    .filter((line) => (room -= line.length + 1) >= 0);
+  return [...shown, ...(lines.length > shown.length ? [`and ${lines.length - shown.length} more`] : [])].join('\n');
 }
 
 /** Slack and its relatives read `<…>` as a link or a mention. */

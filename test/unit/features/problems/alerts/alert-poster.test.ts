@@ -20,6 +20,8 @@ class Receiver {
   object = { metadata: { name: 'on-call', uid: '1' }, spec: { type: 'Webhook' } } as AlertReceiver;
   problems: Problem[] | Error | 'hangs' = [];
   outage: Error | undefined;
+  refusal: string | undefined;
+  text = '';
   poster = this.newPoster();
 
   newPoster() {
@@ -31,6 +33,8 @@ class Receiver {
       },
       call: async (_to, { body }) => {
         if (this.outage) throw this.outage;
+        if (this.refusal) return { status: 400, body: 'not shown', explanation: this.refusal };
+        this.text = JSON.parse(body).text;
         for (const { status, labels } of JSON.parse(body).alerts) this.received.push(`${status} ${labels.namespace}`);
         return { status: 200, body: '' };
       },
@@ -92,4 +96,21 @@ test('a namespace that fills the receiver leaves others their share, and the clu
   t.is(await posted(problemsIn('b', 300)), 100);
   t.is(await posted(Array.from({ length: 300 }, (_, i) => problemsIn(`n${i}`)).flat()), 200);
   t.is(await posted(problemsIn(undefined, 300)), 100);
+});
+
+test("the status has the server's explanation of a refusal", async (t) => {
+  const receiver = new Receiver();
+  [receiver.problems, receiver.refusal] = [problemsIn('shop'), 'no_service'];
+  await receiver.post();
+  t.is(receiver.object.status?.conditions?.[0]?.message, 'the server responded with status 400: no_service');
+});
+
+test('the text for chat services fits into 2,000 characters, and counts the alerts that it omits', async (t) => {
+  const receiver = new Receiver();
+  receiver.problems = problemsIn('shop', 30).map((problem) => ({ ...problem, cause: '<'.repeat(150) }));
+  await receiver.post();
+  const lines = receiver.text.split('\n');
+  t.true(receiver.text.length <= 2_000 && lines.length > 1);
+  t.is(lines.at(-1), `and ${31 - lines.length} more`);
+  t.is(receiver.received.length, 30);
 });
