@@ -9,7 +9,7 @@ import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { ProcessContext } from '../process/process-ports.js';
 import { watchConfigFile } from '../process/watch-config-file.js';
-import { callIssuer } from '../../gateway/access/jwt/call-issuer.js';
+import { callIssuer } from '../../runtime/services/call-issuer.js';
 
 const getJson: GetJson = async (url, caPem) => {
   const { status, body } = await callIssuer({ url, caPem });

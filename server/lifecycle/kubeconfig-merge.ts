@@ -7,7 +7,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap } from 'yaml';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
-import { editLockedFile } from '../process/locked-file.js';
+import { editLockedFile } from '../../runtime/process/locked-file.js';
 import type { Progress } from '../process/progress.js';
 import { shellWord } from '../../schemas/text/shell-word.js';
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { type Document, isMap, isSeq, type YAMLMap } from 'yaml';
 import { CA_DATA_FIELD, readConfig, userFile, serializeLike } from './kubeconfig-merge.js';
-import { editLockedFile, readText } from '../process/locked-file.js';
+import { editLockedFile, readText } from '../../runtime/process/locked-file.js';
 import type { Progress } from '../process/progress.js';
 
 /** Prints failures instead of throwing, because the cluster is deleted either way. */

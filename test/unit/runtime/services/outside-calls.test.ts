@@ -15,7 +15,7 @@ import { SystemRandom } from '../../../../runtime/process/random.js';
 import { type HttpsCall, httpsCall } from '../../../../runtime/services/https-call.js';
 import { RetryAfter } from '../../../../runtime/services/retry-after.js';
 import { RedisLink } from '../../../../runtime/snapshots/redis/redis-link.js';
-import { callIssuer } from '../../../../gateway/access/jwt/call-issuer.js';
+import { callIssuer } from '../../../../runtime/services/call-issuer.js';
 import { deadlineFor } from '../../../harness/deadlines.js';
 import { forwardProxy, listenForTest } from '../../../harness/forward-proxy.js';
 import { ManualClock } from '../../../harness/manual-clock.js';

@@ -1,7 +1,7 @@
 /** Sends requests to an OpenID Connect issuer. */
-import { callUrl, type HttpsResponse, type UrlCall } from '../../../runtime/services/https-call.js';
-import { redirectOf } from '../../../runtime/services/redirect.js';
-import { parseRequestUrl } from '../../../runtime/services/request-url.js';
+import { callUrl, type HttpsResponse, type UrlCall } from './https-call.js';
+import { redirectOf } from './redirect.js';
+import { parseRequestUrl } from './request-url.js';
 
 export interface IssuerRequest extends Pick<UrlCall, 'url' | 'headers'> {
   readonly caPem: string | undefined;

@@ -1,7 +1,7 @@
 /** Atomically edits a file that other processes edit too, using kubectl's lock file. */
 import { closeSync, openSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { writeFileAtomicSync } from './atomic-file.js';
 import { decodeText } from '../../schemas/encoding/yaml/decode-text.js';
 
 const lockTriesMax = 60;
