@@ -154,6 +154,22 @@ const runner = await build({
   banner: { js: defineRequire },
 });
 
+// An installed package runs this on the Node.js of the PATH, if that one is too old for the server.
+await build({
+  ...sdkOptions,
+  entryPoints: [path.join(compiled, 'cli/provide-node/main.js')],
+  outfile: path.join(compiled, 'provide-node/main.mjs'),
+  target: 'node18',
+});
+const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
+const pins = Object.entries(packages)
+  .filter(([, { bin }]) => bin?.node)
+  .map(([location, { name = path.basename(location), version, integrity, os, cpu }]) => [
+    `${os}-${cpu}`,
+    { name, version, integrity },
+  ]);
+writeFileSync(path.join(compiled, 'provide-node/pins.json'), JSON.stringify(Object.fromEntries(pins)));
+
 // Running servers may still load chunks of earlier bundles, so those are removed only before packaging.
 if (process.env.npm_lifecycle_event === 'prepare') {
   const outputs = { ...metafile.outputs, ...simulator.metafile.outputs };

@@ -37,10 +37,11 @@ function resolveCommit(commit: string): string {
   return stdout.trim();
 }
 
-/** Whether a package is a direct dependency does not affect what is installed. */
+/** Why a package is a dependency does not affect what is installed. */
 function packagesOf(root: string): Set<string> {
   const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
-  return new Set(Object.entries({ ...packages, '': undefined }).map((entry) => JSON.stringify(entry)));
+  const entries = Object.entries<{ readonly integrity?: string }>(packages);
+  return new Set(entries.map(([location, { integrity }]) => `${location} ${integrity}`));
 }
 
 /** Uses hard links, or copies across file systems. A build with other dependencies installs its own. */

@@ -181,7 +181,9 @@ test('a Node that cannot run Troupe is reported in one line, before anything is 
 });
 
 test('on macOS, an older Node hands over to the Node 24 that npm installs', (t) => {
-  const { optionalDependencies } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  const { optionalDependencies } = JSON.parse(
+    readFileSync(path.join(root, 'tools/node-packages/package.json'), 'utf8'),
+  );
   for (const arch of ['arm64', 'x64']) {
     const checkout = aCheckout(t);
     const name = Object.keys(optionalDependencies).find((candidate) => candidate.endsWith(`darwin-${arch}`));
@@ -190,6 +192,17 @@ test('on macOS, an older Node hands over to the Node 24 that npm installs', (t) 
     const { stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, '20.19.0', 'darwin', arch));
     t.deepEqual(checkout.calls(), ['compile', 'run'], stderr);
   }
+});
+
+test("in a checkout without glibc, npm's Node is passed over for a recent one on the PATH, or explained", (t) => {
+  const checkout = aCheckout(t);
+  const broken = path.join(checkout.folder, 'node_modules/troupe/bin/node');
+  mkdirSync(path.dirname(broken), { recursive: true });
+  writeFileSync(broken, '#!/lib64/missing-loader\n', { mode: 0o755 });
+  const startWith = (version: string) => runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version));
+  t.regex(startWith('22.1.0').stderr, /\ntroupe: npm's Node 24 does not run .*glibc.*Alpine.*\n$/);
+  t.is(startWith('24.21.0').status, 0);
+  t.deepEqual(checkout.calls(), ['install', 'compile', 'run']);
 });
 
 test('a later Node starts without the V8 flags if it rejects one, in a checkout and in a package', (t) => {

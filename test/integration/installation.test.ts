@@ -2,6 +2,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -105,6 +106,23 @@ check('a project can run Troupe as a dependency without changing the Node.js of 
   await runsACluster(t, new User(t, path.join(bin, 'troupe')));
   t.false(existsSync(path.join(bin, 'node')));
 });
+
+check("on other platforms too, a project gets the store's native module, and no `node` on its PATH", (t) => {
+  if (failure) throw new Error(failure);
+  for (const platform of ['darwin-arm64', 'darwin-x64', 'linux-arm64']) {
+    const modules = path.join(installed, platform, 'node_modules');
+    t.deepEqual(readdirSync(path.join(modules, '.bin')), ['troupe'], platform);
+    const lmdb = createRequire(path.join(modules, 'troupe/node_modules/lmdb/package.json'));
+    t.true(lmdb.resolve(`@lmdb/lmdb-${platform}`).startsWith(modules));
+  }
+});
+
+if (isLong)
+  check('pnpm installs the package without approving a script, and a project runs it', async (t) => {
+    const bin = path.join(installed, 'pnpm', 'node_modules', '.bin');
+    await runsACluster(t, new User(t, path.join(bin, 'troupe')));
+    t.false(existsSync(path.join(bin, 'node')));
+  });
 
 if (isLong)
   check('a git URL installs the same package, and an ordinary user runs it from there', async (t) => {

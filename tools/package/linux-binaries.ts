@@ -2,15 +2,9 @@
  * Provides Node and the native modules for Linux on either architecture. npm installs only those of this machine; the
  * others are downloaded from its registry.
  */
-import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
-
-const run = promisify(execFile);
-const DOWNLOAD_MS = 600_000;
+import { withNpmPackage } from '../../cli/provide-node/with-npm-package.js';
 
 /** As in `process.arch`. */
 export type Cpu = 'x64' | 'arm64';
@@ -51,31 +45,7 @@ export async function stageLinuxBinaries(root: string, cpu: Cpu, directory: stri
     };
     const installed = path.join(root, 'node_modules', locked);
     if (files.every((file) => existsSync(path.join(installed, file)))) copyFrom(installed);
-    else await withDownload(root, locked, copyFrom);
-  }
-}
-
-async function withDownload(root: string, location: string, use: (directory: string) => void): Promise<void> {
-  const { name = location, version, integrity } = lockedPackage(root, location);
-  const temporary = mkdtempSync(path.join(tmpdir(), 'troupe-download-'));
-  try {
-    const options = ['--ignore-scripts', '--no-dry-run', '--prefer-offline', '--loglevel=error'];
-    // In the checkout, whose .npmrc may name the registry.
-    await run('npm', ['pack', `${name}@${version}`, '--pack-destination', temporary, ...options], {
-      cwd: root,
-      timeout: DOWNLOAD_MS,
-    }).catch(({ stderr, message }: Error & { stderr?: string }) => {
-      throw new Error(`failed to download ${name}@${version} with npm: ${stderr?.trim().split('\n')[0] || message}`);
-    });
-    const archive = path.join(temporary, readdirSync(temporary)[0]!);
-    if (`sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}` !== integrity)
-      throw new Error(`${name}@${version} from npm's registry does not have the hash in package-lock.json`);
-    const unpacked = path.join(temporary, 'unpacked');
-    mkdirSync(unpacked);
-    await run('tar', ['-xzf', archive, '--strip-components=1', '--no-same-owner', '-C', unpacked]);
-    use(unpacked);
-  } finally {
-    rmSync(temporary, { recursive: true, force: true });
+    else await withNpmPackage({ name: locked, ...lockedPackage(root, locked) }, root, copyFrom);
   }
 }
 

@@ -1,9 +1,9 @@
 /**
- * Installs Troupe as users do: globally, in a project, and from a git URL. This runs before the tests, whose network
- * namespace cannot reach a registry.
+ * Installs Troupe as users do: globally, in a project, for other platforms, with pnpm and from a git URL. This runs
+ * before the tests, whose network namespace cannot reach a registry.
  */
 import { execFile } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -12,6 +12,7 @@ import type { Progress } from '../../server/process/progress.js';
 const run = promisify(execFile);
 
 const theirTest = 'test/integration/installation.test.ts';
+const PNPM = 'pnpm@12.31.0';
 
 /**
  * Returns the environment that names the installations' directory, which is deleted at exit. Does nothing unless
@@ -40,9 +41,26 @@ async function installInto(directory: string, root: string): Promise<void> {
   const file = path.join(directory, packed.stdout.trim().split('\n').at(-1)!);
   await install(directory, 'global', ['--global', '--prefix', path.join(directory, 'global'), file]);
   await install(directory, 'project', [file]);
+  for (const [os, cpu] of [
+    ['darwin', 'arm64'],
+    ['darwin', 'x64'],
+    ['linux', 'arm64'],
+  ])
+    await install(directory, `${os}-${cpu}`, [`--os=${os}`, `--cpu=${cpu}`, '--ignore-scripts', file]);
   // From a git URL, npm installs all development dependencies and compiles.
   if (!process.env['TROUPE_TEST_LONG']) return;
   await install(directory, 'from-git', [`git+file://${await repositoryOf(root, directory)}`]);
+  await installWithPnpm(directory, file);
+}
+
+/** pnpm does not read npm's environment variables, which may name the registry. */
+async function installWithPnpm(directory: string, file: string): Promise<void> {
+  const cwd = path.join(directory, 'pnpm');
+  mkdirSync(cwd);
+  writeFileSync(path.join(cwd, 'package.json'), '{}');
+  const registry = (await run('npm', ['config', 'get', 'registry'], { cwd })).stdout.trim();
+  const add = ['add', '--registry', registry, '--store-dir', path.join(directory, 'pnpm-store'), file];
+  await run('npm', ['exec', '--yes', '--', PNPM, ...add], { cwd });
 }
 
 /** Creates a repository from the working tree, including uncommitted changes. */
