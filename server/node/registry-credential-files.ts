@@ -1,4 +1,5 @@
 /** Where a node finds its own registry credentials, with any container runtime. */
+import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 
@@ -10,3 +11,13 @@ export const registryCredentialFiles = (): string[] => [
   '/var/lib/kubelet/config.json',
   path.join(clientConfigDirectory(), 'config.json'),
 ];
+
+export const readRegistryLogins = (): string[] => registryCredentialFiles().flatMap(loginsIn);
+
+function loginsIn(file: string): string[] {
+  try {
+    return [JSON.stringify({ auths: (JSON.parse(readFileSync(file, 'utf8')) as { auths?: unknown }).auths })];
+  } catch {
+    return [];
+  }
+}

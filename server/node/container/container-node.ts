@@ -3,7 +3,6 @@
  * One `docker exec` connection carries the bus, the pods' API connections and the forwarded ports, so nothing depends on
  * the engine's port publishing or file sharing.
  */
-import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
@@ -15,7 +14,7 @@ import { removeForcibly } from '../../../node-agent/containers/docker/remove.js'
 import type { Logger } from '../../../runtime/process/logger.js';
 import { BackOff } from '../../../schemas/back-off.js';
 import { TEST_SIGNAL, writeDataPathState } from '../data-path-file.js';
-import { registryCredentialFiles } from '../registry-credential-files.js';
+import { readRegistryLogins } from '../registry-credential-files.js';
 import type { Machine, MachineDependencies } from '../machine.js';
 import type { MachineChoice } from '../resolve-machine-options.js';
 import { readContainerRecord, removeContainerRecord, writeContainerRecord } from './container-record.js';
@@ -146,7 +145,7 @@ class ContainerNode {
       clientHost: hostname().toLowerCase(),
       isIngressProxyOff: ingressProxy?.isOff === true,
       hasPodsApi: openPodsApi !== undefined,
-      logins: registryCredentialFiles().flatMap(loginsIn),
+      logins: readRegistryLogins(),
     };
   }
 
@@ -199,13 +198,5 @@ class ContainerNode {
       }
     }
     return undefined;
-  }
-}
-
-function loginsIn(file: string): string[] {
-  try {
-    return [JSON.stringify({ auths: (JSON.parse(readFileSync(file, 'utf8')) as { auths?: unknown }).auths })];
-  } catch {
-    return [];
   }
 }

@@ -7,16 +7,18 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import type { Engine } from '../../../node-agent/containers/docker/engine.js';
+import { DockerImages } from '../../../node-agent/containers/docker/images.js';
 import { tarArchive } from '../../../node-agent/containers/tar-archive.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 import type { Progress } from '../../process/progress.js';
+import { readRegistryLogins } from '../registry-credential-files.js';
+import { BASE_IMAGE, provideBaseImage } from './base-image.js';
 
-/** The version is that of the Node.js packages in package.json. */
-export const BASE_IMAGE = 'node:24.21.0-bookworm-slim';
 export const NODE_PACKAGES = ['busybox-static', 'haproxy', 'iproute2', 'netbase', 'nftables'];
 const REPOSITORY = 'troupe/node';
 
 /** The container shares the PID namespace of the engine's machine, and uses that machine's own systemctl. */
-const RECIPE = String.raw`FROM ${BASE_IMAGE}
+const recipeFrom = (base: string): string => String.raw`FROM ${base}
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${NODE_PACKAGES.join(' ')} \
   && rm -rf /var/lib/apt/lists/* \
@@ -24,7 +26,7 @@ RUN apt-get update \
   && chmod 755 /usr/local/bin/systemctl
 `;
 
-export const NODE_IMAGE = `${REPOSITORY}:${hash('sha256', RECIPE).slice(0, 12)}`;
+export const NODE_IMAGE = `${REPOSITORY}:${hash('sha256', recipeFrom(BASE_IMAGE)).slice(0, 12)}`;
 
 const REPORT_EVERY_MS = 10_000;
 /** The longest time without output from the build. */
@@ -33,8 +35,6 @@ const PROXY_VARIABLES = ['http_proxy', 'https_proxy', 'no_proxy'];
 
 interface BuildMessage {
   readonly stream?: string;
-  readonly status?: string;
-  readonly progressDetail?: { readonly current?: number; readonly total?: number };
   readonly error?: string;
   readonly errorDetail?: { readonly message?: string };
 }
@@ -43,11 +43,13 @@ interface BuildMessage {
 export async function ensureNodeImage(engine: Engine, progress: Pick<Progress, 'print'>): Promise<void> {
   if (await engine.find((docker) => docker.getImage(NODE_IMAGE).inspect())) return;
   progress.print(`Building the node's image ${NODE_IMAGE} from ${BASE_IMAGE} (only once) …`);
-  await build(engine, progress).catch((error: Error) => {
+  try {
+    await build(engine, await baseImageOf(engine, progress), progress);
+  } catch (error) {
     throw new Error(
-      `failed to build the node's image: ${error.message}. The engine must reach Docker Hub and Debian's packages once. Otherwise load ${NODE_IMAGE} from another machine (see docs/install/node-container.md), or start a new cluster with --node-container off, which has no Services`,
+      `failed to build the node's image: ${(error as Error).message}. The engine must reach Docker Hub, or TROUPE_NODE_IMAGE_MIRROR, and Debian's packages once. Otherwise load ${NODE_IMAGE} from another machine (see docs/install/node-container.md), or start a new cluster with --node-container off, which has no Services`,
     );
-  });
+  }
 }
 
 /** Removes the images of other versions. The engine refuses while another cluster uses one. */
@@ -58,8 +60,21 @@ export async function removeOtherNodeImages(engine: Engine): Promise<void> {
       await engine.call((docker) => docker.getImage(tag).remove()).catch(() => {});
 }
 
-async function build(engine: Engine, progress: Pick<Progress, 'print'>): Promise<void> {
-  const context = tarArchive([{ kind: 'file', name: 'Dockerfile', content: Buffer.from(RECIPE), mode: 0o644 }]);
+async function baseImageOf(engine: Engine, progress: Pick<Progress, 'print'>): Promise<string> {
+  const source = { mirror: process.env['TROUPE_NODE_IMAGE_MIRROR'] || undefined, logins: readRegistryLogins() };
+  let last = 'waiting for the registry';
+  const reporting = setInterval(() => progress.print(`  ${last}`), REPORT_EVERY_MS);
+  try {
+    return await provideBaseImage(new DockerImages(engine, new SystemClock()), source, (text) => (last = text));
+  } finally {
+    clearInterval(reporting);
+  }
+}
+
+async function build(engine: Engine, base: string, progress: Pick<Progress, 'print'>): Promise<void> {
+  const context = tarArchive([
+    { kind: 'file', name: 'Dockerfile', content: Buffer.from(recipeFrom(base)), mode: 0o644 },
+  ]);
   const options = { t: NODE_IMAGE, forcerm: true, buildargs: proxySettings() };
   const output = (await engine.call((docker) => docker.buildImage(Readable.from([context]), options))) as Readable;
   let [last, aptError, lastAt] = ['waiting for the engine', '', performance.now()];
@@ -87,8 +102,6 @@ async function build(engine: Engine, progress: Pick<Progress, 'print'>): Promise
 const textOf = ({ stream = '' }: BuildMessage): string => stripVTControlCharacters(stream);
 
 function describe(message: BuildMessage): string | undefined {
-  const { status, progressDetail: { current = 0, total } = {} } = message;
-  if (status !== undefined) return total ? `${status}: ${Math.floor((100 * current) / total)} % of a layer` : status;
   return (
     textOf(message)
       .trim()
