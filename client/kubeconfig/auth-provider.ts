@@ -1,4 +1,4 @@
-/** A user's deprecated `auth-provider`, such as `oidc`. Only this needs the library, which takes 20 MB. */
+/** A user's deprecated `auth-provider`, such as `gcp`. Only this needs the library, which takes 20 MB. */
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { CredentialSource } from './credential-source.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';

@@ -26,7 +26,10 @@ export function credentialSource(config: Kubeconfig): CredentialSource {
     if (user.fields['exec'] && !(cert && key)) return (await import('./run-exec-plugin.js')).runExecPlugin(config);
     if (cert && !key) throw user.invalid('client-certificate needs a client-key');
     if (!user.fields['auth-provider']) return own;
-    provider ??= (await import('./auth-provider.js')).authProvider(user);
+    provider ??=
+      user.child('auth-provider', user.name).text('name') === 'oidc'
+        ? (await import('./oidc-auth-provider.js')).oidcAuthProvider(user)
+        : (await import('./auth-provider.js')).authProvider(user);
     return { ...own, ...(await provider()) };
   };
 }

@@ -9,7 +9,7 @@ export class KubeconfigEntry {
     private readonly type: string,
     readonly name: string,
     readonly fields: JsonObject,
-    private readonly file: string,
+    readonly file: string,
   ) {}
 
   text(field: string): string {

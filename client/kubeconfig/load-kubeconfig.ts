@@ -18,11 +18,7 @@ export interface Kubeconfig {
 /** Skips missing and empty files. `contextName` replaces the current context. Throws a one-line Error. */
 export function loadKubeconfig(files: readonly string[], contextName?: string): Kubeconfig {
   const parts = files.flatMap(loadFile);
-  const find = (type: string, name: string): KubeconfigEntry | undefined =>
-    parts
-      .flatMap((part) => part.entries(`${type}s`))
-      .find((entry) => entry.text('name') === name)
-      ?.child(type, name);
+  const find = (type: string, name: string): KubeconfigEntry | undefined => findEntry(parts, type, name);
   const name = contextName ?? parts.map((part) => part.text('current-context')).find(Boolean);
   if (name === undefined) throw new Error('the kubeconfig has no current context: select one with --context');
   const context = find('context', name);
@@ -31,6 +27,17 @@ export function loadKubeconfig(files: readonly string[], contextName?: string): 
   if (!cluster?.text('server')) throw new Error(`the kubeconfig has no server for the context ${JSON.stringify(name)}`);
   const user = find('user', context.text('user')) ?? new KubeconfigEntry('user', '', {}, '');
   return { cluster, user, namespace: context.text('namespace') || 'default' };
+}
+
+/** The user as its file defines it now, if it still does. Throws a one-line Error. */
+export const reloadUser = ({ file, name }: KubeconfigEntry): KubeconfigEntry | undefined =>
+  findEntry(loadFile(file), 'user', name);
+
+function findEntry(parts: readonly KubeconfigEntry[], type: string, name: string): KubeconfigEntry | undefined {
+  return parts
+    .flatMap((part) => part.entries(`${type}s`))
+    .find((entry) => entry.text('name') === name)
+    ?.child(type, name);
 }
 
 function loadFile(file: string): KubeconfigEntry[] {

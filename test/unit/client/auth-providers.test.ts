@@ -1,0 +1,53 @@
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { type CredentialSource, credentialSource } from '../../../client/kubeconfig/credential-source.js';
+import { loadKubeconfig } from '../../../client/kubeconfig/load-kubeconfig.js';
+import { aKey, signedBy, tokenIssuer } from '../../harness/token-issuer.js';
+import { newDataDirectory } from '../../harness/troupe-process.js';
+
+const idToken = signedBy(aKey('one'), { exp: 2 ** 40 });
+
+function aKubeconfig(t: ExecutionContext, name: string, config: object): { file: string; source: CredentialSource } {
+  const file = path.join(newDataDirectory(), 'config');
+  t.teardown(() => rmSync(path.dirname(file), { recursive: true }));
+  const content = {
+    clusters: [{ name: 'a', cluster: { server: 'https://127.0.0.1:9' } }],
+    contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+    users: [{ name: 'a', user: { 'auth-provider': { name, config } } }],
+  };
+  writeFileSync(file, JSON.stringify(content));
+  return { file, source: credentialSource(loadKubeconfig([file], 'a')) };
+}
+
+/** The issuer responds with `refreshToken`. The kubeconfig has `old`. */
+async function anOidcKubeconfig(t: ExecutionContext, refreshToken?: string) {
+  const tokens = JSON.stringify({ id_token: idToken, refresh_token: refreshToken });
+  const { url, caPem } = await tokenIssuer(t, (_request, response) => response.end(tokens));
+  const issuer = { 'idp-issuer-url': url, 'idp-certificate-authority-data': btoa(caPem) };
+  return aKubeconfig(t, 'oidc', { ...issuer, 'client-id': 'c', 'refresh-token': 'old' });
+}
+
+test('refreshed tokens are saved, and a kubeconfig in JSON stays JSON', async (t) => {
+  const { file, source } = await anOidcKubeconfig(t, '0123');
+  t.is((await source()).authorization, `Bearer ${idToken}`);
+  const { config } = JSON.parse(readFileSync(file, 'utf8')).users[0].user['auth-provider'];
+  t.like(config, { 'id-token': idToken, 'refresh-token': '0123' });
+});
+
+test('a kubeconfig that cannot be written is an error only if the refresh token has changed', async (t) => {
+  const [kept, rotated] = [await anOidcKubeconfig(t), await anOidcKubeconfig(t, 'new')];
+  for (const { file } of [kept, rotated]) rmSync(file);
+  t.is((await kept.source()).authorization, `Bearer ${idToken}`);
+  await t.throwsAsync(rotated.source(), { message: /^failed to save the new refresh token in / });
+});
+
+test('an expired ID token without a refresh token asks for a new login', async (t) => {
+  const { source } = aKubeconfig(t, 'oidc', { 'id-token': signedBy(aKey('one'), { exp: 1 }) });
+  await t.throwsAsync(source(), { message: /no valid id-token and no refresh-token: log in again$/ });
+});
+
+test("the gcp provider's access token is sent", async (t) => {
+  const { source } = aKubeconfig(t, 'gcp', { 'access-token': 'abc' });
+  t.is((await source()).authorization, 'Bearer abc');
+});
