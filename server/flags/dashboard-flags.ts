@@ -16,6 +16,7 @@ export interface TeamDashboardFlags {
   readonly dashboardOidcClientId?: string;
   readonly dashboardOidcClientSecretFile?: string;
   readonly dashboardOidcScopes?: string;
+  readonly dashboardOidcAuthParams?: string;
 }
 
 function parseDashboardUrl(text: string): string {
@@ -49,6 +50,10 @@ export function withTeamDashboardFlags(command: Command): Command {
     .option(
       '--dashboard-oidc-scopes <list>',
       'Scopes besides openid (default: those of email, profile, groups and offline_access that the issuer supports)',
+    )
+    .option(
+      '--dashboard-oidc-auth-params <list>',
+      'More parameters of the authorization request, such as prompt=consent,hd=example.com',
     );
 }
 
@@ -61,6 +66,7 @@ export const teamDashboardFlagValues = (flags: TeamDashboardFlags): Readonly<Rec
   '--dashboard-oidc-client-id': flags.dashboardOidcClientId,
   '--dashboard-oidc-client-secret-file': flags.dashboardOidcClientSecretFile,
   '--dashboard-oidc-scopes': flags.dashboardOidcScopes,
+  '--dashboard-oidc-auth-params': flags.dashboardOidcAuthParams,
 });
 
 export function parsePort(text: string): number {

@@ -36,7 +36,7 @@ export function loadTeamDashboard(flags: ListenerFlags, context: ProcessContext)
         .connect(bearer, '')
         .identify()
         .then(Boolean, () => false);
-    const sessions = new TokenSessions({ clock, random, accepts, oidc });
+    const sessions = new TokenSessions({ clock, random, logger, accepts, oidc });
     const server = new DashboardServer({ sessions, backends, clock, publicUrl, directory: dashboardDirectory });
     const tls = createTlsServer(server);
     const useKeyPair = (): void => {

@@ -4,13 +4,16 @@ import { SharedSlots } from '../../../runtime/process/shared-slots.js';
 import type { TokenIssuerRules } from '../../../schemas/access/token-issuer.js';
 import { ServiceUnavailableError, TooManyRequestsError } from '../../../schemas/errors.js';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
+import { quirksOf } from './provider-quirks.js';
 
 export interface OidcSettings {
   readonly clientId: string;
-  /** Undefined for a public client. */
-  readonly clientSecret: string | undefined;
+  /** Returns undefined for a public client. Throws if the secret cannot be read. */
+  readonly clientSecret: () => string | undefined;
   /** Defaults to the usual scopes that the provider supports. */
   readonly scopes: readonly string[] | undefined;
+  /** Added to the authorization request. An empty value removes a default. */
+  readonly parameters?: Readonly<Record<string, string>>;
   readonly redirectUrl: string;
   /** Throws if the authentication configuration no longer has an issuer for the client. */
   readonly issuer: () => Pick<TokenIssuerRules, 'url' | 'discoveryUrl' | 'caPem'>;
@@ -26,6 +29,8 @@ export interface ProviderRequest {
 
 /** Rejects if there is no response, or the URL is not https. */
 type CallProvider = (request: ProviderRequest) => Promise<{ readonly status: number; readonly body: Buffer }>;
+
+export type Post = (request: Omit<ProviderRequest, 'caPem'>) => Promise<{ status: number; json: JsonObject }>;
 
 export interface OidcTokens {
   readonly idToken: string;
@@ -44,7 +49,7 @@ const EXCHANGES_MAX = 32;
 
 export class OidcClient {
   #discovery: { readonly sinceMs: number; readonly provider: Promise<Provider> } | undefined;
-  /** By grant type, so that strangers' logins cannot keep sessions from being refreshed. */
+  /** By operation, so that strangers' logins cannot keep sessions from being refreshed. */
   readonly #exchanges = new SharedSlots(EXCHANGES_MAX);
 
   constructor(
@@ -55,17 +60,21 @@ export class OidcClient {
 
   async authorizationUrl(): Promise<string> {
     const { document } = await this.#provider();
-    const { clientId, redirectUrl, scopes } = this.settings;
+    const { clientId, redirectUrl, scopes, parameters } = this.settings;
+    const quirks = quirksOf(document);
     const supported = [document['scopes_supported']].flat();
-    const wanted = new Set(['openid', ...(scopes ?? USUAL_SCOPES.filter((scope) => supported.includes(scope)))]);
+    const usual = USUAL_SCOPES.filter((scope) => supported.includes(scope) && !quirks.unwantedScopes?.includes(scope));
+    const wanted = new Set(['openid', ...(scopes ?? usual)]);
     const url = new URL(endpointOf(document, 'authorization_endpoint'));
     const query = {
+      ...quirks.parameters,
+      ...parameters,
       response_type: 'code',
       client_id: clientId,
       redirect_uri: redirectUrl,
       scope: [...wanted].join(' '),
     };
-    for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
+    for (const [name, value] of Object.entries(query)) if (value !== '') url.searchParams.set(name, value);
     return url.href;
   }
 
@@ -79,14 +88,26 @@ export class OidcClient {
     return { ...tokens, refreshToken: tokens.refreshToken ?? refreshToken };
   }
 
+  /** Does nothing if the provider cannot revoke a single token. */
+  async revoke(refreshToken: string): Promise<void> {
+    const { revokeToken } = await import('./request-tokens.js');
+    const { document, caPem } = await this.#provider();
+    if (document['revocation_endpoint'] === undefined || quirksOf(document).revokesAllTokens) return;
+    const checked = { ...document, revocation_endpoint: endpointOf(document, 'revocation_endpoint') };
+    await this.#inSlot('revocation', caPem, (post) => revokeToken(checked, this.settings, refreshToken, post));
+  }
+
   async #exchange(grantType: string, grant: Record<string, string>): Promise<OidcTokens> {
     const { requestTokens } = await import('./request-tokens.js');
     const { document, caPem } = await this.#provider();
     const checked = { ...document, token_endpoint: endpointOf(document, 'token_endpoint') };
-    const free = this.#exchanges.tryTake(grantType);
+    return this.#inSlot(grantType, caPem, (post) => requestTokens(checked, this.settings, grantType, grant, post));
+  }
+
+  #inSlot<T>(operation: string, caPem: string | undefined, send: (post: Post) => Promise<T>): Promise<T> {
+    const free = this.#exchanges.tryTake(operation);
     if (!free) throw new TooManyRequestsError('too many logins are in progress');
-    const post = (request: Omit<ProviderRequest, 'caPem'>) => this.#call({ ...request, caPem });
-    return requestTokens(checked, this.settings, grantType, grant, post).finally(free);
+    return send((request) => this.#call({ ...request, caPem })).finally(free);
   }
 
   #provider(): Promise<Provider> {

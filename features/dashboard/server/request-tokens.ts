@@ -1,11 +1,9 @@
-/** One request to an OpenID Connect provider's token endpoint. Loaded at the first login. */
+/** The requests to an OpenID Connect provider's token and revocation endpoints. Loaded at the first login. */
 import * as oauth from 'oauth4webapi';
 import { ServiceUnavailableError, UnauthorizedError } from '../../../schemas/errors.js';
 import type { JsonObject } from '../../../schemas/patch/json-value.js';
 import { ISSUER_ALGORITHMS, LEEWAY_SECONDS, parseWebToken } from '../../../gateway/access/jwt/web-token.js';
-import type { OidcSettings, OidcTokens, ProviderRequest } from './oidc-client.js';
-
-type Post = (request: Omit<ProviderRequest, 'caPem'>) => Promise<{ status: number; json: JsonObject }>;
+import type { OidcSettings, OidcTokens, Post } from './oidc-client.js';
 
 const REASON_CHARACTERS_MAX = 300;
 
@@ -26,7 +24,7 @@ export async function requestTokens(
   const response = await oauth.genericTokenEndpointRequest(
     server,
     client,
-    authOf(server, clientSecret),
+    authOf(server, clientSecret()),
     grantType,
     grant,
     {
@@ -49,12 +47,36 @@ export async function requestTokens(
   return tokens;
 }
 
+/** RFC 7009. Throws unless the provider confirms. */
+export async function revokeToken(
+  document: JsonObject,
+  { clientId, clientSecret }: OidcSettings,
+  token: string,
+  post: Post,
+): Promise<void> {
+  const server = document as oauth.AuthorizationServer;
+  await oauth.revocationRequest(server, { client_id: clientId }, authOf(server, clientSecret()), token, {
+    additionalParameters: { token_type_hint: 'refresh_token' },
+    async [oauth.customFetch](url, { headers, body }) {
+      const { status, json } = await post({ url, headers, form: body });
+      if (status >= 300) throw new Error(reasonIn(json) || `status ${status}`);
+      return new Response();
+    },
+  });
+}
+
+function reasonIn({ error, error_description: description }: JsonObject): string {
+  return [error, description]
+    .filter((text) => typeof text === 'string')
+    .join(': ')
+    .slice(0, REASON_CHARACTERS_MAX);
+}
+
 function tokensOf({ status, json }: Awaited<ReturnType<Post>>): OidcTokens {
-  const { id_token: idToken, refresh_token: refreshToken, error, error_description: description } = json;
+  const { id_token: idToken, refresh_token: refreshToken } = json;
   if (status === 200 && typeof idToken === 'string')
     return { idToken, refreshToken: typeof refreshToken === 'string' ? refreshToken : undefined };
-  const given = [error, description].filter((text) => typeof text === 'string').join(': ');
-  const reason = given.slice(0, REASON_CHARACTERS_MAX) || (status === 200 ? 'no ID token' : `status ${status}`);
+  const reason = reasonIn(json) || (status === 200 ? 'no ID token' : `status ${status}`);
   const message = `The identity provider refused the login: ${reason}`;
   throw status >= 500 || status === 429 ? new ServiceUnavailableError(message) : new UnauthorizedError(message);
 }

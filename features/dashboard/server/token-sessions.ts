@@ -4,6 +4,7 @@
  */
 import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto';
 import type { Clock } from '../../../runtime/process/clock.js';
+import type { Logger } from '../../../runtime/process/logger.js';
 import type { Random } from '../../../runtime/process/random.js';
 import type { LoginOptions, LoginRequest, OidcStart } from '../../../schemas/dashboard/protocol.js';
 import { BadRequestError, UnauthorizedError } from '../../../schemas/errors.js';
@@ -18,9 +19,10 @@ interface Sealed extends Session {
 export interface TokenSessionDependencies {
   readonly clock: Pick<Clock, 'now'>;
   readonly random: Pick<Random, 'bytes' | 'uuid'>;
+  readonly logger: Pick<Logger, 'warn'>;
   /** Whether the API accepts the token. */
   readonly accepts: (bearer: string) => Promise<boolean>;
-  readonly oidc?: Pick<OidcClient, 'authorizationUrl' | 'redeem' | 'refresh'> | undefined;
+  readonly oidc?: Pick<OidcClient, 'authorizationUrl' | 'redeem' | 'refresh' | 'revoke'> | undefined;
 }
 
 const CIPHER = 'aes-256-gcm';
@@ -73,19 +75,29 @@ export class TokenSessions implements Sessions {
   }
 
   find(token: string): Sealed | undefined {
-    const bytes = Buffer.from(token, 'base64url');
-    const [session] = this.#keys.flatMap((key) => unseal(bytes, key) ?? []);
-    return session && session.expiresMs > this.deps.clock.now() && !this.#loggedOut.has(session.id)
-      ? session
-      : undefined;
+    const session = this.#open(token);
+    return session && session.expiresMs > this.deps.clock.now() ? session : undefined;
   }
 
-  /** Only this process remembers the logout. */
+  /** Only this process remembers the logout. It does not wait for the provider, which may be unreachable. */
   logOut(token: string): void {
-    const session = this.find(token);
+    const session = this.#open(token);
     if (!session) return;
     if (this.#loggedOut.size >= LOGOUTS_MAX) this.#loggedOut.delete(this.#loggedOut.values().next().value!);
     this.#loggedOut.add(session.id);
+    if (session.refreshToken === undefined) return;
+    this.deps.oidc
+      ?.revoke(session.refreshToken)
+      .catch((error: Error) =>
+        this.deps.logger.warn({ error: error.message }, 'failed to revoke a refresh token at logout'),
+      );
+  }
+
+  /** Also returns an expired session, whose refresh token may still be valid. */
+  #open(token: string): Sealed | undefined {
+    const bytes = Buffer.from(token, 'base64url');
+    const [session] = this.#keys.flatMap((key) => unseal(bytes, key) ?? []);
+    return session && !this.#loggedOut.has(session.id) ? session : undefined;
   }
 
   get #oidc(): NonNullable<TokenSessionDependencies['oidc']> {

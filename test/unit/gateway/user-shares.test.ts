@@ -60,7 +60,7 @@ test("strangers' logins do not keep a session from being refreshed", async (t) =
   const body = Buffer.from(JSON.stringify({ issuer: url, token_endpoint: url, id_token: 'new' }));
   const issuer = () => ({ url, discoveryUrl: url, caPem: undefined });
   const client = new OidcClient(
-    { clientId: 'c', clientSecret: undefined, scopes: undefined, redirectUrl: url, issuer },
+    { clientId: 'c', clientSecret: () => undefined, scopes: undefined, redirectUrl: url, issuer },
     async ({ form }) => (form?.has('code') ? new Promise<never>(() => {}) : { status: 200, body }),
     { monotonic: () => 0 },
   );

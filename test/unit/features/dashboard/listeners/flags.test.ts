@@ -61,6 +61,11 @@ test('incomplete flags of the team dashboard are refused with the cause', async 
     [{ dashboardTlsKeyFile: undefined }, /requires --dashboard-tls-cert-file and/],
     [{ dashboardTlsKeyFile: file('other', tls.admin.key) }, /the key does not belong to the certificate/],
     [{ dashboardOidcScopes: 'email' }, /require --dashboard-oidc-client-id/],
+    [{ dashboardOidcAuthParams: 'prompt=consent' }, /require --dashboard-oidc-client-id/],
+    [{ dashboardOidcClientId: 'ui', dashboardOidcAuthParams: 'consent' }, /must be NAME=VALUE pairs/],
+    [{ dashboardOidcClientId: 'ui', dashboardOidcAuthParams: 'a=b&c=d' }, /must be NAME=VALUE pairs/],
+    [{ dashboardOidcClientId: 'ui', dashboardOidcAuthParams: 'a=b,a=c' }, /sets a twice/],
+    [{ dashboardOidcClientId: 'ui', dashboardOidcAuthParams: 'a=b,scope=c' }, /cannot set scope/],
     [{ dashboardOidcClientId: 'ui' }, /requires --authentication-config/],
     [{ dashboardOidcClientId: 'ui', authenticationConfig: noIssuer }, /client ID ui among its audiences/],
   ] as const;

@@ -1,5 +1,9 @@
 import test from 'ava';
-import { OidcClient, type ProviderRequest } from '../../../../../features/dashboard/server/oidc-client.js';
+import {
+  OidcClient,
+  type OidcSettings,
+  type ProviderRequest,
+} from '../../../../../features/dashboard/server/oidc-client.js';
 import { aKey, signedBy } from '../../../../harness/token-issuer.js';
 
 const url = 'https://issuer.test';
@@ -15,7 +19,7 @@ async function logIn(claims: object, clientSecret?: string, methods?: string[]):
     requests.push(request);
     return { status: 200, body: Buffer.from(JSON.stringify(request.form ? tokens : document)) };
   };
-  const settings = { clientId: 'my-ui', clientSecret, scopes: undefined, redirectUrl: url, issuer };
+  const settings = { clientId: 'my-ui', clientSecret: () => clientSecret, scopes: undefined, redirectUrl: url, issuer };
   await new OidcClient(settings, call, { monotonic: () => 0 }).redeem('code', 'verifier');
   return requests[1]!;
 }
@@ -37,4 +41,61 @@ test('the client authenticates as the provider supports', async (t) => {
     code_verifier: 'verifier',
     redirect_uri: url,
   });
+});
+
+const GOOGLE = { issuer: 'https://accounts.google.com', scopes_supported: ['openid', 'email', 'profile'] };
+const KEYCLOAK = { authorization_endpoint: `${url}/realms/shop/protocol/openid-connect/auth` };
+
+/** The provider answers every POST with `status`. */
+function clientOf(more: object, settings: Partial<OidcSettings> = {}, status = 200) {
+  const document = { issuer: url, authorization_endpoint: url, scopes_supported: ['email', 'offline_access'], ...more };
+  const posts: ProviderRequest[] = [];
+  const call = async (request: ProviderRequest) => {
+    if (!request.form) return { status: 200, body: Buffer.from(JSON.stringify(document)) };
+    posts.push(request);
+    return { status, body: Buffer.from(status === 200 ? '' : '{"error":"invalid_client"}') };
+  };
+  const issuer = () => ({ url: document.issuer, discoveryUrl: url, caPem: undefined });
+  const all = {
+    clientId: 'my-ui',
+    clientSecret: () => undefined,
+    scopes: undefined,
+    redirectUrl: url,
+    issuer,
+    ...settings,
+  };
+  return { client: new OidcClient(all, call, { monotonic: () => 0 }), posts };
+}
+
+test('each provider is asked for a refresh token in its own way, unless a flag says otherwise', async (t) => {
+  const queryOf = async (...args: Parameters<typeof clientOf>) => {
+    const { searchParams } = new URL(await clientOf(...args).client.authorizationUrl());
+    return ['scope', 'access_type', 'prompt', 'hd'].map((name) => searchParams.get(name));
+  };
+  t.deepEqual(await queryOf({}), ['openid email offline_access', null, null, null]);
+  t.deepEqual(await queryOf(KEYCLOAK), ['openid email', null, null, null]);
+  t.deepEqual(await queryOf(KEYCLOAK, { scopes: ['offline_access'] }), ['openid offline_access', null, null, null]);
+  t.deepEqual(await queryOf(GOOGLE), ['openid email profile', 'offline', 'consent', null]);
+  t.deepEqual(await queryOf(GOOGLE, { parameters: { prompt: '', hd: 'a.test' } }), [
+    'openid email profile',
+    'offline',
+    null,
+    'a.test',
+  ]);
+});
+
+test("a refresh token is revoked only over HTTPS, and only if that spares the user's other logins", async (t) => {
+  const postsOf = async (...args: Parameters<typeof clientOf>) => {
+    const { client, posts } = clientOf(...args);
+    await client.revoke('r');
+    return posts.map((post) => `${post.url} ${post.form?.toString()}`);
+  };
+  const revoking = { revocation_endpoint: `${url}/revoke` };
+  t.deepEqual(await postsOf(revoking), [`${url}/revoke token_type_hint=refresh_token&token=r&client_id=my-ui`]);
+  t.deepEqual(await postsOf({}), []);
+  t.deepEqual(await postsOf({ ...GOOGLE, ...revoking }), []);
+  await t.throwsAsync(postsOf({ revocation_endpoint: 'http://issuer.test' }), {
+    message: /no https revocation_endpoint/,
+  });
+  await t.throwsAsync(postsOf(revoking, {}, 401), { message: 'invalid_client' });
 });

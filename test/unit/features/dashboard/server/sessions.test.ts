@@ -61,7 +61,7 @@ test('at most 100 links are stored, and expired ones are deleted', (t) => {
 
 function tokenSessions(secret: string, more: Partial<TokenSessionDependencies> = {}): TokenSessions {
   const accepts = async (bearer: string) => bearer !== 'unknown';
-  const sessions = new TokenSessions({ clock: new ManualClock(), random, accepts, ...more });
+  const sessions = new TokenSessions({ clock: new ManualClock(), random, logger: { warn() {} }, accepts, ...more });
   sessions.useSecret(Buffer.from(secret));
   return sessions;
 }
@@ -93,7 +93,7 @@ test('an OIDC session needs its own nonce, is refreshed at half-life, and ends a
   });
   const sessions = tokenSessions('key', {
     clock,
-    oidc: { authorizationUrl: async () => '', redeem: issue, refresh: issue },
+    oidc: { authorizationUrl: async () => '', redeem: issue, refresh: issue, revoke: async () => {} },
   });
   const logIn = (nonce: string) => sessions.logIn({ method: 'oidc', code: 'c', verifier: 'v', nonce }, '');
   const refresh = (token: string) => sessions.logIn({ method: 'refresh' }, token);
@@ -107,4 +107,27 @@ test('an OIDC session needs its own nonce, is refreshed at half-life, and ends a
   t.truthy(sessions.find(refreshed));
   clock.jump(1_000);
   t.is(sessions.find(refreshed), undefined);
+});
+
+test('a logout revokes the refresh token once, also of an expired session, and holds if that fails', async (t) => {
+  const [clock, key] = [new ManualClock(), aKey('one')];
+  const [revoked, warnings] = [[] as string[], [] as unknown[]];
+  const issue = async (code: string) => ({ idToken: signedBy(key, { nonce: 'n', exp: 2 ** 40 }), refreshToken: code });
+  const revoke = async (token: string) => {
+    revoked.push(token);
+    throw new Error('unreachable');
+  };
+  const sessions = tokenSessions('key', {
+    clock,
+    logger: { warn: (fields: unknown) => void warnings.push(fields) },
+    oidc: { authorizationUrl: async () => '', redeem: issue, refresh: issue, revoke },
+  });
+  const logIn = (code: string) => sessions.logIn({ method: 'oidc', code, verifier: 'v', nonce: 'n' }, '');
+  const [first, second] = [await logIn('first'), await logIn('second')];
+  for (const token of [first, first, 'forged']) sessions.logOut(token);
+  t.is(sessions.find(first), undefined);
+  await clock.advance(SESSION_TTL_MS);
+  sessions.logOut(second);
+  t.deepEqual(revoked, ['first', 'second']);
+  t.deepEqual(warnings[0], { error: 'unreachable' });
 });
