@@ -150,6 +150,15 @@ function install() {
   if (npm.error) fail(`failed to start npm: ${npm.error.message}. Install it with Node (Debian: apt-get install npm)`);
   if (npm.status !== 0)
     fail(`npm install failed with code ${npm.status}; see its output above. Is the npm registry reachable?`);
+  linkNode();
+}
+
+/** npm 9 deletes this link when it discards the Node packages of other platforms, which have the same command. */
+function linkNode() {
+  const [link, binary] = [path.join(root, 'node_modules', '.bin', 'node'), installedNodes()[0]];
+  if (!binary || fs.lstatSync(link, { throwIfNoEntry: false })) return;
+  fs.mkdirSync(path.dirname(link), { recursive: true });
+  fs.symlinkSync(path.relative(path.dirname(link), binary), link);
 }
 
 /**
@@ -192,14 +201,20 @@ function acceptsServerFlags(node) {
   return spawnSync(node, [...serverFlags, '-e', '']).status === 0;
 }
 
-function pinnedNode() {
+function installedNodes() {
   const folders = ['troupe', nodePackages[`${process.platform}-${process.arch}`] ?? 'troupe'];
-  const binaries = folders.map((name) => path.join(root, 'node_modules', name, 'bin', 'node'));
+  return folders
+    .map((name) => path.join(root, 'node_modules', name, 'bin', 'node'))
+    .filter((file) => fs.existsSync(file));
+}
+
+function pinnedNode() {
+  const binaries = installedNodes();
   // npm also installs it where it cannot run, as on Alpine.
   const binary = binaries.find((file) => file === process.execPath || spawnSync(file, ['--version']).status === 0);
   if (binary) return binary;
   if (isNewEnough()) return process.execPath;
-  if (binaries.some((file) => fs.existsSync(file)))
+  if (binaries.length > 0)
     fail(
       "npm's Node 24 does not run on this system, as on any without glibc: install Node 24.7 or newer (on Alpine, run `apk add nodejs`)",
     );

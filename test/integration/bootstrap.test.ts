@@ -191,6 +191,7 @@ test('on macOS, an older Node hands over to the Node 24 that npm installs', (t) 
     writeFileSync(path.join(checkout.folder, 'path', 'npm'), `#!/bin/sh\n${install}\n`);
     const { stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, '20.19.0', 'darwin', arch));
     t.deepEqual(checkout.calls(), ['compile', 'run'], stderr);
+    t.true(existsSync(path.join(checkout.folder, 'node_modules/.bin/node')), 'the link that npm 9 omits');
   }
 });
 
