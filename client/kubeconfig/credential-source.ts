@@ -1,5 +1,6 @@
 /** Chooses among a user's ways to authenticate, in kubectl's order. */
 import { readFileSync } from 'node:fs';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
 import type { Kubeconfig } from './load-kubeconfig.js';
 
@@ -15,7 +16,7 @@ export interface Credentials {
 /** Each call reads the files, or runs the plugin, again. Rejects with one line. */
 export type CredentialSource = () => Promise<Credentials>;
 
-export function credentialSource(config: Kubeconfig): CredentialSource {
+export function credentialSource(config: Kubeconfig, clock: Pick<Clock, 'now'>): CredentialSource {
   const { user } = config;
   let provider: CredentialSource | undefined;
   return async () => {
@@ -28,7 +29,7 @@ export function credentialSource(config: Kubeconfig): CredentialSource {
     if (!user.fields['auth-provider']) return own;
     provider ??=
       user.child('auth-provider', user.name).text('name') === 'oidc'
-        ? (await import('./oidc-auth-provider.js')).oidcAuthProvider(user)
+        ? (await import('./oidc-auth-provider.js')).oidcAuthProvider(user, clock)
         : (await import('./auth-provider.js')).authProvider(user);
     return { ...own, ...(await provider()) };
   };

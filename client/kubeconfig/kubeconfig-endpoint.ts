@@ -31,7 +31,7 @@ export function kubeconfigEndpoint(
   const impersonation = impersonationHeadersOf(user);
   const dial = proxyDialer(cluster, new URL(url), environment);
   // kubectl sends no credentials without TLS. Earlier releases do if the cluster is marked as insecure.
-  const source = /^https:/i.test(url) || !rejectUnauthorized ? credentialSource(config) : undefined;
+  const source = /^https:/i.test(url) || !rejectUnauthorized ? credentialSource(config, clock) : undefined;
   let access: Promise<ApiAccess>;
   let current: Credentials | undefined;
   let untilMs = 0;

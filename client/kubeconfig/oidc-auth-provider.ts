@@ -4,6 +4,7 @@
  */
 import { statSync } from 'node:fs';
 import { isMap, isSeq, parseDocument } from 'yaml';
+import type { Clock } from '../../runtime/process/clock.js';
 import { editLockedFile } from '../../runtime/process/locked-file.js';
 import type { CredentialSource } from './credential-source.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
@@ -16,14 +17,16 @@ const EXPIRY_MARGIN_MS = 10_000;
 const configOf = (user: KubeconfigEntry): KubeconfigEntry =>
   user.child('auth-provider', user.name).child('config', user.name);
 
-export function oidcAuthProvider(user: KubeconfigEntry): CredentialSource {
+export function oidcAuthProvider(user: KubeconfigEntry, clock: Pick<Clock, 'now'>): CredentialSource {
   /** Serves if the kubeconfig is read-only. */
   let unsaved = '';
   return async () => {
     // kubectl may have refreshed the tokens since. A pipe cannot be read again.
     const isFile = statSync(user.file, { throwIfNoEntry: false })?.isFile();
     const config = configOf((isFile && reloadUser(user)) || user);
-    const valid = [config.text('id-token'), unsaved].find((token) => expiryMsOf(token) - EXPIRY_MARGIN_MS > Date.now());
+    const valid = [config.text('id-token'), unsaved].find(
+      (token) => expiryMsOf(token) - EXPIRY_MARGIN_MS > clock.now(),
+    );
     if (valid) return { authorization: `Bearer ${valid}` };
     const tokens = await refreshOidcTokens(config).catch((error: Error) => {
       throw new Error(`the kubeconfig's auth-provider failed: ${error.message}`);

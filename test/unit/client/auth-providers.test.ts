@@ -17,7 +17,7 @@ function aKubeconfig(t: ExecutionContext, name: string, config: object): { file:
     users: [{ name: 'a', user: { 'auth-provider': { name, config } } }],
   };
   writeFileSync(file, JSON.stringify(content));
-  return { file, source: credentialSource(loadKubeconfig([file], 'a')) };
+  return { file, source: credentialSource(loadKubeconfig([file], 'a'), { now: () => 1_000_000 }) };
 }
 
 /** The issuer responds with `refreshToken`. The kubeconfig has `old`. */
