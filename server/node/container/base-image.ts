@@ -1,0 +1,42 @@
+/** Provides the public image on which the node's image is built. */
+import type { RegistryAuth } from '../../../node-agent/containers/container-runtime.js';
+import type { DockerImages } from '../../../node-agent/containers/docker/images.js';
+import type { FindLogins } from '../../../node-agent/containers/node-logins.js';
+import { pullWithAnyAuth } from '../../../node-agent/pod/pull-attempts.js';
+import { parseImageReference } from '../../../schemas/kinds/pod/image-reference.js';
+
+/** The version is that of the Node.js packages for Linux. */
+export const BASE_IMAGE = 'node:24.21.0-bookworm-slim';
+/** Of the tag's index for all architectures. From `repos/node/remote` in the repository docker-library/repo-info. */
+export const BASE_IMAGE_DIGEST = 'sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6';
+
+export interface BaseImageSource {
+  /** A repository that replaces Docker Hub's. */
+  readonly mirror: string | undefined;
+  readonly logins: FindLogins;
+}
+
+/**
+ * Returns the image's ID. An image that the user has pulled or loaded under the tag is used as it is, unless a mirror
+ * is set. Any other is pulled by its digest. Throws a one-line Error.
+ */
+export async function provideBaseImage(
+  images: Pick<DockerImages, 'find' | 'pull'>,
+  { mirror, logins }: BaseImageSource,
+  onProgress: (text: string) => void,
+): Promise<string> {
+  const reference = `${mirror ?? 'docker.io/library/node'}@${BASE_IMAGE_DIGEST}`;
+  if (mirror !== undefined && (mirror.lastIndexOf(':') > mirror.lastIndexOf('/') || !parseImageReference(reference)))
+    throw new Error(
+      'TROUPE_NODE_IMAGE_MIRROR must be a repository without a tag, such as registry.example.com/library/node',
+    );
+  const local = await images.find(mirror === undefined ? BASE_IMAGE : reference);
+  if (local) return local.id;
+  const pullImage = (name: string, auth: RegistryAuth | undefined) => images.pull(name, auth, onProgress);
+  const request = { reference, secrets: [], silenceMs: undefined, isFinal: () => false };
+  try {
+    return (await pullWithAnyAuth({ pullImage, logins }, request)).image.id;
+  } catch (error) {
+    throw new Error(`failed to pull ${reference}: ${(error as Error).message}`, { cause: error });
+  }
+}
