@@ -8,7 +8,7 @@ import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
 import { imageArchive } from '../../../node-agent/containers/image-archive.js';
 import { type TarEntry, tarArchive } from '../../../node-agent/containers/tar-archive.js';
 import type { Node } from '../../../schemas/meta/object.js';
-import { BASE_IMAGE, BASE_IMAGE_DIGEST } from '../../../server/node/container/base-image.js';
+import { BASE_IMAGE } from '../../../server/node/container/base-image.js';
 import { readPersistedMachine } from '../../../server/node/persisted-machine.js';
 import { imageStoreOf } from '../../../server/node/runtimes/image-store.js';
 import { followUpLine } from '../../../server/process/command-line.js';
@@ -25,7 +25,8 @@ interface ImageChoice {
   readonly provide?: (progress: Progress) => Promise<void>;
 }
 
-export const PUBLIC_IMAGE = `docker.io/library/${BASE_IMAGE}@${BASE_IMAGE_DIGEST}`;
+/** Without the digest, which a copy that users have loaded on nodes without a registry does not have. */
+export const PUBLIC_IMAGE = `docker.io/library/${BASE_IMAGE}`;
 
 /** Node.js has its own CA certificates, so it needs only its shared libraries. */
 function buildImage(): Buffer {
