@@ -2,9 +2,11 @@
  * A lab of machines on which Troupe is not running, for testing `troupe init` and `troupe join`. The machines are
  * removed when the lab stops or this process exits.
  */
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { machineAddress, sharedApiAddress } from './addresses.js';
+import { cloudRouterScript, cloudSubnet } from './cloud-network.js';
 import { type BareMachine, barePlan, LabMachine, labDirectoryPrefix, removeDeadMachines } from './lab-machine.js';
 import { labsDirectory } from './lab.js';
 import { type LabNetwork, startNetwork } from './lab-network.js';
@@ -21,19 +23,30 @@ export interface BareLabOptions extends BareMachine {
 export class BareLab {
   readonly directory = mkdtempSync(path.join(labsDirectory, labDirectoryPrefix));
   readonly machines: readonly LabMachine[];
+  readonly isCloud: boolean;
 
   static async start(options: BareLabOptions): Promise<BareLab> {
     removeDeadMachines(labsDirectory);
-    return new BareLab(
-      await startNetwork({ addresses: [sharedApiAddress, machineAddress(1)], port: apiPort }),
-      options,
-    );
+    const { machines, isCloud } = options;
+    const addresses = isCloud
+      ? Array.from({ length: machines }, (_, index) => cloudSubnet(index + 1).address)
+      : [sharedApiAddress, machineAddress(1)];
+    const network = await startNetwork({ addresses, port: apiPort });
+    try {
+      if (isCloud)
+        execFileSync('nsenter', [`--net=/proc/${network.pid}/ns/net`, 'sh', '-c', cloudRouterScript(machines)]);
+    } catch (error) {
+      network.stop();
+      throw error;
+    }
+    return new BareLab(network, options);
   }
 
   private constructor(
     readonly network: LabNetwork,
     { machines, onPowerChange, ...machine }: BareLabOptions,
   ) {
+    this.isCloud = machine.isCloud === true;
     const begin = (_: unknown, index: number) => new LabMachine(barePlan(index + 1, machine), this, onPowerChange);
     this.machines = Array.from({ length: machines }, begin);
   }

@@ -13,6 +13,7 @@ import { fileURLToPath } from 'node:url';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { isReadyNotification } from '../../server/process/readiness.js';
 import { address6Of, balancerAddresses, controlPlaneAddress, machineAddress, routerAddress } from './addresses.js';
+import { CLOUD_MTU, type CloudSubnet, cloudSubnet } from './cloud-network.js';
 import type { LabNetwork } from './lab-network.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -25,6 +26,8 @@ const pollIntervalMs = 100;
 export interface MachinePlan {
   readonly name: string;
   readonly address: string;
+  /** Set on a cloud's network. Otherwise the machine is on the bridge `lab`. */
+  readonly subnet?: CloudSubnet | undefined;
   /** The function in machine.sh that starts the machine's processes. */
   readonly startFunction: 'run_control_plane' | 'run_node' | 'run_bare';
   /** Environment variables for those processes. */
@@ -69,6 +72,8 @@ export function workerPlan(number: number, dnsUpstream = '', runtime: LabRuntime
 
 export interface BareMachine {
   readonly hasEngine: boolean;
+  /** Puts each machine in a routed subnet of its own (cloud-network.ts), instead of all on one Ethernet. */
+  readonly isCloud?: boolean;
   /** Additional PATH directories, for executables that are not installed on the host. */
   readonly executableDirectories?: readonly string[];
   /** Environment variables for all processes on the machine. */
@@ -78,12 +83,14 @@ export interface BareMachine {
 /** A machine that runs nothing but, optionally, a Docker Engine. `number` starts at 1. */
 export function barePlan(
   number: number,
-  { hasEngine, executableDirectories = [], environment }: BareMachine,
+  { hasEngine, isCloud, executableDirectories = [], environment }: BareMachine,
 ): MachinePlan {
   const name = `m${number}`;
+  const subnet = isCloud ? cloudSubnet(number) : undefined;
   return {
     name,
-    address: machineAddress(number),
+    address: subnet?.address ?? machineAddress(number),
+    subnet,
     startFunction: 'run_bare',
     settings: {
       ...environment,
@@ -226,7 +233,7 @@ export class LabMachine {
   }
 
   #settings({ network }: LabContext): Record<string, string> {
-    const { name, address, startFunction, settings } = this.plan;
+    const { name, address, subnet, startFunction, settings } = this.plan;
     return {
       LAB_ROOT: root,
       LAB_NODE: process.execPath,
@@ -234,7 +241,9 @@ export class LabMachine {
       LAB_NAME: name,
       LAB_ADDRESS: address,
       LAB_ADDRESS6: address6Of(address),
-      LAB_ROUTER: routerAddress,
+      LAB_ROUTER: subnet?.router ?? routerAddress,
+      LAB_BRIDGE: subnet?.bridge ?? 'lab',
+      LAB_CLOUD_MTU: subnet ? String(CLOUD_MTU) : '',
       LAB_NETWORK: String(network.pid),
       LAB_BUS: `nats://${controlPlaneAddress}:4222`,
       LAB_PROGRAMS: startFunction,

@@ -50,10 +50,16 @@ plug_in() {
   # The kernel may not yet have removed the previous boot's veth device, which has the same name.
   in_lab ip link delete "$LAB_NAME" 2> /dev/null || :
   busybox ip link set "$LAB_NAME" netns "$LAB_NETWORK"
-  in_lab ip link set "$LAB_NAME" master "$(cat "$LAB_FOLDER/bridge" 2> /dev/null || echo lab)" up
-  busybox ip address add "$LAB_ADDRESS/24" dev eth0
-  busybox ip link set eth0 up
-  busybox ip -6 address add "$LAB_ADDRESS6/64" dev eth0 2> /dev/null || : # Some kernels have no IPv6.
+  in_lab ip link set "$LAB_NAME" master "$(cat "$LAB_FOLDER/bridge" 2> /dev/null || echo "$LAB_BRIDGE")" up
+  if [ -n "$LAB_CLOUD_MTU" ]; then
+    busybox ip address add "$LAB_ADDRESS/32" dev eth0
+    busybox ip link set eth0 mtu "$LAB_CLOUD_MTU" up
+    busybox ip route add "$LAB_ROUTER/32" dev eth0
+  else
+    busybox ip address add "$LAB_ADDRESS/24" dev eth0
+    busybox ip link set eth0 up
+    busybox ip -6 address add "$LAB_ADDRESS6/64" dev eth0 2> /dev/null || : # Some kernels have no IPv6.
+  fi
   busybox ip route add default via "$LAB_ROUTER"
   exec unshare --pid --fork --kill-child sh "$0" boot
 }

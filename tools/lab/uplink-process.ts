@@ -14,7 +14,7 @@ const [IPV4, ARP, IPV6] = [0x0800, 0x0806, 0x86dd];
 const [TCP, UDP, ICMPV6] = [6, 17, 58];
 const [SYN, ACK] = [0x02, 0x10];
 
-const [bridge, insideTap, outsideTap] = process.argv.slice(2);
+const [outside, bridge, insideTap, outsideTap] = process.argv.slice(2);
 let conditions: LinkConditions = {};
 let traffic = noTraffic();
 /** The pairs of ports between which the site has sent UDP. */
@@ -26,7 +26,7 @@ for (const line of [
   `link add ${bridge} type bridge`,
   `link set ${bridge} up`,
   `link set ${bridge}-in master ${bridge} up`,
-  `link set ${bridge}-out master lab up`,
+  `link set ${bridge}-out master ${outside} up`,
 ])
   execFileSync('busybox', ['ip', ...line.split(' ')]);
 carry('up', Number(insideTap), Number(outsideTap));
@@ -90,7 +90,7 @@ function admit(direction: 'up' | 'down', frame: Buffer): boolean {
     if (conditions.allowedPorts?.includes(remote!) === false) return false;
     if (protocol === UDP && direction === 'up') udpFlows.add(`${local}/${remote}`);
     const isNew = protocol === TCP ? (frame[at + 13]! & (SYN | ACK)) === SYN : !udpFlows.has(`${local}/${remote}`);
-    if (direction === 'down' && isNew) return false;
+    if (direction === 'down' && isNew && !conditions.isOpen) return false;
     name = `${protocol === TCP ? 'tcp' : 'udp'}/${remote}`;
   }
   const bytes = frame.length - ETHERNET_BYTES;

@@ -16,8 +16,10 @@ export interface LinkConditions {
   readonly roundTripMs?: number;
   /** The share of packets that are dropped at random, from 0 to 1. */
   readonly loss?: number;
-  /** The only destination ports that the site may send to. Connections into the site are always dropped. */
+  /** The only destination ports that the site may send to. Connections into the site are dropped. */
   readonly allowedPorts?: readonly number[];
+  /** Makes it a plain link without NAT, which lets connections in. */
+  readonly isOpen?: boolean;
 }
 
 /** Bytes offered to the link while it was not cut, including IP headers and retransmissions. */
@@ -47,11 +49,15 @@ let uplinks = 0;
 export class Uplink {
   #lastRequest: Promise<unknown> = Promise.resolve();
 
-  /** Moves the machines behind a new uplink. They stay there across reboots. */
-  static async start(network: LabNetwork, machines: readonly LabMachine[]): Promise<Uplink> {
+  /** Moves the machines behind a new uplink. They stay there across reboots. `outside` is the bridge that it leads to. */
+  static async start(
+    network: Pick<LabNetwork, 'pid'>,
+    machines: readonly Pick<LabMachine, 'attachTo'>[],
+    outside = 'lab',
+  ): Promise<Uplink> {
     const bridge = `site${++uplinks}`;
     const enter = `--net=/proc/${network.pid}/ns/net`;
-    const child = spawn('nsenter', [enter, 'perl', '-e', OPEN_TAPS, bridge, process.execPath, script], {
+    const child = spawn('nsenter', [enter, 'perl', '-e', OPEN_TAPS, bridge, process.execPath, script, outside], {
       detached: true, // Ctrl-C must reach only the lab, which stops its components in order.
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
