@@ -1,6 +1,7 @@
 /**
  * The port for leased virtual IPs. The kernel removes an address when its lease expires, so a machine whose failover
- * manager is dead, frozen or partitioned loses it automatically.
+ * manager is dead, frozen or partitioned loses it automatically. A leased port (port-lease.ts) can stand in for the
+ * store's address.
  */
 
 export type AddressName = 'store' | 'api';

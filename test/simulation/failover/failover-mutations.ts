@@ -65,4 +65,22 @@ export const failoverMutations: readonly Mutation[] = [
     find: 'await this.#release(name);',
     replace: 'continue;',
   },
+  {
+    name: 'the store port is opened with a ticket that was issued late',
+    module: 'fleet/failover/port-lease.js',
+    find: 'clock.monotonic() > untilMs',
+    replace: 'false',
+  },
+  {
+    name: 'the store port stays open after its lease',
+    module: 'fleet/failover/port-lease.js',
+    find: 'openMs: 1_500',
+    replace: 'openMs: 60_000',
+  },
+  {
+    name: 'flushed rules of the store port are not restored',
+    module: 'fleet/failover/port-lease.js',
+    find: '!(await this.gate.issueTicket())',
+    replace: '(await this.gate.issueTicket()) === undefined',
+  },
 ];

@@ -36,10 +36,12 @@ class KeeperLifeRun {
   readonly #clients: readonly StoreClient[];
   readonly #chance: SeededRandom;
   readonly #faults = new Map<string, number>();
+  readonly #leasesPort: boolean;
   #isOver = false;
 
   constructor(private readonly world: World) {
-    const fleet: Fleet = { names: NAMES, machines: this.#machines };
+    this.#leasesPort = world.seed % 2 === 0;
+    const fleet: Fleet = { names: NAMES, leasesPort: this.#leasesPort, machines: this.#machines };
     this.#net = new SimNet(world);
     for (const name of NAMES) this.#machines.set(name, new SimControlPlaneNode(name, world, this.#net, fleet));
     this.#voter = new SimVoter(world, this.#net, NAMES, (name) => !this.#machines.get(name)!.isDown);
@@ -132,6 +134,12 @@ class KeeperLifeRun {
         life?.freeze();
         return () => life?.thaw();
       },
+      ...(this.#leasesPort && {
+        'rules flushed': () => {
+          this.#net.flush(master);
+          return () => {};
+        },
+      }),
       'machine cut off': () => this.#cut(master, true, true),
       'machine not heard': () => this.#cut(master, true, false),
       'machine deaf': () => this.#cut(master, false, true),

@@ -4,16 +4,20 @@
  */
 import type { VirtualIps } from '../../../fleet/failover/virtual-ips.js';
 import { FailoverManager } from '../../../fleet/failover/failover-manager.js';
+import { PortLease, withStorePort } from '../../../fleet/failover/port-lease.js';
 import { ServerGoneError, type StoreServer } from '../../../fleet/failover/store-server.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import type { World } from '../../../simulator/world/world.js';
 import type { SimNet } from './sim-net.js';
+import { simPortGate } from './sim-port-gate.js';
 import { type Disk, SimRedis } from './sim-redis.js';
 import type { SimVoter } from './sim-voter.js';
 
 export interface Fleet {
   readonly names: readonly string[];
+  /** Whether the store has a leased port instead of a virtual IP. */
+  readonly leasesPort: boolean;
   readonly machines: ReadonlyMap<string, SimControlPlaneNode>;
 }
 
@@ -107,7 +111,7 @@ export class SimControlPlaneNode {
       new Promise((resolve) => {
         life.clock.after(random.next() * CALL_MAX_MS, () => resolve(act()));
       });
-    return {
+    const addresses: VirtualIps = {
       renew: (name, untilMs) =>
         kernel(() => {
           if (life.clock.monotonic() > untilMs) return false;
@@ -116,6 +120,9 @@ export class SimControlPlaneNode {
         }),
       release: (name) => kernel(() => this.net.drop(name, this.name)),
     };
+    if (!this.fleet.leasesPort) return addresses;
+    const gate = life.scoped(simPortGate(this.name, this.net, kernel));
+    return withStorePort(addresses, new PortLease(gate, { clock: life.clock, logger: this.#logger() }));
   }
 
   #logger(): Logger {

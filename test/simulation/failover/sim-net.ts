@@ -14,6 +14,8 @@ export class SimNet {
   /** Machines whose outgoing (`mute`) or incoming (`deaf`) traffic is dropped. */
   readonly mute = new Set<string>();
   readonly deaf = new Set<string>();
+  /** Machines that have the rules of the store port. */
+  readonly withRules = new Set<string>();
   /** Maps `address machine` to the time at which the kernel removes the address. */
   readonly #endsMs = new Map<string, number>();
   /** When each machine's kernel was paused, and when it resumed. */
@@ -36,7 +38,23 @@ export class SimNet {
   /** The kernel checks for expired addresses at most once a second. */
   renew(address: string, machine: string): void {
     const lateMs = this.#random.next() * failoverTimings.kernelLateMs;
-    this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + failoverTimings.addressLeaseMs + lateMs);
+    this.hold(address, machine, failoverTimings.addressLeaseMs + lateMs);
+  }
+
+  hold(address: string, machine: string, ms: number): void {
+    this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + ms);
+  }
+
+  openPort(machine: string, ms: number): void {
+    this.hold('store', machine, ms);
+    const open = [...this.withRules].filter((name) => this.has('store', name) && !this.mayBeOfThePast(name));
+    if (open.length > 1) this.world.broken('the store port is open on one node at most', open.join(' and '));
+  }
+
+  /** Removes the rules of the store port, which closes it. */
+  flush(machine: string): void {
+    this.withRules.delete(machine);
+    for (const name of ['ticket', 'store']) this.drop(name, machine);
   }
 
   /** Pauses the machine like a virtual machine: its kernel clock stops too. */
