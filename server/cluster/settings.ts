@@ -7,6 +7,7 @@ import type { BusCredentials } from '../../bus/nats/connect.js';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
 import { parseUserSeed } from '../../bus/user-keys.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
+import { alternatesOf, alternatesQuery } from '../../runtime/snapshots/redis/store-url.js';
 import type { EncryptionOptions } from '../control-plane/encryption.js';
 import { machineName } from '../node/machine.js';
 
@@ -97,7 +98,7 @@ export function storeSettings(options: Partial<ClusterOptions>): StoreSettings {
   const { protocol, host, pathname, username } = parseServerUrl(store, '--store', '--store-password-file');
   const password = readSecret(storePasswordFile, 'TROUPE_STORE_PASSWORD');
   return {
-    url: `${protocol}//${host}${pathname}`,
+    url: `${protocol}//${host}${pathname}${alternatesQuery(alternatesOf(new URL(store.trim())))}`,
     username: username || undefined,
     password:
       username && !password

@@ -67,7 +67,9 @@ export class FailoverProbe {
   async #probe(runId: string, isSettled: () => boolean, onOther: () => void): Promise<void> {
     this.#isProbing = true;
     while (!isSettled()) {
-      const seen = (await this.isReachable()) ? await this.#readRunId() : undefined;
+      // A connector tries all of the store's addresses by itself.
+      const mayAnswer = this.dependencies.settings.Connector !== undefined || (await this.isReachable());
+      const seen = mayAnswer ? await this.#readRunId() : undefined;
       if (seen !== undefined && seen !== runId && !isSettled()) onOther();
       await sleep(this.dependencies.clock, seen === runId ? BUSY_MS : RETRY_MS);
     }

@@ -13,11 +13,13 @@ import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '
 import { typeTag } from './redis-keys.js';
 import type { RedisScript } from './redis-script.js';
 import { FailoverProbe } from './failover-probe.js';
+import { primaryConnector } from './primary-connector.js';
 import { ReplyTimeout } from './reply-timeout.js';
 import { parseServerInfo, type ServerInfo, checkPrimary, checkInitialAof } from './server-info.js';
+import { alternatesOf, alternatesQuery, storeHostsOf } from './store-url.js';
 
 export interface RedisAccess {
-  /** `redis://[user[:password]@]host[:port][/db]`, or `rediss://` for TLS. */
+  /** `redis://[user[:password]@]host[:port][/db]`, or `rediss://` for TLS. See store-url.ts for several hosts. */
   readonly url: string;
   /** Credentials, as an alternative to the URL, so that a password need not appear on a command line. */
   readonly username?: string;
@@ -117,7 +119,9 @@ export class RedisLink {
     this.where = where;
     const { url, username, password, ca, name, clock } = options;
     const isTls = ca !== undefined || url.startsWith('rediss://');
+    const hosts = storeHostsOf(new URL(url));
     const settings: RedisOptions = {
+      ...(hosts.length > 1 && { Connector: primaryConnector(hosts, clock) }),
       ...(username === undefined ? {} : { username }),
       ...(password === undefined ? {} : { password }),
       ...(isTls && { tls: clientTlsOptions(endpointOf(new URL(url)).hostname, { ca }) }),
@@ -364,7 +368,7 @@ export class RedisLink {
     if (this.#closed) return;
     if (wasReady) {
       this.#options.logger.warn({ server: this.where, reason: this.#lastError }, 'lost the connection to Redis');
-      void this.#restartStalledConnect();
+      if (!this.#redis.options.Connector) void this.#restartStalledConnect();
     }
     this.#emit({ kind: 'lost', reason: this.#lastError });
   }
@@ -444,7 +448,7 @@ function redactUrl(url: string): string {
   if (parsed.protocol !== 'redis:' && parsed.protocol !== 'rediss:') {
     throw new StoreUnusableError(`${parsed.protocol}//${parsed.host} is not a Redis address: use redis://host:6379`);
   }
-  return `${parsed.protocol}//${parsed.host}${parsed.pathname === '/' ? '' : parsed.pathname}`;
+  return `${parsed.protocol}//${parsed.host}${parsed.pathname === '/' ? '' : parsed.pathname}${alternatesQuery(alternatesOf(parsed))}`;
 }
 
 /** Converts a connection failure to a one-line error that gives the cause and the fix. */
