@@ -1,6 +1,7 @@
 /** The client of commands: it connects with a kubeconfig, and words its errors as kubectl does. */
 import type { IncomingMessage } from 'node:http';
 import { StatusError } from '../schemas/errors.js';
+import { chooseServer } from './kubeconfig/choose-server.js';
 import { kubeconfigEndpoint, serverOf } from './kubeconfig/kubeconfig-endpoint.js';
 import { type Kubeconfig, loadKubeconfig } from './kubeconfig/load-kubeconfig.js';
 import { requireKubeconfigFiles } from './kubeconfig-files.js';
@@ -39,10 +40,17 @@ export interface ConnectOptions {
 interface ClientSettings extends RequestSettings {
   /** Ignores the proxy variables, which a fleet's machine may have for other purposes. */
   readonly isDirect?: boolean;
+  /** Never turns to another server of the cluster, so that a failure of this one shows. */
+  readonly keepsServer?: boolean;
 }
 
 /** For a machine's own calls to its cluster. They have their own loops, and no terminal for warnings. */
-export const MACHINE_CLIENT: ClientSettings = { isDirect: true, retry: 'throttled', onWarning: undefined };
+export const MACHINE_CLIENT: ClientSettings = {
+  isDirect: true,
+  keepsServer: true,
+  retry: 'throttled',
+  onWarning: undefined,
+};
 
 const requestDeadlineMs = 60_000;
 
@@ -58,8 +66,12 @@ export class ClusterClient {
 
   /** Uses the first of: `--kubeconfig`, the kubeconfig in `--data`, KUBECONFIG, and ./.troupe/admin.kubeconfig. */
   static async connect(options: ConnectOptions, settings: ClientSettings = {}): Promise<ClusterClient> {
-    const config = loadKubeconfig(requireKubeconfigFiles(options), options.context);
-    const endpoint = kubeconfigEndpoint(config, settings.isDirect ? {} : process.env);
+    const loaded = loadKubeconfig(requireKubeconfigFiles(options), options.context);
+    const environment = settings.isDirect ? {} : process.env;
+    const config = settings.keepsServer
+      ? loaded
+      : { ...loaded, cluster: await chooseServer(loaded.cluster, environment) };
+    const endpoint = kubeconfigEndpoint(config, environment);
     await endpoint();
     return new ClusterClient(config, new ApiRequests(endpoint, 'troupe-k', { onWarning: printWarning, ...settings }));
   }

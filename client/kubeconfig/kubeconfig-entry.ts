@@ -47,6 +47,10 @@ export class KubeconfigEntry {
     }
   }
 
+  with(fields: JsonObject): KubeconfigEntry {
+    return new KubeconfigEntry(this.type, this.name, { ...this.fields, ...fields }, this.file);
+  }
+
   invalid(reason: string): Error {
     return new Error(`the kubeconfig's ${this.type} ${JSON.stringify(this.name)} is invalid: ${reason}`);
   }

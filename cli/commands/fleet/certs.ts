@@ -54,7 +54,7 @@ async function collectCertificates(options: CertsOptions): Promise<readonly Obse
 
 /** The server, CA and client certificates that a user of this kubeconfig depends on. */
 async function collectApiCertificates(options: ConnectOptions): Promise<readonly ObservedCertificate[]> {
-  const client = await ClusterClient.connect(options);
+  const client = await ClusterClient.connect(options, { keepsServer: true });
   client.close(); // Only the kubeconfig is needed.
   const { server, config } = client;
   const { dial } = await client.requests.endpoint();
