@@ -8,10 +8,10 @@ import { nodesOf } from '../../schemas/fleet/machine-record.js';
 import { readLocalClaims } from '../maintenance/local-claims.js';
 import { withCluster } from '../state/cluster-access.js';
 import { readStoreMap } from '../store/read-store-map.js';
-import { runRedisCommand } from '../store/redis-command.js';
+import { runOnPrimary } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
-import { adminStoreHost, storeAccess, withFormat } from '../store/store-access.js';
+import { adminStoreEndpoint, storeAccess, withFormat } from '../store/store-access.js';
 import { Progress } from '../../server/process/progress.js';
 import { troupeVersion } from '../../server/process/version.js';
 import { writeBackup } from './backup-file.js';
@@ -78,7 +78,7 @@ async function readControlPlaneClaims(directory: FleetDirectory, options: Backup
 async function copyStore(directory: FleetDirectory, options: BackupOptions, file: string): Promise<void> {
   const before = await readStoreMap(directory);
   if (before.servers.length === 0) {
-    await runRedisCommand(directory, adminStoreHost(directory.read()), ['--rdb', file]);
+    await runOnPrimary(directory, adminStoreEndpoint(directory.read()), ['--rdb', file]);
     // Otherwise a type may have left the server before the snapshot began.
     if ((await readStoreMap(directory)).version === before.version) return;
   }

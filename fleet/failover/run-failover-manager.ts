@@ -13,6 +13,8 @@ import type { ProcessContext } from '../../server/process/process-ports.js';
 import { cidrOf } from '../state/own-address.js';
 import { ApiProbe } from './api-probe.js';
 import { FleetFile } from './fleet-file.js';
+import { NftablesPortGate, removeGateRules } from './nftables-port-gate.js';
+import { PortLease, withStorePort } from './port-lease.js';
 import { restoreResets, suppressResets } from './suppress-resets.js';
 import { createEtcdRegister } from './create-etcd-register.js';
 
@@ -28,12 +30,25 @@ export function runFailoverManager({ fleet, data }: FailoverManagerOptions): Pro
 }
 
 async function manageFailover(file: FleetFile, { clock, logger, progress, cleanups }: ProcessContext): Promise<void> {
-  const { machine, ports, storeAddress, apiAddress } = file.fleet;
+  const { machine, ports, storeAddress, storePort, apiAddress } = file.fleet;
   const own = localControlPlaneNode(file.fleet);
   if (!own) throw new Error(`${machine} is a worker node: the failover manager runs only on control-plane nodes`);
-  if (!storeAddress)
-    throw new Error('the fleet file has no storeAddress, the virtual IP that the failover manager requires');
-  const addresses = new LeasedAddresses({ clock, logger });
+  if (!storeAddress && storePort === undefined)
+    throw new Error('the fleet file has no storeAddress or storePort, one of which the failover manager requires');
+  const addresses = (storeAddress ?? apiAddress) && new LeasedAddresses({ clock, logger });
+  const gate =
+    storePort === undefined
+      ? undefined
+      : new NftablesPortGate({ address: own.address, storePort, redisPort: ports.redis });
+  if (gate) {
+    cleanups.push(() =>
+      removeGateRules()
+        .catch(() => {})
+        .finally(() => gate.close()),
+    );
+    await gate.install();
+  }
+  const virtualIps = byName(addresses, { store: storeAddress, api: apiAddress && inSubnetOf(own, apiAddress) });
   const server = new RedisStoreServer({ ...redisOf(file, own), machines: () => redisEndpoints(file), clock });
   const api = apiAddress && new ApiProbe(apiAddress.address, ports.api, clock);
   if (apiAddress) {
@@ -53,7 +68,7 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
     isLeaving: () => isLeaving() && !api?.isAlive && !api?.isDraining(true),
     register: createEtcdRegister(file, clock),
     server,
-    addresses: byName(addresses, { store: storeAddress, api: apiAddress && inSubnetOf(own, apiAddress) }),
+    addresses: gate ? withStorePort(virtualIps, new PortLease(gate, { clock, logger })) : virtualIps,
     isApiAlive: () => api?.isAlive ?? false,
     isApiDraining: () => api?.isDraining(isLeaving()) ?? false,
     clock,
@@ -64,10 +79,13 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
     running.stop();
     await finished;
     server.close();
-    addresses.close();
+    addresses?.close();
   });
-  progress.print(`Failover manager on ${machine} is managing the store at ${storeAddress.address}.`);
-  await Promise.race([finished, addresses.exited.then((reason) => Promise.reject(new Error(reason)))]);
+  progress.print(
+    `Failover manager on ${machine} is managing the store at ${storeAddress?.address ?? `port ${storePort}`}.`,
+  );
+  const failure = Promise.race([addresses?.exited, gate?.failed].filter((reason) => reason !== undefined));
+  await Promise.race([finished, failure.then((reason) => Promise.reject(new Error(reason)))]);
 }
 
 /**
@@ -79,11 +97,16 @@ function inSubnetOf({ address }: ControlPlaneNode, shared: VirtualIp): LeasedAdd
   return { ...shared, prefixLength: Number(prefixLength) };
 }
 
-function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, LeasedAddress | undefined>>): VirtualIps {
+function byName(
+  leased: LeasedAddresses | undefined,
+  all: Readonly<Record<AddressName, LeasedAddress | undefined>>,
+): VirtualIps {
   return {
     renew: async (name, untilMs) =>
-      all[name] !== undefined && leased.hold(all[name], untilMs + failoverTimings.addressLeaseMs),
-    release: async (name) => all[name] && leased.releaseAddress(all[name]),
+      all[name] !== undefined &&
+      leased !== undefined &&
+      leased.hold(all[name], untilMs + failoverTimings.addressLeaseMs),
+    release: async (name) => all[name] && leased?.releaseAddress(all[name]),
   };
 }
 

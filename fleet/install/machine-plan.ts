@@ -43,6 +43,8 @@ export interface PlanOptions {
   readonly isNonVoting?: boolean | undefined;
   /** Whether the machine needs etcd, because the cluster is or may become highly available. */
   readonly hasVoter: boolean;
+  /** Set if the cluster leases a port instead of a virtual IP. */
+  readonly storePort?: number | undefined;
   readonly runtime: string;
   readonly name: string;
 }
@@ -70,11 +72,13 @@ function runtimeDependenciesOf(runtime: string): readonly DependencyName[] {
 export function dependenciesOf({
   isControl,
   hasVoter,
+  storePort,
   runtime,
-}: Pick<PlanOptions, 'isControl' | 'hasVoter' | 'runtime'>): readonly DependencyName[] {
+}: Pick<PlanOptions, 'isControl' | 'hasVoter' | 'storePort' | 'runtime'>): readonly DependencyName[] {
   return [
     ...(isControl ? (['redis', 'nats'] as const) : []),
     ...(isControl && hasVoter ? (['etcd'] as const) : []),
+    ...(isControl && storePort !== undefined && hasVoter && !runsContainers(runtime) ? (['nft'] as const) : []),
     ...runtimeDependenciesOf(runtime),
     ...(runsContainers(runtime) || (isControl && hasVoter) ? (['perl'] as const) : []),
     'setpriv',
@@ -90,6 +94,16 @@ export async function planPackages(names: readonly DependencyName[]): Promise<De
   return planDependencies(hasOtherEngine ? names.filter((name) => name !== 'docker') : names, new Progress());
 }
 
+/**
+ * Plans the first control-plane node of a cluster. Without virtual IPs, nobody has asked for failover yet, so its
+ * programs are left out if they cannot be installed. The join of another control-plane node then reports them.
+ */
+export async function planFirstNode(options: Omit<PlanOptions, 'isControl' | 'hasVoter'>): Promise<MachinePlan> {
+  const plan = await planMachine({ ...options, isControl: true, hasVoter: true });
+  if (plan.problems.length === 0 || options.storePort === undefined || options.newFleet?.apiAddress) return plan;
+  return planMachine({ ...options, isControl: true, hasVoter: false });
+}
+
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
   const { directory, data, isControl, isNonVoting, newFleet } = options;
   const needed = isControl ? Object.values(serviceUsers) : isNonVoting ? [serviceUsers.host, serviceUsers.gateway] : [];
@@ -101,7 +115,7 @@ export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
   const servers = SERVER_NAMES.filter((name) => dependencies.includes(name));
   const redisPackage = packages.find((name) => /^(redis|valkey)/.test(name));
   const units = hasSystemd() ? [unitFile] : [];
-  const ports = isControl ? portsOf(options.ports) : isNonVoting ? nonVotingPortsOf(options.ports) : {};
+  const ports = isControl ? portsOf(options) : isNonVoting ? nonVotingPortsOf(options.ports) : {};
   const earlier = readInstallManifest(directory)?.folders ?? [];
   const existing = [directory, data].filter((candidate) => existsSync(candidate) && !earlier.includes(candidate));
   const addressProblems = newFleet ? await sharedAddressProblems(newFleet, newFleet.controlMachines[0]!.address) : [];
@@ -129,11 +143,12 @@ async function findSocketProblems(runtime: string): Promise<readonly string[]> {
   return problem ? [`${problem.reason}: start that runtime, or use --runtime containerd`] : [];
 }
 
-const portsOf = ({ api, join, nats, redis }: FleetPorts) => ({
+const portsOf = ({ ports: { api, join, nats, redis }, storePort }: PlanOptions) => ({
   'Kubernetes API': api,
   joining: join,
   NATS: nats,
   Redis: redis,
+  ...(storePort !== undefined && { store: storePort }),
 });
 
 const nonVotingPortsOf = ({ api, join }: FleetPorts) => ({ 'Kubernetes API': api, settings: join });

@@ -13,6 +13,7 @@ import { machineAddressFile } from '../../server/process/machine-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { confirm, isInteractive } from '../../server/process/prompt.js';
 import { FLEET_FILE, type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { removeGateRules } from '../failover/nftables-port-gate.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { controlPlaneOwner } from '../supervisor/control-plane-ports.js';
@@ -100,7 +101,7 @@ async function removeInstalled(
     const left = await removeData(data, made, attempt, progress);
     problems.push(...left);
   }
-  const isClosed = !fleet || (await attempt('close the ports', () => removeFirewallRules(controlPlaneOwner(fleet))));
+  const isClosed = !fleet || (await attempt('close the ports', () => closePorts(fleet)));
   // A retry finds the rules by the cluster ID in the fleet file, which holds no secret.
   problems.push(
     ...emptyDirectory(manifestDirectory, [INSTALL_MANIFEST_FILE, ...(isClosed ? [] : [path.basename(FLEET_FILE)])]),
@@ -112,6 +113,12 @@ async function removeInstalled(
   rmSync(path.join(manifestDirectory, INSTALL_MANIFEST_FILE));
   if (!made.existing?.includes(manifestDirectory)) removeIfPossible(manifestDirectory);
   return [];
+}
+
+async function closePorts(fleet: Fleet): Promise<void> {
+  await removeFirewallRules(controlPlaneOwner(fleet));
+  // A failover manager that was killed has left its rules.
+  if (fleet.storePort !== undefined && localControlPlaneNode(fleet)) await removeGateRules();
 }
 
 /** userdel leaves the user's group unless /etc/login.defs sets USERGROUPS_ENAB, and the next useradd would fail. */

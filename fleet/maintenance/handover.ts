@@ -5,10 +5,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { storeHost } from '../../schemas/fleet/machines.js';
+import { storeEndpoint } from '../../schemas/fleet/machines.js';
 import { followUpLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
-import { runRedisCommand } from '../store/redis-command.js';
+import { runOnPrimary, runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { queryPeers } from '../supervisor/peer-reports.js';
 import type { FleetRecords } from '../state/fleet-records.js';
@@ -113,7 +113,7 @@ export async function waitForReplication(name: string, directory: FleetDirectory
   const onlineReplica = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
   const reportOf = (host: string) => runRedisCommand(directory, host, ['INFO']).catch(() => '');
   for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
-    const report = await reportOf(storeHost(directory.read()));
+    const report = await runOnPrimary(directory, storeEndpoint(directory.read()), ['INFO']).catch(() => '');
     if (onlineReplica.test(report)) return;
     const primaryId = /^run_id:\w+/m.exec(report)?.[0];
     if (primaryId !== undefined && (await reportOf(address)).includes(primaryId)) return;

@@ -1,6 +1,7 @@
 /** The rules for moving a control-plane node to another IP address. Pure. */
 import {
   type Fleet,
+  formatOf,
   hasFailoverManagers,
   localControlPlaneNode,
   type VirtualIp,
@@ -31,11 +32,13 @@ export function withOwnAddress(fleet: Fleet, change: AddressChange, device: stri
     const address = given ?? before?.address;
     return address === undefined ? undefined : { address, interface: device };
   };
-  return {
+  const moved: Fleet = {
     ...withAddress(fleet, fleet.machine, change.address),
     storeAddress: shared(change.storeAddress, fleet.storeAddress),
     apiAddress: shared(change.apiAddress, fleet.apiAddress),
+    ...(change.storeAddress !== undefined && { storePort: undefined }),
   };
+  return { ...moved, format: formatOf(moved) };
 }
 
 const sharedAddressesOf = ({ storeAddress, apiAddress }: Fleet): readonly string[] =>

@@ -1,19 +1,52 @@
 /** Runs a command on one of the fleet's Redis servers as the admin user, using redis-cli or valkey-cli. */
 import { execFile } from 'node:child_process';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { dialFirst } from '../../bus/dial/dial-first.js';
+import type { StoreEndpoint } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { redisTool, serverProgram } from '../state/server-programs.js';
 
 const run = promisify(execFile);
+/** Longer than a failover. */
+const FIND_PRIMARY_MS = 10_000;
+const REDIAL_MS = 100;
+
+/** Like `runRedisCommand`, on whichever of the endpoint's addresses has the primary. */
+export async function runOnPrimary(
+  directory: FleetDirectory,
+  endpoint: StoreEndpoint,
+  args: readonly string[],
+): Promise<string> {
+  return runRedisCommand(directory, await findPrimary(endpoint), args, endpoint.port);
+}
+
+async function findPrimary({ hosts, port }: StoreEndpoint): Promise<string> {
+  if (hosts.length === 1) return hosts[0]!;
+  const signal = AbortSignal.timeout(FIND_PRIMARY_MS);
+  for (; ; await pause(REDIAL_MS)) {
+    try {
+      const { host, socket } = await dialFirst(hosts, { port, signal, pause: () => pause(REDIAL_MS) });
+      socket.destroy();
+      return host;
+    } catch (error) {
+      if (signal.aborted)
+        throw new Error(
+          `no control-plane node serves the store on port ${port} (${hosts.join(', ')}): check that two of them are running`,
+          { cause: error },
+        );
+    }
+  }
+}
 
 /** Returns redis-cli's output. Rejects with a one-line message. */
 export async function runRedisCommand(
   directory: FleetDirectory,
   host: string,
   args: readonly string[],
+  port: number = directory.read().ports.redis,
 ): Promise<string> {
-  const { redis } = directory.read().ports;
-  const connection = ['-h', host, '-p', String(redis), '--tls', '--cacert', directory.path('ca')];
+  const connection = ['-h', host, '-p', String(port), '--tls', '--cacert', directory.path('ca')];
   const options = { env: { ...process.env, REDISCLI_AUTH: directory.secret('redisAdmin') } };
   try {
     // Without -e, redis-cli exits with 0 after an error reply.
@@ -23,6 +56,6 @@ export async function runRedisCommand(
   } catch (error) {
     const { stdout, stderr, message } = error as Error & { stdout?: string; stderr?: string };
     const reason = `${stderr ?? ''}${stdout ?? ''}`.trim().split('\n').at(-1) || message;
-    throw new Error(`Redis command failed at ${host}:${redis}: ${reason}`);
+    throw new Error(`Redis command failed at ${host}:${port}: ${reason}`);
   }
 }

@@ -5,12 +5,18 @@
 import { silentLogger } from '../../runtime/process/logger.js';
 import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
 import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
-import { type Fleet, hasFailoverManagers, runsControlPlane, storeHost } from '../../schemas/fleet/machines.js';
+import {
+  type Fleet,
+  hasFailoverManagers,
+  runsControlPlane,
+  type StoreEndpoint,
+  storeEndpoint,
+} from '../../schemas/fleet/machines.js';
 import { assertClusterName, storeSettings } from '../../server/cluster/settings.js';
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { hostIn } from '../state/url-host.js';
+import { storeLocation } from '../state/store-location.js';
 
 export interface StoreOptions {
   readonly fleet: string;
@@ -26,9 +32,11 @@ export interface StoreAccess extends RedisAccess {
   readonly fleet?: Fleet;
 }
 
-/** The Redis primary's address. Uses loopback if the primary is always on this node, whose address may have changed. */
-export const adminStoreHost = (fleet: Fleet): string =>
-  !hasFailoverManagers(fleet) && fleet.controlMachines[0]?.name === fleet.machine ? '127.0.0.1' : storeHost(fleet);
+/** Uses loopback if the Redis primary is always on this node, whose address may have changed. */
+export const adminStoreEndpoint = (fleet: Fleet): StoreEndpoint =>
+  !hasFailoverManagers(fleet) && fleet.controlMachines[0]?.name === fleet.machine
+    ? { hosts: ['127.0.0.1'], port: fleet.ports.redis }
+    : storeEndpoint(fleet);
 
 /** Throws one line if the options do not identify a store. */
 export function storeAccess(options: StoreOptions): StoreAccess {
@@ -44,7 +52,7 @@ export function storeAccess(options: StoreOptions): StoreAccess {
   if (!runsControlPlane(fleet))
     throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   return {
-    url: `rediss://${hostIn(adminStoreHost(fleet))}:${fleet.ports.redis}`,
+    url: `rediss://${storeLocation(adminStoreEndpoint(fleet))}`,
     username: 'troupe.admin',
     password: directory.secret('redisAdmin'),
     ca: directory.secret('ca'),

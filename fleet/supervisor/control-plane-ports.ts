@@ -7,7 +7,12 @@ import {
 } from '../../node-agent/network/firewall/firewall-rule.js';
 import { markOf } from '../../node-agent/network/machines/peer-routes.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { controlPlaneAddress, type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import {
+  controlPlaneAddress,
+  type Fleet,
+  localControlPlaneNode,
+  supportsFailover,
+} from '../../schemas/fleet/machines.js';
 
 export const controlPlaneOwner = ({ clusterId }: Fleet): FirewallOwner => ({
   mark: markOf(clusterId),
@@ -16,7 +21,7 @@ export const controlPlaneOwner = ({ clusterId }: Fleet): FirewallOwner => ({
 
 /** Users and joining machines can have any address. The store and the routes of NATS are open only to their peers. */
 export function controlPlaneRules(fleet: Fleet, machines: readonly MachineRecord[]): readonly FirewallRule[] {
-  const { ports, controlMachines, storeAddress, apiAddress } = fleet;
+  const { ports, controlMachines, storeAddress, storePort, apiAddress } = fleet;
   const [own, voter] = [controlPlaneAddress(fleet), localControlPlaneNode(fleet)];
   if (own === undefined) return [];
   const open = (purpose: string, port: number, sources = [ANYWHERE[familyOf({ source: own })]]): FirewallRule[] =>
@@ -34,6 +39,8 @@ export function controlPlaneRules(fleet: Fleet, machines: readonly MachineRecord
     ...(voter.publicEndpoint ? open('public endpoint', voter.publicEndpoint.port) : []),
     ...open('NATS routes', ports.natsRoutes, voters),
     ...open('store', ports.redis, [...voters, ...nonVoting]),
-    ...(storeAddress ? [ports.keeper, ports.keeper + 1].flatMap((port) => open('etcd', port, voters)) : []),
+    // Leased connections arrive at Redis's port. This one is open so that a join can test it.
+    ...(storePort === undefined ? [] : open('store', storePort, [...voters, ...nonVoting])),
+    ...(supportsFailover(fleet) ? [ports.keeper, ports.keeper + 1].flatMap((port) => open('etcd', port, voters)) : []),
   ];
 }

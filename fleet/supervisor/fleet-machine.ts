@@ -17,7 +17,7 @@ import {
   localControlPlaneNode,
   runsControlPlane,
   servesApi,
-  storeHost,
+  storeEndpoint,
   usesUpdateStream,
 } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
@@ -36,7 +36,7 @@ import type { FleetRecords, Versioned } from '../state/fleet-records.js';
 import type { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { buildProcessSpecs } from './process-specs.js';
-import { hostIn } from '../state/url-host.js';
+import { adminKubeconfig } from './admin-kubeconfig.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
 import { RolloutWatch } from '../rollout/rollout-watch.js';
@@ -377,7 +377,7 @@ export class FleetMachine {
         { controlMachines },
         'ignoring the machine records because control-plane nodes are missing from them',
       );
-    const primary = storeHost(this.#fleet);
+    const [primary] = storeEndpoint(this.#fleet).hosts;
     this.#machines = machines;
     this.directory.writeMachines(machines);
     if (!hasRevision || JSON.stringify(controlMachines) !== JSON.stringify(this.#fleet.controlMachines)) {
@@ -386,7 +386,7 @@ export class FleetMachine {
     }
     await this.#reconcile();
     // Without failover managers, a replica reads the address of its primary only at startup.
-    if (!hasFailoverManagers(this.#fleet) && storeHost(this.#fleet) !== primary)
+    if (!hasFailoverManagers(this.#fleet) && storeEndpoint(this.#fleet).hosts[0] !== primary)
       await this.#enqueue(() => this.supervisor.restart('redis'));
   }
 
@@ -406,15 +406,8 @@ export class FleetMachine {
     }
   }
 
-  /**
-   * Publishes the gateway's kubeconfig as the admin kubeconfig, with a server address that works from other machines.
-   */
   #publishKubeconfig(own: string): void {
-    const { apiAddress, ports } = this.#fleet;
-    const shared = hasFailoverManagers(this.#fleet) ? apiAddress : undefined;
-    const { address } = shared ?? localControlPlaneNode(this.#fleet) ?? this.#fleet.controlMachines[0]!;
-    const server = `server: https://${hostIn(address)}:${ports.api}`;
-    const text = readFileSync(own, 'utf8').replace(/server: https:\S+/, server);
+    const text = adminKubeconfig(readFileSync(own, 'utf8'), this.#fleet);
     const file = this.directory.kubeconfig;
     if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileAtomicSync(file, text, 0o600);
   }

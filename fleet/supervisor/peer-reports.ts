@@ -3,6 +3,7 @@ import { isValidAt, validityOf } from '../../gateway/access/certificate-lifetime
 import {
   type ControlPlaneNode,
   type Fleet,
+  formatOf,
   isSameMachine,
   localControlPlaneNode,
 } from '../../schemas/fleet/machines.js';
@@ -15,8 +16,9 @@ import { hostIn } from '../state/url-host.js';
 /** Stores on a worker what an authenticated control-plane node has reported. Returns whether anything changed. */
 export function applyFleetFacts(directory: FleetDirectory, facts: FleetFacts, nowMs = Date.now()): boolean {
   const fleet = directory.read();
-  const { controlMachines, storeAddress, apiAddress, era, revision } = facts.fleet;
-  const next: Fleet = { ...fleet, controlMachines, storeAddress, apiAddress, era, revision };
+  const { controlMachines, storeAddress, storePort, apiAddress, era, revision } = facts.fleet;
+  const reported: Fleet = { ...fleet, controlMachines, storeAddress, storePort, apiAddress, era, revision };
+  const next: Fleet = { ...reported, format: formatOf(reported) };
   // A worker that uses public endpoints keeps the last ones when all are closed, in case one is opened again.
   const isChanged = joinAddresses(next).length > 0 && JSON.stringify(next) !== JSON.stringify(fleet);
   if (isChanged) directory.write(next);

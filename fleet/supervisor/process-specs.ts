@@ -10,7 +10,7 @@ import {
   localControlPlaneNode,
   runsControlPlane,
   servesApi,
-  storeHost,
+  storeEndpoint,
 } from '../../schemas/fleet/machines.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { CONTROL_PLANE_LABEL } from '../../schemas/kinds/core/node-labels.js';
@@ -22,6 +22,7 @@ import type { FleetDirectory } from '../state/fleet-directory.js';
 import { joinAddresses } from '../state/join-addresses.js';
 import { keyFilesOf } from '../state/own-keys.js';
 import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
+import { storeLocation } from '../state/store-location.js';
 import { hostIn } from '../state/url-host.js';
 import { natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { ProcessSpec } from './supervisor.js';
@@ -167,7 +168,7 @@ function etcdSpec(directory: FleetDirectory, fleet: Fleet): ProcessSpec {
   };
 }
 
-/** Runs as root, because it adds the virtual IPs to this machine. */
+/** Runs as root, because it changes this machine's addresses or nftables rules. */
 const failoverManagerSpec = (directory: FleetDirectory, { data }: Fleet): ProcessSpec => ({
   name: 'keeper',
   command: process.execPath,
@@ -197,8 +198,12 @@ function proxyEnvironment(directory: FleetDirectory): Readonly<Record<string, st
 }
 
 /** The agent reserves the same ports on the other control-plane nodes, which it knows as the API's endpoints. */
-function controlPlaneEndpoints({ ports, storeAddress, apiAddress }: Fleet, servers: Fleet['controlMachines']): string {
+function controlPlaneEndpoints(
+  { ports, storeAddress, storePort, apiAddress }: Fleet,
+  servers: Fleet['controlMachines'],
+): string {
   const all = [ports.api, ports.join, ports.nats, ports.natsRoutes, ports.redis, ports.keeper, ports.keeper + 1];
+  if (storePort !== undefined) all.push(storePort);
   return [
     ...servers.flatMap(({ address }) => all.map((port) => `${hostIn(address)}:${port}`)),
     ...(storeAddress ? [`${hostIn(storeAddress.address)}:${ports.redis}`] : []),
@@ -234,7 +239,7 @@ function troupeSpec(
   const isAgent = role === 'agent';
   const file = (short: string) => path.join(location, short);
   const toStore = {
-    store: `rediss://${cluster}.${role}.${machine}@${hostIn(storeHost(fleet))}:${ports.redis}`,
+    store: `rediss://${cluster}.${role}.${machine}@${storeLocation(storeEndpoint(fleet))}`,
     'store-password-file': file('store.password'),
     'store-ca-file': file(tlsFiles.ca),
   };

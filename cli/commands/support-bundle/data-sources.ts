@@ -23,7 +23,7 @@ const STATE_FIELDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const FLEET_FIELDS =
-  'format cluster machine controlMachines nonVoting ports data storeAddress apiAddress authorizationMode era site tunnel';
+  'format cluster machine controlMachines nonVoting ports data storeAddress storePort apiAddress authorizationMode era site tunnel';
 
 /** Follows no link, because root reads directories that belong to other users. Returns only whole lines. */
 async function readTail(file: string): Promise<{ readonly text: string; readonly isCut: boolean }> {

@@ -6,7 +6,7 @@ import {
   withOwnAddress,
 } from '../../../../fleet/recovery/address-change.js';
 import { describeLostAddress } from '../../../../fleet/state/own-address.js';
-import { adminStoreHost } from '../../../../fleet/store/store-access.js';
+import { adminStoreEndpoint } from '../../../../fleet/store/store-access.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 const shared = {
@@ -67,5 +67,8 @@ test('a lost address is reported with its fix, and commands reach a local Redis 
   t.is(describeLostAddress(aFleet('w1', 1)), undefined);
   t.is(describeLostAddress(aFleet('m1', 1, { controlMachines: [{ name: 'm1', address: '127.0.0.1' }] })), undefined);
   const fleets = [aFleet('m1', 2), aFleet('m2', 2), aFleet('m1', 3, shared)];
-  t.deepEqual(fleets.map(adminStoreHost), ['127.0.0.1', '192.0.2.1', '192.0.2.100']);
+  t.deepEqual(
+    fleets.flatMap((fleet) => adminStoreEndpoint(fleet).hosts),
+    ['127.0.0.1', '192.0.2.1', '192.0.2.100'],
+  );
 });
