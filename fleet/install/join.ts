@@ -5,9 +5,11 @@ import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
 import { hashCaKey, type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
   type Fleet,
+  formatOf,
   hasFailoverManagers,
   HOSTS_PER_MACHINE_MAX,
   localControlPlaneNode,
+  supportsFailover,
   type VirtualIp,
 } from '../../schemas/fleet/machines.js';
 import { isCriRuntime } from '../../server/flags/runtime-name.js';
@@ -17,6 +19,8 @@ import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/
 import { Progress } from '../../server/process/progress.js';
 import { findSettingsPluginProblem } from '../../server/flags/network-plugin-flags.js';
 import { requestJoin, type JoinTarget, findJoinServer } from '../join/join-client.js';
+import { checkNetwork } from './check-network.js';
+import { findGateProblem } from '../failover/nftables-port-gate.js';
 import { checkSettings } from '../settings/check-settings.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
@@ -86,7 +90,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   const plugin = target.facts.hasExternalNetwork && { [PLUGIN_FLAG]: ['external'], ...ownSettings.flags };
   const pluginProblem = plugin && findSettingsPluginProblem(plugin, options.runtime);
   if (pluginProblem) assertNoProblems([`with the cluster's settings, ${pluginProblem}`]);
-  const { ports, cluster, storeAddress } = target.facts.fleet;
+  const { ports, cluster, storePort } = target.facts.fleet;
   const { isControl, id, secret } = token;
   const own = ownAddress(options.address ?? target.localAddress);
   const hosts = options.hosts ?? Math.min(availableParallelism(), HOSTS_PER_MACHINE_MAX);
@@ -99,7 +103,8 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     ports,
     isControl,
     isNonVoting: token.isNonVoting,
-    hasVoter: storeAddress !== undefined,
+    hasVoter: supportsFailover(target.facts.fleet),
+    storePort,
   });
   const formats = isControl ? compareSnapshotFormats(plan.snapshotFormat, target.facts.snapshotFormat) : {};
   assertNoProblems([
@@ -107,13 +112,22 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     ...(formats.problem ? [formats.problem] : []),
     ...(await addressProblems(target.facts.fleet, own, token)),
   ]);
+  const network = await checkNetwork(target, token, { name: machine, address: own });
+  assertNoProblems(network.problems);
   progress.print(`Adding ${machine} to cluster ${cluster}:\n${formatPlan(plan)}`);
   const controlPlaneNodes = target.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
   const warning = isControl ? availabilityWarning(target.facts.fleet, controlPlaneNodes) : undefined;
   if (warning !== undefined) progress.print(`Warning: ${warning}.`);
+  for (const line of network.warnings) progress.print(`Warning: ${line}.`);
   if (formats.warning) progress.print(formats.warning);
   if (options.dryRun) return progress.print(dryRunNotice);
   await prepareMachine(plan, directory.directory, progress);
+  // nft may only just have been installed.
+  const gate =
+    isControl &&
+    storePort !== undefined &&
+    (await findGateProblem({ address: own, storePort, redisPort: ports.redis }));
+  if (gate) throw new Error(`${gate}. The cluster was not changed`);
   const risk = isControl ? natsClusteringWarning(natsVersion()) : undefined;
   if (risk !== undefined) progress.print(risk);
   const address = isControl ? { address: own } : nonVoting && { nonVoting };
@@ -124,6 +138,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },
     hardware: options.hardware,
     runtime: options.runtime,
+    knowsStorePort: true,
     knownFlags: [...settingCatalog().keys()],
     expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
   });
@@ -131,7 +146,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
   const here = (shared: VirtualIp | undefined) => shared && { ...shared, interface: device };
   const fleet: Fleet = {
     ...answer.fleet,
-    ...(nonVoting && { format: 2, nonVoting }),
+    ...(nonVoting && { nonVoting }),
     machine,
     data: options.data,
     joinsVoters: answer.joinsVoters,
@@ -149,7 +164,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     if (!answer.settings) directory.writeAudit(audit);
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) directory.writeSecret(name, secrets[name]);
   }
-  directory.write(fleet); // From here on, the machine counts as joined.
+  directory.write({ ...fleet, format: formatOf(fleet) }); // From here on, the machine counts as joined.
   await startMachine({ ...options, progress }, runsHosts);
   await printDataPathResult(options.data, progress);
   const role = nonVoting

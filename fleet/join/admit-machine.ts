@@ -53,6 +53,10 @@ export async function admitMachine(
     throw new JoinConflictError(
       'this version of Troupe cannot join as a non-voting control-plane node: install the version that the cluster runs',
     );
+  if ((isControl || isNonVoting) && deps.fleet().storePort !== undefined && !request.knowsStorePort)
+    throw new JoinConflictError(
+      'this version of Troupe cannot be a control-plane node of a cluster that fails over without virtual IPs: install the version that the cluster runs',
+    );
   if ((isControl || isNonVoting) && request.usesTunnel)
     throw new JoinRejectedError('a control-plane node cannot join through a public endpoint or a proxy');
   const { value: all } = await records.machines();

@@ -133,8 +133,11 @@ export async function requestJoin(
   });
   const answer = JSON.parse(response.body);
   if (response.code === 200) return answer;
-  throw new Error(response.code === 403 ? `${answer.message}. ${newTokenHint}` : answer.message);
+  throw new Error(describeRefusal(response.code, answer.message));
 }
+
+export const describeRefusal = (code: number | undefined, message: string): string =>
+  code === 403 ? `${message}. ${newTokenHint}` : message;
 
 /** Queries a known control-plane node, and verifies it by the CA's public key. */
 export async function fetchFleetFacts(address: string, ca: string, options: FactsOptions = {}): Promise<FleetFacts> {

@@ -17,6 +17,8 @@ export interface FleetFacts {
   readonly hasTunnel?: boolean;
   /** Whether the node admits non-voting control-plane nodes. */
   readonly hasNonVoting?: boolean;
+  /** Whether the node takes part in the network check of a joining control-plane node. */
+  readonly hasNetworkCheck?: boolean;
   /** The RDB version that the node's Redis or Valkey writes. Absent in earlier releases, and on non-voting nodes. */
   readonly snapshotFormat?: number | undefined;
   /** Set if the cluster has `--network-plugin external`, so that a machine refuses Docker before it installs it. */
@@ -42,6 +44,8 @@ export interface JoinRequest {
   readonly runtime?: string;
   /** Whether the machine will reach NATS over WebSocket. */
   readonly usesTunnel?: boolean;
+  /** Whether the machine's version can use a leased store port. */
+  readonly knowsStorePort?: boolean;
   /** The identifiers of an enrolling machine, for the administrator who approves it. They cannot be verified. */
   readonly hardware?: string | undefined;
   /** Hashes of the control-plane settings passed to `join`, which must match the cluster's. */

@@ -3,20 +3,18 @@
  * API operations.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Clock } from '../../runtime/process/clock.js';
-import type { Logger } from '../../runtime/process/logger.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import { hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { admitMachine, JoinConflictError, JoinRejectedError } from './admit-machine.js';
 import { FactsFeed } from './facts-feed.js';
 import { JoinListener } from './join-listener.js';
 import { hasMachineProof } from './machine-proof.js';
+import { type CheckDependencies, CheckEndpoint } from './network-check/check-endpoint.js';
+import { checkPaths, type CheckRequest } from './network-check/check-messages.js';
 import { PublicListener } from './public-listener.js';
 import { UnauthenticatedConnections } from './unauthenticated-connections.js';
 import { UpdateFeed } from './update-feed.js';
 import type { RolloutWatch } from '../rollout/rollout-watch.js';
-import type { FleetDirectory } from '../state/fleet-directory.js';
-import type { FleetRecords } from '../state/fleet-records.js';
 import { serverProgram } from '../state/server-programs.js';
 import { isPluginExternal } from '../settings/plugin-change.js';
 import { snapshotFormatOf } from '../state/snapshot-format.js';
@@ -28,11 +26,7 @@ import { addEtcdMember } from '../store/etcd-members.js';
 
 const bodyBytesMax = 16 * 1024;
 
-export interface JoinServerDependencies {
-  readonly directory: FleetDirectory;
-  readonly fleet: () => Fleet;
-  /** Rejects while the API is unavailable. */
-  readonly records: <T>(work: (records: FleetRecords) => Promise<T>) => Promise<T>;
+export interface JoinServerDependencies extends CheckDependencies {
   /** Resolves when this node's servers accept the newly joined machine. */
   readonly joined: () => Promise<void>;
   readonly settings: Pick<SettingsFollower, 'status' | 'accept'>;
@@ -41,8 +35,6 @@ export interface JoinServerDependencies {
   readonly isDrained?: () => boolean;
   /** The address to listen on. By default, all. */
   readonly host?: string;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 export class JoinServer {
@@ -50,12 +42,14 @@ export class JoinServer {
   readonly #public: PublicListener;
   readonly #snapshotFormat: number | undefined;
   readonly #feed: FactsFeed;
+  readonly #checks: CheckEndpoint;
   readonly #updates: UpdateFeed;
   readonly #unauthenticated: UnauthenticatedConnections;
 
   constructor(private readonly deps: JoinServerDependencies) {
     this.#snapshotFormat =
       localControlPlaneNode(deps.fleet()) && snapshotFormatOf(serverProgram(deps.directory.directory, 'redis'));
+    this.#checks = new CheckEndpoint(deps);
     this.#feed = new FactsFeed(() => this.#facts(), deps.clock);
     this.#updates = new UpdateFeed(() => this.#workerUpdates(), deps.clock);
     this.#unauthenticated = new UnauthenticatedConnections(deps.clock);
@@ -118,9 +112,14 @@ export class JoinServer {
       }
       if (!isPublic && url?.startsWith('/settings'))
         return void respond(...(await handleSettingsRequest(request, directory, settings, rollout)));
-      if (method !== 'POST' || url !== '/join' || this.deps.fleet().nonVoting)
+      const admits = method === 'POST' && !this.deps.fleet().nonVoting;
+      if (admits && !isPublic && url === checkPaths.connect)
+        return void respond(200, await this.#checks.connect(await readRequest<CheckRequest>(request, 'name')));
+      if (admits && !isPublic && url === checkPaths.listen)
+        return await this.#checks.listen(await readRequest<CheckRequest>(request, 'name'), response);
+      if (!admits || url !== '/join')
         return void respond(404, { message: 'not found: this port serves `troupe join`' });
-      const wanted = await readJoinRequest(request);
+      const wanted = await readRequest<JoinRequest>(request, 'machine');
       if (isPublic && !wanted.usesTunnel)
         throw new JoinConflictError(
           'this version of Troupe cannot connect through a public endpoint: install the version that the cluster runs',
@@ -148,10 +147,12 @@ export class JoinServer {
   #facts(): FleetFacts {
     return {
       authorityPem: this.deps.directory.secret('ca'),
-      fleet: this.deps.fleet(),
+      // A worker of an earlier release copies the format into its own file.
+      fleet: { ...this.deps.fleet(), format: 1 },
       hasSettings: true,
       hasTunnel: true,
       hasNonVoting: true,
+      hasNetworkCheck: true,
       snapshotFormat: this.#snapshotFormat,
       ...(isPluginExternal(this.deps.directory.readSettings().flags) && { hasExternalNetwork: true }),
       ...(this.deps.isDrained?.() && { isDrained: true }),
@@ -196,15 +197,18 @@ export class JoinServer {
   }
 }
 
-async function readJoinRequest(request: IncomingMessage): Promise<JoinRequest> {
+async function readRequest<T extends JoinRequest | CheckRequest>(
+  request: IncomingMessage,
+  required: keyof T,
+): Promise<T> {
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) {
     text += chunk;
     if (text.length > bodyBytesMax) throw new JoinRejectedError('invalid join request: the body is too large');
   }
   try {
-    const body: JoinRequest = JSON.parse(text);
-    if (/^[0-9a-f]{12}$/.test(body.id) && typeof body.secret === 'string' && body.machine) return body;
+    const body: T = JSON.parse(text);
+    if (/^[0-9a-f]{12}$/.test(body.id) && typeof body.secret === 'string' && body[required]) return body;
   } catch {
     // Rejected below.
   }

@@ -11,6 +11,7 @@ import { sleep } from '../../runtime/process/clock.js';
 import { runDaily } from '../../runtime/process/run-daily.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import {
+  type ControlPlaneNode,
   type Fleet,
   hasFailoverManagers,
   isSameMachine,
@@ -63,6 +64,8 @@ export class FleetMachine {
   #isStopping = false;
   #isExcluded = false;
   #isDrained = false;
+  /** A machine that is testing this node's ports before it joins. */
+  #applicant: ControlPlaneNode | undefined;
   readonly #storeUsers: StoreUserSync;
   /** Unused on a worker, whose agent opens all the ports that it needs. */
   readonly #firewall: HostFirewall;
@@ -117,6 +120,10 @@ export class FleetMachine {
       settings,
       rollouts,
       isDrained: () => this.#isDrained,
+      admitToFirewall: (applicant) => {
+        this.#applicant = applicant;
+        return this.#updateFirewall();
+      },
       clock,
       logger,
     });
@@ -166,13 +173,18 @@ export class FleetMachine {
       if (this.#isExcluded) return this.supervisor.stop();
       const fleet = this.#fleet;
       this.#isDrained &&= fleet.nonVoting?.isLeaving === true;
-      if (isControlPlane) await this.#firewall.set(controlPlaneRules(fleet, this.#machines));
+      if (isControlPlane) await this.#updateFirewall();
       const specs = buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime);
       await this.supervisor.run(specs);
       this.#isDrained = fleet.nonVoting?.isLeaving === true;
       const users = specs.find(({ name }) => name === 'redis')?.files?.['users.acl'];
       if (users !== undefined) this.#storeUsers.update(users);
     });
+  }
+
+  #updateFirewall(): Promise<void> {
+    const controlMachines = [...this.#fleet.controlMachines, ...(this.#applicant ? [this.#applicant] : [])];
+    return this.#firewall.set(controlPlaneRules({ ...this.#fleet, controlMachines }, this.#machines));
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {

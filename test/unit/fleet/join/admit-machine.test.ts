@@ -16,7 +16,10 @@ import { ManualClock } from '../../../harness/manual-clock.js';
 
 const DAY_MS = 86_400_000;
 
-function createCluster(controlMachines: Fleet['controlMachines'] = [{ name: 'm1', address: '10.0.0.1' }]) {
+function createCluster(
+  controlMachines: Fleet['controlMachines'] = [{ name: 'm1', address: '10.0.0.1' }],
+  storePort?: number,
+) {
   const stored = new Map<string, unknown>();
   const withPrefix = (prefix: string) => [...stored].filter(([name]) => name.startsWith(prefix));
   const put = async (name: string, _: string, value: unknown) => Boolean(stored.set(name, value));
@@ -32,7 +35,7 @@ function createCluster(controlMachines: Fleet['controlMachines'] = [{ name: 'm1'
     client: { json: async () => {} },
   } as unknown as FleetRecords;
   const clock = new ManualClock();
-  const fleet = { controlMachines, ports: { join: 16443 } } as Fleet;
+  const fleet = { controlMachines, storePort, ports: { join: 16443 } } as Fleet;
   const directory = { readSettings: () => ({ revision: 1, flags: {}, files: {} }) };
   const deps = { directory, fleet: () => fleet, clock, logger: silentLogger };
   const context = { fleet, caHash: hashOf('ca'), records, random: new SystemRandom() };
@@ -197,4 +200,14 @@ test('a removed machine cannot come back with its spent token', async (t) => {
       await records.deleteMachine('n1');
       await t.throwsAsync(join(single, 'n1', 'n1', claims), { message: /already used|no uses left/ });
     }
+});
+
+test('a version that does not know the leased store port joins such a cluster only as a worker', async (t) => {
+  const { token, join, recordOf } = createCluster(undefined, 16380);
+  const control = await token({ isControl: true });
+  await t.throwsAsync(join(control, 'm2', 'm2', { address: '10.0.0.2' }), {
+    message: /install the version that the cluster runs/,
+  });
+  t.is(recordOf(control).usesLeft, 1);
+  t.is((await join(await token({}), 'w1')).name, 'w1');
 });
