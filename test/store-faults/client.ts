@@ -1,12 +1,15 @@
 /**
- * A process that writes to the store's virtual IP, waits for one replica, and reads the writes of all clients. It
+ * A process that writes to the Redis primary, waits for one replica, and reads the writes of all clients. It
  * reports acknowledged writes and observed values, with timestamps, to its parent.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
+import { primaryConnector } from '../../runtime/snapshots/redis/primary-connector.js';
+import { SystemClock } from '../../runtime/process/clock.js';
 import { counterKey, type Done, readersMs, setKey, WRITERS } from './history.js';
 
-const [me = '', host = '', port = '', everybody = ''] = process.argv.slice(2);
+const [me = '', addresses = '', port = '', everybody = ''] = process.argv.slice(2);
+const hosts = addresses.split(',');
 const ANSWER_MAX_MS = 1_000;
 const COPIED_WITHIN_MS = 800;
 const WRITE_EVERY_MS = 20;
@@ -33,7 +36,8 @@ const nowMs = () => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 async function forEver(work: (redis: Redis) => Promise<void>): Promise<never> {
   for (;;) {
     const redis = new Redis({
-      host,
+      host: hosts[0]!,
+      ...(hosts.length > 1 && { Connector: primaryConnector(hosts, new SystemClock()) }),
       port: Number(port),
       lazyConnect: true,
       connectTimeout: 500,

@@ -1,6 +1,5 @@
 /** Faults for the machine that runs the Redis primary. After each, the machine comes back with the data on its disk. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { giveVoice, plug, silence, unplug } from './network.js';
 import type { StoreMachine } from './store-machine.js';
 
 export interface Fault {
@@ -13,10 +12,10 @@ export const storeFaults: readonly Fault[] = [
   {
     name: 'the machine dies',
     async strike(machine, ms) {
-      unplug(machine.name);
+      machine.network.unplug();
       await machine.kill();
       await pause(ms);
-      plug(machine.name);
+      machine.network.plug();
       machine.start();
     },
   },
@@ -31,9 +30,9 @@ export const storeFaults: readonly Fault[] = [
   {
     name: 'the machine is cut off',
     async strike(machine, ms) {
-      unplug(machine.name);
+      machine.network.unplug();
       await pause(ms);
-      plug(machine.name);
+      machine.network.plug();
     },
   },
   {
@@ -54,9 +53,9 @@ export const storeFaults: readonly Fault[] = [
   {
     name: 'the machine is not heard any more',
     async strike(machine, ms) {
-      silence(machine.name);
+      machine.network.silence();
       await pause(ms);
-      giveVoice(machine.name);
+      machine.network.giveVoice();
     },
   },
   {
@@ -74,6 +73,30 @@ export const storeFaults: readonly Fault[] = [
       await pause(ms);
       machine.thaw(['redis']);
       await pause(200);
+      machine.thaw(['keeper']);
+    },
+  },
+  {
+    name: 'only the keeper is frozen',
+    async strike(machine, ms) {
+      machine.freeze(['keeper']);
+      await pause(ms);
+      machine.thaw(['keeper']);
+    },
+  },
+  {
+    name: 'the firewall rules are flushed',
+    async strike(machine, ms) {
+      machine.network.flushRules();
+      await pause(ms);
+    },
+  },
+  {
+    name: 'the firewall rules are flushed while the keeper cannot restore them',
+    async strike(machine, ms) {
+      machine.freeze(['keeper']);
+      machine.network.flushRules();
+      await pause(ms);
       machine.thaw(['keeper']);
     },
   },

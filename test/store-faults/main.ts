@@ -12,24 +12,28 @@ import { faultsOfStore } from './scenario.js';
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();
 const INSIDE = 'TROUPE_STORE_FAULTS';
-/**
- * Arguments for a mutation run. A Redis that resumes just after it was deposed serves stale data while it still holds
- * the virtual IP. About one freeze in five ends in that window.
- */
-const WITHOUT_A_RULE = ['40', '--without', 'steps down keeps its virtual IP', '--only', 'Redis is frozen'];
+/** Arguments for the mutation runs. */
+const WITHOUT_A_RULE = {
+  port: ['40', '--without', 'store port stays open', '--only', 'only the keeper is frozen'],
+  // A Redis that resumes just after it was deposed serves stale data while it still holds the virtual IP. About one
+  // freeze in five ends in that window.
+  virtualIp: ['40', '--virtual-ip', '--without', 'steps down keeps its virtual IP', '--only', 'Redis is frozen'],
+} as const;
 
 export interface StoreFaultsOptions {
   readonly without?: string;
   readonly only: string;
   readonly keep?: true;
   readonly troupe?: true;
+  readonly virtualIp?: true;
 }
 
 const command = new Command('npm run check:store --')
   .description('Inject faults into the Redis primary of three machines, and check for lost writes and stale reads')
-  .argument('[faults]', 'Number of faults', faultCount, 20)
+  .argument('[faults]', 'Number of faults', faultCount, 22)
   .option('--without <text>', 'Apply the failover mutation whose name contains this text; the check must detect it')
   .option('--only <text>', 'Inject only the faults whose name contains this text', '')
+  .option('--virtual-ip', "Use one Ethernet and a virtual IP, instead of a cloud's network and the leased port")
   .option('--troupe', 'Also run hosts and a gateway, and write ConfigMaps through them')
   .option('--keep', 'Keep logs and data after the run')
   .parse();
@@ -56,9 +60,11 @@ async function outside(): Promise<number> {
     await server('nats-server'),
   ].join(' ');
   const code = await inNamespaces(binaries, process.argv.slice(2));
-  const { without, only } = command.opts<StoreFaultsOptions>();
+  const { without, only, virtualIp } = command.opts<StoreFaultsOptions>();
   // Also run a mutation, because a check that detects nothing would pass too.
-  return code === 0 && without === undefined && only === '' ? inNamespaces(binaries, WITHOUT_A_RULE) : code;
+  return code === 0 && without === undefined && only === ''
+    ? inNamespaces(binaries, WITHOUT_A_RULE[virtualIp ? 'virtualIp' : 'port'])
+    : code;
 }
 
 function inNamespaces(binaries: string, words: readonly string[]): Promise<number> {

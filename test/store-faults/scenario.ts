@@ -7,11 +7,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { EtcdRegister } from '../../fleet/failover/etcd-register.js';
 import { SystemClock } from '../../runtime/process/clock.js';
-import type { Fleet } from '../../schemas/fleet/machines.js';
+import { storeLocation } from '../../fleet/state/store-location.js';
+import { primaryConnector } from '../../runtime/snapshots/redis/primary-connector.js';
+import { type Fleet, type StoreEndpoint, storeEndpoint } from '../../schemas/fleet/machines.js';
 import { allMutations } from '../simulation/all-mutations.js';
 import { type Fault, storeFaults } from './faults.js';
 import { type Done, longestPauseMs, setKey, staleReads, WRITERS } from './history.js';
-import { machineAddress, makeNetwork, storeAddress } from './network.js';
+import { DELAY_MS, MachineNetwork, makeNetwork, storeAddress } from './network.js';
 import { Tally, type Verdict } from './tally.js';
 import { TroupeClient } from './troupe-client.js';
 import { type MachineSetup, StoreMachine } from './store-machine.js';
@@ -21,6 +23,8 @@ export interface StoreFaults extends MachineSetup {
   readonly only: string;
   readonly without?: string;
   readonly keep?: true;
+  /** One Ethernet with a virtual IP, instead of a cloud's network with a leased port. */
+  readonly virtualIp?: true;
   /** Also runs hosts and a gateway as clients of the store. */
   readonly troupe?: true;
   readonly nats: string;
@@ -51,6 +55,7 @@ export async function faultsOfStore(options: StoreFaults): Promise<boolean> {
 class FaultScenario {
   readonly #machines: readonly StoreMachine[];
   readonly #register: EtcdRegister;
+  readonly #store: StoreEndpoint;
   #done: Done[] = [];
   #clients: ChildProcess[] = [];
   #troupe: TroupeClient | undefined;
@@ -61,16 +66,19 @@ class FaultScenario {
     private readonly options: StoreFaults,
     private readonly folder: string,
   ) {
-    makeNetwork();
-    const { without, redis, etcd } = options;
+    const { without, redis, etcd, virtualIp } = options;
+    makeNetwork(NAMES.length, !virtualIp);
     const mutation = without && allMutations.find(({ name, by }) => by === 'keepers' && name.includes(without))?.name;
     if (without && !mutation) throw new Error(`no failover mutation has "${without}" in its name`);
     if (mutation) console.log(`mutation: ${mutation}`);
-    this.#machines = NAMES.map(
-      (name, i) => new StoreMachine(fleetOf(name), machineAddress(i + 1), folder, { redis, etcd, mutation }),
+    const networks = NAMES.map((name, i) => new MachineNetwork(name, i + 1, !virtualIp));
+    this.#machines = networks.map(
+      (network) =>
+        new StoreMachine(fleetOf(network.name, networks, virtualIp), network, folder, { redis, etcd, mutation }),
     );
+    this.#store = storeEndpoint(this.#machines[0]!.fleet);
     this.#register = new EtcdRegister({
-      servers: this.#machines.map(({ address }) => `http://${address}:${PORTS.keeper}`),
+      servers: networks.map(({ address }) => `http://${address}:${PORTS.keeper}`),
       agent: new Agent({ keepAlive: false }),
       cluster: 'lab',
       clock: new SystemClock(),
@@ -82,7 +90,7 @@ class FaultScenario {
     await this.#well();
     this.#clients = [OUTSIDE, ...NAMES].map((name) => this.#client(name));
     if (this.options.troupe)
-      this.#troupe = await TroupeClient.start(this.folder, this.options.nats, `redis://${storeAddress}:${PORTS.redis}`);
+      this.#troupe = await TroupeClient.start(this.folder, this.options.nats, `redis://${storeLocation(this.#store)}`);
     const faults = storeFaults.filter(({ name }) => name.includes(this.options.only));
     const { without } = this.options;
     const isKept = () => this.#tally.isValid && this.#troupeTally.isValid;
@@ -101,10 +109,14 @@ class FaultScenario {
 
   /** Injects the next fault and waits for recovery. */
   async #strike(round: number, faults: readonly Fault[]): Promise<void> {
+    // Each fault occurs with and without the delay in turn.
+    const [pass, index] = [Math.floor((round - 1) / faults.length), (round - 1) % faults.length];
+    const isDelayed = (pass + index) % 2 === 1;
+    for (const { network } of this.#machines) await network.setDelayed(isDelayed);
     for (const client of this.#clients) client.send(round);
     await this.#written();
     await pause(BEFORE_MS);
-    const fault = faults[(round - 1) % faults.length]!;
+    const fault = faults[index]!;
     const ms = FAULT_MIN_MS + Math.random() * (FAULT_MAX_MS - FAULT_MIN_MS);
     const master = await this.#master();
     await fault.strike(this.#machines.find(({ name }) => name === master)!, ms);
@@ -113,13 +125,16 @@ class FaultScenario {
     await pause(AFTER_MS);
     const said = this.#tally.add(await this.#judge());
     const then = await this.#master();
-    console.log(`${round}. ${fault.name} (${master}, ${Math.round(ms)} ms; primary afterwards: ${then}): ${said}`);
+    console.log(
+      `${round}. ${fault.name}${isDelayed ? `, with ${DELAY_MS} ms of delay` : ''} (${master}, ${Math.round(ms)} ms; primary afterwards: ${then}): ${said}`,
+    );
     if (this.#troupe) console.log(`   through Troupe: ${this.#troupeTally.add(await this.#troupe.judge())}`);
   }
 
   #client(name: string): ChildProcess {
     const program = path.join(import.meta.dirname, 'client.js');
-    const line = [process.execPath, program, name, storeAddress, String(PORTS.redis), [OUTSIDE, ...NAMES].join()];
+    const { hosts, port } = this.#store;
+    const line = [process.execPath, program, name, hosts.join(), String(port), [OUTSIDE, ...NAMES].join()];
     const within = name === OUTSIDE ? line : ['ip', 'netns', 'exec', name, ...line];
     const child = spawn(within[0]!, within.slice(1), { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
     child.on('message', (done: Done[]) => this.#done.push(...done));
@@ -157,7 +172,7 @@ class FaultScenario {
   async #whyUnwell(): Promise<string> {
     const { view } = await this.#register.read();
     if (view?.members.length !== NAMES.length) return `${view?.members.length ?? 0} members`;
-    return asked(storeAddress, async (redis) => {
+    return asked(this.#store, async (redis) => {
       const info = await redis.info('replication');
       const copies = [...info.matchAll(/^slave\d+:.*state=online,offset=[1-9]\d*,lag=[01]\r?$/gm)];
       return /role:master/.test(info) && copies.length === NAMES.length - 1 ? '' : `${copies.length} replicas in sync`;
@@ -169,7 +184,7 @@ class FaultScenario {
     this.#done = [];
     const writes = done.filter((one) => one.kind === 'write');
     const names = [OUTSIDE, ...NAMES].flatMap((who) => Array.from({ length: WRITERS }, (_, i) => `${who}${i}`));
-    const lost = await patiently(storeAddress, async (redis) => {
+    const lost = await patiently(this.#store, async (redis) => {
       let count = 0;
       for (const of of new Set(writes.map((one) => one.round)))
         for (const name of names) {
@@ -186,18 +201,26 @@ class FaultScenario {
   }
 }
 
-/** Retries, because the virtual IP may still be moving. */
-async function patiently<T>(host: string, ask: (redis: Redis) => Promise<T>): Promise<T> {
+/** Retries, because the primary may still be moving. */
+async function patiently<T>(store: StoreEndpoint, ask: (redis: Redis) => Promise<T>): Promise<T> {
   for (const untilMs = performance.now() + WELL_WITHIN_MS; ; await pause(200))
     try {
-      return await asked(host, ask);
+      return await asked(store, ask);
     } catch (error) {
       if (performance.now() > untilMs) throw error;
     }
 }
 
-async function asked<T>(host: string, ask: (redis: Redis) => Promise<T>): Promise<T> {
-  const redis = new Redis({ host, lazyConnect: true, connectTimeout: 1_000, retryStrategy: null, protocol: 2 });
+async function asked<T>({ hosts, port }: StoreEndpoint, ask: (redis: Redis) => Promise<T>): Promise<T> {
+  const Connector = primaryConnector(hosts, new SystemClock());
+  const redis = new Redis({
+    Connector,
+    port,
+    lazyConnect: true,
+    connectTimeout: 1_000,
+    retryStrategy: null,
+    protocol: 2,
+  });
   redis.on('error', () => {});
   try {
     await redis.connect();
@@ -207,13 +230,13 @@ async function asked<T>(host: string, ask: (redis: Redis) => Promise<T>): Promis
   }
 }
 
-const fleetOf = (machine: string): Fleet => ({
-  format: 1,
+const fleetOf = (machine: string, networks: readonly MachineNetwork[], hasVirtualIp = false): Fleet => ({
+  format: hasVirtualIp ? 1 : 3,
   cluster: 'lab',
   clusterId: 'lab',
   machine,
-  controlMachines: NAMES.map((name, i) => ({ name, address: machineAddress(i + 1) })),
+  controlMachines: networks.map(({ name, address }) => ({ name, address })),
   ports: PORTS,
   data: '.',
-  storeAddress: { address: storeAddress, interface: 'eth0' },
+  ...(hasVirtualIp ? { storeAddress: { address: storeAddress, interface: 'eth0' } } : { storePort: PORTS.redis + 1 }),
 });

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { redisSettings, etcdConfig } from '../../fleet/failover/server-settings.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { freeze } from '../harness/freeze.js';
-import { addMachine } from './network.js';
+import type { MachineNetwork } from './network.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
 
@@ -26,7 +26,7 @@ export class StoreMachine {
 
   constructor(
     readonly fleet: Fleet,
-    readonly address: string,
+    readonly network: MachineNetwork,
     parent: string,
     private readonly programs: MachineSetup,
   ) {
@@ -37,7 +37,6 @@ export class StoreMachine {
     const settings = { ...redisSettings, port: fleet.ports.redis, bind: '0.0.0.0', 'protected-mode': 'no' };
     const lines = Object.entries(settings).map(([name, value]) => `${name} ${value}\n`);
     writeFileSync(this.#file('redis.conf'), lines.join(''));
-    addMachine(this.name, address);
   }
 
   get name(): string {

@@ -132,10 +132,19 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'store',
     about:
-      '20 failures of the Redis primary under writes ([test/store-faults](../../test/store-faults/README.md)). The argument sets their number',
+      "22 failures of the Redis primary under writes, on a cloud's network ([test/store-faults](../../test/store-faults/README.md)). The argument sets their number",
     run: ['test/store-faults/main.ts'],
     needs: ['root'],
     covers: ['fleet/failover', 'runtime/snapshots/redis'],
+    minutes: 8,
+    short: { minutes: 1, args: ['2', '--only', 'killed'] },
+  },
+  {
+    name: 'store-virtual-ip',
+    about: 'The same failures on one Ethernet, with a virtual IP for the store',
+    run: ['test/store-faults/main.ts', '--virtual-ip'],
+    needs: ['root'],
+    covers: ['fleet/failover', 'node-agent/network/leased-addresses', 'runtime/snapshots/redis'],
     minutes: 8,
     short: { minutes: 1, args: ['2', '--only', 'killed'] },
   },
