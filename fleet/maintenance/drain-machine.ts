@@ -15,7 +15,7 @@ import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
 import { getMachine, type MachinesOptions, withCluster } from '../state/cluster-access.js';
-import { assertCanDrain, handOver, waitForReplication, setLeaving } from './handover.js';
+import { assertCanDrain, handOver, waitForReplication, waitUntilInService, setLeaving } from './handover.js';
 import { type ControlPlaneMembers, isFixedPrimary } from './quorum-rules.js';
 import { setNonVotingLeaving, waitUntilDrained } from './drain-non-voting.js';
 import { warnOfLocalClaims } from './local-claims.js';
@@ -84,6 +84,7 @@ export async function uncordonMachine(name: string, options: MachinesOptions): P
     await setNonVotingLeaving(name, false, records);
     await setCordoned(nodesOf(await getMachine(name, records)), false, client);
   });
+  if (controlPlane?.hasFailover) await waitUntilInService(name, new FleetDirectory(options.fleet));
 }
 
 /** Undefined for a machine that does not vote. */

@@ -5,7 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { storeEndpoint } from '../../schemas/fleet/machines.js';
+import { localControlPlaneNode, storeEndpoint } from '../../schemas/fleet/machines.js';
 import { followUpLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { runOnPrimary, runRedisCommand } from '../store/redis-command.js';
@@ -84,6 +84,21 @@ async function writeLeaving(secret: string, isLeaving: boolean, records: FleetRe
     const { isLeaving: wasLeaving = false, ...stays } = stored.value;
     if (wasLeaving === isLeaving) return;
     if (await records.replace(secret, 'machine', isLeaving ? { ...stays, isLeaving } : stays, stored.version)) return;
+  }
+}
+
+/**
+ * Waits until the node knows that it is no longer leaving. Until then it gives up the Redis primary whenever it gets it,
+ * so the failure of another node could stop all writes.
+ */
+export async function waitUntilInService(name: string, directory: FleetDirectory): Promise<void> {
+  const fleet = directory.read();
+  const onlyIt = { ...fleet, machine: '', controlMachines: fleet.controlMachines.filter((node) => node.name === name) };
+  for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
+    const theirs = (await queryPeers(onlyIt, directory.secret('ca'))).get(name);
+    if (theirs && !localControlPlaneNode(theirs)?.isLeaving) return;
+    if (Date.now() > endMs)
+      throw new Error(`${name} did not return to service within ${catchUpMs / 1000} s: run \`troupe doctor\` there`);
   }
 }
 

@@ -13,7 +13,7 @@ import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
 import { waitUntilReady, restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { handOver, waitForReplication, setLeaving } from '../maintenance/handover.js';
+import { handOver, waitForReplication, waitUntilInService, setLeaving } from '../maintenance/handover.js';
 import { InstalledVersions } from '../versions/installed-versions.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
 import { withCluster } from '../state/cluster-access.js';
@@ -80,5 +80,6 @@ async function returnToService(fleet: Fleet, directory: FleetDirectory, options:
   if (!localControlPlaneNode(fleet) || !hasFailoverManagers(fleet)) return;
   await waitForReplication(fleet.machine, directory);
   await withCluster(options, (records) => setLeaving(fleet.machine, false, records));
+  await waitUntilInService(fleet.machine, directory);
   await waitUntilReady(fleet.data, ['gateway']);
 }
