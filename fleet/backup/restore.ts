@@ -8,7 +8,7 @@ import { flushTreeSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { SystemRandom } from '../../runtime/process/random.js';
-import type { Fleet } from '../../schemas/fleet/machines.js';
+import { type Fleet, formatOf } from '../../schemas/fleet/machines.js';
 import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
@@ -19,7 +19,7 @@ import { type MachineSetupOptions, createInitialToken, buildFleetConfig, recordS
 import { emptyDirectory, MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { redisTool } from '../state/server-programs.js';
-import { planMachine, formatPlan } from '../install/machine-plan.js';
+import { planFirstNode, formatPlan } from '../install/machine-plan.js';
 import { ensureProcessKeys } from '../state/own-keys.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import { Progress } from '../../server/process/progress.js';
@@ -43,14 +43,12 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
   if (problem !== undefined) throw new Error(`the cluster in ${file} ${problem}`);
   const fleet = createRestoredFleet(metadata, options);
   const directory = new FleetDirectory(options.fleet);
-  const plan = await planMachine({
+  const plan = await planFirstNode({
     ...options,
     ...fleet,
     newFleet: fleet,
     directory: directory.directory,
     name: fleet.machine,
-    isControl: true,
-    hasVoter: fleet.storeAddress !== undefined,
   });
   warnOfVolumes(metadata, progress); // Before the problems, whose fix may be a reset.
   assertNoProblems(plan.problems);
@@ -79,14 +77,18 @@ function warnOfVolumes({ controlPlaneClaims: claims, fleet }: BackupMetadata, pr
 }
 
 /** The restored fleet gets a new ID, so that etcd members on the old machines cannot interfere. */
-function createRestoredFleet({ fleet: before }: BackupMetadata, options: RestoreOptions): Fleet {
+function createRestoredFleet({ fleet: before, machines }: BackupMetadata, options: RestoreOptions): Fleet {
   const shared = {
     storeAddress: options.storeAddress ?? before.storeAddress?.address,
     apiAddress: options.apiAddress ?? before.apiAddress?.address,
   };
   const fleet = buildFleetConfig({ ...options, ...shared, cluster: before.cluster });
   const { ports, certificateYears, authorizationMode } = before;
-  return { ...fleet, ports, certificateYears, authorizationMode, era: eraOf(before) + 1 };
+  // The non-voting nodes of an earlier release return by themselves, and would bypass a leased port.
+  const mayHaveOldHosts = before.storePort === undefined && machines.some(({ nonVoting }) => nonVoting);
+  const storePort = mayHaveOldHosts ? undefined : fleet.storePort;
+  const restored: Fleet = { ...fleet, ports, storePort, certificateYears, authorizationMode, era: eraOf(before) + 1 };
+  return { ...restored, format: formatOf(restored) };
 }
 
 function writeFleetDirectory(directory: FleetDirectory, facts: BackupMetadata, fleet: Fleet, runtime: string): void {

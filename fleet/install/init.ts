@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
-import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
+import { type Fleet, type FleetPorts, formatOf } from '../../schemas/fleet/machines.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { chooseServiceRange } from '../../server/control-plane/choose-service-range.js';
 import { assertClusterName } from '../../server/cluster/settings.js';
@@ -28,7 +28,7 @@ import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
 import { printDataPathResult } from './data-path-result.js';
 import { prepareMachine, startMachine } from './machine-lifecycle.js';
-import { planMachine, formatPlan } from './machine-plan.js';
+import { planFirstNode, formatPlan } from './machine-plan.js';
 import { poolProblems } from '../settings/pool-problems.js';
 
 export interface MachineSetupOptions {
@@ -59,6 +59,8 @@ export const fleetPorts: FleetPorts = {
   keeper: 12379,
 };
 
+const STORE_PORT = 16380;
+
 /** The token printed by `init` lets workers join for one hour. */
 const agentToken = { isControl: false, uses: 100, hours: 1 };
 const passwordBytes = 32;
@@ -85,14 +87,12 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   if (pluginProblem !== undefined) throw new Error(pluginProblem);
   if (!contents) await checkServiceRange(settings);
   const directory = new FleetDirectory(options.fleet);
-  const plan = await planMachine({
+  const plan = await planFirstNode({
     ...options,
     ...fleet,
     newFleet: fleet,
     directory: directory.directory,
     name: fleet.machine,
-    isControl: true,
-    hasVoter: fleet.storeAddress !== undefined,
   });
   assertNoProblems([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
   const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
@@ -100,8 +100,8 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
     `Creating cluster ${fleet.cluster} with ${fleet.machine} (${address}) as its first control-plane node:\n${formatPlan(plan)}`,
   );
   if (contents) progress.print(contents.notice);
-  const isHalfShared = (fleet.storeAddress === undefined) !== (fleet.apiAddress === undefined);
-  if (isHalfShared) progress.print('Warning: high availability needs both --store-address and --api-address.');
+  if (fleet.storeAddress && !fleet.apiAddress)
+    progress.print('Warning: without --api-address, the API has no virtual IP, and a kubeconfig names one machine.');
   if ((options.certificateYears ?? 1) > 1)
     progress.print(`Warning: a stolen key of this cluster stays valid for up to ${options.certificateYears} years.`);
   if (options.dryRun) {
@@ -153,7 +153,7 @@ function apiPortOf({ api }: InitOptions): number {
       `--api ${api.host}: the API of a fleet listens on all addresses; use --api 0.0.0.0:${api.port}, and --api-address for a virtual IP`,
     );
   const { api: _, ...others } = fleetPorts;
-  if (api.port < 1024 || [...Object.values(others), others.keeper + 1].includes(api.port))
+  if (api.port < 1024 || [...Object.values(others), others.keeper + 1, STORE_PORT, STORE_PORT + 1].includes(api.port))
     throw new Error(
       `--api: port ${api.port} is not available: choose a port from 1024 up that the fleet does not use itself`,
     );
@@ -171,7 +171,7 @@ export function buildFleetConfig(options: InitOptions): Fleet {
   const clusterId = randomBytes(8).toString('hex');
   const controlMachines = [{ name: machine, address: own }];
   const shared = (name: string | undefined) => (name ? { address: name, interface: interfaceOf(own) } : undefined);
-  return {
+  const fleet: Fleet = {
     format: 1,
     cluster,
     clusterId,
@@ -180,9 +180,11 @@ export function buildFleetConfig(options: InitOptions): Fleet {
     ports: { ...fleetPorts, api: apiPortOf(options) },
     data,
     storeAddress: shared(storeAddress),
+    storePort: storeAddress ? undefined : STORE_PORT,
     apiAddress: shared(apiAddress),
     certificateYears: options.certificateYears,
   };
+  return { ...fleet, format: formatOf(fleet) };
 }
 
 export async function createInitialToken(

@@ -1,6 +1,6 @@
 /** Checks the virtual IP addresses of the store and the API, which move between control-plane nodes by ARP. */
 import { networkInterfaces } from 'node:os';
-import { CONTROL_PLANE_NODES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
+import { CONTROL_PLANE_NODES_MAX, type Fleet, supportsFailover } from '../../schemas/fleet/machines.js';
 import { containsIp, ipRangeText, parseIp, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import { type SharedAddresses, entriesOf } from '../settings/pool-problems.js';
 import { probeAddress } from './arp-probe.js';
@@ -45,11 +45,11 @@ export function subnetProblem(address: string, ownCidr: string): string | undefi
 /** Returns why a cluster with that many control-plane nodes is not highly available, or undefined if it is. Pure. */
 export function availabilityWarning(fleet: Fleet, controlPlaneNodes: number): string | undefined {
   const first = fleet.controlMachines[0]!.name;
-  const fix = 'run `troupe backup`, reset the control-plane nodes, and run `troupe restore` with both flags';
-  if (!fleet.storeAddress)
-    return `the cluster is not highly available, however many control-plane nodes it has: without --store-address, all writes stop while ${first} is down. To add --store-address and --api-address, ${fix}`;
-  if (!fleet.apiAddress)
-    return `the API is not highly available: without --api-address, a kubeconfig names one machine. Put a load balancer in front of the control-plane nodes, or ${fix}`;
+  const fix = 'run `troupe backup`, reset the control-plane nodes, and run `troupe restore`';
+  if (!supportsFailover(fleet))
+    return `the cluster is not highly available, however many control-plane nodes it has: an earlier release created it without --store-address, so all writes stop while ${first} is down. To change that, ${fix}`;
+  if (fleet.storeAddress && !fleet.apiAddress)
+    return `the API is not highly available: without --api-address, a kubeconfig names one machine. Put a load balancer in front of the control-plane nodes, or ${fix} with that flag`;
   if (controlPlaneNodes >= CONTROL_PLANE_NODES_MAX) return undefined;
   return `the cluster is not highly available until it has ${CONTROL_PLANE_NODES_MAX} control-plane nodes: all writes stop while ${first} is down`;
 }

@@ -23,11 +23,13 @@ import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { nonVoting } from './non-voting.js';
 import { recovery } from './recovery.js';
+import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
 import { releasedBackup } from './released-backup.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
 import { storeServers } from './store-servers.js';
+import { threeMachines } from './three-machines.js';
 import type { Scenario } from './scenario.js';
 import { upgrades } from './upgrades.js';
 import { wrongClock } from './wrong-clock.js';
@@ -41,6 +43,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'early-worker': earlyWorker,
   formats,
   machines,
+  'machines-virtual-ips': machines,
   manifests,
   manual,
   'moving-in': movingIn,
@@ -49,17 +52,24 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'new-address-of-three': newAddressOfThree,
   'non-voting': nonVoting,
   recovery,
+  'recovery-virtual-ips': recovery,
+  'refused-joins': refusedJoins,
   'released-backup': releasedBackup,
   settings,
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,
   status,
   'store-servers': storeServers,
+  'three-machines': threeMachines,
+  'undelivered-virtual-ips': undeliveredVirtualIps,
   upgrades,
+  'upgrades-virtual-ips': upgrades,
   'wrong-clock': wrongClock,
 };
 /** The scenarios that run real containers, and how many machines each needs. */
 const machinesWithDocker: Readonly<Record<string, number>> = { 'data-path': 2, manual: 3, 'moving-volumes': 1 };
+/** These run on a cloud's network. The others run on one Ethernet. */
+const inCloud: readonly string[] = ['backups', 'machines', 'recovery', 'refused-joins', 'three-machines', 'upgrades'];
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
 async function main(names: readonly string[]): Promise<void> {
@@ -70,6 +80,7 @@ async function main(names: readonly string[]): Promise<void> {
     const lab = await BareLab.start({
       machines: machinesWithDocker[name] ?? 4,
       hasEngine: name in machinesWithDocker,
+      isCloud: inCloud.includes(name),
       executableDirectories: [path.dirname(etcd.binary)],
       ...(['clocks', 'wrong-clock'].includes(name) && { environment: await clocksSetAhead() }),
       onPowerChange: () => {},

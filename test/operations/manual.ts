@@ -39,13 +39,15 @@ export const manual: Scenario = async (lab, progress) => {
   await sees(m1, ['m1 control', 'm2 pods', 'm3 pods']);
   await uninstall();
 
-  await follow('install/high-availability.md', 'Create the cluster');
-  await sees(m1, ['m1 control', 'm2 control', 'm3 control']);
-  await uninstall();
+  for (const heading of ['Create the cluster', 'Use virtual IPs']) {
+    await follow('install/high-availability.md', heading);
+    await sees(m1, ['m1 control', 'm2 control', 'm3 control']);
+    await uninstall();
+  }
 };
 
 /** A root shell on each machine. It remembers exported variables and the last join token that was printed. */
-class Terminals {
+export class Terminals {
   readonly #bin: string;
   readonly #exports = new Map<string, string>();
   #token = 'TOKEN';

@@ -31,10 +31,10 @@ export async function sees(machine: LabMachine, wanted: readonly string[]): Prom
   assert.deepEqual(seen, wanted);
 }
 
-/** Creates three control-plane nodes with virtual IPs. */
-export async function createThreeControlPlaneNodes({ machines }: BareLab, progress: Progress): Promise<void> {
+/** Creates three control-plane nodes, with virtual IPs unless the network is a cloud's. */
+export async function createThreeControlPlaneNodes({ machines, isCloud }: BareLab, progress: Progress): Promise<void> {
   const [m1, m2, m3] = machines as [LabMachine, LabMachine, LabMachine];
-  const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
+  const addresses = isCloud ? [] : ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
   await progress.step('init and two joins', async () => {
     await mustRunOn(m1, 'init', ...addresses, ...simulated);
     const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));

@@ -1,4 +1,4 @@
-/** Unusable virtual IPs are rejected, and a control plane without virtual IPs is reported as not highly available. */
+/** Unusable virtual IPs are rejected, and a cluster can get usable ones by a restore. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { machineAddress, sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
@@ -17,11 +17,11 @@ export const sharedAddresses: Scenario = async (lab) => {
 
   await mustRunOn(m1, 'init', ...simulated);
   const token = await runOn(m1, 'machines', 'token', '--control');
-  assert.match(token.stderr, /Warning: the cluster is not highly available/);
+  assert.doesNotMatch(token.stderr, /Warning/);
   const join = await runOn(m2, 'join', parseJoinToken(token.stdout), '--dry-run', ...simulated);
-  assert.match(join.stderr, /Warning: the cluster is not highly available.*--store-address/);
+  assert.match(join.stderr, /Warning: the cluster is not highly available until it has 3/);
 
-  // The fix that the warning suggests works, and a later address conflict is detected when a control-plane node joins.
+  // A later address conflict is detected when a control-plane node joins.
   await mustRunOn(m1, 'backup', '/var/lib/backup');
   await mustRunOn(m1, 'reset', '--yes');
   const restore = ['restore', '/var/lib/backup', '--store-address', sharedStoreAddress, ...simulated];

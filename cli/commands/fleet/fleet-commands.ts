@@ -189,12 +189,12 @@ const withVirtualIpFlags = (command: Command, more = ''): Command =>
   command
     .option(
       '--store-address <address>',
-      `Virtual IP for the store, for high availability: an unused address in this subnet${more}`,
+      `Virtual IP for the store, which failover does not require: an unused address in this subnet${more}`,
       parseIpAddress,
     )
     .option(
       '--api-address <address>',
-      `Virtual IP for the API, for high availability: another unused address${more}`,
+      `Virtual IP for the API, which moves between control-plane nodes: an unused address in this subnet${more}`,
       parseIpAddress,
     );
 

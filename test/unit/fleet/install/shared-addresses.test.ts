@@ -31,7 +31,9 @@ test("the load balancer's pool may not contain an address of the control plane",
   t.regex(problems('10.0.0.1-10.0.0.9'), /the address of m1/);
 });
 
-test('only three control-plane nodes with both shared addresses are highly available', (t) => {
+test('only three control-plane nodes with a leased port or both shared addresses are highly available', (t) => {
+  t.regex(availabilityWarning({ ...plain, storePort: 16380 }, 2) ?? '', /until it has 3/);
+  t.is(availabilityWarning({ ...plain, storePort: 16380 }, 3), undefined);
   t.regex(availabilityWarning(plain, 3) ?? '', /without --store-address/);
   t.regex(availabilityWarning({ ...plain, storeAddress }, 3) ?? '', /without --api-address/);
   t.regex(availabilityWarning(shared, 2) ?? '', /until it has 3/);
