@@ -30,6 +30,8 @@ export interface ClientLocation {
   readonly name: string;
   /** Returns the current command prefix to enter the location, or undefined while it is down. */
   readonly way: () => readonly string[] | undefined;
+  /** Replaces the common kubeconfig. */
+  readonly kubeconfig?: string | undefined;
   /** Defaults to a connection per request. */
   readonly transport?: TransportName;
 }
@@ -89,11 +91,14 @@ export class LifecycleClients {
     setTimeout(() => this.#revive(), 500).unref();
   }
 
-  #start({ name, way, transport = 'connections' }: ClientLocation, everyMs: number): void {
+  #start(
+    { name, way, kubeconfig = this.kubeconfig, transport = 'connections' }: ClientLocation,
+    everyMs: number,
+  ): void {
     const words = way();
     if (!words) return;
     const program = path.join(import.meta.dirname, 'client.js');
-    const line = [...words, process.execPath, program, name, this.kubeconfig, String(everyMs), transport];
+    const line = [...words, process.execPath, program, name, kubeconfig, String(everyMs), transport];
     const child = spawn(line[0]!, line.slice(1), { stdio: ['ignore', 'inherit', 'ignore', 'ipc'] });
     this.#living.set(name, child);
     child.on('error', () => {});

@@ -14,6 +14,8 @@ export interface LifecycleOrders {
   readonly client: ClusterClient;
   /** Points to the API's virtual IP. */
   readonly kubeconfig: string;
+  /** Without a virtual IP, the client on a machine uses that machine's gateway, and fails while it restarts. */
+  readonly kubeconfigOn?: ((machine: Cluster['agent']) => string) | undefined;
   readonly progress: Progress;
   readonly orders: number;
   readonly seed: number;
@@ -30,6 +32,7 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
   const outside = () => ['nsenter', `--net=/proc/${cluster.lab.network.pid}/ns/net`];
   const inside = cluster.control.map((machine) => ({
     name: machine.plan.name,
+    kubeconfig: story.kubeconfigOn?.(machine),
     way: () => (machine.pid === undefined ? undefined : ['nsenter', '-a', '-t', machine.pid]),
   }));
   const clients = new LifecycleClients(kubeconfig, outside, inside);
@@ -48,7 +51,11 @@ export async function runStepOrders(story: LifecycleOrders): Promise<boolean> {
         const verdict = await clients.judge(client);
         verdicts.push(verdict);
         progress.print(`    ${saidOf(verdict)}`);
-        const isFailed = step.failsNoRequest === true && verdict.failed.size > 0;
+        const isExcused = (failure: string): boolean =>
+          inside.some(
+            (place) => place.kubeconfig !== undefined && /^(\S+) \w+ ECONN/.exec(failure)?.[1] === place.name,
+          );
+        const isFailed = step.failsNoRequest === true && ![...verdict.failed.keys()].every(isExcused);
         hasFailedRequest ||= isFailed;
         if (isFailed || verdict.pauseMs > PAUSE_MAX_MS) onLongPause(verdict);
         await nodesReady();

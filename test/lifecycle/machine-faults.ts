@@ -35,7 +35,7 @@ export const machineFaults: readonly MachineFault[] = [
     async strike(lab, machine, ms) {
       cable(lab, machine, 'nomaster');
       await pause(ms);
-      cable(lab, machine, 'master', 'lab');
+      cable(lab, machine, 'master', machine.plan.subnet?.bridge ?? 'lab');
     },
   },
 ];

@@ -33,11 +33,12 @@ const command = new Command('npm run check:life --')
   .option('--only <pattern>', 'Run only the steps whose names match, such as upgrade|restore', '')
   .option('--upgrades', 'Make each sequence one upgrade of all machines to the other of two builds')
   .option('--non-voting', 'Join the fourth machine as a non-voting control-plane node instead of a worker')
+  .option('--virtual-ips', "Use one Ethernet and virtual IPs, instead of a cloud's network and a load balancer")
   .option('--simulated', 'Simulate containers instead of starting a Docker Engine per machine')
   .parse();
 const [orders] = command.processedArgs as [number];
-const { seed, only, upgrades, nonVoting, simulated } = command.opts<
-  { seed: number; only: string } & Partial<Record<'upgrades' | 'nonVoting' | 'simulated', true>>
+const { seed, only, upgrades, nonVoting, simulated, virtualIps } = command.opts<
+  { seed: number; only: string } & Partial<Record<'upgrades' | 'nonVoting' | 'simulated' | 'virtualIps', true>>
 >();
 
 interface NodeList {
@@ -51,6 +52,7 @@ async function main(): Promise<boolean> {
   const lab = await BareLab.start({
     machines: 4,
     hasEngine: !simulated,
+    isCloud: !virtualIps,
     executableDirectories,
     onPowerChange: () => {},
   });
@@ -74,7 +76,7 @@ async function live(lab: BareLab): Promise<boolean> {
       (traces) => traces.includes('inet 172.17.'),
     );
   const before = new Map(lab.machines.map((machine) => [machine, tracesOn(machine)]));
-  const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
+  const addresses = virtualIps ? ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress] : [];
   const runtime = simulated ? ['--runtime', 'simulated'] : [];
   const printed = await progress.step('init on m1', () => mustRunOn(m1, 'init', ...addresses, ...runtime));
   const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) }, { retry: 'never' });
@@ -100,13 +102,18 @@ async function live(lab: BareLab): Promise<boolean> {
   );
   await writer.end();
   const kubeconfig = path.join(lab.directory, 'shared.kubeconfig');
-  cpSync(await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig')), kubeconfig);
+  cpSync(virtualIps ? await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig')) : outside(lab, m1), kubeconfig);
+  const kubeconfigOn = (machine: LabMachine): string => {
+    const file = path.join(lab.directory, `${machine.plan.name}.kubeconfig`);
+    cpSync(machine.fileIn('etc/troupe/admin.kubeconfig'), file);
+    return file;
+  };
   const cluster = { lab, control: [m1, m2, m3], agent: m4, runtime, next: anotherVersion() };
   const steps: LifecycleOrders['steps'] = (random, order) =>
     upgrades
       ? [fleetUpgrade(cluster, random, order)]
       : stepsOf(cluster, random).filter(({ name }) => new RegExp(only).test(name));
-  const story = { cluster, client, kubeconfig, progress, orders, seed, steps };
+  const story = { cluster, client, kubeconfig, ...(!virtualIps && { kubeconfigOn }), progress, orders, seed, steps };
   results.push(
     await runStepOrders({ ...story, nodesReady: () => allReady(client, 4), onLongPause: () => keepLogs(lab) }),
   );

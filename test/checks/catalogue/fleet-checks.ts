@@ -35,13 +35,25 @@ export const fleetChecks: readonly Check[] = [
   {
     name: 'life',
     about:
-      'Three random sequences of failures, upgrades and restores on four machines, under writes. `20 --upgrades` runs 20 upgrades between two builds, in which no request may fail. `--help` lists the options',
+      "Three random sequences of failures, upgrades and restores on four machines in a cloud's network, under writes. `20 --upgrades` runs 20 upgrades between two builds, in which no request may fail. `--help` lists the options",
     run: ['test/lifecycle/main.ts'],
     programs: CLUSTER_PROGRAMS,
     needs: ['root'],
     partsNeed: ['dockerd'],
     covers: ['fleet'],
     minutes: 20,
+    short: { minutes: 4, args: ['1', '--upgrades', '--simulated'] },
+  },
+  {
+    name: 'life-virtual-ips',
+    about: 'One such sequence on one Ethernet, with virtual IPs for the store and the API',
+    run: ['test/lifecycle/main.ts', '--virtual-ips'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root'],
+    partsNeed: ['dockerd'],
+    covers: ['fleet/failover'],
+    minutes: 10,
+    args: ['1'],
     short: { minutes: 4, args: ['1', '--upgrades', '--simulated'] },
   },
   {
@@ -52,7 +64,7 @@ export const fleetChecks: readonly Check[] = [
     needs: ['root'],
     partsNeed: ['dockerd'],
     covers: ['cli/commands/fleet', 'docs/install', 'features/manifests', 'fleet'],
-    minutes: 50,
+    minutes: 70,
     short: { minutes: 2, args: ['manifests'] },
   },
 ];
