@@ -5,10 +5,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { storeHost } from '../../schemas/fleet/machines.js';
+import { localControlPlaneNode, storeEndpoint } from '../../schemas/fleet/machines.js';
 import { followUpLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
-import { runRedisCommand } from '../store/redis-command.js';
+import { runOnPrimary, runRedisCommand } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { queryPeers } from '../supervisor/peer-reports.js';
 import type { FleetRecords } from '../state/fleet-records.js';
@@ -87,6 +87,21 @@ async function writeLeaving(secret: string, isLeaving: boolean, records: FleetRe
   }
 }
 
+/**
+ * Waits until the node knows that it is no longer leaving. Until then it gives up the Redis primary whenever it gets it,
+ * so the failure of another node could stop all writes.
+ */
+export async function waitUntilInService(name: string, directory: FleetDirectory): Promise<void> {
+  const fleet = directory.read();
+  const onlyIt = { ...fleet, machine: '', controlMachines: fleet.controlMachines.filter((node) => node.name === name) };
+  for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
+    const theirs = (await queryPeers(onlyIt, directory.secret('ca'))).get(name);
+    if (theirs && !localControlPlaneNode(theirs)?.isLeaving) return;
+    if (Date.now() > endMs)
+      throw new Error(`${name} did not return to service within ${catchUpMs / 1000} s: run \`troupe doctor\` there`);
+  }
+}
+
 /** Waits until another node has the Redis primary and the API's virtual IP. */
 async function waitForTakeover(name: string, directory: FleetDirectory): Promise<void> {
   const { apiAddress } = directory.read();
@@ -113,7 +128,7 @@ export async function waitForReplication(name: string, directory: FleetDirectory
   const onlineReplica = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
   const reportOf = (host: string) => runRedisCommand(directory, host, ['INFO']).catch(() => '');
   for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
-    const report = await reportOf(storeHost(directory.read()));
+    const report = await runOnPrimary(directory, storeEndpoint(directory.read()), ['INFO']).catch(() => '');
     if (onlineReplica.test(report)) return;
     const primaryId = /^run_id:\w+/m.exec(report)?.[0];
     if (primaryId !== undefined && (await reportOf(address)).includes(primaryId)) return;

@@ -11,13 +11,14 @@ import { sleep } from '../../runtime/process/clock.js';
 import { runDaily } from '../../runtime/process/run-daily.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import {
+  type ControlPlaneNode,
   type Fleet,
   hasFailoverManagers,
   isSameMachine,
   localControlPlaneNode,
   runsControlPlane,
   servesApi,
-  storeHost,
+  storeEndpoint,
   usesUpdateStream,
 } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
@@ -36,7 +37,7 @@ import type { FleetRecords, Versioned } from '../state/fleet-records.js';
 import type { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { buildProcessSpecs } from './process-specs.js';
-import { hostIn } from '../state/url-host.js';
+import { adminKubeconfig } from './admin-kubeconfig.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
 import { RolloutWatch } from '../rollout/rollout-watch.js';
@@ -63,6 +64,8 @@ export class FleetMachine {
   #isStopping = false;
   #isExcluded = false;
   #isDrained = false;
+  /** A machine that is testing this node's ports before it joins. */
+  #applicant: ControlPlaneNode | undefined;
   readonly #storeUsers: StoreUserSync;
   /** Unused on a worker, whose agent opens all the ports that it needs. */
   readonly #firewall: HostFirewall;
@@ -117,6 +120,10 @@ export class FleetMachine {
       settings,
       rollouts,
       isDrained: () => this.#isDrained,
+      admitToFirewall: (applicant) => {
+        this.#applicant = applicant;
+        return this.#updateFirewall();
+      },
       clock,
       logger,
     });
@@ -166,13 +173,18 @@ export class FleetMachine {
       if (this.#isExcluded) return this.supervisor.stop();
       const fleet = this.#fleet;
       this.#isDrained &&= fleet.nonVoting?.isLeaving === true;
-      if (isControlPlane) await this.#firewall.set(controlPlaneRules(fleet, this.#machines));
+      if (isControlPlane) await this.#updateFirewall();
       const specs = buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime);
       await this.supervisor.run(specs);
       this.#isDrained = fleet.nonVoting?.isLeaving === true;
       const users = specs.find(({ name }) => name === 'redis')?.files?.['users.acl'];
       if (users !== undefined) this.#storeUsers.update(users);
     });
+  }
+
+  #updateFirewall(): Promise<void> {
+    const controlMachines = [...this.#fleet.controlMachines, ...(this.#applicant ? [this.#applicant] : [])];
+    return this.#firewall.set(controlPlaneRules({ ...this.#fleet, controlMachines }, this.#machines));
   }
 
   #enqueue(work: () => Promise<void>): Promise<void> {
@@ -377,7 +389,7 @@ export class FleetMachine {
         { controlMachines },
         'ignoring the machine records because control-plane nodes are missing from them',
       );
-    const primary = storeHost(this.#fleet);
+    const [primary] = storeEndpoint(this.#fleet).hosts;
     this.#machines = machines;
     this.directory.writeMachines(machines);
     if (!hasRevision || JSON.stringify(controlMachines) !== JSON.stringify(this.#fleet.controlMachines)) {
@@ -386,7 +398,7 @@ export class FleetMachine {
     }
     await this.#reconcile();
     // Without failover managers, a replica reads the address of its primary only at startup.
-    if (!hasFailoverManagers(this.#fleet) && storeHost(this.#fleet) !== primary)
+    if (!hasFailoverManagers(this.#fleet) && storeEndpoint(this.#fleet).hosts[0] !== primary)
       await this.#enqueue(() => this.supervisor.restart('redis'));
   }
 
@@ -406,15 +418,8 @@ export class FleetMachine {
     }
   }
 
-  /**
-   * Publishes the gateway's kubeconfig as the admin kubeconfig, with a server address that works from other machines.
-   */
   #publishKubeconfig(own: string): void {
-    const { apiAddress, ports } = this.#fleet;
-    const shared = hasFailoverManagers(this.#fleet) ? apiAddress : undefined;
-    const { address } = shared ?? localControlPlaneNode(this.#fleet) ?? this.#fleet.controlMachines[0]!;
-    const server = `server: https://${hostIn(address)}:${ports.api}`;
-    const text = readFileSync(own, 'utf8').replace(/server: https:\S+/, server);
+    const text = adminKubeconfig(readFileSync(own, 'utf8'), this.#fleet);
     const file = this.directory.kubeconfig;
     if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileAtomicSync(file, text, 0o600);
   }
