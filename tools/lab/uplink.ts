@@ -49,7 +49,7 @@ let uplinks = 0;
 export class Uplink {
   #lastRequest: Promise<unknown> = Promise.resolve();
 
-  /** Moves the machines behind a new uplink. They stay there across reboots. `outside` is the bridge that it leads to. */
+  /** Moves the machines behind a new uplink. They stay there across reboots. `outside` is its upstream bridge. */
   static async start(
     network: Pick<LabNetwork, 'pid'>,
     machines: readonly Pick<LabMachine, 'attachTo'>[],

@@ -10,7 +10,7 @@ export interface Addon {
   /** The archive's URL at a commit, because both projects have rewritten archives in their repositories. */
   readonly archiveUrl: string;
   readonly version: string;
-  /** Of the archive. The project's `index.yaml` has the same. */
+  /** The SHA-256 of the archive. The project's `index.yaml` has the same. */
   readonly digest: string;
   readonly namespace: string;
   /** Troupe's defaults, which `--values` overrides. */

@@ -10,7 +10,7 @@ import { type FoundHelm, probeHelm } from './find-helm.js';
 import { readArchive } from './read-archive.js';
 
 export const HELM_VERSION = 'v4.2.4';
-/** Of that version's archives. From `hack/installers/checksums` in the repository argoproj/argo-cd. */
+/** The checksums of that version's archives, from `hack/installers/checksums` in the repository argoproj/argo-cd. */
 const PINNED_SHA256: Readonly<Record<string, string>> = {
   'darwin-amd64': '6c163d687ca03c3b5c01928e53bbbcf9518278f47ce7a2f249a5a08e8bdaa2bc',
   'darwin-arm64': 'd747eb4e28bd2727173d15b759fa0a17822291ec09db7ced3d55af290a3661a2',

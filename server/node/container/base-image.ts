@@ -7,7 +7,7 @@ import { parseImageReference } from '../../../schemas/kinds/pod/image-reference.
 
 /** The version is that of the Node.js packages for Linux. */
 export const BASE_IMAGE = 'node:24.21.0-bookworm-slim';
-/** Of the tag's index for all architectures. From `repos/node/remote` in the repository docker-library/repo-info. */
+/** The digest of the tag's multi-architecture index, from `repos/node/remote` in the repository docker-library/repo-info. */
 export const BASE_IMAGE_DIGEST = 'sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6';
 
 export interface BaseImageSource {
