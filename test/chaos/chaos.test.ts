@@ -50,9 +50,6 @@ real(
 
 real(`the checks detect hosts that miss the loss of their shards and bypass fencing${reason}`, async (t) => {
   t.timeout(deadlineFor(300_000));
-  // On a busy machine, two owners may happen to make no conflicting writes, so this tries up to three times.
-  let found = 0;
-  for (let run = 0; run < 3 && found === 0; run++)
-    found = (await runOfMutants('unfenced-host', testSeed + run, saysTo(t))).verdict.count;
-  t.true(found > 0, 'no violation was detected');
+  const result = await runOfMutants('unfenced-host', testSeed, saysTo(t));
+  t.regex(reportOf(result), /a write happens at most once/);
 });

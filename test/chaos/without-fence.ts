@@ -6,22 +6,19 @@ import { fileURLToPath } from 'node:url';
 import { setTimeout as pause } from 'node:timers/promises';
 import { chaosRun, type RunResult, type RunScene } from './chaos-run.js';
 
-const frozenMs = 2_000;
-/** This many commits show that another host has taken over, and has served the writes that were waiting. */
-const takeoverWrites = 40;
-const takeoverMs = 60_000;
 const togetherMs = 8_000;
 const mutant = (name: string) => fileURLToPath(new URL(`./mutants/${name}.js`, import.meta.url));
 
-/** Freezes a host until others own its shards, then resumes it, so that those shards have two owners. */
+/**
+ * Freezes a host until another owns its shards, then resumes it, so that those shards have two owners. It then finds
+ * requests to create objects that the other host has since created and deleted. Only fencing stops a second creation.
+ */
 async function twoOwners({ cluster, diary, traffic }: RunScene): Promise<void> {
   const [first] = cluster.hosts;
   await first!.process.signal('SIGUSR2', 'blind from now on');
   await diary.during(`SIGSTOP of ${first!.process.name} until another host has taken over`, async () => {
     first!.process.freeze();
-    await pause(frozenMs);
-    const target = traffic.revisions + takeoverWrites;
-    for (const end = Date.now() + takeoverMs; traffic.revisions < target && Date.now() < end; ) await pause(50);
+    await traffic.createAndDeleteInEachShard();
     first!.process.thaw();
     await pause(togetherMs);
   });
@@ -34,8 +31,6 @@ export function runOfMutants(
   say: (line: string) => void,
 ): Promise<RunResult> {
   const size = { hosts: 2, gateways: 2, agents: 1, nodesPerAgent: 1 };
-  // A violation needs a write that waits in the frozen host's socket and can succeed twice. Each writer leaves one
-  // write there, and about one in five can.
-  const traffic = { writers: 40, names: 6, thinkMs: 150, recoveryMs: 5_000 };
+  const traffic = { writers: 6, names: 6, thinkMs: 150, recoveryMs: 5_000 };
   return chaosRun({ seed, size, traffic, hostHook: mutant(name), say }, twoOwners);
 }

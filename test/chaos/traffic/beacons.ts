@@ -33,7 +33,7 @@ export class Beacons {
       metadata: { name: namespace },
     });
     for (const { type, place, apiVersion, kind } of kinds) {
-      const names = namesOf(type);
+      const names = namePerSlot(type, namespace, 'beacon');
       await Promise.all(names.map((name) => this.#until('POST', place, { apiVersion, kind, metadata: { name } })));
       this.#paths.push(...names.map((name) => `${place}/${name}`));
     }
@@ -60,12 +60,11 @@ export class Beacons {
   }
 }
 
-/** One name per slot. */
-function namesOf(type: string): string[] {
+export function namePerSlot(type: string, inNamespace: string, prefix: string): string[] {
   const names = new Map<number, string>();
   for (let i = 0; names.size < slotsOf(type); i++) {
-    const slot = slotOf(type, `${namespace}/beacon-${i}`);
-    if (!names.has(slot)) names.set(slot, `beacon-${i}`);
+    const slot = slotOf(type, `${inNamespace}/${prefix}-${i}`);
+    if (!names.has(slot)) names.set(slot, `${prefix}-${i}`);
   }
   return [...names.values()];
 }

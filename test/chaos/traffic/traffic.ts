@@ -10,6 +10,7 @@ import { WatchCheck } from '../check/watch-check.js';
 import { LogFollower } from '../model/log-follower.js';
 import { type Answer, ApiClient, endpointOf, type Json } from './api-client.js';
 import { AcknowledgedRevision } from './acknowledged-revision.js';
+import { namePerSlot } from './beacons.js';
 import { Watcher } from './watcher.js';
 import { Writer } from './writer.js';
 
@@ -75,6 +76,12 @@ export class Traffic {
   /** Creates a client for each gateway, starting with the given one. */
   #clientsFrom(gateway: number): ApiClient[] {
     return this.cluster.gateways.map((_, i) => this.client(gateway + i));
+  }
+
+  /** Creates and deletes one object in each shard, all at once. The requests are checked like the writers' own. */
+  async createAndDeleteInEachShard(): Promise<void> {
+    const names = namePerSlot('configmaps', namespace, 'item-of-shard');
+    await Promise.all(names.map((name) => this.#writers[0]!.createAndDelete(name)));
   }
 
   #addWriter(i: number, told: AcknowledgedRevision): void {

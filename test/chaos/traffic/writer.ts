@@ -57,6 +57,14 @@ export class Writer {
     }
   }
 
+  /** Creates an object and deletes it, instead of random requests. */
+  async createAndDelete(name: string): Promise<void> {
+    const { namespace } = this.parts;
+    const [place, key] = [`/api/v1/namespaces/${namespace}/configmaps`, `${namespace}/${name}`];
+    await this.#record('create', key, 'POST', place, (op) => this.#object(name, op));
+    await this.#record('delete', key, 'DELETE', `${place}/${name}`);
+  }
+
   #verb(): Verb {
     let point = this.parts.random.between(
       1,
