@@ -12,6 +12,7 @@ import { Progress } from '../../server/process/progress.js';
 import { countsOf } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
+import { compiledPathOf, groupTests } from './test-groups.js';
 import { installForTests } from './test-installations.js';
 import { ALL_PROGRAMS, providePrograms, QUICK_PROGRAMS } from './test-programs.js';
 import { TestProgress } from './test-progress.js';
@@ -55,7 +56,11 @@ async function main(args: readonly string[]): Promise<number> {
     const bundle = { TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js') };
     const env = { ...inherited, ...bundle, ...programs.environment, ...installations, ...dockerHost };
     const isBrief = args.length === 0 && isQuick && !isCi;
-    const { code, report } = await runAva({ entering, flags, files, env, isBrief }, progress);
+    const compiled = args.length === 0 && isQuick ? groupTests(files, root) : files.map(compiledPathOf);
+    const { code, report } = await runAva(
+      { entering, flags, compiled, fileCount: files.length, env, isBrief },
+      progress,
+    );
     if (isBrief) progress.print('The slower integration and browser tests run with: npm run check -- integration');
     const { passed, failed, skipped } = countsOf(report);
     process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
@@ -69,7 +74,8 @@ interface AvaRun {
   /** A command prefix. */
   readonly entering: readonly string[];
   readonly flags: readonly string[];
-  readonly files: readonly string[];
+  readonly compiled: readonly string[];
+  readonly fileCount: number;
   readonly env: NodeJS.ProcessEnv;
   /** Omits passed tests, whose thousands of lines would hide the progress, skips and failures. */
   readonly isBrief: boolean;
@@ -77,12 +83,11 @@ interface AvaRun {
 
 /** A termination signal is forwarded to ava, so that the tests' processes exit before their engine does. */
 function runAva(
-  { entering, flags, files, env, isBrief }: AvaRun,
+  { entering, flags, compiled, fileCount, env, isBrief }: AvaRun,
   progress: Progress,
 ): Promise<{ code: number; report: string }> {
   const ava = path.join(root, 'node_modules', 'ava', 'entrypoints', 'cli.js');
   const color = process.stdout.isTTY ? { FORCE_COLOR: '1' } : {};
-  const compiled = files.map((file) => path.join('build', file.replace(/\.ts$/, '.js')));
   // More files than processors, because tests of whole clusters spend half of their time waiting.
   const args = ['--concurrency', String(2 + availableParallelism()), ...flags, ...compiled];
   const [executable, ...line] = [...entering, process.execPath, ava, ...args];
@@ -94,7 +99,7 @@ function runAva(
   process.on('SIGINT', () => {}); // The terminal also sends it to ava.
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
   let report = '';
-  const tests = new TestProgress(files.length);
+  const tests = new TestProgress(fileCount);
   const timer = setInterval(() => progress.print(tests.describe(performance.now())), progressEveryMs).unref();
   child.on('close', () => clearInterval(timer));
   createInterface(child.stdout).on('line', (text) => {

@@ -46,6 +46,9 @@ test('the lease file is polled only once the agent has saved a lease', async (t)
 });
 
 test('waiting for a lease ends on abort, and when the directory is missing or removed', async (t) => {
+  // The wait does not keep a process alive.
+  const alive = setInterval(() => {}, 1_000);
+  t.teardown(() => clearInterval(alive));
   const [stop, never] = [new AbortController(), new AbortController().signal];
   const data = mkdtempSync(path.join(tmpdir(), 'troupe-lease-'));
   const [aborted, removed] = [waitForLeaseFile(data, stop.signal), waitForLeaseFile(data, never)];
