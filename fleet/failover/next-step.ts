@@ -93,12 +93,12 @@ function storeStep(view: FleetView, observation: Observation): StoreStep {
   return shouldStepDown(view, observation) ? { store: electionAfter(view, store) } : lead(view, store, observation);
 }
 
-/** A draining primary steps down once a replica has caught up. */
+/** A draining primary steps down once both replicas have caught up. With one, it would only be elected again. */
 const shouldStepDown = ({ number, members }: FleetView, { isLeaving, server }: Observation): boolean =>
   isLeaving === true &&
   server?.role === 'master' &&
   server.mark?.term === number &&
-  server.followers.some((name) => members.includes(name));
+  server.followers.filter((name) => members.includes(name)).length === MEMBERS_MAX - 1;
 
 function lead(view: FleetView, store: PrimaryTerm, observation: Observation): StoreStep {
   const { server } = observation;

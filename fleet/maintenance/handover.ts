@@ -88,8 +88,7 @@ async function writeLeaving(secret: string, isLeaving: boolean, records: FleetRe
 }
 
 /**
- * Waits until the node knows that it is no longer leaving. Until then it gives up the Redis primary whenever it gets it,
- * so the failure of another node could stop all writes.
+ * Waits until the node knows that it is no longer leaving. Until then it would hand the Redis primary over again.
  */
 export async function waitUntilInService(name: string, directory: FleetDirectory): Promise<void> {
   const fleet = directory.read();

@@ -3,6 +3,7 @@
  * of one of these commands is a setting unless it is excluded here, and goes to each process whose command defines it.
  */
 import { Command, Option } from 'commander';
+import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -100,7 +101,8 @@ export function settingCatalog(): ReadonlyMap<string, Setting> {
     const roles = processRoles.filter((role) => commands[role].options.some(({ long }) => long === flag));
     if (roles.length === 0 || settings.has(flag) || flag in excludedFlags || flag in flagAliases) continue;
     const isPath = /<(file|folder|dir|directory)>/.test(option.flags);
-    const isPerMachine = ['--node-labels', '--node-taints'].includes(flag) || (isPath && roles.join() === 'node');
+    const isPerMachine =
+      ['--node-labels', '--node-taints', EXTERNAL_ADDRESS_FLAG].includes(flag) || (isPath && roles.join() === 'node');
     settings.set(flag, { flag, option, roles, isPath, isPerMachine });
   }
   catalog = settings;

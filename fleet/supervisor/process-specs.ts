@@ -2,6 +2,7 @@
 import { totalmem } from 'node:os';
 import path from 'node:path';
 import { readFileSync } from 'node:fs';
+import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
 import {
   type Fleet,
@@ -49,7 +50,7 @@ export function buildProcessSpecs(
   machines: readonly MachineRecord[],
   runtime: string | undefined,
 ): ProcessSpec[] {
-  const settings = settingsInEffect(directory, fleet, machines);
+  const settings = withExternalAddress(settingsInEffect(directory, fleet, machines), fleet);
   const troupe = (role: TroupeRole, more: readonly string[]) => troupeSpec(directory, fleet, role, more, settings);
   const agentFlags = [...(runtime ? ['--runtime', runtime] : []), '--yes'];
   if (!runsControlPlane(fleet)) return [troupe('agent', agentFlags)];
@@ -98,9 +99,16 @@ export function encryptionConfigOf(directory: FleetDirectory): string | undefine
   return name && path.resolve(directory.read().data, 'host', name);
 }
 
-/** Adds the API's virtual IP to the names in its certificate. */
+/** The setting overrides the address that the public endpoint implies. */
+function withExternalAddress({ flags, files }: SettingValues, fleet: Fleet): SettingValues {
+  const implied = localControlPlaneNode(fleet)?.publicEndpoint?.externalAddress;
+  return { flags: implied === undefined ? flags : { [EXTERNAL_ADDRESS_FLAG]: [implied], ...flags }, files };
+}
+
+/** Adds the API's virtual IP and the machine's external address to the names in its certificate. */
 function withApiAddress({ flags, files }: SettingValues, { apiAddress }: Fleet): SettingValues {
-  const names = [...(apiAddress ? [apiAddress.address] : []), ...(flags[EXTRA_NAMES] ?? [])];
+  const external = flags[EXTERNAL_ADDRESS_FLAG]?.slice(-1) ?? [];
+  const names = [...(apiAddress ? [apiAddress.address] : []), ...external, ...(flags[EXTRA_NAMES] ?? [])];
   return { flags: names.length > 0 ? { ...flags, [EXTRA_NAMES]: names } : flags, files };
 }
 

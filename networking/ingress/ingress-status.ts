@@ -1,5 +1,6 @@
 /** Computes the addresses in an Ingress's status. */
 import type { IIngress } from '../../schemas/api/networking-v1.js';
+import { externalAddressOf } from '../../schemas/addresses/external-address.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { ingressProxyOf, type UnavailableListener } from '../proxy/node-condition.js';
 
@@ -14,6 +15,8 @@ export interface IngressNode {
   readonly serves: readonly string[];
   /** The node's addresses, until its agent has reported. Those that are already in a status are kept. */
   readonly undecided: readonly string[];
+  /** Published instead of the addresses in `serves`. */
+  readonly externalAddress?: string;
   readonly problem?: string;
   readonly taken?: readonly UnavailableListener[];
 }
@@ -25,8 +28,10 @@ export function toIngressNode(node: Node): IngressNode | undefined {
   if (!isReady || metadata.deletionTimestamp) return undefined;
   const ingressProxy = ingressProxyOf(node);
   const own = (status?.addresses ?? []).map(({ address }) => address);
+  const externalAddress = externalAddressOf(node);
   return {
     name: metadata.name,
+    ...(externalAddress && { externalAddress }),
     serves: ingressProxy && 'addresses' in ingressProxy ? ingressProxy.addresses : [],
     undecided: ingressProxy ? [] : [...own, '127.0.0.1'],
     ...(ingressProxy && 'problem' in ingressProxy && { problem: ingressProxy.problem }),
@@ -56,10 +61,17 @@ export function servedAt(nodes: Iterable<IngressNode>, known: Iterable<string>):
   return [...new Set(all.flat())].sort();
 }
 
+/** Like `servedAt`, with the external address of each node that has one. */
+export function publishedAt(nodes: Iterable<IngressNode>, known: Iterable<string>): string[] {
+  const published = (node: IngressNode): IngressNode =>
+    node.externalAddress && node.serves.length > 0 ? { ...node, serves: [node.externalAddress] } : node;
+  return servedAt(Array.from(nodes, published), known);
+}
+
 /** `before` is the current status. */
 export function addressesAt(nodes: Iterable<IngressNode>, before: readonly Address[]): Address[] {
   const known = before.flatMap(({ ip }) => ip ?? []);
-  return servedAt(nodes, known)
+  return publishedAt(nodes, known)
     .slice(0, ADDRESSES_MAX)
     .map((ip) => ({ ip, ports: PORTS }));
 }

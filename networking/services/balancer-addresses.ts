@@ -4,6 +4,7 @@
  */
 import type { Node, Service } from '../../schemas/meta/object.js';
 import { announcerOf } from '../../schemas/addresses/balancer-pool.js';
+import { externalAddressOf } from '../../schemas/addresses/external-address.js';
 import { portText } from './frontends.js';
 import { takenPortsOf } from './node-network-condition.js';
 
@@ -16,6 +17,8 @@ const SIMULATED = 'node.troupe.dev/simulated';
 export interface BalancerNode {
   readonly name: string;
   readonly address: string;
+  /** Published instead of `address`. */
+  readonly externalAddress?: string;
   readonly taken: readonly string[];
 }
 
@@ -47,7 +50,8 @@ function eligibleNode(node: Node, taken: readonly string[] | undefined): Balance
   const address = internalAddressOf(node);
   if (!taken || !isReady || !address || address.startsWith('127.')) return undefined;
   if (metadata.deletionTimestamp || metadata.labels?.[EXCLUDED] !== undefined) return undefined;
-  return { name: metadata.name, address, taken };
+  const externalAddress = externalAddressOf(node);
+  return { name: metadata.name, address, ...(externalAddress && { externalAddress }), taken };
 }
 
 /**
@@ -88,15 +92,16 @@ export function planBalancer(
   served: ReadonlySet<string> | undefined,
 ): BalancerPlan {
   const obstacles = new Set<string>();
-  const isFree = ({ name, address, taken }: BalancerNode): boolean => {
+  const isFree = ({ name, address, externalAddress = address, taken }: BalancerNode): boolean => {
     const own = service.ports.filter((port) => taken.includes(port));
     if (own.length > 0) obstacles.add(`a process on node ${name} is already listening on port ${own.join(', ')}`);
-    const rival = others.find(({ addresses }) => addresses.includes(address));
+    const rival = others.find(({ addresses }) => addresses.includes(address) || addresses.includes(externalAddress));
     const port = rival?.ports.find((rivalPort) => service.ports.includes(rivalPort));
     if (rival && port) obstacles.add(`port ${port} of the nodes is already used by Service ${rival.key}`);
     return own.length === 0 && port === undefined;
   };
   const chosen = nodes.filter(({ name }) => served?.has(name) !== false).filter(isFree);
   const sorted = chosen.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  return { addresses: sorted.slice(0, ADDRESSES_MAX).map(({ address }) => address), obstacles: [...obstacles] };
+  const addresses = new Set(sorted.map(({ address, externalAddress }) => externalAddress ?? address));
+  return { addresses: [...addresses].slice(0, ADDRESSES_MAX), obstacles: [...obstacles] };
 }

@@ -39,6 +39,12 @@ export interface Frontend {
 export interface NodeNetworkContext extends NodeLocation {
   /** The addresses on which node ports are exposed. */
   readonly addresses: readonly string[];
+  /** The node's ExternalIP. Behind NAT, its traffic arrives at the first of `addresses`. */
+  readonly externalAddress?: string | undefined;
+  /** The address of the node's DNS server, which only the machine and its pods may query. */
+  readonly dnsAddress?: string | undefined;
+  /** Receives the load balancer addresses that this node holds, but that the network does not deliver to it. */
+  readonly onUndelivered?: (addresses: readonly string[]) => void;
   /**
    * The ports (`80/TCP`) on which host processes listen. Services do not take them over on the node's own addresses.
    */
@@ -72,7 +78,10 @@ export function frontendsOf(
 ): Frontend[] {
   const { balancerIPs = [], nodeIPs = [], externalIPs = [], sourceRanges } = service;
   // Another node's address is left to that node, where a host process may be using the port.
-  const balancers = [...balancerIPs, ...nodeIPs.filter((address) => node.addresses.includes(address))];
+  const served = nodeIPs.flatMap((address) =>
+    address === node.externalAddress ? [address, node.addresses[0]] : address,
+  );
+  const balancers = [...balancerIPs, ...node.addresses.filter((address) => served.includes(address))];
   return service.ports.flatMap((port) => {
     const isFree = (address: string) => !node.addresses.includes(address) || !node.listening?.has(portText(port));
     const outer = (kind: FrontendKind, address: string, number = port.port) =>

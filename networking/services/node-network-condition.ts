@@ -15,6 +15,7 @@ const UNSERVED = 'OnlyPodsAreConnected';
 // Released versions parse this part of the message, so its wording must not change.
 const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 const REFUSED = '; external IPs are not routed where the control plane listens: ';
+const UNDELIVERED = '; the network does not deliver these load balancer addresses: ';
 const AT = ' at ';
 
 /** An entry of `taken` for an external IP, such as `6443/TCP at 192.0.2.1`. */
@@ -30,18 +31,27 @@ export interface NetworkCondition {
 
 /**
  * `taken` lists the ports, such as `80/TCP`, that Services cannot use on the node's own address. It is undefined if the
- * node does not route Service addresses.
+ * node does not route Service addresses. `undelivered` lists load balancer addresses that the node holds in vain.
  */
-export function toNetworkCondition(taken: readonly string[] | undefined): NetworkCondition {
+export function toNetworkCondition(
+  taken: readonly string[] | undefined,
+  undelivered: readonly string[] = [],
+): NetworkCondition {
   if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
   const { refused, ports } = Object.groupBy(taken, (entry) => (entry.includes(AT) ? 'refused' : 'ports'));
-  const exceptions = (refused ? REFUSED + refused.join(', ') : '') + (ports ? `; ${TAKEN}${ports.join(', ')}` : '');
+  const exceptions =
+    (undelivered.length > 0 ? UNDELIVERED + undelivered.join(', ') : '') +
+    (refused ? REFUSED + refused.join(', ') : '') +
+    (ports ? `; ${TAKEN}${ports.join(', ')}` : '');
   return { reason: SERVED, message: `Service addresses are routed to their pods${exceptions}` };
 }
 
 /** The same for a node with an external network plug-in. */
-export const toServicesCondition = (taken: readonly string[] | undefined): NetworkCondition => ({
-  ...toNetworkCondition(taken),
+export const toServicesCondition = (
+  taken: readonly string[] | undefined,
+  undelivered?: readonly string[],
+): NetworkCondition => ({
+  ...toNetworkCondition(taken, undelivered),
   type: SERVICES_CONDITION,
   status: taken ? 'True' : 'False',
   ...(!taken && { message: 'Troupe does not route Service addresses on this node' }),
@@ -61,6 +71,12 @@ export function takenPortsOf(node: Node): readonly string[] | undefined {
 
 /** Reads back its entries for external IPs. */
 export function refusedEndpointsOf(node: Node): readonly { readonly port: string; readonly address: string }[] {
-  const entries = servedMessageOf(node)?.split(REFUSED)[1]?.split(';')[0]?.split(', ') ?? [];
-  return entries.map((entry) => entry.split(AT)).map(([port = '', address = '']) => ({ port, address }));
+  return listAfter(REFUSED, node)
+    .map((entry) => entry.split(AT))
+    .map(([port = '', address = '']) => ({ port, address }));
 }
+
+export const undeliveredAddressesOf = (node: Node): readonly string[] => listAfter(UNDELIVERED, node);
+
+const listAfter = (words: string, node: Node): readonly string[] =>
+  servedMessageOf(node)?.split(words)[1]?.split(';')[0]?.split(', ') ?? [];

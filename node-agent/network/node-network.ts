@@ -46,7 +46,7 @@ export interface NodeNetworkOptions {
   readonly mtuBytes?: number;
   readonly addressOwners?: PodLinksOptions['addressOwners'];
   readonly isMultiNode?: boolean;
-  readonly firewall: Pick<NodeFirewall, 'update'>;
+  readonly firewall: Pick<NodeFirewall, 'update'> & Partial<Pick<NodeFirewall, 'peerMachines'>>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics?: ServiceFollowerDependencies['metrics'];
@@ -109,7 +109,7 @@ export class NodeNetwork {
     }
     const links = new PodLinks({ ...options, addresses, gateway, paired, mark });
     const openRules = async (driver: DriverChoice['current']) => {
-      const opened = await serviceRules({ ...context, driver }, options);
+      const opened = await serviceRules({ ...context, driver, machines: options.firewall.peerMachines }, options);
       await options.firewall.update({
         pods: six ? [four.pods, six.pods] : [four.pods],
         ipvs: driver === 'ipvs' ? options.services : undefined,
@@ -185,6 +185,11 @@ export class NodeNetwork {
   setRemotePodRanges(ranges: ReadonlySet<string>): void {
     this.#remotePodRanges = ranges;
     this.#follower?.setRemotePodRanges(ranges);
+  }
+
+  /** Sets the addresses of the nodes that may use VXLAN. */
+  setMachines(addresses: readonly string[]): void {
+    this.#follower?.setMachines(new Set(addresses));
   }
 
   /**

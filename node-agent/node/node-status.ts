@@ -23,6 +23,8 @@ export interface NodeOptions {
   readonly annotations?: Readonly<Record<string, string>>;
   readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
   readonly addresses?: readonly { readonly type: string; readonly address: string }[];
+  /** Reported as the ExternalIP, after `addresses`. */
+  readonly externalAddress?: string | undefined;
   /** Overrides the detected capacity. Maps resource names to quantities. */
   readonly capacity?: Readonly<Record<string, string>>;
   /** Resources that are reserved and not allocatable to pods. Maps resource names to quantities. */
@@ -142,7 +144,10 @@ export function nodeStatus(
       (before?.conditions ?? []) as Condition[],
       nowMs,
     ) as NonNullable<Node['status']>['conditions'],
-    addresses: (options.addresses ?? []) as NonNullable<Node['status']>['addresses'],
+    addresses: [
+      ...(options.addresses ?? []),
+      ...(options.externalAddress === undefined ? [] : [{ type: 'ExternalIP', address: options.externalAddress }]),
+    ] as NonNullable<Node['status']>['addresses'],
     declaredFeatures: [
       ...DECLARED_FEATURES,
       KEEPS_VOLUMES_FEATURE,

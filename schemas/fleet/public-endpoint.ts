@@ -1,11 +1,14 @@
 /** A control-plane node's public endpoint: one HTTPS port through which remote workers join and reach NATS. */
 import { isIPv4 } from 'node:net';
+import { findExternalAddressProblem } from '../addresses/external-address.js';
 
 export interface PublicEndpoint {
   /** The port on which the node listens. */
   readonly port: number;
   /** `HOST:PORT` as workers dial it, for a node behind NAT or a load balancer. Absent if they dial the node itself. */
   readonly address?: string | undefined;
+  /** The IP address that `address` stood for when it was set. It is the default of the node's `--node-external-ip`. */
+  readonly externalAddress?: string | undefined;
 }
 
 const isPort = (port: number): boolean => Number.isInteger(port) && port > 0 && port <= 65_535;
@@ -20,5 +23,7 @@ export function isPublicAddress(text: string): boolean {
 
 export function isPublicEndpoint(endpoint: PublicEndpoint | null): boolean {
   if (!endpoint || !isPort(endpoint.port)) return false;
+  const { externalAddress: external } = endpoint;
+  if (external !== undefined && (typeof external !== 'string' || findExternalAddressProblem(external))) return false;
   return endpoint.address === undefined || (typeof endpoint.address === 'string' && isPublicAddress(endpoint.address));
 }

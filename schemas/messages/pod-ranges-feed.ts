@@ -1,5 +1,6 @@
 /** Node feed of pod networks: each node's pod CIDR and the machine address that routes to it. */
 import type { KubeObject, Node } from '../meta/object.js';
+import { externalAddressOf } from '../addresses/external-address.js';
 import { hasExternalNetwork, MACHINE6_ANNOTATION, WIREGUARD_ANNOTATION } from '../addresses/pod-ranges.js';
 import { containsIp, parseIp, parseIpRange } from '../go/ip-address.js';
 import type { NodeFeed } from './node-link-feeds.js';
@@ -14,6 +15,8 @@ export interface PodRangeItem {
   readonly machine6?: string;
   /** The node's WireGuard public key in base64, if it has one. */
   readonly key?: string;
+  /** The ExternalIP of a node with such a key. */
+  readonly externalAddress?: string;
   /** Set for a control-plane node, which all other nodes can reach. */
   readonly isHub?: true;
   /** Set for a node whose pods an installed CNI plug-in connects. */
@@ -53,12 +56,14 @@ export const podRangesFeed: NodeFeed<PodRangeItem> = {
     const machine = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
     const [range6, machine6] = [spec.podCIDRs?.[1], metadata.annotations?.[MACHINE6_ANNOTATION]];
     const key = metadata.annotations?.[WIREGUARD_ANNOTATION] ?? '';
+    const externalAddress = KEY.test(key) ? externalAddressOf(object as Node) : undefined;
     return {
       range,
       ...(machine && !machine.startsWith('127.') && { machine }),
       ...(range6 && { range6, ...(machine6 && { machine6 }) }),
       ...(hasExternalNetwork(object) && { isExternal: true }),
       ...(KEY.test(key) && { key, ...(CONTROL_PLANE in (metadata.labels ?? {}) && { isHub: true }) }),
+      ...(externalAddress && { externalAddress }),
     };
   },
 };

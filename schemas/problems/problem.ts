@@ -33,6 +33,7 @@ export const problemReasons = {
   AutoscalerFailing: ['KubeHpaScalingInactive', 'warning'],
   AutoscalerAtMaximum: ['KubeHpaMaxedOut', 'warning'],
   LoadBalancerPending: ['KubeLoadBalancerPending', 'warning'],
+  LoadBalancerUnreachable: ['LoadBalancerUnreachable', 'critical'],
   ServiceTooLarge: ['ServiceTooLarge', 'critical'],
   ExternalIPRefused: ['ExternalIPRefused', 'warning'],
   NetworkPolicyTooLarge: ['NetworkPolicyTooLarge', 'critical'],

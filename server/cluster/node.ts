@@ -81,7 +81,8 @@ export function runNode(options: NodeOptions): Promise<void> {
         ...busEndpoints(options.bus, process.env['HTTPS_PROXY'] || process.env['https_proxy']),
         ...(options.controlPlaneEndpoints ?? []),
       ],
-      registration: { labels: options.nodeLabels, taints: options.nodeTaints },
+      tunnelsApi: /^wss?:/.test(options.bus),
+      registration: { labels: options.nodeLabels, taints: options.nodeTaints, externalAddress: options.nodeExternalIp },
     });
     context.cleanups.push(() => machine.stop());
     (await connecting)?.openAgent(machine.nodeNames);

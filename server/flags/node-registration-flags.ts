@@ -1,5 +1,6 @@
-/** `--node-labels` and `--node-taints`: what a node registers with, in the kubelet's syntax. */
+/** What a node registers with: labels and taints in the kubelet's syntax, and its external IP address. */
 import { type Command, InvalidArgumentError } from 'commander';
+import { EXTERNAL_ADDRESS_FLAG, findExternalAddressProblem } from '../../schemas/addresses/external-address.js';
 import { labelValue, qualifiedName } from '../../schemas/meta/names.js';
 
 export type NodeLabels = Readonly<Record<string, string>>;
@@ -13,6 +14,7 @@ export interface NodeTaint {
 export interface NodeRegistrationFlags {
   readonly nodeLabels?: NodeLabels;
   readonly nodeTaints?: readonly NodeTaint[];
+  readonly nodeExternalIp?: string;
 }
 
 const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
@@ -24,7 +26,18 @@ export const withNodeRegistration = (command: Command): Command =>
       'Labels to register the node with, e.g. disk=ssd,topology.kubernetes.io/zone=a',
       addLabels,
     )
-    .option('--node-taints <list>', 'Taints to register the node with, e.g. dedicated=db:NoSchedule', addTaints);
+    .option('--node-taints <list>', 'Taints to register the node with, e.g. dedicated=db:NoSchedule', addTaints)
+    .option(
+      `${EXTERNAL_ADDRESS_FLAG} <address>`,
+      "Public IPv4 address of the machine, for WireGuard, load balancers and the API's certificate",
+      parseExternalAddress,
+    );
+
+function parseExternalAddress(text: string): string {
+  const problem = findExternalAddressProblem(text);
+  if (problem !== undefined) throw new InvalidArgumentError(problem);
+  return text;
+}
 
 /** Parses `key=value,…`. The flag can be repeated. */
 export function addLabels(list: string, before: NodeLabels = {}): NodeLabels {

@@ -36,13 +36,13 @@ export class LocalApiSwitch implements LocalApiHooks {
     });
   }
 
-  /** The route to the tunnel is a spare one, except while the local API runs. */
-  adaptRoute(route: ApiRoute): ApiRoute {
+  /** The route to the tunnel is a spare one, unless it is the only one or the local API runs. */
+  adaptRoute(route: ApiRoute, isOnlyRoute = false): ApiRoute {
     const isOn = () => this.#isOn;
     return {
       ...route,
       get isSpare() {
-        return !isOn();
+        return !isOnlyRoute && !isOn();
       },
       onChange: (listener) => void (this.#onRouteChange = listener),
     };

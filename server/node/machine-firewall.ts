@@ -5,7 +5,7 @@ import { firewallFile } from '../../node-agent/network/firewall/firewall-file.js
 import type { NodeFirewall, NodeFirewallOptions } from '../../node-agent/network/firewall/node-firewall.js';
 import { readPodRanges } from './machine-network.js';
 
-export type MachineFirewall = Pick<NodeFirewall, 'update' | 'stop'>;
+export type MachineFirewall = Pick<NodeFirewall, 'update' | 'stop'> & Partial<Pick<NodeFirewall, 'peerMachines'>>;
 
 export async function openFirewall(options: NodeFirewallOptions): Promise<MachineFirewall> {
   if (process.geteuid?.() !== 0) return { update: async () => {}, stop: async () => {} };

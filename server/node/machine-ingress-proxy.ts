@@ -12,7 +12,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import { type IngressProxyFlags, pickIngressProxyFlags, proxySettingsOf } from '../flags/ingress-proxy-flags.js';
 import type { MachineDependencies } from './machine.js';
-import { machineAddress } from '../process/machine-address.js';
+import { furtherOwnAddress, machineAddress } from '../process/machine-address.js';
 
 interface PersistedIngressProxy {
   /** The directory of HAProxy's files. */
@@ -50,13 +50,14 @@ export function openIngressProxy(
   const [http, https] = ports?.split(',').map(Number) ?? [];
   const own = machineAddress() ?? LOOPBACK;
   const address = host === undefined ? own : isIP(host) ? host : LOOPBACK;
+  const further = furtherOwnAddress(deps.registration?.externalAddress);
   return new LazyIngressProxy(
     {
       node,
       clock,
       logger,
       directory,
-      addresses: [address],
+      addresses: further === undefined ? [address] : [address, further],
       reachedAt: [isWildcardHost(address) ? own : address],
       ports: http && https ? { 80: http, 443: https } : undefined,
       settings: proxySettingsOf(flags),

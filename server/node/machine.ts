@@ -91,8 +91,8 @@ export interface MachineDependencies extends Contained {
   readonly serviceRange: string;
   /** This process also runs the control plane, so its Node gets that role label. */
   readonly isControlPlane?: boolean;
-  /** The labels and taints that its nodes register with. */
-  readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints' | 'beforeRegistration'>;
+  /** What its nodes register with. */
+  readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints' | 'externalAddress' | 'beforeRegistration'>;
   /** Absent if pods use only the runtime's own network. */
   readonly network?: NetworkSwitch | 'undecided';
   /** The IPv6 Service CIDR. Absent in an IPv4-only cluster. */
@@ -109,6 +109,8 @@ export interface MachineDependencies extends Contained {
   readonly openPort?: OpenKubeletPort;
   /** Absent if pods can reach the API only through the endpoints of its Service. */
   readonly openPodsApi?: OpenPodsApi | undefined;
+  /** The node reaches the control plane through a public endpoint or a proxy, so its pods reach no gateway directly. */
+  readonly tunnelsApi?: boolean;
   /** Set in the node's container. */
   readonly inContainer?: {
     /** Docker's network mode for hostNetwork pods. */

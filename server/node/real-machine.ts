@@ -19,7 +19,7 @@ import { PLUGIN_ANNOTATION } from '../../schemas/addresses/pod-ranges.js';
 import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import type { Machine, MachineDependencies, RealMachineOptions } from './machine.js';
-import { machineAddress, machineAddress6 } from '../process/machine-address.js';
+import { furtherOwnAddress, machineAddress, machineAddress6 } from '../process/machine-address.js';
 import { LocalApiSwitch } from './local-api-switch.js';
 import { openCaches } from './machine-caches.js';
 import { openDataPath } from './machine-data-path.js';
@@ -133,6 +133,7 @@ export async function startRealMachine(
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
   const testedDns = { address: dnsServer, isExternal: isDnsExternal };
   const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
+  let undelivered: readonly string[] = [];
   const options: NodeAgentOptions = {
     ...agents,
     clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
@@ -144,7 +145,7 @@ export async function startRealMachine(
       podsMaxOf(totalmem()),
       (deps.isMultiNode || external) && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY,
     ),
-    network: () => (external ? toServicesCondition : toNetworkCondition)(network?.taken),
+    network: () => (external ? toServicesCondition : toNetworkCondition)(network?.taken, undelivered),
     ingressProxyCondition: () => ingressProxy.condition,
     dataPathCondition: () => dataPath?.monitor.condition,
     volumesInUse: () => plugins?.volumesInUse,
@@ -229,10 +230,18 @@ export async function startRealMachine(
     ingressProxy.openToPods(gateway);
     const api = await openApiEndpoint(gateway, deps, tunnel);
     await firewall.update({ api: api?.endpoint });
+    const { externalAddress } = agents;
+    const own = [machineAddress(), hasIpv6 ? machineAddress6() : undefined, furtherOwnAddress(externalAddress)];
     return {
       node: nodeName,
-      addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
-      api: api && localApi ? localApi.adaptRoute(api) : api,
+      addresses: own.filter((address) => address !== undefined),
+      externalAddress,
+      api: api && localApi ? localApi.adaptRoute(api, deps.tunnelsApi) : api,
+      dnsAddress: dns?.address,
+      onUndelivered(addresses) {
+        undelivered = addresses;
+        agent.statusChanged();
+      },
       isDnsExternal,
       controlPlane: deps.controlPlaneEndpoints,
     };

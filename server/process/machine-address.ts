@@ -33,6 +33,12 @@ export function machineAddress(): string | undefined {
 /** Returns an address at which local pods reach the machine: a bridge's, if the machine is offline. */
 export const addressForPods = (): string | undefined => machineAddress() ?? firstListedAddress(readMachine(), true);
 
+/** Returns the address if it is on one of the machine's interfaces, and is not `machineAddress()`. */
+export function furtherOwnAddress(address: string | undefined): string | undefined {
+  const isOwn = Object.values(networkInterfaces()).some((list) => list?.some((entry) => entry.address === address));
+  return isOwn && address !== machineAddress() ? address : undefined;
+}
+
 /** Returns an IPv6 address that is not link-local, if possible of the interface that has the IPv4 address. */
 export const machineAddress6 = (): string | undefined => chooseAddress6(readMachine(), machineAddress());
 

@@ -5,15 +5,13 @@
  */
 import { spawnSync } from 'node:child_process';
 import Docker from 'dockerode';
-import { installDebianPackages } from '../../server/process/debian-install.js';
-import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import type { Lab } from '../../tools/lab/lab.js';
 import { Progress } from '../../server/process/progress.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage, TEST_IMAGE } from '../harness/images.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';
+import { ensureWireguard } from '../harness/wireguard-programs.js';
 
-const PACKAGES = { wg: 'wireguard-tools', 'wireguard-go': 'wireguard-go' };
 /** On the PATH that npm sets, `nft` is an unrelated tool. */
 const NFT = '/usr/sbin/nft';
 const DEADLINE_MS = 120_000;
@@ -45,8 +43,7 @@ const wall = `table bridge wall {
   }
 }`;
 
-const missing = Object.entries(PACKAGES).flatMap(([program, name]) => (onPath(program) ? [] : [name]));
-if (missing.length > 0) await installDebianPackages(missing, new Progress());
+await ensureWireguard(new Progress());
 
 async function behindFirewalls(lab: Lab, progress: Progress): Promise<boolean> {
   const k = new KubectlSession(lab.kubeconfig, 'default');

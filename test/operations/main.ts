@@ -22,6 +22,7 @@ import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { nonVoting } from './non-voting.js';
+import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
 import { releasedBackup } from './released-backup.js';
@@ -51,6 +52,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'new-address': newAddress,
   'new-address-of-three': newAddressOfThree,
   'non-voting': nonVoting,
+  'public-address': publicAddress,
   recovery,
   'recovery-virtual-ips': recovery,
   'refused-joins': refusedJoins,
@@ -67,9 +69,22 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'wrong-clock': wrongClock,
 };
 /** The scenarios that run real containers, and how many machines each needs. */
-const machinesWithDocker: Readonly<Record<string, number>> = { 'data-path': 2, manual: 3, 'moving-volumes': 1 };
+const machinesWithDocker: Readonly<Record<string, number>> = {
+  'data-path': 2,
+  manual: 3,
+  'moving-volumes': 1,
+  'public-address': 3,
+};
 /** These run on a cloud's network. The others run on one Ethernet. */
-const inCloud: readonly string[] = ['backups', 'machines', 'recovery', 'refused-joins', 'three-machines', 'upgrades'];
+const inCloud: readonly string[] = [
+  'backups',
+  'machines',
+  'public-address',
+  'recovery',
+  'refused-joins',
+  'three-machines',
+  'upgrades',
+];
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
 async function main(names: readonly string[]): Promise<void> {

@@ -30,6 +30,7 @@ export class ModelledRules implements ServiceRules {
 
   async setBridged(): Promise<void> {}
   async setRemotePodRanges(): Promise<void> {}
+  async setGuard(): Promise<void> {}
   async check(): Promise<void> {}
   close(): void {}
 }

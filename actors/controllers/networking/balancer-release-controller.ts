@@ -4,13 +4,14 @@ import { type Controller, type ControllerContext, done, type Outcome } from '../
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { internalAddressOf } from '../../../networking/services/balancer-addresses.js';
+import { externalAddressOf } from '../../../schemas/addresses/external-address.js';
 import { announcerOf, otherConditions } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 
-const nodeAddressesView: ViewSpec<string> = {
+const nodeAddressesView: ViewSpec<readonly string[]> = {
   type: 'nodes',
-  project: (node) => internalAddressOf(node as Node),
-  indexes: { address: (address) => [address] },
+  project: (node) => [internalAddressOf(node as Node) ?? [], externalAddressOf(node as Node) ?? []].flat(),
+  indexes: { address: (addresses) => addresses },
 };
 
 const serviceUidsView: ViewSpec<string> = {
@@ -22,7 +23,7 @@ const serviceUidsView: ViewSpec<string> = {
 export class BalancerReleaseController implements Controller {
   readonly name = 'service-controller';
   readonly concurrency = 1;
-  #nodes!: View<string>;
+  #nodes!: View<readonly string[]>;
   #services!: View<string>;
 
   /** Watches nothing: every address that is assigned after this start belongs to another controller. */

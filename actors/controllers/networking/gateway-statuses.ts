@@ -30,7 +30,7 @@ import {
   listenerSetStatus,
   type StoredPolicyStatus,
 } from '../../../networking/gateway-api/gateway-status.js';
-import { type IngressNode, servedAt } from '../../../networking/ingress/ingress-status.js';
+import { type IngressNode, publishedAt, servedAt } from '../../../networking/ingress/ingress-status.js';
 import type { ParsedSecret, RoutedService } from '../../../networking/ingress/ingress-sources.js';
 import { readCaBundle, type ParsedCaBundle } from '../../../networking/proxy/read-ca-bundle.js';
 import { StatusError } from '../../../schemas/errors.js';
@@ -207,7 +207,7 @@ export class GatewayStatuses {
     for (const [key, { object, item }] of ours) {
       const listeners = plan.resolvedListeners.filter(({ gateway }) => gateway === key);
       const { gatewayIP, announcer } = services.get(gatewayServiceKey(key)) ?? {};
-      const addresses = gatewayIP && announcer ? [gatewayIP] : gatewayIP ? [] : servedAt(serving, homesOf(item));
+      const addresses = gatewayIP && announcer ? [gatewayIP] : gatewayIP ? [] : publishedAt(serving, homesOf(item));
       const isOpen = addresses.length > 0 && listeners.every(({ holder, misplaced }) => !holder && !misplaced);
       let accepted = 0;
       for (const { type, key: name, object: listenerSet } of setsOf) {

@@ -35,6 +35,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   AutoscalerAtMaximum: 'Autoscaler at maximum',
   LoadBalancerPending: 'Load balancer pending',
   ServiceTooLarge: 'Service too large',
+  LoadBalancerUnreachable: 'Load balancer unreachable',
   ExternalIPRefused: 'External IP refused',
   NetworkPolicyTooLarge: 'Network policy too large',
   CertificateExpiring: 'Certificate expiring',

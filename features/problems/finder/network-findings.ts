@@ -1,7 +1,7 @@
 /** Finds the Services and NetworkPolicies that nodes do not implement as written. */
 import { compilePolicy, type NetworkPolicy } from '../../../networking/policies/compile-policy.js';
 import { portText } from '../../../networking/services/frontends.js';
-import { refusedEndpointsOf } from '../../../networking/services/node-network-condition.js';
+import { refusedEndpointsOf, undeliveredAddressesOf } from '../../../networking/services/node-network-condition.js';
 import { findSizeProblem, isTooLargeWith } from '../../../networking/services/service-size.js';
 import { endpointSliceFeed, type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { KubeObject, Node } from '../../../schemas/meta/object.js';
@@ -23,6 +23,7 @@ export function findUnservedService(object: KubeObject): Finding[] {
   return [
     ...(service && isTooLargeWith(service, ENDPOINTS_MAX) ? [tooLarge(object, service)] : []),
     ...(service?.externalIPs ? [refusedExternalIp(object, service)] : []),
+    ...(service?.announcer ? [undeliveredAddress(object, service)] : []),
   ];
 }
 
@@ -38,6 +39,21 @@ function tooLarge(object: KubeObject, service: ServiceItem): Finding {
         .filter(({ labels }) => labels?.['kubernetes.io/service-name'] === name)
         .flatMap((slice) => endpointSliceFeed.project(slice.object) ?? []);
       return !findSizeProblem(service, slices);
+    },
+  };
+}
+
+function undeliveredAddress(object: KubeObject, { announcer = '', gatewayIP, balancerIPs }: ServiceItem): Finding {
+  const [[holder], address = ''] = [announcer.split(' '), gatewayIP ?? balancerIPs?.[0]];
+  return {
+    reason: 'LoadBalancerUnreachable',
+    sinceMs: timeOr(object),
+    cause: `Node ${holder} holds the address ${address}, but the network does not deliver packets for it.`,
+    advice:
+      "Most clouds deliver only addresses that they have assigned. Unset --load-balancer-pool to use the nodes' own addresses.",
+    async unless(_, list) {
+      const node = (await list('nodes')).find(({ key }) => key === holder);
+      return !node || !undeliveredAddressesOf(node.object as Node).includes(address);
     },
   };
 }

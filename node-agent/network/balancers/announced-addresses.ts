@@ -4,19 +4,23 @@
  * partitioned or its agent exits, the kernel therefore removes the address before another node takes it over.
  */
 import { networkInterfaces } from 'node:os';
+import type { NodeNetworkContext } from '../../../networking/services/frontends.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { INITIAL_POSITION } from '../../../schemas/messages/node-link-feeds.js';
+import { podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
 import { type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/go/ip-address.js';
 import type { SubscribedFeed } from '../../feeds/subscribed-feed.js';
 import type { FeedSubscriptions } from '../../feeds/feed-subscriptions.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
+import { DeliveryTests } from './delivery-tests.js';
+import { peerAnswers } from './peer-answers.js';
 
 export interface AnnouncerDependencies {
   readonly feeds: Pick<FeedSubscriptions, 'subscribe' | 'onAnswered'>;
-  readonly location: { readonly node: string; readonly addresses: readonly string[] };
+  readonly location: Pick<NodeNetworkContext, 'node' | 'addresses' | 'controlPlane' | 'onUndelivered'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -32,8 +36,10 @@ export class AnnouncedAddresses {
   #working: Promise<void> = Promise.resolve();
   /** Undefined while the node announces no address. */
   #leased: LeasedAddresses | undefined;
+  readonly #deliveryTests: DeliveryTests;
 
   constructor(private readonly deps: AnnouncerDependencies) {
+    this.#deliveryTests = createDeliveryTests(deps);
     this.#services = deps.feeds.subscribe(serviceFeed);
     this.#services.onChange(() => this.#work());
     const renew = (sentMs: number) => {
@@ -60,6 +66,9 @@ export class AnnouncedAddresses {
       await this.#addresses().releaseAddress({ address, interface: device });
     }
     for (const address of wanted) await this.#hold(address);
+    // The other nodes need not be reachable through any other interface.
+    const ownDevice = deviceWith(this.deps.location.addresses[0] ?? '');
+    void this.#deliveryTests.update([...this.#held].flatMap(([ip, device]) => (device === ownDevice ? ip : [])));
     if (this.#held.size > 0) return;
     this.#leased?.close();
     this.#leased = undefined;
@@ -101,6 +110,18 @@ export class AnnouncedAddresses {
     if (endMs <= this.deps.clock.monotonic() || device === undefined) return;
     if (await this.#addresses().hold({ address, interface: device }, endMs)) this.#held.set(address, device);
   }
+}
+
+/** Uses the port of NATS, which the firewalls of control-plane nodes let pass. A single node has neither it nor peers. */
+function createDeliveryTests({ feeds, location, clock }: AnnouncerDependencies): DeliveryTests {
+  const port = location.controlPlane?.[0]?.port;
+  const nodes = port === undefined ? undefined : feeds.subscribe(podRangesFeed);
+  const peers = (): string[] =>
+    [...(nodes?.items.values() ?? [])]
+      .sort((a, b) => Number(b.isHub ?? false) - Number(a.isHub ?? false))
+      .flatMap(({ machine }) => (machine && !location.addresses.includes(machine) ? machine : []));
+  const answers = (peer: string, source?: string) => peerAnswers(peer, port!, source);
+  return new DeliveryTests({ clock, peers, answers, onChange: (addresses) => location.onUndelivered?.(addresses) });
 }
 
 const interfaces = () =>

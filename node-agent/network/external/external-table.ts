@@ -4,12 +4,20 @@
  */
 import type { ExternalNetworkChoice } from '../../../networking/services/network-plugin.js';
 import { frontendOf, ruleFamilies } from '../services/rule-families.js';
-import { familiesOf, lookupChains, REFUSE_CHAIN, type RuleTableConfig, setsText } from '../services/rule-table.js';
+import {
+  DNS_GUARD,
+  familiesOf,
+  lookupChains,
+  REFUSE_CHAIN,
+  type RuleTableConfig,
+  setsText,
+} from '../services/rule-table.js';
 
-/** Only local pods may reach the gateway address, and none may reach localhost through a host port's interface. */
+/** Only local pods may reach the gateway address and DNS, and none may reach localhost through a host port's interface. */
 const protectionChains = ({ gateway }: RuleTableConfig): string => `chain only_pods {
     type filter hook input priority -6
     ip daddr ${gateway} iifname != "lo" ct direction original ip saddr != @bridged4 drop
+    ${DNS_GUARD}
   }
   chain localhost {
     type filter hook prerouting priority raw

@@ -54,6 +54,11 @@ export class NodeFirewall {
     return new NodeFirewall(options, await readNodeNeeds(options.dataDirectory));
   }
 
+  /** The nodes that may use VXLAN, as last known. */
+  get peerMachines(): readonly string[] | undefined {
+    return this.needs.peers?.machines;
+  }
+
   /** Replaces the given needs, and resolves once the firewall has them. Never rejects. */
   update(changed: NodeNeeds): Promise<void> {
     this.needs = { ...this.needs, ...changed };

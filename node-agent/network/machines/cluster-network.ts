@@ -171,6 +171,7 @@ export class ClusterNetwork {
     this.#network?.setRemotePodRanges(new Set(remoteRanges));
     const peers = peersAmong(others, item).filter(({ isExternal }) => !isExternal);
     const machines = [...new Set(peers.flatMap(({ machine }) => machine ?? []))].sort();
+    this.#network?.setMachines(machines);
     void this.options.firewall.update({
       peers: { pods: coveringRanges(remoteRanges), machines, hasWireguard: this.wireguard !== undefined },
     });

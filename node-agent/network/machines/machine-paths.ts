@@ -230,5 +230,5 @@ export class MachinePaths {
   }
 }
 
-const keyOf = ({ range, machine, next, key, isHub, isMetered }: Peer): string =>
-  [ipRangeText(range), machine, next, key, isHub, isMetered].join(' ');
+const keyOf = ({ range, machine, next, key, externalAddress, isHub, isMetered }: Peer): string =>
+  [ipRangeText(range), machine, next, key, externalAddress, isHub, isMetered].join(' ');

@@ -14,6 +14,8 @@ export interface Peer {
   readonly next: string | undefined;
   /** The peer's WireGuard public key. Undefined unless both machines have WireGuard. */
   readonly key?: string | undefined;
+  /** The peer's ExternalIP, which WireGuard tries first. */
+  readonly externalAddress?: string | undefined;
   /**
    * A control-plane node. Every machine can reach it, so it relays traffic between machines that cannot reach each
    * other.

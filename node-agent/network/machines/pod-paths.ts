@@ -59,13 +59,14 @@ export class PodPaths {
   }
 
   #peerAt(text: string | undefined, next: string | undefined, item: PodRangeItem, own: PodRangeItem): readonly Peer[] {
-    const { machine, key, isHub = false } = item;
+    const { machine, key, externalAddress, isHub = false } = item;
     const { wireguard, ...local } = this.options;
     const range = text === undefined ? undefined : parseIpRange(text);
     if (!range || machine === undefined) return [];
     const isOwn = next === local.machine || next === local.machine6;
     const isMetered = own.isInOwnSite ? !item.isInOwnSite : item.isInSite !== own.isInSite;
-    return [{ range, machine, next: isOwn ? undefined : next, isMetered, ...(wireguard && { key, isHub }) }];
+    const forWireguard = wireguard && { key, externalAddress, isHub };
+    return [{ range, machine, next: isOwn ? undefined : next, isMetered, ...forWireguard }];
   }
 
   /** Leaves the routes and interfaces in place. */

@@ -9,10 +9,13 @@ const SILENT_S = 40;
 const ALIVE_S = 190;
 /** The same with time for lost handshakes. */
 const METERED_ALIVE_S = 240;
+/** How long one of a peer's two addresses is tried. WireGuard repeats a handshake every five seconds. */
+const DIAL_S = 30;
 
 export interface WireguardPeer {
   /** The address that the peer reports. It may not be reachable there. */
   readonly machine: string;
+  readonly externalAddress?: string | undefined;
   /** The pod ranges on the peer or relayed through it. */
   readonly ranges: readonly string[];
   /**
@@ -44,6 +47,28 @@ export class LivePeers {
     const isReachable = (key: string, metS: number) =>
       peers?.get(key)?.isMetered ? nowS - metS < METERED_ALIVE_S : isAlive(metS, nowS) && isReceived(key);
     return new Set(rows.flatMap(({ key, metS }) => (isReachable(key, metS) ? [key] : [])));
+  }
+}
+
+/**
+ * Chooses where to dial a peer that has an external address. While the peer is silent, its two addresses take turns:
+ * the external one may forward only some ports, or be unreachable from the peer's own network.
+ */
+export class DialledAddresses {
+  /** Key → since when the peer has been dialled in vain. */
+  #sinceS = new Map<string, number>();
+
+  /** Returns the peers with the chosen address as `machine`. */
+  choose(dump: string, peers: WireguardPeers, nowS: number): WireguardPeers {
+    const alive = new Set(rowsIn(dump).flatMap(({ key, metS }) => (isAlive(metS, nowS) ? key : [])));
+    const silent = [...peers.keys()].filter((key) => !alive.has(key));
+    this.#sinceS = new Map(silent.map((key) => [key, this.#sinceS.get(key) ?? nowS]));
+    return new Map(
+      Array.from(peers, ([key, peer]) => {
+        const turn = Math.floor((nowS - (this.#sinceS.get(key) ?? nowS)) / DIAL_S);
+        return [key, turn % 2 === 0 && peer.externalAddress ? { ...peer, machine: peer.externalAddress } : peer];
+      }),
+    );
   }
 }
 

@@ -31,7 +31,12 @@ export function wireguardPeers(all: readonly KnownPeer[], hops: ReadonlyMap<Peer
   return new Map(
     peers.map((peer) => [
       peer.key!,
-      { machine: peer.machine, ranges: rangesAt(peer), ...(peer.isMetered && { isMetered: true }) },
+      {
+        machine: peer.machine,
+        ...(peer.externalAddress && { externalAddress: peer.externalAddress }),
+        ranges: rangesAt(peer),
+        ...(peer.isMetered && { isMetered: true }),
+      },
     ]),
   );
 }

@@ -10,6 +10,7 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { IpFamily } from '../../../schemas/go/ip-address.js';
 import { findExecutable, runExecutable } from '../executables.js';
 import {
+  DialledAddresses,
   LivePeers,
   leadersIn,
   peerChanges,
@@ -26,6 +27,7 @@ const KEY_DIRECTORY = '/etc/wireguard';
 export class Wireguard {
   readonly #wanted = new Map<IpFamily, WireguardPeers>();
   readonly #livePeers = new LivePeers();
+  readonly #dialled = new DialledAddresses();
   #isUp = false;
 
   private constructor(
@@ -58,7 +60,7 @@ export class Wireguard {
     if (before?.size === 0 && peers.size === 0) return new Set();
     const dump = await runExecutable('wg', ['show', this.device, 'dump']);
     const nowS = this.clock.now() / 1_000;
-    const changes = peerChanges(dump, this.#all(), nowS);
+    const changes = peerChanges(dump, this.#dialled.choose(dump, this.#all(), nowS), nowS);
     if (changes.length > 0) await runExecutable('wg', ['set', this.device, ...changes]);
     if (peers.size > 0) await this.#bringUp();
     return this.#livePeers.in(dump, nowS, peers);
@@ -74,8 +76,8 @@ export class Wireguard {
   #all(): WireguardPeers {
     const all = new Map<string, WireguardPeer>();
     for (const peers of this.#wanted.values())
-      for (const [key, { machine, ranges }] of peers)
-        all.set(key, { machine, ranges: [...(all.get(key)?.ranges ?? []), ...ranges] });
+      for (const [key, peer] of peers)
+        all.set(key, { ...peer, ranges: [...(all.get(key)?.ranges ?? []), ...peer.ranges] });
     return all;
   }
 }

@@ -1,4 +1,5 @@
 /** Implements Service frontends with nftables, applying changes incrementally. */
+import { isIPv4 } from 'node:net';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
@@ -7,13 +8,18 @@ import { LoadedFrontends } from './loaded-frontends.js';
 import { NftSession } from './nft-session.js';
 import { digitOf, type FamilyDigit } from './rule-families.js';
 import { type RuleTableConfig, tableText } from './rule-table.js';
-import type { ServiceRules } from './service-rules.js';
+import type { GuardSet, ServiceRules } from './service-rules.js';
 
 /** Longer batches go to a separate `nft -f` process instead of the interactive session. */
 const LINE_CHARS_MAX = 32_768;
 const NOBODY: ReadonlySet<string> = new Set();
 
-type FilledSet = `${'bridged' | 'elsewhere' | 'itself'}${FamilyDigit}`;
+type SetName = 'bridged' | 'elsewhere' | 'itself' | GuardSet;
+type FilledSet = `${SetName}${FamilyDigit}`;
+
+/** A node reports its own address, and may report any text. */
+const onlyAddresses = (texts: Iterable<string>): ReadonlySet<string> =>
+  new Set([...texts].filter((text) => isIPv4(text)));
 
 export class NftServiceRules implements ServiceRules {
   readonly #loaded: LoadedFrontends;
@@ -29,6 +35,7 @@ export class NftServiceRules implements ServiceRules {
   ) {
     this.#session = new NftSession(config.table, clock);
     this.#loaded = new LoadedFrontends(config.table, config.driver);
+    this.#fill('machines', onlyAddresses(config.machines ?? []));
   }
 
   async load(frontends: readonly Frontend[]): Promise<void> {
@@ -50,6 +57,10 @@ export class NftServiceRules implements ServiceRules {
 
   setRemotePodRanges(ranges: ReadonlySet<string>): Promise<void> {
     return this.#run(this.#fill('elsewhere', ranges));
+  }
+
+  setGuard(set: GuardSet, addresses: ReadonlySet<string>): Promise<void> {
+    return this.#run(this.#fill(set, onlyAddresses(addresses)));
   }
 
   check(): Promise<void> {
@@ -89,7 +100,7 @@ export class NftServiceRules implements ServiceRules {
   }
 
   /** Records a set's new content, and returns the commands that change it. */
-  #fill(name: 'bridged' | 'elsewhere' | 'itself', all: ReadonlySet<string>): string[] {
+  #fill(name: SetName, all: ReadonlySet<string>): string[] {
     return (this.config.six ? ([4, 6] as const) : ([4] as const)).flatMap((digit) => {
       const set: FilledSet = `${name}${digit}`;
       const [before, now] = [

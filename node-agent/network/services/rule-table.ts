@@ -5,7 +5,7 @@
  * rules. Pure.
  */
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
-import { linkEnd, tunnelEnd } from '../machines/peer-routes.js';
+import { linkEnd, tunnelEnd, tunnelNumber, VXLAN_PORT } from '../machines/peer-routes.js';
 import { frontendOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
 
@@ -28,6 +28,8 @@ export interface RuleTableConfig extends PodNetworkConfig {
   readonly six?: PodNetworkConfig | undefined;
   /** The name prefix of pod interfaces. Also used to drop spoofed IPv6 sources; for IPv4, rp_filter does that. */
   readonly interfaces?: string | undefined;
+  /** The nodes that may use VXLAN, as last known. They are loaded with the table, so that a restart drops no packet. */
+  readonly machines?: readonly string[] | undefined;
 }
 
 /** The conntrack mark of connections that IPVS handles. Endpoint ids, which are also stored as marks, stay below it. */
@@ -54,6 +56,14 @@ function untrackedProbeRules({ ip, pods }: Family): string {
  */
 const vacant = ({ ip, digit }: Family, interfaces: string): string =>
   `${ip} daddr @pods${digit} fib daddr type != local oifname != "${interfaces}*" goto refuse`;
+
+/** Drops queries to the node's DNS server that come from neither the machine, its pods nor Docker's bridges. */
+export const DNS_GUARD =
+  'ip daddr @dns4 ct direction original iifname != "lo" iifname != "docker0" iifname != "br-*" ip saddr != @pods4 ip saddr != @bridged4 drop';
+
+/** VXLAN has no authentication. The network identifier follows the UDP header and four bytes, and spares other users. */
+const tunnelGuard = (pods: string): string =>
+  `udp dport ${VXLAN_PORT} @th,96,24 ${tunnelNumber(parseIpRange(pods)!)} ip saddr != @machines4 drop`;
 
 export const familiesOf = (config: RuleTableConfig): readonly Family[] => [
   { ...config, ...ruleFamilies[4] },
@@ -148,6 +158,8 @@ export function tableText(config: RuleTableConfig): string {
       const isStrange = `ct direction original ${ip} saddr != @pods${digit} ${ip} saddr != @bridged${digit}`;
       return [`${ip} daddr ${gateway} iifname != "lo" ${isStrange} drop`];
     })}
+    ${DNS_GUARD}
+    ${tunnelGuard(config.pods)}
     ct state new jump unserved
   }
   chain left_forward {
@@ -170,6 +182,8 @@ export function setsText({ digit, type, pods, podAddresses, services }: Family):
     `set pods${digit} { type ${type}; flags interval;${elementsText(pods)} }`,
     `set bridged${digit} { type ${type}; }`,
     `set elsewhere${digit} { type ${type}; flags interval; }`,
+    `set machines${digit} { type ${type}; }`,
+    `set dns${digit} { type ${type}; }`,
     `set services${digit} { type ${type}; flags interval; elements = { ${services} }; }`,
     `set itself${digit} { type ${type} . ${type};${elementsText(itself)} }`,
     `map fronts${digit} { type ${frontend} : verdict; }`,

@@ -66,6 +66,12 @@ export const failoverMutations: readonly Mutation[] = [
     replace: 'continue;',
   },
   {
+    name: 'a drained primary steps down although only one other node is up',
+    module: 'fleet/failover/next-step.js',
+    find: '.length === MEMBERS_MAX - 1',
+    replace: '.length > 0',
+  },
+  {
     name: 'the store port is opened with a ticket that was issued late',
     module: 'fleet/failover/port-lease.js',
     find: 'clock.monotonic() > untilMs',

@@ -16,6 +16,9 @@ const STORM_MAX_MS = 240_000;
 const CALM_MAX_MS = 20_000;
 const COMMITS_MIN = 150;
 const FAULTS_MIN = 5;
+/** Longer than a failover. */
+const TAKEOVER_MS = 8_000;
+const STEADY_WRITES = 10;
 
 export async function runFailoverSimulation(seed: number): Promise<SeedReport> {
   const world = new World(seed);
@@ -73,7 +76,28 @@ class KeeperLifeRun {
     await this.#storm();
     this.#restore();
     await this.#settled();
+    if (this.world.seed % 3 === 0) await this.#loseNodeBesideDrainedOne();
     this.#judge();
+  }
+
+  /** The drained node may have to become the primary, and must then remain it. */
+  async #loseNodeBesideDrainedOne(): Promise<void> {
+    const drained = this.#machines.get(this.#chance.pick(NAMES))!;
+    drained.isDrained = true;
+    await this.#sleep(TAKEOVER_MS);
+    const { store } = this.#voter.view!;
+    if (store.kind !== 'reign' || store.owner === drained.name)
+      return this.world.broken('a drained node hands over', JSON.stringify(store));
+    this.#die(this.#machines.get(store.owner)!);
+    await this.#sleep(TAKEOVER_MS);
+    for (let i = 0; i < STEADY_WRITES; i++) {
+      if (!(await this.#clients[0]!.write()))
+        return this.world.broken('a drained node and one other accept writes', JSON.stringify(this.#voter.view));
+      await this.#sleep(200);
+    }
+    drained.isDrained = false;
+    this.#restore();
+    await this.#settled();
   }
 
   async #storm(): Promise<void> {

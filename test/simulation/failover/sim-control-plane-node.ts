@@ -30,6 +30,7 @@ export class SimControlPlaneNode {
   keeper: SimProcess | undefined;
   /** Whether the node's voter is also dead or frozen. */
   isDown = false;
+  isDrained = false;
 
   constructor(
     readonly name: string,
@@ -62,6 +63,7 @@ export class SimControlPlaneNode {
       server: life.scoped(this.#server(life)),
       addresses: life.scoped(this.#addresses(life)),
       isApiAlive: () => true,
+      isLeaving: () => this.isDrained,
       clock: life.clock,
       logger: this.#logger(),
     });

@@ -157,11 +157,11 @@ test('the first node bootstraps the view, but never from the data of a cluster w
   t.is(nextStep(undefined, aSight({ server: aServer({ mark: undefined }) })).view, undefined);
 });
 
-test('a draining node hands over once a replica has caught up, and does not reclaim an address', (t) => {
+test('a draining node hands over once both replicas have caught up, and does not reclaim an address', (t) => {
   const leaving = { me: 'm1', isLeaving: true, apiSilentMs: 0 };
   const api = { owner: 'm1', beat: 1 };
   t.is(
-    nextStep({ ...view, api }, aSight({ ...leaving, server: { ...master, followers: [] } })).view?.store.kind,
+    nextStep({ ...view, api }, aSight({ ...leaving, server: { ...master, followers: ['m2'] } })).view?.store.kind,
     'reign',
   );
   const { view: next, holds } = nextStep({ ...view, api }, aSight({ ...leaving, server: master }));

@@ -82,3 +82,12 @@ test('with externalTrafficPolicy Local, only the addresses of nodes with endpoin
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [], new Set(['b'])).addresses, ['192.0.2.2']);
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [], new Set()).addresses, []);
 });
+
+test('an external address is published once, and either address of a node holds its ports', (t) => {
+  const behindNat = nodes.map((node) => ({ ...node, externalAddress: '203.0.113.7' }));
+  const planned = (...held: string[]) =>
+    planBalancer(wanting(['80/TCP']), behindNat, [wanting(['80/TCP'], held)], undefined).addresses;
+  t.deepEqual(planned(), ['203.0.113.7']);
+  t.deepEqual(planned('203.0.113.7'), []);
+  t.deepEqual(planned('192.0.2.1', '192.0.2.2'), []);
+});

@@ -257,3 +257,12 @@ test('a pod that reuses the IP of a terminating pod gets traffic, in any order o
   ])
     t.deepEqual(frontendsOf(plain, slices, place)[0]?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
+
+test("a node's external address is served at its own address, and at itself only if it is on an interface", (t) => {
+  const externalAddress = '203.0.113.7';
+  const servedAt = (nodeIPs: string[], addresses: string[]) =>
+    frontendsOf({ ...balanced, nodeIPs }, [], { ...place, addresses, externalAddress }).map(({ address }) => address);
+  t.deepEqual(servedAt([externalAddress], ['192.0.2.1']), ['192.0.2.1']);
+  t.deepEqual(servedAt([externalAddress], ['192.0.2.1', externalAddress]), ['192.0.2.1', externalAddress]);
+  t.deepEqual(servedAt(['203.0.113.8'], ['192.0.2.1']), []);
+});

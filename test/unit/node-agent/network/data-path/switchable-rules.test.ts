@@ -21,6 +21,7 @@ test('another driver gets the current frontends and ranges, and later changes', 
     change: async (frontends, gone) => void calls.push(`${name} +${portsOf(frontends)} -${portsOf(gone)}`),
     setBridged: async () => {},
     setRemotePodRanges: async (ranges) => void calls.push(`${name} ${[...ranges].join()}`),
+    setGuard: async (set, addresses) => void calls.push(`${name} ${set} ${[...addresses].join()}`),
     check: async () => {},
     close: () => void calls.push(`${name} close`),
   });
@@ -29,10 +30,17 @@ test('another driver gets the current frontends and ranges, and later changes', 
   await Promise.all([
     rules.load([at(1), at(2)]),
     rules.setRemotePodRanges(new Set(['10.200.1.0/24'])),
+    rules.setGuard('machines', new Set(['192.0.2.2'])),
     rules.change([at(3)], [at(1)]),
     rules.switchTo('nftables'),
     rules.change([at(4)], []),
   ]);
-  t.deepEqual(calls.slice(3), ['ipvs close', 'nftables load 2,3', 'nftables 10.200.1.0/24', 'nftables +4 -']);
+  t.deepEqual(calls.slice(4), [
+    'ipvs close',
+    'nftables load 2,3',
+    'nftables 10.200.1.0/24',
+    'nftables machines 192.0.2.2',
+    'nftables +4 -',
+  ]);
   t.is(driver.current, 'nftables');
 });

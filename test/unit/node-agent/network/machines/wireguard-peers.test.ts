@@ -1,5 +1,11 @@
 import test from 'ava';
-import { leadersIn, LivePeers, peerChanges } from '../../../../../node-agent/network/machines/wireguard-peers.js';
+import {
+  DialledAddresses,
+  leadersIn,
+  LivePeers,
+  peerChanges,
+  type WireguardPeer,
+} from '../../../../../node-agent/network/machines/wireguard-peers.js';
 
 const NOW_S = 1_000_000;
 const dump = [
@@ -47,4 +53,21 @@ test("a peer across a site's link may be silent between handshakes", (t) => {
     [1_000, 1_120, 1_240].map((nowS) => [...live.in(shown, nowS, peers)]),
     [['near', 'far'], ['far'], []],
   );
+});
+
+test('a silent peer is dialled at its external address first, and then at its two addresses in turn', (t) => {
+  const dialled = new DialledAddresses();
+  const peers = new Map<string, WireguardPeer>([
+    ['B', { ...at('10.0.0.2'), externalAddress: '203.0.113.2' }],
+    ['C', at('10.0.0.3')],
+  ]);
+  const after = (seconds: number, shown = dump) =>
+    Array.from(dialled.choose(shown, peers, NOW_S + seconds).values(), ({ machine }) => machine).join();
+  const [external, internal] = ['203.0.113.2,10.0.0.3', '10.0.0.2,10.0.0.3'];
+  t.deepEqual(
+    [after(0), after(29), after(30), after(60), after(90)],
+    [external, external, internal, external, internal],
+  );
+  after(91, dump.replace(`${NOW_S - 300}`, `${NOW_S + 90}`));
+  t.is(after(100), external, 'a handshake starts the turns again');
 });

@@ -65,6 +65,9 @@ function startFollower() {
     async setRemotePodRanges(ranges) {
       told.push(`elsewhere ${[...ranges].join()}`);
     },
+    async setGuard(set, addresses) {
+      told.push(`${set} ${[...addresses].join()}`);
+    },
     async check() {
       told.push('check');
     },
