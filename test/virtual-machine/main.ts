@@ -64,9 +64,9 @@ async function fetchInside({ inside }: Purpose): Promise<void> {
 function commandFor({ environment }: Purpose, asked: readonly string[]): string {
   const tests = [process.execPath, path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=2h'];
   const line = asked[0] === '--run' ? asked.slice(1) : [...tests, ...asked];
-  const variables = Object.entries({ ...environment, TROUPE_SLOWNESS: String(SLOWNESS) }).map(
-    ([name, value]) => `${name}=${quoted(value)}`,
-  );
+  // dpkg does not know the programs that boot.sh unpacks, so the test runner would hide them.
+  const settings = { ...environment, TROUPE_SLOWNESS: String(SLOWNESS), TROUPE_TEST_ANY_PROGRAM: '1' };
+  const variables = Object.entries(settings).map(([name, value]) => `${name}=${quoted(value)}`);
   return `cd ${quoted(root)}
 export ${variables.join(' ')}
 exec ${line.map(quoted).join(' ')}

@@ -45,7 +45,8 @@ async function main(args: readonly string[]): Promise<number> {
   const programs = await providePrograms(isQuick ? QUICK_PROGRAMS : ALL_PROGRAMS, progress);
   const installations = await installForTests(files, root, progress);
   const installed = programs.binaries.filter((binary) => !binary.startsWith(buildDirectory));
-  const { engine, entering, stop } = await testEngine(buildDirectory, progress, installed.flatMap(withTools));
+  const visible = process.env['TROUPE_TEST_ANY_PROGRAM'] ? undefined : installed.flatMap(withTools);
+  const { engine, entering, stop } = await testEngine(buildDirectory, progress, visible);
   try {
     const missing = [...(engine.kind === 'absent' ? [engine.reason] : []), ...programs.missing];
     for (const reason of missing) progress.print(`Some tests are skipped: ${reason}.`);
