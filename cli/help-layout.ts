@@ -56,7 +56,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
 /** For the server processes. Flags that match no pattern are the everyday ones, which are listed first. */
 const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Node options:':
-    /^(node-(shapes|labels|taints|container)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
+    /^(node-(shapes|labels|taints|external-ip|container)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
   'Scheduling options:': /^(scheduler-|rebalance|node-monitor-)/,
   'Network options:': /^(network|dns|service-(cidr|driver|proxy)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,

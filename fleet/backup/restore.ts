@@ -8,6 +8,7 @@ import { flushTreeSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { SystemRandom } from '../../runtime/process/random.js';
+import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { type Fleet, formatOf } from '../../schemas/fleet/machines.js';
 import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -98,7 +99,11 @@ function writeFleetDirectory(directory: FleetDirectory, facts: BackupMetadata, f
   else directory.writeAudit(facts.audit);
   ensureFleetCertificates(directory, fleet, { clock, random: new SystemRandom() });
   const since = new Date(clock.now()).toISOString();
-  const settings = recordSettings(facts.machines.find(({ name }) => name === fleet.machine)?.settings ?? {});
+  const before = facts.machines.find(({ name }) => name === fleet.machine);
+  // At another address, this is another machine, and the public address may belong to somebody else by now.
+  const { [EXTERNAL_ADDRESS_FLAG]: _, ...portable } = before?.settings ?? {};
+  const isSame = before?.address === fleet.controlMachines[0]!.address;
+  const settings = recordSettings(isSame ? (before.settings ?? {}) : portable);
   const own = {
     ...fleet.controlMachines[0]!,
     since,

@@ -1,23 +1,20 @@
 /** `troupe machines expose`: opens or closes the public endpoint of this control-plane node. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { EXTERNAL_ADDRESS_FLAG, externalAddressOf } from '../../schemas/addresses/external-address.js';
+import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { type MachineRecord, machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import { describeWrongRole, type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import type { PublicEndpoint } from '../../schemas/fleet/public-endpoint.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import type { Node } from '../../schemas/meta/object.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { findPortConflicts } from '../state/port-conflicts.js';
 import { assertOwnCluster, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { publicAddresses } from '../state/join-addresses.js';
-import { deriveExternalAddress } from './external-address.js';
+import { type DerivedAddress, deriveExternalAddress, waitForExternalAddress } from './external-address.js';
 import { fetchFleetFacts } from './join-client.js';
 
 const DEFAULT_PORT = 443;
 const APPLY_DEADLINE_MS = 30_000;
-/** The gateway and the node agent restart. */
-const RESTART_DEADLINE_MS = 120_000;
 const POLL_MS = 200;
 
 export interface ExposeOptions extends MachinesOptions {
@@ -37,7 +34,8 @@ export async function expose(options: ExposeOptions): Promise<string> {
     throw new Error('--off cannot be combined with --port or --public-address');
   const { port = DEFAULT_PORT, publicAddress: address } = options;
   const others = fleet.controlMachines.filter((node) => node !== own);
-  const externalAddress = address && (await deriveExternalAddress(address, others));
+  const derived = address ? await deriveExternalAddress(address, others) : {};
+  const { address: externalAddress } = derived;
   const publicEndpoint = options.off
     ? undefined
     : { port, ...(address && { address }), ...(externalAddress && { externalAddress }) };
@@ -58,35 +56,21 @@ export async function expose(options: ExposeOptions): Promise<string> {
   });
   await waitUntilApplied(directory, publicEndpoint);
   const chosen = record.settings?.[EXTERNAL_ADDRESS_FLAG]?.at(-1);
-  if (chosen === undefined && externalAddress !== record.publicEndpoint?.externalAddress)
+  if (chosen === undefined && (externalAddress ?? record.publicEndpoint?.externalAddress) !== undefined)
     await waitForExternalAddress(options, nodesOf(record)[0]!, externalAddress);
   if (!publicEndpoint) return `${fleet.machine} no longer has a public endpoint.\n`;
   const [dialed] = publicAddresses({ ...fleet, controlMachines: [{ ...own, publicEndpoint }] });
   const token = commandLine('machines', ['token', '--site', 'NAME']);
-  const external = address ? describeExternalAddress(fleet.machine, chosen ?? externalAddress) : '';
+  const external = describeExternalAddress(fleet.machine, chosen === undefined ? derived : { address: chosen });
   return `${fleet.machine} listens on port ${port}, and remote workers reach it at ${dialed}. Create their token with \`${token}\`.\n${external}`;
 }
 
-function describeExternalAddress(machine: string, address: string | undefined): string {
+function describeExternalAddress(machine: string, { address, reason }: DerivedAddress): string {
   const set = commandLine('settings', ['set', '--machine', machine, EXTERNAL_ADDRESS_FLAG, 'ADDRESS']);
-  return address === undefined
-    ? `The public address is not this node's alone, or does not resolve. If the node is behind NAT, remote pods reach its pods only after \`${set}\`.\n`
-    : `Its external IP is ${address}, which WireGuard dials and load balancers publish. Change it with \`${set}\`.\n`;
-}
-
-async function waitForExternalAddress(
-  options: MachinesOptions,
-  name: string,
-  wanted: string | undefined,
-): Promise<void> {
-  const read = () => withCluster(options, (_, client) => client.get<Node>(`/api/v1/nodes/${name}`));
-  for (const endMs = performance.now() + RESTART_DEADLINE_MS; performance.now() < endMs; await pause(POLL_MS)) {
-    const node = await read().catch(() => undefined);
-    if (node && externalAddressOf(node) === wanted) return;
-  }
-  throw new Error(
-    `the endpoint has changed, but the external IP of node ${name} has not: run \`${commandLine('upgrade')}\` if it runs an earlier version, or else \`${commandLine('doctor')}\``,
-  );
+  if (address !== undefined)
+    return `Its external IP is ${address}, which WireGuard dials and load balancers publish. Change it with \`${set}\`.\n`;
+  if (reason === undefined) return '';
+  return `It has no external IP, because ${reason}. If it is behind NAT, remote pods reach its pods only after \`${set}\`.\n`;
 }
 
 /** Finds ports that are free now but will be needed: Ingress listens only once one exists, and etcd with three nodes. */

@@ -1,9 +1,11 @@
 /** `troupe settings set --machine NAME`: changes one machine's node settings, which are stored in its record. */
+import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../server/flags/node-registration-flags.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
+import { waitForExternalAddress } from '../join/external-address.js';
 import { withCluster, getMachine } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { assertNoProblems } from '../state/preflight.js';
@@ -54,9 +56,17 @@ export function changeMachineSettings(
       changedFlags(before, withoutFiles(stored.value.settings)).length === 0 &&
       (await records.replace(secret, 'machine', { ...stored.value, settings: after.flags }, stored.version));
     if (!isStored) throw new Error(`the record of ${name} was modified concurrently: run the command again`);
+    const isExternal = changed.includes(EXTERNAL_ADDRESS_FLAG);
+    const hasGateway = isExternal && (machine.address ?? machine.nonVoting) !== undefined;
     progress.print(
-      `Changed ${changed.join(', ')} of ${name}. Its node agent restarts within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
+      `Changed ${changed.join(', ')} of ${name}. Its ${hasGateway ? 'gateway and node agent restart' : 'node agent restarts'} within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
     );
+    // A machine that runs an earlier version would ignore it. One in a site may be offline for long.
+    const external = after.flags[EXTERNAL_ADDRESS_FLAG]?.at(-1);
+    if (isExternal && external !== undefined && machine.site === undefined)
+      await progress.step('Waiting for the external IP', () =>
+        waitForExternalAddress(options, nodesOf(machine)[0]!, external),
+      );
   });
 }
 

@@ -23,7 +23,7 @@ import {
 } from '../../schemas/fleet/machines.js';
 import { CA_POLL_MS } from '../../server/cluster/ca-watcher.js';
 import { readUnnoticedExpiryMs, waitForLeaseFile } from '../../server/node/machine-site.js';
-import { machineAddress } from '../../server/process/machine-address.js';
+import { furtherOwnAddress, machineAddress } from '../../server/process/machine-address.js';
 import { MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import { runRedisCommand } from '../store/redis-command.js';
@@ -36,7 +36,7 @@ import { queryPeers, findExcludingPeer } from './peer-reports.js';
 import type { FleetRecords, Versioned } from '../state/fleet-records.js';
 import type { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
-import { buildProcessSpecs } from './process-specs.js';
+import { buildProcessSpecs, externalAddressIn } from './process-specs.js';
 import { adminKubeconfig } from './admin-kubeconfig.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
@@ -64,6 +64,8 @@ export class FleetMachine {
   #isStopping = false;
   #isExcluded = false;
   #isDrained = false;
+  /** The agent's external IP, and whether it was on an interface when the agent learned of it. */
+  #external: { readonly address?: string | undefined; readonly own?: string | undefined } = {};
   /** A machine that is testing this node's ports before it joins. */
   #applicant: ControlPlaneNode | undefined;
   readonly #storeUsers: StoreUserSync;
@@ -175,6 +177,8 @@ export class FleetMachine {
       this.#isDrained &&= fleet.nonVoting?.isLeaving === true;
       if (isControlPlane) await this.#updateFirewall();
       const specs = buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime);
+      const address = externalAddressIn(specs);
+      if (address !== this.#external.address) this.#external = { address, own: furtherOwnAddress(address) };
       await this.supervisor.run(specs);
       this.#isDrained = fleet.nonVoting?.isLeaving === true;
       const users = specs.find(({ name }) => name === 'redis')?.files?.['users.acl'];
@@ -289,6 +293,7 @@ export class FleetMachine {
         if (lostAddress !== undefined) progress.print(`troupe: ${lostAddress}`);
         if (runsControlPlane(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
           await this.#reconcile();
+        await this.#followExternalAddress();
         const address = machineAddress();
         if (address === undefined || address === agentAddress) continue;
         agentAddress = address;
@@ -300,6 +305,17 @@ export class FleetMachine {
         logger.warn({ error: (error as Error).message }, 'failed to check the certificates and the IP address');
       }
     }
+  }
+
+  /** The agent listens on an external IP that is on an interface, such as a floating IP, only if it was there at its start. */
+  async #followExternalAddress(): Promise<void> {
+    const { address, own } = this.#external;
+    if (furtherOwnAddress(address) === own) return;
+    this.#external = { address, own: furtherOwnAddress(address) };
+    this.context.progress.print(
+      `The external IP ${address} was ${own ? 'removed from' : 'added to'} an interface: restarting the node agent.`,
+    );
+    await this.#enqueue(() => this.supervisor.restart('node'));
   }
 
   async #watchRecords(): Promise<void> {

@@ -99,6 +99,12 @@ export function encryptionConfigOf(directory: FleetDirectory): string | undefine
   return name && path.resolve(directory.read().data, 'host', name);
 }
 
+export const externalAddressIn = (specs: readonly ProcessSpec[]): string | undefined =>
+  specs
+    .flatMap(({ args }) => args)
+    .findLast((arg) => arg.startsWith(`${EXTERNAL_ADDRESS_FLAG}=`))
+    ?.split('=')[1];
+
 /** The setting overrides the address that the public endpoint implies. */
 function withExternalAddress({ flags, files }: SettingValues, fleet: Fleet): SettingValues {
   const implied = localControlPlaneNode(fleet)?.publicEndpoint?.externalAddress;

@@ -1,5 +1,6 @@
 /** Checks that another version of Troupe would apply this machine's settings. */
-import { runsControlPlane } from '../../schemas/fleet/machines.js';
+import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
+import { localControlPlaneNode, runsControlPlane } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { unsupportedFlags } from '../settings/join-settings.js';
 import { isRemembered } from '../settings/setting-changes.js';
@@ -15,12 +16,14 @@ export function assertSupportsSettings(
 ): readonly string[] {
   const fleet = directory.read();
   const { flags } = settingsInEffect(directory, fleet, runsControlPlane(fleet) ? directory.readMachines() : []);
-  const unknown = unsupportedFlags(flags, fleet, versions.knownFlagsOf(name));
+  const known = versions.knownFlagsOf(name);
+  const unknown = unsupportedFlags(flags, fleet, known);
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));
   if (ignored.length > 0)
     throw new Error(
       `no changes were made: version ${name} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
     );
-  return unknown;
+  const isImplied = localControlPlaneNode(fleet)?.publicEndpoint?.externalAddress !== undefined;
+  return isImplied && !known?.includes(EXTERNAL_ADDRESS_FLAG) ? [...unknown, EXTERNAL_ADDRESS_FLAG] : unknown;
 }

@@ -92,10 +92,16 @@ export function planBalancer(
   served: ReadonlySet<string> | undefined,
 ): BalancerPlan {
   const obstacles = new Set<string>();
+  // When a node's address has changed, a holder keeps its ports until its own status has been updated.
+  const known = new Set(nodes.map(({ address, externalAddress }) => externalAddress ?? address));
+  const isMoving = ({ addresses }: BalancedService): boolean =>
+    service.addresses.length === 0 && addresses.some((address) => !known.has(address));
   const isFree = ({ name, address, externalAddress = address, taken }: BalancerNode): boolean => {
     const own = service.ports.filter((port) => taken.includes(port));
     if (own.length > 0) obstacles.add(`a process on node ${name} is already listening on port ${own.join(', ')}`);
-    const rival = others.find(({ addresses }) => addresses.includes(address) || addresses.includes(externalAddress));
+    const rival = others.find(
+      (other) => isMoving(other) || [address, externalAddress].some((one) => other.addresses.includes(one)),
+    );
     const port = rival?.ports.find((rivalPort) => service.ports.includes(rivalPort));
     if (rival && port) obstacles.add(`port ${port} of the nodes is already used by Service ${rival.key}`);
     return own.length === 0 && port === undefined;

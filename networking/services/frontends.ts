@@ -41,8 +41,6 @@ export interface NodeNetworkContext extends NodeLocation {
   readonly addresses: readonly string[];
   /** The node's ExternalIP. Behind NAT, its traffic arrives at the first of `addresses`. */
   readonly externalAddress?: string | undefined;
-  /** The address of the node's DNS server, which only the machine and its pods may query. */
-  readonly dnsAddress?: string | undefined;
   /** Receives the load balancer addresses that this node holds, but that the network does not deliver to it. */
   readonly onUndelivered?: (addresses: readonly string[]) => void;
   /**

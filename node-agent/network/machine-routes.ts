@@ -2,6 +2,7 @@
  * Reads the machine's routes from `/proc/net/route`, which has addresses in little-endian hexadecimal, and parses
  * `/proc/net/ipv6_route`.
  */
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { type IpRange, ipRangeText, overlaps } from '../../schemas/go/ip-address.js';
@@ -14,6 +15,12 @@ export interface MachineRoute {
 /** Returns the IPv4 routes, or none on a system without `/proc/net/route`. */
 export const machineRoutes = async (): Promise<MachineRoute[]> =>
   routesOf(await readFile('/proc/net/route', 'utf8').catch(() => ''));
+
+/** Returns the interfaces of the IPv4 default routes, except those whose names nftables could misread. */
+export function readUplinks(): string[] {
+  const defaults = readFileSync('/proc/net/route', 'utf8').matchAll(/^([\w.@:+-]+)\t0{8}\t(?:\S+\t){5}0{8}\t/gm);
+  return [...new Set(Array.from(defaults, ([, device]) => device!))].filter((device) => device !== 'lo');
+}
 
 export const hasAddress = (wanted: string): boolean =>
   Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === wanted));

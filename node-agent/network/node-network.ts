@@ -16,7 +16,7 @@ import type { NodeFirewall } from './firewall/node-firewall.js';
 import { ensureMachineSettings, ensureSourceValidation } from './machine-settings.js';
 import { markOf } from './machines/peer-routes.js';
 import { hasTable, findExecutable } from './executables.js';
-import { type MachineRoute, machineRoutes, findOverlappingNetwork } from './machine-routes.js';
+import { type MachineRoute, machineRoutes, findOverlappingNetwork, readUplinks } from './machine-routes.js';
 import { openGatewayPorts } from './firewall/gateway-ports.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks, type PodLinksOptions } from './pod-links.js';
@@ -109,7 +109,10 @@ export class NodeNetwork {
     }
     const links = new PodLinks({ ...options, addresses, gateway, paired, mark });
     const openRules = async (driver: DriverChoice['current']) => {
-      const opened = await serviceRules({ ...context, driver, machines: options.firewall.peerMachines }, options);
+      const opened = await serviceRules(
+        { ...context, driver, uplinks: readUplinks(), machines: options.firewall.peerMachines },
+        options,
+      );
       await options.firewall.update({
         pods: six ? [four.pods, six.pods] : [four.pods],
         ipvs: driver === 'ipvs' ? options.services : undefined,

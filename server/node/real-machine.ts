@@ -237,7 +237,6 @@ export async function startRealMachine(
       addresses: own.filter((address) => address !== undefined),
       externalAddress,
       api: api && localApi ? localApi.adaptRoute(api, deps.tunnelsApi) : api,
-      dnsAddress: dns?.address,
       onUndelivered(addresses) {
         undelivered = addresses;
         agent.statusChanged();

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { findExecutable } from '../../node-agent/network/executables.js';
 import { cloudSubnet } from '../../tools/lab/cloud-network.js';
@@ -57,7 +58,7 @@ export const publicAddress: Scenario = async (lab, progress) => {
   const inPod = (pod: string, script: string) => runClient(m1, 'exec', pod, '--', 'sh', '-ec', script);
   const startPod = async (machine: LabMachine) => {
     await eventually(async () => void (await ensureTestImage(new Docker(machine.docker))));
-    await eventually(() => create(m1, aPod(machine.plan.name)));
+    await create(m1, aPod(machine.plan.name));
     await eventually(async () => void (await inPod(machine.plan.name, 'true')));
   };
   const reachesHub = async (pod: string) => {
@@ -84,14 +85,17 @@ export const publicAddress: Scenario = async (lab, progress) => {
     );
     assert.ok(exposed.includes(`Its external IP is ${hub.publicAddress}`), exposed);
     assert.ok((await runClient(m1, 'get', 'nodes', '-o', 'wide')).includes(hub.publicAddress));
-    const publicly = 'sed "s|server: .*|server: https://$0:6443|" /etc/troupe/admin.kubeconfig > /var/lib/public';
-    shell(m1, `sh -c '${publicly}' ${hub.publicAddress}`);
-    assert.match(await mustRunOn(m1, 'k', '--kubeconfig', '/var/lib/public', 'get', 'nodes'), /^m1 /m);
+    const kubeconfig = readFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), 'utf8');
+    writeFileSync(
+      m2.fileIn('var/lib/public'),
+      kubeconfig.replaceAll(/server: \S+/g, `server: https://${hub.publicAddress}:6443`),
+    );
+    assert.match(await mustRunOn(m2, 'k', '--kubeconfig', '/var/lib/public', 'get', 'nodes'), /^m1 /m);
   });
 
   await progress.step("a remote pod reaches the API and the hub's pod", async () => {
     await mustRunOn(m2, 'join', parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--public')), ...docker);
-    await Promise.all([m1, m2].map(startPod));
+    for (const machine of [m1, m2]) await startPod(machine);
     await inPod('m2', 'nc -w 8 $KUBERNETES_SERVICE_HOST 443 -e true');
     await reachesHub('m2');
   });
@@ -104,7 +108,7 @@ export const publicAddress: Scenario = async (lab, progress) => {
     );
   });
 
-  const table = /troupe-\w+$/m.exec(shell(m1, `${nft} list tables`))![0];
+  const table = /^table inet (troupe-\S+)(?<!-policies|-ports)$/m.exec(shell(m1, `${nft} list tables`))![1];
   await progress.step('strangers reach neither the overlay nor DNS', async () => {
     const sockets = shell(m1, `${findExecutable('ss')} -Htuln`).matchAll(/^(\w+)(?:\s+\S+){3}\s+(\S+):(\d+)\s/gm);
     const open = [...sockets].flatMap(([, protocol, address, port]) =>
@@ -132,8 +136,8 @@ export const publicAddress: Scenario = async (lab, progress) => {
     const query = `busybox timeout 2 busybox nslookup -type=a kubernetes.default.svc.cluster.local ${DNS} || :`;
     assert.match(await inPod('m1', query.replaceAll('busybox ', '')), /10\.96\.0\.1\b/);
     assert.doesNotMatch(router(query), /10\.96\.0\.1\b/);
-    shell(m1, `${nft} flush set inet ${table} dns4`);
-    assert.match(router(query), /10\.96\.0\.1\b/, 'the query is answered without the guard');
+    shell(m1, `${nft} add element inet ${table} bridged4 '{ ${hub.router} }'`);
+    assert.match(router(query), /10\.96\.0\.1\b/, 'the query is answered if it passes the guard');
   });
 
   await progress.step('a machine that joins may use the overlay', async () => {

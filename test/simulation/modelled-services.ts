@@ -30,7 +30,7 @@ export class ModelledRules implements ServiceRules {
 
   async setBridged(): Promise<void> {}
   async setRemotePodRanges(): Promise<void> {}
-  async setGuard(): Promise<void> {}
+  async setMachines(): Promise<void> {}
   async check(): Promise<void> {}
   close(): void {}
 }

@@ -116,10 +116,13 @@ export class AnnouncedAddresses {
 function createDeliveryTests({ feeds, location, clock }: AnnouncerDependencies): DeliveryTests {
   const port = location.controlPlane?.[0]?.port;
   const nodes = port === undefined ? undefined : feeds.subscribe(podRangesFeed);
-  const peers = (): string[] =>
-    [...(nodes?.items.values() ?? [])]
+  const peers = (): string[] => {
+    const all = [...(nodes?.items.values() ?? [])];
+    const site = all.filter(({ isInOwnSite }) => isInOwnSite); // Its link may be metered.
+    return (site.length > 0 ? site : all)
       .sort((a, b) => Number(b.isHub ?? false) - Number(a.isHub ?? false))
       .flatMap(({ machine }) => (machine && !location.addresses.includes(machine) ? machine : []));
+  };
   const answers = (peer: string, source?: string) => peerAnswers(peer, port!, source);
   return new DeliveryTests({ clock, peers, answers, onChange: (addresses) => location.onUndelivered?.(addresses) });
 }

@@ -27,6 +27,8 @@ interface Test {
 export class DeliveryTests {
   readonly #tests = new Map<string, Test>();
   #reported = '';
+  /** Moves on while no peer answers, because others may. */
+  #firstPeer = 0;
 
   constructor(private readonly deps: DeliveryDependencies) {}
 
@@ -45,8 +47,11 @@ export class DeliveryTests {
   }
 
   async #findAnsweringPeers(): Promise<readonly string[]> {
-    const peers = this.deps.peers().slice(0, PEERS_MAX);
+    const all = this.deps.peers();
+    if (this.#firstPeer >= all.length) this.#firstPeer = 0;
+    const peers = all.slice(this.#firstPeer, this.#firstPeer + PEERS_MAX);
     const answers = await Promise.all(peers.map((peer) => this.deps.answers(peer)));
+    if (!answers.includes(true)) this.#firstPeer += PEERS_MAX;
     return peers.filter((_, index) => answers[index]);
   }
 

@@ -5,14 +5,14 @@
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { frontendKey } from '../services/frontend-elements.js';
 import type { DriverChoice, ServiceDriver } from '../services/service-driver.js';
-import type { GuardSet, ServiceRules } from '../services/service-rules.js';
+import type { ServiceRules } from '../services/service-rules.js';
 
 export class SwitchableRules implements ServiceRules {
   #frontends = new Map<string, Frontend>();
   #testFrontend: readonly Frontend[] = [];
   #bridged: ReadonlySet<string> = new Set();
   #remotePodRanges: ReadonlySet<string> = new Set();
-  readonly #guards = new Map<GuardSet, ReadonlySet<string>>();
+  #machines: ReadonlySet<string> | undefined;
   #last: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
@@ -49,9 +49,8 @@ export class SwitchableRules implements ServiceRules {
     return this.#enqueue(() => this.rules.setRemotePodRanges((this.#remotePodRanges = ranges)));
   }
 
-  setGuard(set: GuardSet, addresses: ReadonlySet<string>): Promise<void> {
-    this.#guards.set(set, addresses);
-    return this.#enqueue(() => this.rules.setGuard(set, addresses));
+  setMachines(addresses: ReadonlySet<string>): Promise<void> {
+    return this.#enqueue(() => this.rules.setMachines((this.#machines = addresses)));
   }
 
   check(): Promise<void> {
@@ -82,7 +81,7 @@ export class SwitchableRules implements ServiceRules {
       await next.load([...this.#frontends.values(), ...this.#testFrontend]);
       await next.setBridged(this.#bridged);
       await next.setRemotePodRanges(this.#remotePodRanges);
-      for (const [set, addresses] of this.#guards) await next.setGuard(set, addresses);
+      if (this.#machines) await next.setMachines(this.#machines);
     });
   }
 

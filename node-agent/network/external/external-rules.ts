@@ -2,6 +2,7 @@
 import type { ExternalNetworkChoice } from '../../../networking/services/network-plugin.js';
 import { SwitchableRules } from '../data-path/switchable-rules.js';
 import { hasTable } from '../executables.js';
+import { readUplinks } from '../machine-routes.js';
 import { type NodeNetworkOptions, policyTableOf, tableOf } from '../node-network.js';
 import { NftServiceRules } from '../services/nft-service-rules.js';
 import { externalTableText } from './external-table.js';
@@ -19,7 +20,7 @@ export class ExternalRules extends SwitchableRules {
     const noRange = { pods: '', podAddresses: [], gateway };
     const six = services6 === undefined ? undefined : { ...noRange, services: services6 };
     const config = { ...noRange, services, six, table: tableOf(clusterId), driver: 'nftables' } as const;
-    const text = externalTableText(config, choice);
+    const text = externalTableText({ ...config, uplinks: readUplinks() }, choice);
     const rules = new NftServiceRules(config, clock, logger, text);
     super(rules, { current: 'nftables', isOnTrial: false }, async () => rules);
     this.services6 = services6;

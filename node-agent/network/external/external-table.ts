@@ -5,7 +5,7 @@
 import type { ExternalNetworkChoice } from '../../../networking/services/network-plugin.js';
 import { frontendOf, ruleFamilies } from '../services/rule-families.js';
 import {
-  DNS_GUARD,
+  dnsGuard,
   familiesOf,
   lookupChains,
   REFUSE_CHAIN,
@@ -13,11 +13,11 @@ import {
   setsText,
 } from '../services/rule-table.js';
 
-/** Only local pods may reach the gateway address and DNS, and none may reach localhost through a host port's interface. */
-const protectionChains = ({ gateway }: RuleTableConfig): string => `chain only_pods {
+/** Only local pods may reach the gateway address, and none may reach localhost through a host port's interface. */
+const protectionChains = (config: RuleTableConfig): string => `chain only_pods {
     type filter hook input priority -6
-    ip daddr ${gateway} iifname != "lo" ct direction original ip saddr != @bridged4 drop
-    ${DNS_GUARD}
+    ip daddr ${config.gateway} iifname != "lo" ct direction original ip saddr != @bridged4 drop
+    ${dnsGuard(config)}
   }
   chain localhost {
     type filter hook prerouting priority raw

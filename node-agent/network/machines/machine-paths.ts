@@ -95,7 +95,7 @@ export class MachinePaths {
   set(peers: readonly Peer[], isHub = false): void {
     this.#isHub = isHub;
     const before = new Map(this.#peers.map((known) => [keyOf(known.peer), known]));
-    this.#peers = peers.map((peer) => before.get(keyOf(peer)) ?? this.#stateFor(peer));
+    this.#peers = peers.map((peer) => ({ ...(before.get(keyOf(peer)) ?? this.#stateFor(peer)), peer }));
     this.#known.clear();
     for (const known of this.#peers)
       for (const end of [linkEnd, tunnelEnd]) this.#known.set(end(known.peer.range), known);
@@ -230,5 +230,5 @@ export class MachinePaths {
   }
 }
 
-const keyOf = ({ range, machine, next, key, externalAddress, isHub, isMetered }: Peer): string =>
-  [ipRangeText(range), machine, next, key, externalAddress, isHub, isMetered].join(' ');
+const keyOf = ({ range, machine, next, key, isHub, isMetered }: Peer): string =>
+  [ipRangeText(range), machine, next, key, isHub, isMetered].join(' ');

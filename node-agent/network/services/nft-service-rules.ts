@@ -8,13 +8,13 @@ import { LoadedFrontends } from './loaded-frontends.js';
 import { NftSession } from './nft-session.js';
 import { digitOf, type FamilyDigit } from './rule-families.js';
 import { type RuleTableConfig, tableText } from './rule-table.js';
-import type { GuardSet, ServiceRules } from './service-rules.js';
+import type { ServiceRules } from './service-rules.js';
 
 /** Longer batches go to a separate `nft -f` process instead of the interactive session. */
 const LINE_CHARS_MAX = 32_768;
 const NOBODY: ReadonlySet<string> = new Set();
 
-type SetName = 'bridged' | 'elsewhere' | 'itself' | GuardSet;
+type SetName = 'bridged' | 'elsewhere' | 'itself' | 'machines';
 type FilledSet = `${SetName}${FamilyDigit}`;
 
 /** A node reports its own address, and may report any text. */
@@ -59,8 +59,8 @@ export class NftServiceRules implements ServiceRules {
     return this.#run(this.#fill('elsewhere', ranges));
   }
 
-  setGuard(set: GuardSet, addresses: ReadonlySet<string>): Promise<void> {
-    return this.#run(this.#fill(set, onlyAddresses(addresses)));
+  setMachines(addresses: ReadonlySet<string>): Promise<void> {
+    return this.#run(this.#fill('machines', onlyAddresses(addresses)));
   }
 
   check(): Promise<void> {

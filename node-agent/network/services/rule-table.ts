@@ -28,6 +28,8 @@ export interface RuleTableConfig extends PodNetworkConfig {
   readonly six?: PodNetworkConfig | undefined;
   /** The name prefix of pod interfaces. Also used to drop spoofed IPv6 sources; for IPv4, rp_filter does that. */
   readonly interfaces?: string | undefined;
+  /** The interfaces of the default routes. */
+  readonly uplinks?: readonly string[] | undefined;
   /** The nodes that may use VXLAN, as last known. They are loaded with the table, so that a restart drops no packet. */
   readonly machines?: readonly string[] | undefined;
 }
@@ -36,6 +38,9 @@ export interface RuleTableConfig extends PodNetworkConfig {
 export const ROUTED = '0x40000000';
 /** The packet mark for local delivery. IPVS sees only packets that are routed to the machine itself. */
 export const LOCAL_MARK = '0x02000000';
+
+/** Covers the fallback addresses of node-dns.ts. */
+const FALLBACK_DNS_RANGE = '169.254.20.0/27';
 
 type Family = RuleFamily & PodNetworkConfig;
 
@@ -57,9 +62,15 @@ function untrackedProbeRules({ ip, pods }: Family): string {
 const vacant = ({ ip, digit }: Family, interfaces: string): string =>
   `${ip} daddr @pods${digit} fib daddr type != local oifname != "${interfaces}*" goto refuse`;
 
-/** Drops queries to the node's DNS server that come from neither the machine, its pods nor Docker's bridges. */
-export const DNS_GUARD =
-  'ip daddr @dns4 ct direction original iifname != "lo" iifname != "docker0" iifname != "br-*" ip saddr != @pods4 ip saddr != @bridged4 drop';
+/**
+ * Drops queries from other machines to the node's DNS server, at its Service's address or at a fallback address. They
+ * are recognized by their interface, because the server and the pods may be another cluster's.
+ */
+export const dnsGuard = ({ uplinks = [] }: RuleTableConfig): string =>
+  uplinks
+    .flatMap((uplink) => ['@services4', FALLBACK_DNS_RANGE].map((range) => `iifname "${uplink}" ip daddr ${range}`))
+    .map((match) => `${match} meta l4proto { tcp, udp } th dport 53 ct status & dnat == 0 ip saddr != @bridged4 drop`)
+    .join('\n    ');
 
 /** VXLAN has no authentication. The network identifier follows the UDP header and four bytes, and spares other users. */
 const tunnelGuard = (pods: string): string =>
@@ -158,7 +169,7 @@ export function tableText(config: RuleTableConfig): string {
       const isStrange = `ct direction original ${ip} saddr != @pods${digit} ${ip} saddr != @bridged${digit}`;
       return [`${ip} daddr ${gateway} iifname != "lo" ${isStrange} drop`];
     })}
-    ${DNS_GUARD}
+    ${dnsGuard(config)}
     ${tunnelGuard(config.pods)}
     ct state new jump unserved
   }
@@ -183,7 +194,6 @@ export function setsText({ digit, type, pods, podAddresses, services }: Family):
     `set bridged${digit} { type ${type}; }`,
     `set elsewhere${digit} { type ${type}; flags interval; }`,
     `set machines${digit} { type ${type}; }`,
-    `set dns${digit} { type ${type}; }`,
     `set services${digit} { type ${type}; flags interval; elements = { ${services} }; }`,
     `set itself${digit} { type ${type} . ${type};${elementsText(itself)} }`,
     `map fronts${digit} { type ${frontend} : verdict; }`,

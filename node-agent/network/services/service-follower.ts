@@ -32,7 +32,7 @@ import type { ControlPlanePorts } from './control-plane-ports.js';
 import type { HealthChecks } from './health-checks.js';
 import { endpointText } from './stable-slots.js';
 import type { MachinePorts } from './machine-ports.js';
-import type { GuardSet, ServiceRules } from './service-rules.js';
+import type { ServiceRules } from './service-rules.js';
 import type { StaleFlows } from './stale-flows.js';
 import { refusedEndpointText } from '../../../networking/services/node-network-condition.js';
 
@@ -77,8 +77,8 @@ export class ServiceFollower {
   /** The Services with external IPs, each with its frontends that would capture the control plane's traffic. */
   readonly #refused = new Map<string, readonly string[]>();
   readonly #changed = new Set<string>();
-  /** Pending updates of the sets of addresses that no Service determines. */
-  readonly #others = new Map<'setBridged' | 'setRemotePodRanges' | GuardSet, ReadonlySet<string>>();
+  /** Pending updates of the addresses of other nodes, and of pods outside this machine's pod range. */
+  readonly #others = new Map<'setBridged' | 'setRemotePodRanges' | 'setMachines', ReadonlySet<string>>();
   #isLoaded = false;
   /** The last error, and (`#changedMs`) the time of the last successful change. */
   #problem: string | undefined;
@@ -99,7 +99,6 @@ export class ServiceFollower {
       if (nodes.includes(deps.context.node)) this.#wake([...this.#services.items.keys()]);
     });
     deps.context.api?.onChange?.(() => this.#wake([API_SERVICE_KEY]));
-    if (deps.context.dnsAddress !== undefined) this.#others.set('dns', new Set([deps.context.dnsAddress]));
     // The feeds may already have items.
     this.#wake([...this.#slices.items.keys()].flatMap((key) => this.#slicesOf.update(key)));
   }
@@ -115,7 +114,7 @@ export class ServiceFollower {
   }
 
   setMachines(addresses: ReadonlySet<string>): void {
-    this.#others.set('machines', addresses);
+    this.#others.set('setMachines', addresses);
     this.#wake([]);
   }
 
@@ -170,8 +169,7 @@ export class ServiceFollower {
       this.deps.ports.report([...this.#refused.values()].flat());
       const others = [...this.#others];
       this.#others.clear();
-      for (const [set, addresses] of others)
-        await (set === 'dns' || set === 'machines' ? rules.setGuard(set, addresses) : rules[set](addresses));
+      for (const [set, addresses] of others) await rules[set](addresses);
     } catch (error) {
       this.#isLoaded = false;
       this.#problem = (error as Error).message;

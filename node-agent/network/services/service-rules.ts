@@ -1,9 +1,6 @@
 /** The port for forwarding a machine's connections from frontends to endpoints. Calls must not overlap. */
 import type { Frontend } from '../../../networking/services/frontends.js';
 
-/** `dns` has the address of the node's DNS server, and `machines` those of the nodes that may use VXLAN. */
-export type GuardSet = 'dns' | 'machines';
-
 export interface ServiceRules {
   /** Loads all frontends, replacing a previous agent's rules without breaking connections. Idempotent. */
   load(frontends: readonly Frontend[]): Promise<void>;
@@ -13,8 +10,8 @@ export interface ServiceRules {
   setBridged(addresses: ReadonlySet<string>): Promise<void>;
   /** Sets the cluster's pod ranges on other machines. */
   setRemotePodRanges(ranges: ReadonlySet<string>): Promise<void>;
-  /** Fills a set of the rules that keep strangers out. */
-  setGuard(set: GuardSet, addresses: ReadonlySet<string>): Promise<void>;
+  /** Sets the addresses of the nodes that may use VXLAN. */
+  setMachines(addresses: ReadonlySet<string>): Promise<void>;
   /** Repairs external changes, since some tools flush all of a machine's rules. */
   check(): Promise<void>;
   /** Releases resources and leaves the rules in place. */

@@ -75,7 +75,6 @@ export const networkChecks: readonly Check[] = [
     needs: ['root', 'Debian'],
     covers: ['networking/services', 'node-agent/network/services'],
     minutes: 15,
-    short: { minutes: 10, env: { TROUPE_KERNEL_CLUSTERS: '1' } },
   },
   {
     name: 'network-load',

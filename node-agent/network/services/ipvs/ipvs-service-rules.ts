@@ -9,7 +9,7 @@ import type { Frontend } from '../../../../networking/services/frontends.js';
 import { runExecutable } from '../../executables.js';
 import { frontendKey } from '../frontend-elements.js';
 import { digitOf } from '../rule-families.js';
-import type { GuardSet, ServiceRules } from '../service-rules.js';
+import type { ServiceRules } from '../service-rules.js';
 import { ensureIpvsRouting, ensureIpvsSettings } from './ipvs-routing.js';
 import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } from './virtual-servers.js';
 import { SERVERS_FILE } from './ipvs-support.js';
@@ -53,8 +53,8 @@ export class IpvsServiceRules implements ServiceRules {
     return this.refusing.setRemotePodRanges(ranges);
   }
 
-  setGuard(set: GuardSet, addresses: ReadonlySet<string>): Promise<void> {
-    return this.refusing.setGuard(set, addresses);
+  setMachines(addresses: ReadonlySet<string>): Promise<void> {
+    return this.refusing.setMachines(addresses);
   }
 
   /** Also removes draining endpoints once their last connection has closed. */

@@ -6,17 +6,19 @@ const names: Record<string, string[]> = {
   'one.test': ['203.0.113.7'],
   'two.test': ['203.0.113.7', '203.0.113.8'],
   'own.test': ['127.0.1.1'],
+  'inside.test': ['172.31.0.5'],
 };
 const derive = (address: string, ...others: object[]) =>
   deriveExternalAddress(
     address,
     others.map((endpoint) => ({ name: 'm2', address: '10.0.0.2', publicEndpoint: { port: 443, ...endpoint } })),
     async (name) => names[name] ?? [],
-  );
+  ).then(({ address: derived }) => derived);
 
 test('a public endpoint implies an external address only if it stands for one reachable address', async (t) => {
   for (const host of ['203.0.113.7', 'one.test']) t.is(await derive(`${host}:443`, {}), '203.0.113.7');
-  for (const host of ['two.test', 'own.test', 'none.test', '127.0.0.1']) t.is(await derive(`${host}:443`), undefined);
+  for (const host of ['two.test', 'own.test', 'inside.test', 'none.test', '127.0.0.1'])
+    t.is(await derive(`${host}:443`), undefined);
 });
 
 test("an address that another node's endpoint uses is a load balancer's", async (t) => {

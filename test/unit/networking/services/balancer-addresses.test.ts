@@ -90,4 +90,5 @@ test('an external address is published once, and either address of a node holds 
   t.deepEqual(planned(), ['203.0.113.7']);
   t.deepEqual(planned('203.0.113.7'), []);
   t.deepEqual(planned('192.0.2.1', '192.0.2.2'), []);
+  t.deepEqual(planned('203.0.113.6'), [], 'the holder still has the former address');
 });

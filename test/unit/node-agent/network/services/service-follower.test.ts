@@ -65,8 +65,8 @@ function startFollower() {
     async setRemotePodRanges(ranges) {
       told.push(`elsewhere ${[...ranges].join()}`);
     },
-    async setGuard(set, addresses) {
-      told.push(`${set} ${[...addresses].join()}`);
+    async setMachines(addresses) {
+      told.push(`machines ${[...addresses].join()}`);
     },
     async check() {
       told.push('check');
