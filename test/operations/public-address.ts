@@ -13,7 +13,7 @@ import { ensureTestImage, TEST_IMAGE } from '../harness/images.js';
 import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { ensureWireguard } from '../harness/wireguard-programs.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';
-import { create, runClient, type Scenario } from './scenario.js';
+import { apply, create, runClient, type Scenario } from './scenario.js';
 
 const [hub, remote] = [cloudSubnet(1), cloudSubnet(2)];
 const DNS = '10.96.0.10';
@@ -110,9 +110,10 @@ export const publicAddress: Scenario = async (lab, progress) => {
 
   const table = /^table inet (troupe-\S+)(?<!-policies|-ports)$/m.exec(shell(m1, `${nft} list tables`))![1];
   await progress.step('strangers reach neither the overlay nor DNS', async () => {
+    const podPrefix = (await read('node', 'm1')).spec.podCIDR.replace('0/24', '');
     const sockets = shell(m1, `${findExecutable('ss')} -Htuln`).matchAll(/^(\w+)(?:\s+\S+){3}\s+(\S+):(\d+)\s/gm);
     const open = [...sockets].flatMap(([, protocol, address, port]) =>
-      /^(127\.|\[::1\]|10\.208\.)/.test(address!) ? [] : `${port}/${protocol}`,
+      ['127.', '[::1]', podPrefix].some((prefix) => address!.startsWith(prefix)) ? [] : `${port}/${protocol}`,
     );
     assert.deepEqual(new Set(open), new Set([...AUTHENTICATED, ...GUARDED]));
 
@@ -123,7 +124,7 @@ export const publicAddress: Scenario = async (lab, progress) => {
       shell(
         m3,
         `${ip} link add stranger up type vxlan id ${id} remote ${hub.address} dstport 4789
-        busybox arping -D -c 2 -I stranger 10.208.0.1 || :; ${ip} link del stranger`,
+        busybox arping -D -c 2 -I stranger ${podPrefix}1 || :; ${ip} link del stranger`,
       );
       return received() - before;
     };
@@ -159,7 +160,8 @@ export const publicAddress: Scenario = async (lab, progress) => {
   });
 
   await progress.step('a pool address that the network does not deliver is a problem', async () => {
-    await runClient(m1, 'label', 'node', 'm2', 'node.kubernetes.io/exclude-from-external-load-balancers=');
+    const labels = { 'node.kubernetes.io/exclude-from-external-load-balancers': '' }; // It reaches no other node.
+    await apply(m1, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'm2', labels } });
     await mustRunOn(m1, 'settings', 'set', '--load-balancer-pool', POOL);
     await eventually(async () => assert.match(await problemsOn(m1), /LoadBalancerUnreachable/));
     const holder = (await read('service', 'web')).status.conditions[0].message.split(' ')[0];
