@@ -10,7 +10,8 @@ import { findPortConflicts } from '../state/port-conflicts.js';
 import { assertOwnCluster, type MachinesOptions, withCluster } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { publicAddresses } from '../state/join-addresses.js';
-import { type DerivedAddress, deriveExternalAddress, waitForExternalAddress } from './external-address.js';
+import { waitForExternalAddress } from '../state/wait-for-external-address.js';
+import { type DerivedAddress, deriveExternalAddress } from './external-address.js';
 import { fetchFleetFacts } from './join-client.js';
 
 const DEFAULT_PORT = 443;
@@ -34,7 +35,7 @@ export async function expose(options: ExposeOptions): Promise<string> {
     throw new Error('--off cannot be combined with --port or --public-address');
   const { port = DEFAULT_PORT, publicAddress: address } = options;
   const others = fleet.controlMachines.filter((node) => node !== own);
-  const derived = address ? await deriveExternalAddress(address, others) : {};
+  const derived = address ? await deriveExternalAddress(address, own.publicEndpoint, others) : {};
   const { address: externalAddress } = derived;
   const publicEndpoint = options.off
     ? undefined

@@ -2,13 +2,14 @@
 import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
+import type { Node } from '../../schemas/meta/object.js';
 import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../server/flags/node-registration-flags.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
-import { waitForExternalAddress } from '../join/external-address.js';
 import { withCluster, getMachine } from '../state/cluster-access.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { assertNoProblems } from '../state/preflight.js';
+import { waitForExternalAddress } from '../state/wait-for-external-address.js';
 import { isNodeSetting, settingCatalog } from './setting-flags.js';
 import type { ChangeOptions } from './change-settings.js';
 import { checkSettings } from './check-settings.js';
@@ -49,6 +50,8 @@ export function changeMachineSettings(
     if (options.dryRun) return progress.print(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
     // Update the Node first: until the record changes, a retried command still knows which labels and taints to remove.
     for (const node of nodesOf(machine)) await updateNode(client, node, before.flags, after.flags);
+    const isExternal = changed.includes(EXTERNAL_ADDRESS_FLAG);
+    const wasReady = isExternal && (await isNodeReady(client, nodesOf(machine)[0]!));
     const secret = machineSecretName(name);
     const stored = await records.read<typeof machine>(secret);
     const isStored =
@@ -56,18 +59,22 @@ export function changeMachineSettings(
       changedFlags(before, withoutFiles(stored.value.settings)).length === 0 &&
       (await records.replace(secret, 'machine', { ...stored.value, settings: after.flags }, stored.version));
     if (!isStored) throw new Error(`the record of ${name} was modified concurrently: run the command again`);
-    const isExternal = changed.includes(EXTERNAL_ADDRESS_FLAG);
     const hasGateway = isExternal && (machine.address ?? machine.nonVoting) !== undefined;
     progress.print(
       `Changed ${changed.join(', ')} of ${name}. Its ${hasGateway ? 'gateway and node agent restart' : 'node agent restarts'} within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
     );
-    // A machine that runs an earlier version would ignore it. One in a site may be offline for long.
+    // A machine that runs an earlier version would ignore it.
     const external = after.flags[EXTERNAL_ADDRESS_FLAG]?.at(-1);
-    if (isExternal && external !== undefined && machine.site === undefined)
+    if (external !== undefined && wasReady)
       await progress.step('Waiting for the external IP', () =>
         waitForExternalAddress(options, nodesOf(machine)[0]!, external),
       );
   });
+}
+
+async function isNodeReady(client: ClusterClient, name: string): Promise<boolean> {
+  const node = await client.get<Node>(`/api/v1/nodes/${name}`).catch(() => undefined);
+  return node?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 }
 
 interface NodeFields {

@@ -2,7 +2,7 @@
  * Reads the machine's routes from `/proc/net/route`, which has addresses in little-endian hexadecimal, and parses
  * `/proc/net/ipv6_route`.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { type IpRange, ipRangeText, overlaps } from '../../schemas/go/ip-address.js';
@@ -16,10 +16,14 @@ export interface MachineRoute {
 export const machineRoutes = async (): Promise<MachineRoute[]> =>
   routesOf(await readFile('/proc/net/route', 'utf8').catch(() => ''));
 
-/** Returns the interfaces of the IPv4 default routes, except those whose names nftables could misread. */
+/** The usual names of Ethernet and wireless interfaces, which may get a default route at any time. */
+const PHYSICAL_INTERFACES = ['en*', 'eth*', 'wl*'];
+
+/** Returns those patterns, and the other interfaces of IPv4 default routes unless nftables could misread their names. */
 export function readUplinks(): string[] {
-  const defaults = readFileSync('/proc/net/route', 'utf8').matchAll(/^([\w.@:+-]+)\t0{8}\t(?:\S+\t){5}0{8}\t/gm);
-  return [...new Set(Array.from(defaults, ([, device]) => device!))].filter((device) => device !== 'lo');
+  const table = existsSync('/proc/net/route') ? readFileSync('/proc/net/route', 'utf8') : '';
+  const defaults = table.matchAll(/^(?!lo\t|en|eth|wl)([\w.@:+-]+)\t0{8}\t(?:\S+\t){5}0{8}\t/gm);
+  return [...PHYSICAL_INTERFACES, ...new Set(Array.from(defaults, ([, device]) => device!))];
 }
 
 export const hasAddress = (wanted: string): boolean =>

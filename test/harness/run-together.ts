@@ -11,6 +11,7 @@ const collect =
     void declared.push({ isSkipped, declaration });
 
 /** Replaces ava's `test` in those files. ava accepts no declaration after the first `await`, so they are collected. */
+// oxlint-disable-next-line import/no-default-export -- The files import it as the default, like ava.
 export default Object.assign(collect(false), { serial: collect(false), skip: collect(true), macro: test.macro });
 
 /** `names` are paths without `.test.js`, relative to the directory that has the name of the file `group`. */

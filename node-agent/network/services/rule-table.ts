@@ -28,7 +28,7 @@ export interface RuleTableConfig extends PodNetworkConfig {
   readonly six?: PodNetworkConfig | undefined;
   /** The name prefix of pod interfaces. Also used to drop spoofed IPv6 sources; for IPv4, rp_filter does that. */
   readonly interfaces?: string | undefined;
-  /** The interfaces of the default routes. */
+  /** The interfaces through which other machines reach this one, as nftables patterns. */
   readonly uplinks?: readonly string[] | undefined;
   /** The nodes that may use VXLAN, as last known. They are loaded with the table, so that a restart drops no packet. */
   readonly machines?: readonly string[] | undefined;
