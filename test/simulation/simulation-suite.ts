@@ -12,8 +12,8 @@ export interface SimulationSuite {
   /** What the seeds must show. Completes the test title "<kind> of seeds <first> to <last> …". */
   readonly promise: string;
   /** The faults that must occur across the seeds, each at least `timesMin` times. */
-  readonly expected: readonly string[];
-  readonly timesMin: number;
+  readonly expected?: readonly string[];
+  readonly timesMin?: number;
 }
 
 const SEEDS_PER_TEST = 25;
@@ -21,7 +21,7 @@ const LINES = 25;
 
 export function declareSimulationTests(
   test: TestFn,
-  { kind, first, count, promise, expected, timesMin }: SimulationSuite,
+  { kind, first, count, promise, expected, timesMin = 1 }: SimulationSuite,
 ): void {
   const totals = new Map<string, number>();
   const live = simulationKinds[kind];
@@ -50,6 +50,7 @@ export function declareSimulationTests(
     });
   }
 
+  if (!expected) return;
   test.serial('each expected fault was injected often enough in each of its protocol phases', (t) => {
     const texts = [...totals].map(([fault, times]) => `${fault}: ${times}`);
     t.log(texts.sort().join(', '));
