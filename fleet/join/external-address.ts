@@ -26,7 +26,7 @@ const hostOf = (address: string): string => address.split(':')[0]!;
 
 /**
  * `publicAddress` is `HOST:PORT`. An address that one of the `others` uses too is a load balancer's. A name that no longer
- * resolves keeps its address from `before`.
+ * resolves keeps the address that its endpoint has.
  */
 export async function deriveExternalAddress(
   publicAddress: string,
@@ -35,10 +35,12 @@ export async function deriveExternalAddress(
   resolve: Resolve = resolveIpv4,
 ): Promise<DerivedAddress> {
   const host = hostOf(publicAddress);
-  const addressesOf = async (name: string) => (isIPv4(name) ? [name] : resolve(name));
-  const [address, ...more] = new Set(await addressesOf(host));
-  if (address === undefined && before?.externalAddress && hostOf(before.address ?? '') === host)
-    return { address: before.externalAddress };
+  const addressesOf = async (name: string, known: PublicEndpoint | undefined): Promise<readonly string[]> => {
+    const found = isIPv4(name) ? [name] : await resolve(name);
+    const last = hostOf(known?.address ?? '') === name ? known?.externalAddress : undefined;
+    return found.length === 0 && last !== undefined ? [last] : found;
+  };
+  const [address, ...more] = new Set(await addressesOf(host, before));
   if (address === undefined) return { reason: `${host} has no IPv4 address here` };
   if (more.length > 0) return { reason: `${host} has several addresses` };
   // Inside a cloud, a machine's public name often resolves to its private address.
@@ -47,10 +49,12 @@ export async function deriveExternalAddress(
   const theirs = await Promise.all(
     others.map(
       async ({ publicEndpoint: other }): Promise<readonly string[]> =>
-        other?.address ? addressesOf(hostOf(other.address)) : [],
+        other?.address ? addressesOf(hostOf(other.address), other) : [],
     ),
   );
-  const sharer = others.find((_, index) => theirs[index]!.includes(address));
+  const sharer = others.find(
+    ({ publicEndpoint: other }, index) => hostOf(other?.address ?? '') === host || theirs[index]!.includes(address),
+  );
   if (!sharer) return { address };
   const again = sharer.publicEndpoint?.externalAddress
     ? `. Run this command on ${sharer.name} again, to take it from that node too`

@@ -37,4 +37,6 @@ test('an external address is one IPv4 address that other machines can reach', (t
 
 test('a name that no longer resolves keeps its address', async (t) => {
   t.is(await derive('gone.test:8443'), '203.0.113.9');
+  t.is(await derive('gone.test:443', { address: 'gone.test:443' }), undefined);
+  t.is(await derive('one.test:443', { address: 'none.test:443', externalAddress: '203.0.113.7' }), undefined);
 });
