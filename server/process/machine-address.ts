@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import path from 'node:path';
+import { hasAddress } from '../../node-agent/network/machine-routes.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { chooseAddress, chooseAddress6, firstListedAddress, type MachineInterfaces } from './choose-address.js';
 
@@ -34,10 +35,8 @@ export function machineAddress(): string | undefined {
 export const addressForPods = (): string | undefined => machineAddress() ?? firstListedAddress(readMachine(), true);
 
 /** Returns the address if it is on one of the machine's interfaces, and is not `machineAddress()`. */
-export function furtherOwnAddress(address: string | undefined): string | undefined {
-  const isOwn = Object.values(networkInterfaces()).some((list) => list?.some((entry) => entry.address === address));
-  return isOwn && address !== machineAddress() ? address : undefined;
-}
+export const furtherOwnAddress = (address: string | undefined): string | undefined =>
+  address !== undefined && hasAddress(address) && address !== machineAddress() ? address : undefined;
 
 /** Returns an IPv6 address that is not link-local, if possible of the interface that has the IPv4 address. */
 export const machineAddress6 = (): string | undefined => chooseAddress6(readMachine(), machineAddress());
