@@ -68,6 +68,7 @@ export class FailoverManager {
     const read = await this.deps.register.read();
     const step = nextStep(read.view, this.#observe(read.view, server));
     for (const name of this.#held) if (!step.holds.includes(name)) await this.#release(name);
+    if (read.view) await this.#directClients(read.view);
     if (step.action) await this.#act(step.action);
     if (step.view) await this.#commit(read, step.view, step);
     const isSteady = read.view?.store.kind === 'reign' && read.view.store.isOpen && !step.action;
@@ -108,6 +109,13 @@ export class FailoverManager {
       voterBackMs: ages.changed('voter', ''),
       heartbeatAgeMs: ages.last('beat'),
     };
+  }
+
+  /** Precedes this node's vote, and so the first write of the next primary. */
+  async #directClients({ store }: FleetView): Promise<void> {
+    const { me, machines, addresses } = this.deps;
+    const peers = machines().filter((name) => name !== me);
+    await addresses.directClients?.(store.kind === 'reign' ? store.owner : undefined, peers);
   }
 
   async #release(name: AddressName): Promise<void> {

@@ -12,7 +12,11 @@ export class NftablesPortGate implements PortGate {
   /** Resolves with the reason once the port cannot be leased, so that another node must become the primary. */
   readonly failed: Promise<string> = this.#failure.promise;
 
-  constructor(private readonly port: GatedPort) {
+  constructor(
+    private readonly port: GatedPort,
+    /** The current IPv4 address of a control-plane node. */
+    private readonly addressOf: (machine: string) => string | undefined,
+  ) {
     this.#socket.on('error', (error) => this.#fail(error));
   }
 
@@ -32,15 +36,22 @@ export class NftablesPortGate implements PortGate {
     return this.#signal(gateSignals.redeemTicket);
   }
 
+  async setBlocked(machine: string, isBlocked: boolean): Promise<boolean> {
+    const address = this.addressOf(machine);
+    if (address === undefined) return true;
+    const signal = isBlocked ? gateSignals.block : gateSignals.unblock;
+    return this.#signal(signal, 0, 0, 0, ...address.split('.').map(Number));
+  }
+
   /** A lease that is still held expires on its own. */
   close(): void {
     this.#socket.close();
   }
 
   /** The rules run within the system call, which fails with EPERM if they have obeyed and dropped the datagram. */
-  #signal(byte: number): Promise<boolean> {
+  #signal(...bytes: readonly number[]): Promise<boolean> {
     return new Promise((resolve, reject) =>
-      this.#socket.send(Uint8Array.of(byte), this.port.storePort, LOOPBACK, (error: NodeJS.ErrnoException | null) =>
+      this.#socket.send(Uint8Array.from(bytes), this.port.storePort, LOOPBACK, (error: NodeJS.ErrnoException | null) =>
         error && error.code !== 'EPERM' ? reject(this.#fail(error)) : resolve(error !== null),
       ),
     );

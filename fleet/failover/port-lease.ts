@@ -15,6 +15,9 @@ import type { VirtualIps } from './virtual-ips.js';
  */
 export const portLeaseTimings = { ticketMs: 250, openMs: 1_500 } as const;
 
+/** A block expires, so that a failover manager that is frozen or has lost etcd keeps no client from the next primary. */
+export const BLOCK_MS = 2_000;
+
 /** The port for the kernel's rules. Each step has taken effect when it resolves. */
 export interface PortGate {
   /** Replaces the rules, with the port closed. */
@@ -23,6 +26,11 @@ export interface PortGate {
   issueTicket(): Promise<boolean>;
   /** Opens the port for `openMs`. Resolves with false if the ticket has expired, or the rules are missing. */
   redeemTicket(): Promise<boolean>;
+  /**
+   * Resets this machine's requests to another node's store port for `BLOCK_MS`, or ends that. Resolves with false if the
+   * rules are missing.
+   */
+  setBlocked(machine: string, isBlocked: boolean): Promise<boolean>;
 }
 
 export class PortLease {
@@ -33,13 +41,9 @@ export class PortLease {
 
   /** Does nothing after `untilMs` (monotonic time). Resolves with whether the lease was renewed. */
   async renew(untilMs: number): Promise<boolean> {
-    const { clock, logger } = this.ports;
+    const { clock } = this.ports;
     if (!(await this.gate.issueTicket())) {
-      logger.warn(
-        {},
-        'the nftables rules of the store port were removed, so clients were disconnected: restoring them',
-      );
-      await this.gate.install();
+      await this.#restoreRules();
       return false;
     }
     if (clock.monotonic() > untilMs) return false;
@@ -50,9 +54,20 @@ export class PortLease {
   release(): Promise<void> {
     return this.gate.install();
   }
+
+  /** The lease of a paused virtual machine does not run out, so the other nodes keep their own clients from it. */
+  async directClients(primary: string | undefined, peers: readonly string[]): Promise<void> {
+    for (const peer of peers) if (!(await this.gate.setBlocked(peer, peer !== primary))) await this.#restoreRules();
+  }
+
+  #restoreRules(): Promise<void> {
+    this.ports.logger.warn({}, 'the nftables rules of the store port were removed, which closes it: restoring them');
+    return this.gate.install();
+  }
 }
 
 export const withStorePort = (addresses: VirtualIps, lease: PortLease): VirtualIps => ({
   renew: (name, untilMs) => (name === 'store' ? lease.renew(untilMs) : addresses.renew(name, untilMs)),
   release: (name) => (name === 'store' ? lease.release() : addresses.release(name)),
+  directClients: (primary, peers) => lease.directClients(primary, peers),
 });

@@ -39,7 +39,10 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
   const gate =
     storePort === undefined
       ? undefined
-      : new NftablesPortGate({ address: own.address, storePort, redisPort: ports.redis });
+      : new NftablesPortGate(
+          { address: own.address, storePort, redisPort: ports.redis },
+          (name) => redisEndpoints(file).get(name)?.host,
+        );
   if (gate) {
     cleanups.push(() =>
       removeGateRules()

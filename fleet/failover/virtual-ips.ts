@@ -14,4 +14,6 @@ export interface VirtualIps {
   renew(name: AddressName, untilMs: number): Promise<boolean>;
   /** Resolves when this machine no longer has the address. */
   release(name: AddressName): Promise<void>;
+  /** Keeps this machine's clients from the store of each peer but `primary`. For a virtual IP, ARP does that. */
+  directClients?(primary: string | undefined, peers: readonly string[]): Promise<void>;
 }

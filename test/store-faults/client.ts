@@ -13,6 +13,7 @@ const hosts = addresses.split(',');
 const ANSWER_MAX_MS = 1_000;
 const COPIED_WITHIN_MS = 800;
 const WRITE_EVERY_MS = 20;
+const PINNED_READ_EVERY_MS = 300;
 
 let round = 0;
 let done: Done[] = [];
@@ -33,11 +34,11 @@ return 1`;
 const nowMs = () => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
 /** Reconnects after every failure, as Troupe does. */
-async function forEver(work: (redis: Redis) => Promise<void>): Promise<never> {
+async function forEver(work: (redis: Redis) => Promise<void>, to = hosts, retryMs = 50): Promise<never> {
   for (;;) {
     const redis = new Redis({
-      host: hosts[0]!,
-      ...(hosts.length > 1 && { Connector: primaryConnector(hosts, new SystemClock()) }),
+      host: to[0]!,
+      ...(to.length > 1 && { Connector: primaryConnector(to, new SystemClock()) }),
       port: Number(port),
       lazyConnect: true,
       connectTimeout: 500,
@@ -56,7 +57,7 @@ async function forEver(work: (redis: Redis) => Promise<void>): Promise<never> {
     } catch {
       redis.disconnect();
     }
-    await pause(50);
+    await pause(retryMs);
   }
 }
 
@@ -77,10 +78,25 @@ for (let writer = 0; writer < WRITERS; writer++) {
 }
 
 void forEver(async (redis) => {
+  await read(redis);
+  await pause(readersMs);
+});
+
+// Each of these readers knows one machine, so that they find a second open port.
+for (const host of hosts.length > 1 ? hosts : [])
+  void forEver(
+    async (redis) => {
+      await read(redis);
+      await pause(PINNED_READ_EVERY_MS);
+    },
+    [host],
+    PINNED_READ_EVERY_MS,
+  );
+
+async function read(redis: Redis): Promise<void> {
   const names = everybody.split(',').flatMap((who) => Array.from({ length: WRITERS }, (_, i) => `${who}${i}`));
   const fromMs = nowMs();
   const seen = (await redis.call('MGET', ...names.map(counterKey))) as (string | null)[];
   for (const [i, name] of names.entries())
     done.push({ kind: 'read', by: me, round, name, number: Number(seen[i] ?? 0), fromMs, toMs: nowMs() });
-  await pause(readersMs);
-});
+}

@@ -1,9 +1,12 @@
 /** Faults for the machine that runs the Redis primary. After each, the machine comes back with the data on its disk. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { portLeaseTimings } from '../../fleet/failover/port-lease.js';
 import type { StoreMachine } from './store-machine.js';
 
 export interface Fault {
   readonly name: string;
+  /** Only the clients on the other two machines are protected from stale reads, and only with the leased port. */
+  readonly stopsKernel?: true;
   /** `ms` is the duration of the fault. */
   strike(machine: StoreMachine, ms: number): Promise<void>;
 }
@@ -81,6 +84,21 @@ export const storeFaults: readonly Fault[] = [
     async strike(machine, ms) {
       machine.freeze(['keeper']);
       await pause(ms);
+      machine.thaw(['keeper']);
+    },
+  },
+  {
+    name: 'the virtual machine is paused',
+    stopsKernel: true,
+    async strike(machine, ms) {
+      // A namespace's kernel cannot be paused, so its lease is extended by as long. The keeper resumes last.
+      machine.freeze();
+      machine.network.unplug();
+      machine.network.extendLease(machine.fleet.storePort!, ms + portLeaseTimings.openMs);
+      await pause(ms);
+      machine.network.plug();
+      machine.thaw(['redis', 'voter']);
+      await pause(portLeaseTimings.openMs);
       machine.thaw(['keeper']);
     },
   },

@@ -30,7 +30,7 @@ export interface StoreFaultsOptions {
 
 const command = new Command('npm run check:store --')
   .description('Inject faults into the Redis primary of three machines, and check for lost writes and stale reads')
-  .argument('[faults]', 'Number of faults', faultCount, 22)
+  .argument('[faults]', 'Number of faults', faultCount, 24)
   .option('--without <text>', 'Apply the failover mutation whose name contains this text; the check must detect it')
   .option('--only <text>', 'Inject only the faults whose name contains this text', '')
   .option('--virtual-ip', "Use one Ethernet and a virtual IP, instead of a cloud's network and the leased port")

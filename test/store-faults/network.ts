@@ -78,6 +78,12 @@ export class MachineNetwork {
     this.plug();
   }
 
+  extendLease(port: number, ms: number): void {
+    const set = 'ip troupe-store leased';
+    const script = `flush set ${set}; add element ${set} { ${port} timeout ${Math.round(ms)}ms }`;
+    runProgram('ip', ['netns', 'exec', this.name, 'nft', script]);
+  }
+
   /** Like a firewall that is reloaded. Its own NAT keeps the kernel translating established connections. */
   flushRules(): void {
     const chains = ['prerouting', 'output'].map(

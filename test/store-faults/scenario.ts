@@ -91,8 +91,10 @@ class FaultScenario {
     this.#clients = [OUTSIDE, ...NAMES].map((name) => this.#client(name));
     if (this.options.troupe)
       this.#troupe = await TroupeClient.start(this.folder, this.options.nats, `redis://${storeLocation(this.#store)}`);
-    const faults = storeFaults.filter(({ name }) => name.includes(this.options.only));
-    const { without } = this.options;
+    const { without, only, virtualIp, troupe } = this.options;
+    const faults = storeFaults.filter(
+      ({ name, stopsKernel }) => name.includes(only) && !(stopsKernel && (virtualIp ?? troupe)),
+    );
     const isKept = () => this.#tally.isValid && this.#troupeTally.isValid;
     for (let round = 1; round <= this.options.faults && (!without || isKept()); round++)
       await this.#strike(round, faults);
@@ -123,7 +125,7 @@ class FaultScenario {
     await this.#well();
     await this.#written();
     await pause(AFTER_MS);
-    const said = this.#tally.add(await this.#judge());
+    const said = this.#tally.add(await this.#judge(fault.stopsKernel ? [OUTSIDE, master] : []));
     const then = await this.#master();
     console.log(
       `${round}. ${fault.name}${isDelayed ? `, with ${DELAY_MS} ms of delay` : ''} (${master}, ${Math.round(ms)} ms; primary afterwards: ${then}): ${said}`,
@@ -179,7 +181,7 @@ class FaultScenario {
     });
   }
 
-  async #judge(): Promise<Verdict> {
+  async #judge(unprotected: readonly string[]): Promise<Verdict> {
     const done = this.#done;
     this.#done = [];
     const writes = done.filter((one) => one.kind === 'write');
@@ -195,7 +197,7 @@ class FaultScenario {
         }
       return count;
     });
-    const stale = staleReads(done);
+    const stale = staleReads(done).filter(({ by }) => !unprotected.includes(by));
     for (const read of stale.slice(0, 3)) console.log(`  stale: ${JSON.stringify(read)}`);
     return { written: writes.length, lost, stale: stale.length, pauseMs: longestPauseMs(done, OUTSIDE) };
   }

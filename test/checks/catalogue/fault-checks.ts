@@ -132,7 +132,7 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'store',
     about:
-      "22 failures of the Redis primary under writes, on a cloud's network ([test/store-faults](../../test/store-faults/README.md)). The argument sets their number",
+      "24 failures of the Redis primary under writes, on a cloud's network ([test/store-faults](../../test/store-faults/README.md)). The argument sets their number",
     run: ['test/store-faults/main.ts'],
     needs: ['root'],
     covers: ['fleet/failover', 'runtime/snapshots/redis'],

@@ -86,7 +86,13 @@ export const failoverMutations: readonly Mutation[] = [
   {
     name: 'flushed rules of the store port are not restored',
     module: 'fleet/failover/port-lease.js',
-    find: '!(await this.gate.issueTicket())',
-    replace: '(await this.gate.issueTicket()) === undefined',
+    find: "restoring them');",
+    replace: "restoring them'); return;",
+  },
+  {
+    name: 'the other nodes let their clients use the store port of a paused primary',
+    module: 'fleet/failover/port-lease.js',
+    find: 'peer !== primary',
+    replace: 'false',
   },
 ];

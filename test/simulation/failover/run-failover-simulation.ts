@@ -2,6 +2,7 @@
  * Simulates three control-plane nodes from a seed. Clients write and read from all locations while faults are injected.
  * Afterwards, every acknowledged write must exist.
  */
+import { ownerExpiryMs } from '../../../fleet/failover/failover-timings.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { World } from '../../../simulator/world/world.js';
@@ -77,7 +78,28 @@ class KeeperLifeRun {
     this.#restore();
     await this.#settled();
     if (this.world.seed % 3 === 0) await this.#loseNodeBesideDrainedOne();
+    if (this.#leasesPort) await this.#pausePrimary();
     this.#judge();
+  }
+
+  /** It resumes with its port open, before or after the next primary has opened its own. */
+  async #pausePrimary(): Promise<void> {
+    await this.#sleep(TAKEOVER_MS);
+    const paused = [...this.#machines.values()].find(({ redis }) => redis?.isMaster)!;
+    const clients = this.#clients.filter(({ place }) => NAMES.includes(place) && place !== paused.name);
+    for (const client of clients) client.isProtected = true;
+    let isOn = true;
+    const runs = clients.map((client) => client.run(() => isOn));
+    this.#net.pause(paused.name);
+    this.#freeze(paused, true);
+    await this.#sleep(this.#chance.next() * TAKEOVER_MS);
+    this.#net.resume(paused.name);
+    paused.redis!.life.thaw();
+    await this.#sleep(ownerExpiryMs);
+    isOn = false;
+    await Promise.all(runs);
+    this.#restore();
+    await this.#settled();
   }
 
   /** The drained node may have to become the primary, and must then remain it. */

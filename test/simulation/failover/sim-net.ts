@@ -54,7 +54,8 @@ export class SimNet {
   /** Removes the rules of the store port, which closes it. */
   flush(machine: string): void {
     this.withRules.delete(machine);
-    for (const name of ['ticket', 'store']) this.drop(name, machine);
+    for (const key of this.#endsMs.keys())
+      if (key.endsWith(` ${machine}`) && key !== `api ${machine}`) this.#endsMs.delete(key);
   }
 
   /** Pauses the machine like a virtual machine: its kernel clock stops too. */

@@ -20,6 +20,8 @@ export class Acknowledged {
 }
 
 export class StoreClient {
+  /** Set while a paused machine is the only fault, against which the other nodes protect their clients. */
+  isProtected = false;
   readonly #life: SimProcess;
   readonly #random: SeededRandom;
 
@@ -53,7 +55,7 @@ export class StoreClient {
     const told = this.acknowledged.writes.length;
     const seen = await this.#ask<ReadonlySet<unknown>>((redis, answer) => {
       // Pausing a whole machine is safe for writes, but its clients may get stale reads. See README.md.
-      if (redis.isMaster && !this.net.mayBeOfThePast(redis.name)) answer(new Set(redis.entries));
+      if (redis.isMaster && (this.isProtected || !this.net.mayBeOfThePast(redis.name))) answer(new Set(redis.entries));
     });
     if (!seen) return;
     const missing = this.acknowledged.writes.slice(0, told).find((number) => !seen.has(number));
@@ -70,7 +72,7 @@ export class StoreClient {
       const timer = this.#life.clock.after(ANSWER_MAX_MS, () => resolve(undefined));
       const machine = net.ownerSeenFrom(place, 'store', fleet.names);
       const redis = machine === undefined ? undefined : fleet.machines.get(machine)!.redis;
-      if (machine === undefined || !redis) return;
+      if (machine === undefined || !redis || net.has(`block-${machine}`, place)) return;
       net.send(place, machine, redis.life, () => {
         try {
           act(redis, (value) => {
