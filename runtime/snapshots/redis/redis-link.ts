@@ -331,6 +331,7 @@ export class RedisLink {
       if (problem !== undefined) throw new Error(problem);
       this.#info = info;
       this.#failures = 0;
+      this.#lastError = 'the server closed the connection'; // ioredis reports no error for that.
       this.#lostMs = undefined;
       this.#ready = true;
       this.#emit({ kind: 'connected', runId: info.runId });
