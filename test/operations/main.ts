@@ -26,6 +26,7 @@ import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
 import { releasedBackup } from './released-backup.js';
+import { releasedUpgrade } from './released-upgrade.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
@@ -57,6 +58,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'recovery-virtual-ips': recovery,
   'refused-joins': refusedJoins,
   'released-backup': releasedBackup,
+  'released-upgrade': releasedUpgrade,
   settings,
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,
@@ -72,13 +74,16 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 const machinesWithDocker: Readonly<Record<string, number>> = {
   'data-path': 2,
   manual: 3,
-  'moving-volumes': 1,
+  'moving-volumes': 3,
   'public-address': 3,
+  'released-upgrade': 4,
+  'three-machines': 4,
 };
 /** These run on a cloud's network. The others run on one Ethernet. */
 const inCloud: readonly string[] = [
   'backups',
   'machines',
+  'moving-volumes',
   'public-address',
   'recovery',
   'refused-joins',

@@ -1,11 +1,15 @@
-/** A real pod from a `troupe up` cluster runs again after migration to a fleet, and keeps the data in its volume. */
+/**
+ * A real pod from a `troupe up` cluster runs again after migration to a fleet, and keeps the data in its volume. Growing
+ * to three control-plane nodes does not restart it.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { ensureTestImage } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { noUpstream } from '../harness/troupe-process.js';
-import { mustRunOn } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
+import { wellAgain } from '../lifecycle/machine-faults.js';
 import { runClient, type Scenario } from './scenario.js';
 
 const [old, moved] = ['var/lib/old', 'var/lib/troupe-machine/node'];
@@ -65,6 +69,12 @@ export const movingVolumes: Scenario = async ({ machines }, progress) => {
     [uid, uid],
   );
   assert.deepEqual(await startsIn(old), [uid]);
+  const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
+  for (const machine of machines.slice(1))
+    await progress.step(`join on ${machine.plan.name}`, () => mustRunOn(machine, 'join', token));
+  await wellAgain(machines);
+  assert.equal(await runClient(machines[2]!, 'exec', 'writer', '--', 'cat', '/diary/starts'), `${uid}\n${uid}\n`);
+
   await runClient(m1, 'delete', '-f', '/var/lib/writer.yaml');
   const volume = (...args: string[]) =>
     mustRunOn(m1, 'volume', ...args, '--kubeconfig', '/etc/troupe/admin.kubeconfig');

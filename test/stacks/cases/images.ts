@@ -18,11 +18,16 @@ export async function makeStackImages(docker: Docker): Promise<string[]> {
   const missing = whyNoServers();
   if (missing) throw new Error(`cannot build the stacks' images: ${missing}`);
   await makeServerImages(docker);
-  const nginx = await findNginx();
-  const { [nginx]: program, ...libraries } = contentOf(withLibraries([nginx]));
-  await buildBusyboxImage(docker, 'troupe/stack-nginx-base:1', { files: { ...libraries, '/usr/bin/nginx': program! } });
+  await buildBusyboxImage(docker, 'troupe/stack-nginx-base:1', { files: await nginxFiles() });
   const built = await Promise.all(readdirSync(dockerfiles).map((name) => buildStackImage(docker, name)));
   return [...built, BLOG_BASE];
+}
+
+/** The program and its libraries, by their paths in an image. */
+export async function nginxFiles() {
+  const nginx = await findNginx();
+  const { [nginx]: program, ...libraries } = contentOf(withLibraries([nginx]));
+  return { ...libraries, '/usr/bin/nginx': program! };
 }
 
 /** Returns the machine's nginx, or else Debian's, which is unpacked where `npm test` keeps it. */
