@@ -57,7 +57,11 @@ export class PortLease {
 
   /** The lease of a paused virtual machine does not run out, so the other nodes keep their own clients from it. */
   async directClients(primary: string | undefined, peers: readonly string[]): Promise<void> {
-    for (const peer of peers) if (!(await this.gate.setBlocked(peer, peer !== primary))) await this.#restoreRules();
+    const direct = async (): Promise<boolean> =>
+      (await Promise.all(peers.map((peer) => this.gate.setBlocked(peer, peer !== primary)))).every(Boolean);
+    if (await direct()) return;
+    await this.#restoreRules();
+    if (!(await direct())) throw new Error('the nftables rules of the store port were removed again');
   }
 
   #restoreRules(): Promise<void> {

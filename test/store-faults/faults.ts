@@ -91,7 +91,7 @@ export const storeFaults: readonly Fault[] = [
     name: 'the virtual machine is paused',
     stopsKernel: true,
     async strike(machine, ms) {
-      // A namespace's kernel cannot be paused, so its lease is extended by as long. The keeper resumes last.
+      // A namespace's kernel cannot be paused, so its lease is extended by as long. The manager resumes last.
       machine.freeze();
       machine.network.unplug();
       machine.network.extendLease(machine.fleet.storePort!, ms + portLeaseTimings.openMs);

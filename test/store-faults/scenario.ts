@@ -95,6 +95,7 @@ class FaultScenario {
     const faults = storeFaults.filter(
       ({ name, stopsKernel }) => name.includes(only) && !(stopsKernel && (virtualIp ?? troupe)),
     );
+    if (faults.length === 0) throw new Error(`no fault for these flags has "${only}" in its name`);
     const isKept = () => this.#tally.isValid && this.#troupeTally.isValid;
     for (let round = 1; round <= this.options.faults && (!without || isKept()); round++)
       await this.#strike(round, faults);
@@ -161,13 +162,15 @@ class FaultScenario {
     }
   }
 
-  /** Waits for the next acknowledged write of the external client. */
+  /** Waits for the next acknowledged write of each client. */
   async #written(): Promise<void> {
     const sinceMs = Number(process.hrtime.bigint()) / 1e6;
-    const isNew = ({ kind, by, toMs }: Done) => kind === 'write' && by === OUTSIDE && toMs > sinceMs;
-    for (let waitedMs = 0; !this.#done.some(isNew); waitedMs += 100) {
-      if (waitedMs > WELL_WITHIN_MS) throw new Error('the external client can no longer write');
-      await pause(100);
+    for (const client of [OUTSIDE, ...NAMES]) {
+      const isNew = ({ kind, by, toMs }: Done) => kind === 'write' && by === client && toMs > sinceMs;
+      for (let waitedMs = 0; !this.#done.some(isNew); waitedMs += 100) {
+        if (waitedMs > WELL_WITHIN_MS) throw new Error(`the client ${client} can no longer write`);
+        await pause(100);
+      }
     }
   }
 
