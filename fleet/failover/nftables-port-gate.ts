@@ -40,7 +40,14 @@ export class NftablesPortGate implements PortGate {
     const address = this.addressOf(machine);
     if (address === undefined) return true;
     const signal = isBlocked ? gateSignals.block : gateSignals.unblock;
-    return this.#signal(signal, 0, 0, 0, ...address.split('.').map(Number));
+    // A socket on loopback cannot address a peer, and a lasting one would be an open port.
+    const socket = createSocket('udp4');
+    const error = await new Promise<Error | null>((resolve) =>
+      socket.on('error', resolve).send(Uint8Array.of(signal), this.port.storePort, address, resolve),
+    );
+    socket.close();
+    // Only a datagram that was sent shows that the rules are missing. Without a route, no client reaches the peer either.
+    return error !== null;
   }
 
   /** A lease that is still held expires on its own. */
@@ -49,9 +56,9 @@ export class NftablesPortGate implements PortGate {
   }
 
   /** The rules run within the system call, which fails with EPERM if they have obeyed and dropped the datagram. */
-  #signal(...bytes: readonly number[]): Promise<boolean> {
+  #signal(byte: number): Promise<boolean> {
     return new Promise((resolve, reject) =>
-      this.#socket.send(Uint8Array.from(bytes), this.port.storePort, LOOPBACK, (error: NodeJS.ErrnoException | null) =>
+      this.#socket.send(Uint8Array.of(byte), this.port.storePort, LOOPBACK, (error: NodeJS.ErrnoException | null) =>
         error && error.code !== 'EPERM' ? reject(this.#fail(error)) : resolve(error !== null),
       ),
     );

@@ -20,8 +20,8 @@ export interface GatedPort {
 }
 
 /**
- * The first byte of a datagram to the store port on loopback. The rules drop those that they have obeyed. `block` and
- * `unblock` have an IPv4 address in bytes 4 to 7.
+ * The only byte of a datagram to the store port: on loopback for tickets, and at the peer's address for blocks. The
+ * rules drop those that they have obeyed.
  */
 export const gateSignals = { issueTicket: 1, redeemTicket: 2, block: 3, unblock: 4 } as const;
 
@@ -30,8 +30,6 @@ const TABLE = 'troupe-store';
 const SEGMENT_BYTES_MAX = 1_220;
 /** IPv4 and TCP with all options. A longer packet has data, and a shorter one with data has the flag PSH. */
 const HEADER_BYTES_MAX = 120;
-/** Copies a signal's address over its destination, because older versions of nft have no sets of raw bytes. */
-const TAKE_ADDRESS = '@nh,128,32 set @th,96,32';
 
 /** Idempotent: it creates the table before deleting it. */
 export const deleteGateRules = `table ip ${TABLE}\ndelete table ip ${TABLE}\n`;
@@ -41,7 +39,8 @@ export function gateRules({ address, storePort, redisPort }: GatedPort): string 
   const innerPort = storePort + 1;
   const toStore = `ip daddr ${address} tcp dport ${storePort}`;
   const toBlocked = `tcp dport ${storePort} ip daddr @blocked`;
-  const signal = (byte: number): string => `ip daddr 127.0.0.1 udp dport ${storePort} meta skuid 0 @th,64,8 ${byte}`;
+  const datagram = (byte: number): string => `udp dport ${storePort} udp length 9 meta skuid 0 @th,64,8 ${byte}`;
+  const signal = (byte: number): string => `ip daddr 127.0.0.1 ${datagram(byte)}`;
   const translate = `ip daddr ${address} tcp dport ${innerPort} dnat to :${redisPort}`;
   const reply = `ip saddr ${address} tcp sport ${innerPort} ct direction reply tcp sport set ${storePort}`;
   return `${deleteGateRules}table ip ${TABLE} {
@@ -67,8 +66,8 @@ export function gateRules({ address, storePort, redisPort }: GatedPort): string 
     ${toStore} jump gate
     ${signal(gateSignals.issueTicket)} update @tickets { udp sport timeout ${ticketMs}ms } drop
     ${signal(gateSignals.redeemTicket)} udp sport @tickets update @leased { udp dport timeout ${openMs}ms } drop
-    ${signal(gateSignals.block)} ${TAKE_ADDRESS} update @blocked { ip daddr timeout ${BLOCK_MS}ms } drop
-    ${signal(gateSignals.unblock)} ${TAKE_ADDRESS} jump unblock
+    ${datagram(gateSignals.block)} update @blocked { ip daddr timeout ${BLOCK_MS}ms } drop
+    ${datagram(gateSignals.unblock)} jump unblock
   }
   chain requests {
     type filter hook output priority -10;
