@@ -11,7 +11,8 @@ import {
 import { compileLabelSelector, type LabelPredicate } from '../schemas/meta/label-selector.js';
 import { keyOf, type ObjectKey, splitKey } from '../schemas/meta/object.js';
 import type { ChangeEvent } from '../runtime/views/change.js';
-import type { CacheEntry } from '../runtime/views/resource-cache.js';
+import { NODE_FIELD } from '../runtime/views/node-index.js';
+import type { CacheEntry, PageQuery } from '../runtime/views/resource-cache.js';
 
 const NO_FIELDS = Object.freeze({});
 const NAME = 'metadata.name';
@@ -44,6 +45,8 @@ export class Selection {
   readonly name: string | undefined;
   /** Set if only one object can match. */
   readonly key: ObjectKey | undefined;
+  /** Set if only one node's objects can match. */
+  readonly node: string | undefined;
   /** Whether there is a label or field selector. */
   readonly hasSelectors: boolean;
   readonly #labels: LabelPredicate | undefined;
@@ -66,8 +69,19 @@ export class Selection {
     this.name = query.name ?? exactFieldValue(requirements, NAME);
     const isWhole = this.name !== undefined && definition.namespaced === (this.namespace !== undefined);
     this.key = isWhole ? keyOf(this.namespace, this.name as string) : undefined;
+    this.node = exactFieldValue(requirements, NODE_FIELD) || undefined;
     this.hasSelectors = this.#labels !== undefined || requirements.length > 0;
     this.id = JSON.stringify([query.namespace, query.name, query.labelSelector, query.fieldSelector]);
+  }
+
+  /** The query for all matching objects. */
+  toQuery(): PageQuery {
+    const { namespace, node, name, hasSelectors } = this;
+    return {
+      ...(namespace !== undefined && { namespace }),
+      ...(node !== undefined && { node }),
+      ...((hasSelectors || name !== undefined) && { matches: (entry: CacheEntry) => this.matches(entry) }),
+    };
   }
 
   #matchesIdentity(namespace: string | undefined, name: string): boolean {

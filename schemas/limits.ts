@@ -18,6 +18,10 @@ export const cache = {
   /** Changes held in memory per type for resuming watches. Older changes are read from the store's log. */
   windowChangesMax: 10_000,
   windowBytesMax: 24 * 1024 * 1024,
+  /** The total for all types of a process: one busy type's window, and a third more for the others. */
+  allWindowsBytesMax: 32 * 1024 * 1024,
+  /** As long as a continue token lasts. */
+  windowAgeMs: 5 * 60_000,
   /** A cache that clients have read is kept for at least this many changes, so quiet types are never released. */
   unreadChangesMin: 1_000,
   /** How many changes a cache may follow for the cost of one get that reads the store instead. */

@@ -2,7 +2,7 @@
 import { BadRequestError, GoneError } from '../../schemas/errors.js';
 import { api as limits } from '../../schemas/limits.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
-import type { CacheEntry, Page, PageQuery, ResourceCache } from '../../runtime/views/resource-cache.js';
+import type { Page, PageQuery, ResourceCache } from '../../runtime/views/resource-cache.js';
 import { checkHelmRecords, readsHelmRecords } from '../access/helm-records.js';
 import type { ApiResponse } from '../api-request.js';
 import { listResponse } from '../lists/list-response.js';
@@ -38,12 +38,9 @@ function pageNow(cache: ResourceCache, options: ListOptions, after?: string): Li
 
 function pageQuery({ selection }: ListOptions, limit: number, after: string | undefined): PageQuery {
   return {
-    ...(selection.namespace === undefined ? {} : { namespace: selection.namespace }),
+    ...selection.toQuery(),
     ...(after === undefined ? {} : { after }),
     ...(limit > 0 ? { limit } : {}),
-    ...(selection.hasSelectors || selection.name !== undefined
-      ? { matches: (entry: CacheEntry) => selection.matches(entry) }
-      : {}),
   };
 }
 

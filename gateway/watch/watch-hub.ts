@@ -6,30 +6,28 @@
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';
+import type { Position } from '../../runtime/views/lineage.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import { GoneError, InternalError } from '../../schemas/errors.js';
 import { skipItem } from '../../runtime/process/skipped-items.js';
 import { errorLine } from './watch-format.js';
 import type { Watcher } from './watcher.js';
+import { WatcherGroups } from './watcher-groups.js';
 
 /** The longest that a change waits to be batched. With 2 ms, changes reached 1,000 watchers no sooner. */
 const COALESCE_MS_MAX = 25;
 const BOOKMARK_MS = 60_000;
 
-/** Watchers that get the same bytes. */
-interface Group {
-  readonly watchers: Set<Watcher>;
-}
-
 export class WatchHub {
-  readonly #groups = new Map<string, Group>();
+  readonly #groups = new WatcherGroups();
   #pending: ChangeEvent[] = [];
   #isScheduled = false;
   #lastTookMs = 0;
   #bookmarks: Timer | undefined;
   /** The newest change that has been flushed, or the cache's revision when there was nothing to flush. */
   #flushed: number;
-  #watchers = 0;
+  /** The end of the last flush since the cache was loaded. */
+  #lastFlush: Position | undefined;
   readonly #unsubscribe: () => void;
   #isFinished = false;
 
@@ -45,7 +43,7 @@ export class WatchHub {
   }
 
   get watchers(): number {
-    return this.#watchers;
+    return this.#groups.all.size;
   }
 
   /**
@@ -54,20 +52,14 @@ export class WatchHub {
    */
   join(watcher: Watcher): void {
     if (this.#isFinished) return watcher.close();
-    const group = this.#groups.get(watcher.groupId) ?? { watchers: new Set<Watcher>() };
-    this.#groups.set(watcher.groupId, group);
-    group.watchers.add(watcher);
-    this.#watchers++;
+    this.#groups.add(watcher);
     watcher.sink.onClose(() => this.remove(watcher));
     this.#bookmarks ??= this.clock.after(BOOKMARK_MS, () => this.#sendBookmarks());
   }
 
   /** Idempotent. */
   remove(watcher: Watcher): void {
-    const group = this.#groups.get(watcher.groupId);
-    if (!group?.watchers.delete(watcher)) return;
-    this.#watchers--;
-    if (group.watchers.size === 0) this.#groups.delete(watcher.groupId);
+    this.#groups.delete(watcher);
   }
 
   /** Flushes pending changes and closes all watches cleanly. Watchers that join later are closed immediately. */
@@ -82,7 +74,7 @@ export class WatchHub {
   closeAll(): void {
     this.#bookmarks?.cancel();
     this.#bookmarks = undefined;
-    for (const { watchers } of this.#groups.values()) for (const watcher of watchers) this.#closeWatcher(watcher);
+    for (const watcher of this.#groups.all) this.#closeWatcher(watcher);
   }
 
   /**
@@ -91,7 +83,7 @@ export class WatchHub {
    */
   bookmark(watcher: Watcher): void {
     this.#flush();
-    const isLocal = this.#groups.get(watcher.groupId)?.watchers.has(watcher);
+    const isLocal = this.#groups.all.has(watcher);
     if (isLocal && !watcher.isClosed) watcher.bookmark(this.cache.resourceVersion);
   }
 
@@ -101,7 +93,7 @@ export class WatchHub {
   }
 
   #changed(changes: readonly ChangeEvent[]): void {
-    if (this.#watchers === 0) {
+    if (this.watchers === 0) {
       this.#pending = [];
       this.#flushed = this.cache.revision;
       return;
@@ -121,15 +113,23 @@ export class WatchHub {
   #handleReload(): void {
     this.#pending = [];
     this.#flushed = this.cache.revision;
-    for (const { watchers } of Array.from(this.#groups.values())) {
-      for (const watcher of Array.from(watchers)) {
-        if (!this.cache.isKnown(watcher.storeGeneration, watcher.revision)) this.#expire(watcher);
-        else if (watcher.revision !== this.cache.revision) {
-          this.remove(watcher);
-          watcher.onBehind();
-        }
+    this.#advanceIdleWatchers();
+    this.#lastFlush = undefined;
+    for (const watcher of Array.from(this.#groups.all)) {
+      if (!this.cache.isKnown(watcher.storeGeneration, watcher.revision)) this.#expire(watcher);
+      else if (watcher.revision !== this.cache.revision) {
+        this.remove(watcher);
+        watcher.onBehind();
       }
     }
+  }
+
+  /** A flush skips the watchers that its changes cannot match, so their positions lag until they are needed. */
+  #advanceIdleWatchers(): void {
+    const last = this.#lastFlush;
+    if (!last) return;
+    for (const watcher of this.#groups.all)
+      if (watcher.revision < last.revision) watcher.advanceTo(last.storeGeneration, last.revision);
   }
 
   /** Measures until the end of the turn, because transports do their work after the write calls return. */
@@ -150,15 +150,19 @@ export class WatchHub {
     const before = this.#flushed;
     const last = changes.at(-1) as ChangeEvent;
     this.#flushed = last.revision;
-    const bumped = firstOfNewestGeneration(changes);
-    for (const { watchers } of this.#groups.values()) {
-      const shared = new SharedBytes(changes, before);
-      for (const watcher of watchers) {
-        const hasLost = bumped.storeGeneration > watcher.storeGeneration && bumped.revision <= watcher.revision;
-        if (hasLost) this.#expire(watcher);
-        else this.#tryDeliver(watcher, shared, last);
-      }
+    if (last.storeGeneration !== this.#lastFlush?.storeGeneration) this.#expireLost(firstOfNewestGeneration(changes));
+    this.#lastFlush = { storeGeneration: last.storeGeneration, revision: last.revision };
+    for (const [watchers, routed] of this.#groups.route(changes)) {
+      const shared = new SharedBytes(routed, before);
+      for (const watcher of watchers) this.#tryDeliver(watcher, shared, last);
     }
+  }
+
+  #expireLost(bumped: ChangeEvent): void {
+    this.#advanceIdleWatchers();
+    for (const watcher of this.#groups.all)
+      if (bumped.storeGeneration > watcher.storeGeneration && bumped.revision <= watcher.revision)
+        this.#expire(watcher);
   }
 
   /** A watch that cannot encode a change ends with an error, because its client must not miss the change unaware. */
@@ -190,11 +194,9 @@ export class WatchHub {
 
   #sendBookmarks(): void {
     this.#bookmarks = undefined;
-    if (this.#watchers === 0) return;
+    if (this.watchers === 0) return;
     this.#flush();
-    for (const { watchers } of this.#groups.values()) {
-      for (const watcher of watchers) if (watcher.options.bookmarks) watcher.bookmark(this.cache.resourceVersion);
-    }
+    for (const watcher of this.#groups.all) if (watcher.options.bookmarks) watcher.bookmark(this.cache.resourceVersion);
     this.#bookmarks = this.clock.after(BOOKMARK_MS, () => this.#sendBookmarks());
   }
 }

@@ -153,8 +153,7 @@ class WatchRun {
       const entry = this.#cache.get(selection.key);
       return entry && selection.matches(entry) ? [entry] : [];
     }
-    const entries = this.#cache.list(selection.namespace);
-    return selection.hasSelectors ? entries.filter((entry) => selection.matches(entry)) : entries;
+    return this.#cache.page(selection.toQuery()).entries;
   }
 
   /** Sends the existing objects in chunks with back-pressure, because they may exceed a watcher's queue limit. */

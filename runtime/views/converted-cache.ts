@@ -81,6 +81,7 @@ export class ConvertedCache {
     this.#unsubscribe();
     this.#broken.reject(error);
     this.onBroken(this.cache);
+    this.cache.dropChanges();
   }
 
   async #fresh(): Promise<void> {

@@ -4,38 +4,58 @@ import type { WindowedChange } from './change-window.js';
 import type { CacheEntry, Page, PageQuery } from './resource-cache.js';
 import { lowerBound } from './sorted-entries.js';
 
-export function inNamespace(entries: readonly CacheEntry[], namespace: string | undefined): readonly CacheEntry[] {
-  if (namespace === undefined) return entries;
-  return entries.slice(lowerBound(entries, `${namespace}/`), lowerBound(entries, `${namespace}0`)); // '0' follows '/'.
+/** The earlier states of the objects that have changed since. One that did not exist maps to undefined. */
+export type EarlierStates = ReadonlyMap<ObjectKey, CacheEntry | undefined>;
+
+const UNCHANGED: EarlierStates = new Map();
+
+/** Returns a copy. */
+export function inNamespace(entries: readonly CacheEntry[], namespace: string): readonly CacheEntry[] {
+  return entries.slice(...rangeOf(entries, { namespace }));
 }
 
-export function selectPage(all: readonly CacheEntry[], query: PageQuery): Page {
-  const entries = inNamespace(all, query.namespace);
-  const limit = query.limit ?? Number.POSITIVE_INFINITY;
-  const picked: CacheEntry[] = [];
-  let at = query.after === undefined ? 0 : lowerBound(entries, `${query.after}\0`);
-  for (; at < entries.length && picked.length < limit; at++) {
-    const entry = entries[at]!;
-    if (!query.matches || query.matches(entry)) picked.push(entry);
+function rangeOf(entries: readonly CacheEntry[], { namespace, after }: PageQuery): [start: number, end: number] {
+  const start = after === undefined ? 0 : lowerBound(entries, `${after}\0`);
+  if (namespace === undefined) return [start, entries.length];
+  return [Math.max(start, lowerBound(entries, `${namespace}/`)), lowerBound(entries, `${namespace}0`)]; // '0' follows '/'.
+}
+
+const isInRange = (key: ObjectKey, { namespace, after }: PageQuery): boolean =>
+  (after === undefined || key > after) && (namespace === undefined || key.startsWith(`${namespace}/`));
+
+/** Visits the entries only up to the first match after the page. */
+export function selectPage(current: readonly CacheEntry[], query: PageQuery, earlier = UNCHANGED): Page {
+  const { matches, limit = Number.POSITIVE_INFINITY } = query;
+  const changed = [...earlier.keys()].filter((key) => isInRange(key, query)).sort();
+  const [start, end] = rangeOf(current, query);
+  const entries: CacheEntry[] = [];
+  for (let at = start, changedAt = 0; at < end || changedAt < changed.length; ) {
+    let entry = at < end ? current[at] : undefined;
+    const key = changed[changedAt];
+    if (key !== undefined && (!entry || key <= entry.key)) {
+      if (key === entry?.key) at++;
+      changedAt++;
+      entry = earlier.get(key);
+    } else at++;
+    if (!entry || (matches && !matches(entry))) continue;
+    if (entries.length >= limit) {
+      const remaining = 1 + Math.max(0, end - at) + countDifference(current, changed.slice(changedAt), earlier);
+      return { entries, next: entries.at(-1)?.key, remaining };
+    }
+    entries.push(entry);
   }
-  // There is a next page only if a later entry matches.
-  const more = query.matches ? entries.slice(at).some(query.matches) : at < entries.length;
-  return { entries: picked, next: more ? picked.at(-1)?.key : undefined, remaining: more ? entries.length - at : 0 };
+  return { entries, next: undefined, remaining: 0 };
 }
 
-/**
- * Returns the sorted objects with the changes in `newer` undone. `past` holds the states from before still earlier
- * changes, and takes precedence.
- */
-export function undoChanges(
-  entries: readonly CacheEntry[],
-  newer: readonly WindowedChange[],
-  past?: ReadonlyMap<ObjectKey, CacheEntry | undefined>,
-): readonly CacheEntry[] {
-  const at = new Map(past);
-  for (const change of newer) if (change.kind !== 'marker' && !at.has(change.key)) at.set(change.key, change.before);
-  if (at.size === 0) return entries;
-  const kept = entries.filter((entry) => !at.has(entry.key));
-  const before = [...at.values()].filter((entry) => entry !== undefined);
-  return [...kept, ...before].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+/** How many more of these objects existed earlier than exist now. */
+function countDifference(current: readonly CacheEntry[], keys: readonly ObjectKey[], earlier: EarlierStates): number {
+  const exists = (key: ObjectKey): boolean => current[lowerBound(current, key)]?.key === key;
+  return keys.filter((key) => earlier.get(key)).length - keys.filter(exists).length;
+}
+
+/** Returns the states before the changes in `newer`. `past` precedes still earlier changes, and takes precedence. */
+export function statesBefore(newer: readonly WindowedChange[], past?: EarlierStates): EarlierStates {
+  const states = new Map(past);
+  for (const { kind, key, before } of newer) if (kind !== 'marker' && !states.has(key)) states.set(key, before);
+  return states;
 }

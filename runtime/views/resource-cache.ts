@@ -36,13 +36,15 @@ export interface Page {
   readonly entries: readonly CacheEntry[];
   /** The key after which the next page starts, if there is one. */
   readonly next: ObjectKey | undefined;
-  /** The number of entries after this page, ignoring `matches`. */
+  /** The number of entries after this page, for a query without `matches`. */
   readonly remaining: number;
 }
 
 /** Selects a page of entries in key order. `limit` counts only matching entries. */
 export interface PageQuery {
   readonly namespace?: string;
+  /** Set if `matches` accepts only objects with this `spec.nodeName`, which an index then finds. */
+  readonly node?: string;
   readonly after?: ObjectKey;
   readonly limit?: number;
   readonly matches?: (entry: CacheEntry) => boolean;

@@ -6,6 +6,8 @@
 const slabBytes = 4 * 1024 * 1024;
 /** Slabs start small and double in size, because most types have few objects. */
 const firstSlabBytes = 16 * 1024;
+/** Slabs grow beyond this only with the live bytes, so that a few objects that change often do not retain megabytes. */
+const smallSlabBytes = 128 * 1024;
 /** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
 const sparseShare = 0.75;
 /** The most bytes moved by one compaction, which keeps the pause short. */
@@ -55,7 +57,8 @@ export class SlabArena {
 
   #next(length: number): void {
     if (this.#current.live > 0) this.#full.add(this.#current);
-    const grown = Math.min(slabBytes, this.#current.buffer.length * 2);
+    const live = [...this.#full].reduce((sum, slab) => sum + slab.live, 0);
+    const grown = Math.min(slabBytes, this.#current.buffer.length * 2, Math.max(smallSlabBytes, 2 * live));
     this.#current = newSlab(Math.max(length, grown, firstSlabBytes));
   }
 }

@@ -4,11 +4,14 @@ import type { SlabEntry } from './cache-entry.js';
 const byKey = (a: SlabEntry, b: SlabEntry): number => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0);
 
 const CHANGED_MIN = 1_024;
+/** Moving the array's tail for each of this many changes costs about as much as building a new array. */
+const PATCHED_MAX = 32;
 
 export class SortedEntries {
   #sorted: SlabEntry[] = [];
   #changed = new Set<string>();
   #isKnown = true;
+  #isShared = false;
 
   /** Records that `key` was added, replaced or removed. */
   touch(key: string): void {
@@ -28,28 +31,40 @@ export class SortedEntries {
   /** Returns the sorted entries. The array must not be modified, and is valid until the next call. */
   sorted(current: ReadonlyMap<string, SlabEntry>): readonly SlabEntry[] {
     if (!this.#isKnown) this.#sorted = [...current.values()].sort(byKey);
-    else if (this.#changed.size > 0) this.#merge(current);
+    else if (this.#changed.size > (this.#isShared ? 0 : PATCHED_MAX)) this.#merge(current);
+    else this.#patch(current);
     this.#isKnown = true;
     this.#changed.clear();
     return this.#sorted;
   }
 
-  #merge(current: ReadonlyMap<string, SlabEntry>): void {
-    const fresh: SlabEntry[] = [];
+  /** Like `sorted`, but later changes leave the array as it is. */
+  snapshot(current: ReadonlyMap<string, SlabEntry>): readonly SlabEntry[] {
+    const sorted = this.sorted(current);
+    this.#isShared = true;
+    return sorted;
+  }
+
+  #patch(current: ReadonlyMap<string, SlabEntry>): void {
     for (const key of this.#changed) {
+      const at = lowerBound(this.#sorted, key);
       const entry = current.get(key);
-      if (entry) fresh.push(entry);
+      this.#sorted.splice(at, this.#sorted[at]?.key === key ? 1 : 0, ...(entry ? [entry] : []));
     }
-    fresh.sort(byKey);
+  }
+
+  #merge(current: ReadonlyMap<string, SlabEntry>): void {
+    const old = this.#sorted;
     const merged: SlabEntry[] = [];
-    let next = 0;
-    for (const entry of this.#sorted) {
-      if (this.#changed.has(entry.key)) continue;
-      while (next < fresh.length && fresh[next]!.key < entry.key) merged.push(fresh[next++]!);
-      merged.push(entry);
+    let at = 0;
+    for (const key of [...this.#changed].sort()) {
+      for (const end = lowerBound(old, key); at < end; at++) merged.push(old[at]!);
+      if (old[at]?.key === key) at++;
+      const entry = current.get(key);
+      if (entry) merged.push(entry);
     }
-    while (next < fresh.length) merged.push(fresh[next++]!);
-    this.#sorted = merged;
+    this.#sorted = merged.concat(old.slice(at));
+    this.#isShared = false;
   }
 }
 

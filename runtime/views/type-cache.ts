@@ -22,13 +22,15 @@ import { type CommittedState, EntryFactory } from './entry-factory.js';
 import type { Freshness } from './freshness.js';
 import { LazyObjects } from './lazy-objects.js';
 import { storeGenerationAt, isInHistory, type Position } from './lineage.js';
-import { inNamespace, selectPage, undoChanges } from './pages.js';
+import { NodeIndex, nodeOf } from './node-index.js';
+import { inNamespace, selectPage, statesBefore } from './pages.js';
 import type { PastList, PastLists } from './past-lists.js';
 import type { CacheEntry, ChangeListener, Page, PageQuery, ResourceCache } from './resource-cache.js';
 import { DetachedEntry } from './detached-entry.js';
 import { SlabArena } from './slab-arena.js';
 import { SortedEntries } from './sorted-entries.js';
 import { type LoadedType, loadType } from './type-load.js';
+import type { WindowBudget } from './window-budget.js';
 
 export { fieldsOf } from './entry-factory.js';
 
@@ -55,6 +57,7 @@ export interface TypeCacheDependencies {
   readonly freshness: Freshness;
   readonly windowChangesMax: number;
   readonly windowBytesMax: number;
+  readonly windowBudget: WindowBudget;
 }
 
 const logPageEntries = 1_000;
@@ -74,6 +77,8 @@ export class TypeCache implements ResourceCache {
   revision = 0;
   #entries = new Map<ObjectKey, SlabEntry>();
   readonly #order = new SortedEntries();
+  /** Built by the first list of a node's objects. */
+  #byNode: NodeIndex | undefined;
   readonly #window: ChangeWindow;
   readonly #listeners = new Set<ChangeListener>();
   readonly #waiting = new Set<Waiter>();
@@ -92,7 +97,11 @@ export class TypeCache implements ResourceCache {
     private readonly dependencies: TypeCacheDependencies,
   ) {
     this.type = definition.type;
-    this.#window = new ChangeWindow(dependencies.windowChangesMax, dependencies.windowBytesMax);
+    this.#window = new ChangeWindow(
+      dependencies.windowChangesMax,
+      dependencies.windowBytesMax,
+      dependencies.windowBudget,
+    );
     this.#lazyObjects = new LazyObjects(this.type, dependencies.store, (key) => this.#entries.get(key), this.#arena);
     this.#factory = new EntryFactory(definition, this.#arena, dependencies.parsed);
   }
@@ -111,6 +120,7 @@ export class TypeCache implements ResourceCache {
       (candidate) => Object.keys(candidate.selectableFields).length > 0,
     );
     this.definition = definition;
+    this.#byNode = undefined;
     this.#factory = new EntryFactory(definition, this.#arena, this.dependencies.parsed);
     if (hasFields) for (const entry of this.#entries.values()) entry.fields = this.#factory.fieldsOf(entry.object);
   }
@@ -133,6 +143,7 @@ export class TypeCache implements ResourceCache {
     );
     const changes = this.#listeners.size > 0 ? this.#differences(loaded) : [];
     this.#order.touchAll();
+    this.#byNode = undefined;
     const { entries, revision, storeGeneration, generations } = loaded;
     for (const entry of this.#entries.values()) if (entries.get(entry.key) !== entry) this.#factory.release(entry);
     this.#entries = entries;
@@ -177,6 +188,11 @@ export class TypeCache implements ResourceCache {
     if (this.#waiting.size > 0) this.#wake();
   }
 
+  /** Returns the share of the process's budget that a released cache's recent changes take. */
+  dropChanges(): void {
+    this.#window.clear();
+  }
+
   get(key: ObjectKey): CacheEntry | undefined {
     return this.#entries.get(key);
   }
@@ -186,11 +202,18 @@ export class TypeCache implements ResourceCache {
   }
 
   list(namespace?: string): readonly CacheEntry[] {
+    if (namespace === undefined) return this.#order.snapshot(this.#entries);
     return inNamespace(this.#order.sorted(this.#entries), namespace);
   }
 
   page(query: PageQuery): Page {
-    return selectPage(this.list(), query);
+    return selectPage(this.#candidates(query), query);
+  }
+
+  #candidates({ node }: PageQuery): readonly CacheEntry[] {
+    if (!node) return this.#order.sorted(this.#entries);
+    this.#byNode ??= new NodeIndex(this.#entries.values());
+    return this.#byNode.sortedKeys(node).map((key) => this.#entries.get(key)!);
   }
 
   async pageAt({ storeGeneration, revision }: Position, query: PageQuery): Promise<Page | undefined> {
@@ -198,10 +221,10 @@ export class TypeCache implements ResourceCache {
     // Check again after every read of the store, because the history may have changed.
     while (this.isKnown(storeGeneration, revision)) {
       const held = this.#window.since(revision, this.revision);
-      if (held) return selectPage(undoChanges(this.list(), held), query);
+      if (held) return selectPage(this.#candidates(query), query, statesBefore(held));
       if (!past || past.isInvalid) past = this.dependencies.pastLists.of(this, revision);
       const newer = this.#window.since(past.upTo, this.revision);
-      if (newer) return selectPage(undoChanges(this.list(), newer, past.states), query);
+      if (newer) return selectPage(this.#candidates(query), query, statesBefore(newer, past.states));
       if (!(await this.#readPast(past))) return undefined;
     }
     return undefined;
@@ -370,6 +393,7 @@ export class TypeCache implements ResourceCache {
     const entry = this.#factory.fromCommit(commit as CommittedState, before);
     this.#entries.set(entry.key, entry);
     this.#order.touch(entry.key);
+    this.#byNode?.move(entry.key, nodeOf(before), nodeOf(entry));
     if (before) this.#factory.release(before);
     return entry;
   }
@@ -377,6 +401,7 @@ export class TypeCache implements ResourceCache {
   #delete(commit: Committed, before: SlabEntry | undefined): CacheEntry {
     this.#entries.delete(commit.key!);
     this.#order.touch(commit.key!);
+    this.#byNode?.move(commit.key!, nodeOf(before), undefined);
     if (before) this.#factory.release(before);
     return this.#factory.createDetached(commit as CommittedState);
   }

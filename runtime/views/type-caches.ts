@@ -21,6 +21,7 @@ import { retryWhileUnavailable } from './retry-while-unavailable.js';
 import { ALL_ROUTES, ROUTED_TYPE } from './pod-routes.js';
 import type { RoutedPods } from './routed-pods.js';
 import { type TypeCacheDependencies, TypeCache } from './type-cache.js';
+import { WindowBudget } from './window-budget.js';
 
 export interface CacheOptions {
   /** Whether this process is the store's only writer, so that its caches see every commit directly. */
@@ -75,6 +76,7 @@ export class TypeCaches implements ResourceCaches {
       freshness: options.feeds ?? new SoleWriterFreshness(),
       windowChangesMax: options.windowChangesMax ?? limits.windowChangesMax,
       windowBytesMax: limits.windowBytesMax,
+      windowBudget: new WindowBudget(clock),
     };
     const feeds = options.metadataFeeds;
     const stubsByType = (type: string) => toStubDefinition(kindByType(type));
@@ -244,6 +246,7 @@ export class TypeCaches implements ResourceCaches {
   }
 
   #drop(type: string): void {
+    this.#loaded.get(type)?.dropChanges();
     this.#loaded.delete(type);
     this.#caches.delete(type);
     this.options.feeds?.unfollow(type);

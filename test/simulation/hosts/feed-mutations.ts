@@ -72,7 +72,7 @@ export const feedMutations: readonly Mutation[] = [
   {
     name: 'watchers are not notified that writes they saw were lost',
     module: 'gateway/watch/watch-hub.js',
-    find: 'if (!this.cache.isKnown(watcher.storeGeneration, watcher.revision))\n                    this.#expire(watcher);',
+    find: 'if (!this.cache.isKnown(watcher.storeGeneration, watcher.revision))\n                this.#expire(watcher);',
     replace: 'if (false)\n ;',
   },
   {
