@@ -70,11 +70,12 @@ export class GatewayCore {
     const { catalog, clock } = options;
     const aggregator = aggregation && new Aggregator(aggregation, catalog, clock);
     this.watches = new WatchHubs(clock, options.turn);
+    const requests = new RequestMetrics();
     catalog.onChange((type, before) => {
+      if (!catalog.byType(type)) requests.forget(type);
       if (before && before.versions !== catalog.customType(type)?.versions) this.watches.closeType(type);
     });
     options.caches.onRelease((cache) => this.watches.closeCache(cache));
-    const requests = new RequestMetrics();
     const { fairness } = options;
     this.metrics = metrics ?? new MetricsRegistry();
     this.metrics.collect(() => requests.text());

@@ -21,6 +21,7 @@ const DURATION = 'apiserver_request_duration_seconds';
 const SLI = 'apiserver_request_sli_duration_seconds';
 
 interface Series {
+  readonly type: string;
   readonly labels: Labels;
   readonly code: number;
   readonly seconds: Histogram;
@@ -36,13 +37,30 @@ export class RequestMetrics {
   observe(verb: string, type: string, code: number, ms: number, path?: ResourcePath): void {
     const scope = scopeOf(verb, path);
     const key = `${verb} ${type} ${code} ${scope} ${path?.version} ${path?.subresource}`;
-    let series = this.#series.get(key);
-    if (!series) {
-      if (this.#series.size >= SERIES_MAX) return;
-      const seconds = new Histogram({ name: DURATION, help: 'Duration', buckets: [...BUCKETS_SECONDS], registers: [] });
-      this.#series.set(key, (series = { labels: labelsOf(verb, type, scope, path), code, seconds }));
-    }
+    const series = this.#series.get(key) ?? this.#add(key, { type, code, labels: labelsOf(verb, type, scope, path) });
     series.seconds.observe(ms / 1000);
+  }
+
+  /** Removes the series of a deleted type. */
+  forget(type: string): void {
+    for (const [key, series] of this.#series) if (series.type === type) this.#series.delete(key);
+  }
+
+  /** Beyond the limit, requests are counted without their resource, so that a first error still shows. */
+  #add(key: string, series: Omit<Series, 'seconds'>): Series {
+    if (this.#series.size < SERIES_MAX) return this.#create(key, series);
+    const { code } = series;
+    const { verb = '', subresource = '' } = series.labels;
+    const labels = { ...labelsOf(verb, '', '', undefined), subresource: LONG_RUNNING.has(subresource) ? subresource : '' };
+    const shared = `${verb} ${code} ${labels.subresource}`;
+    return this.#series.get(shared) ?? this.#create(shared, { type: '', code, labels });
+  }
+
+  #create(key: string, identity: Omit<Series, 'seconds'>): Series {
+    const seconds = new Histogram({ name: DURATION, help: 'Duration', buckets: [...BUCKETS_SECONDS], registers: [] });
+    const series = { ...identity, seconds };
+    this.#series.set(key, series);
+    return series;
   }
 
   async text(): Promise<string> {

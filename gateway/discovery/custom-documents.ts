@@ -66,6 +66,8 @@ export class CustomDocuments {
     const made = this.#documents.get(path);
     if (made && isSame(made.kinds, found.kinds)) return made.document;
     const document = this.#build(found);
+    const served = new Set(this.paths());
+    for (const known of this.#documents.keys()) if (!served.has(known)) this.#documents.delete(known);
     this.#documents.set(path, { kinds: found.kinds, document });
     return document;
   }

@@ -50,7 +50,9 @@ export class ControllerRunner {
   readonly #ownWrites = new Map<ObjectKey, RevisionsSeen>();
   readonly #cleanups: (() => void)[] = [];
   readonly #views: FreshViews;
-  /** The sum of the views' store generations when all views were last refreshed together. */
+  readonly #seenGenerations = new WeakMap<ResourceCache, number>();
+  #generationChanges = 0;
+  /** The value of `#generations` when all views were last refreshed together. */
   #settledAt = -1;
   #isStopped = false;
   #startedMs = 0;
@@ -181,10 +183,15 @@ export class ControllerRunner {
     }
   }
 
+  /** Counts the changes of the caches' store generations. In their sum, a released cache could hide a change. */
   #generations(): number {
-    let sum = 0;
-    for (const type of this.#views.types) for (const cache of this.#cachesOf(type)) sum += cache.storeGeneration;
-    return sum;
+    for (const type of this.#views.types)
+      for (const cache of this.#cachesOf(type)) {
+        if ((this.#seenGenerations.get(cache) ?? 0) === cache.storeGeneration) continue;
+        this.#seenGenerations.set(cache, cache.storeGeneration);
+        this.#generationChanges++;
+      }
+    return this.#generationChanges;
   }
 
   /** A type's views are fed by its cache of objects or by its cache of metadata. */

@@ -24,6 +24,12 @@ export class FreshViews extends Views {
     return view;
   }
 
+  /** `assertReadable` does not cover such a view. */
+  override borrow<P, T>(spec: ViewSpec<P>, use: (view: View<P>) => Promise<T>): Promise<T> {
+    this.types.add(spec.type);
+    return this.views.borrow(spec, (view) => view.fresh().then(() => use(view)));
+  }
+
   /**
    * Throws if a view has an unreadable object in the key's namespace. A controller would overlook that object, and so
    * create it again, free its quota or delete what it uses. It must check other namespaces and cluster-scoped types itself.

@@ -44,6 +44,10 @@ export class NamespaceShardViews extends Views {
     this.#limited.set(view, limited);
     return limited;
   }
+
+  override borrow<P, T>(spec: ViewSpec<P>, use: (view: View<P>) => Promise<T>): Promise<T> {
+    return this.views.borrow(spec, (view) => use(new LimitedView(view, this.shard)));
+  }
 }
 
 /** Lists and reports only the shard's items. `get`, `by` and `size` also see those of the host's other shards. */

@@ -34,6 +34,10 @@ export interface ViewHandle {
   readonly view: Promise<View<unknown>>;
   /** If present, the view may lack items of the borrower until this resolves. */
   readonly complete: Promise<unknown> | undefined;
+  /** Whether the view's type was deleted, so that it will never change again. */
+  isObsolete(): boolean;
+  /** Keeps the cache as after a list, until following it has cost as much as loading it again. */
+  markRead(): void;
   /** Releases the reference. Call it only once. */
   release(): void;
 }
@@ -69,6 +73,8 @@ export class LiveViews extends Views {
     return {
       view: open.view,
       complete: routed?.cache,
+      isObsolete: () => this.#isObsolete(spec as ViewSpec<unknown>, open),
+      markRead: () => open.cache && this.#cachesFor(spec as ViewSpec<unknown>).hold(open.cache)(),
       release: () => {
         routed?.release();
         if (--open.refCount > 0 || open.isPermanent) return;
@@ -86,8 +92,12 @@ export class LiveViews extends Views {
 
   #getOrOpen(spec: ViewSpec<unknown>): OpenView {
     const open = this.#views.get(spec);
-    // A custom type that was deleted and recreated has a new cache.
-    return open && (!open.cache || open.cache === this.#cachesFor(spec).loaded(spec.type)) ? open : this.#open(spec);
+    return open && !this.#isObsolete(spec, open) ? open : this.#open(spec);
+  }
+
+  /** A custom type that was deleted has no cache, and gets a new one if it is recreated. */
+  #isObsolete(spec: ViewSpec<unknown>, { cache }: OpenView): boolean {
+    return cache !== undefined && cache !== this.#cachesFor(spec).loaded(spec.type);
   }
 
   #cachesFor({ type, ofTies, isInMetadataFeed }: ViewSpec<unknown>): ResourceCaches {

@@ -7,7 +7,8 @@ import type { Routes } from './pod-routes.js';
 import { type View, Views, type ViewSpec } from './view.js';
 
 export class ScopedViews extends Views {
-  readonly #handles = new Map<Promise<View<unknown>>, ViewHandle>();
+  /** Handles from `of` are keyed by their view, and handles from `borrow` by themselves. */
+  readonly #handles = new Map<Promise<View<unknown>> | ViewHandle, ViewHandle>();
   #isClosed = false;
 
   /** Without `routes`, views of pods hold all pods. */
@@ -21,9 +22,27 @@ export class ScopedViews extends Views {
   of<P>(spec: ViewSpec<P>): Promise<View<P>> {
     const handle = this.views.acquire(spec, this.routes);
     if (this.#isClosed || this.#handles.has(handle.view)) handle.release();
-    else this.#handles.set(handle.view, handle);
-    const view = handle.view as Promise<View<unknown>> as Promise<View<P>>;
-    return handle.complete ? Promise.all([view, handle.complete]).then(() => view) : view;
+    else this.#keep(handle);
+    return viewOf(handle);
+  }
+
+  override async borrow<P, T>(spec: ViewSpec<P>, use: (view: View<P>) => Promise<T>): Promise<T> {
+    const handle = this.views.acquire(spec, this.routes);
+    // The requests of a stopped controller never return, so `close` must be able to release this handle too.
+    if (this.#isClosed) handle.release();
+    else this.#handles.set(handle, handle);
+    try {
+      return await use(await viewOf(handle));
+    } finally {
+      handle.markRead();
+      if (this.#handles.delete(handle)) handle.release();
+    }
+  }
+
+  /** Also releases the views of deleted types, which would accumulate in a controller that follows all types. */
+  #keep(handle: ViewHandle): void {
+    for (const [key, old] of this.#handles) if (old.isObsolete() && this.#handles.delete(key)) old.release();
+    this.#handles.set(handle.view, handle);
   }
 
   /** Releases all views. Idempotent. A view that unfinished work requests afterwards may be stale. */
@@ -32,4 +51,9 @@ export class ScopedViews extends Views {
     for (const handle of this.#handles.values()) handle.release();
     this.#handles.clear();
   }
+}
+
+function viewOf<P>(handle: ViewHandle): Promise<View<P>> {
+  const view = handle.view as Promise<View<P>>;
+  return handle.complete ? Promise.all([view, handle.complete]).then(() => view) : view;
 }

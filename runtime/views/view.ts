@@ -69,4 +69,9 @@ export interface View<P> {
 export abstract class Views {
   /** Resolves with the loaded view for a spec. The same spec object gives the same view. */
   abstract of<P>(spec: ViewSpec<P>): Promise<View<P>>;
+
+  /** Like `of`, but the view may be closed once `use` has finished. */
+  async borrow<P, T>(spec: ViewSpec<P>, use: (view: View<P>) => Promise<T>): Promise<T> {
+    return use(await this.of(spec));
+  }
 }

@@ -112,8 +112,13 @@ export class NamespaceController implements Controller {
     const instances = new Map<string, number>();
     const finalizers = new Map<string, number>();
     const failures: string[] = [];
-    const empty = async (kind: KindDefinition) => {
-      const view = await this.#closedView(kind.type, uid);
+    const empty = async (kind: KindDefinition): Promise<void> => {
+      await this.#closeGuard(kind.type, uid);
+      // A lasting view of Events would make this host follow all of them.
+      await this.#context.views.borrow(objectsView(kind.type), (view) => emptyView(kind, view));
+    };
+    const emptyView = async (kind: KindDefinition, view: View<OwnershipInfo>): Promise<void> => {
+      await view.fresh();
       try {
         const doomed = [...view.by('namespace', name)].filter(({ deletionTimestamp }) => !deletionTimestamp);
         await inBatches(doomed, (item) => remove(client, kind.type, item));
@@ -137,16 +142,13 @@ export class NamespaceController implements Controller {
     return { instances, finalizers, failures };
   }
 
-  async #closedView(type: string, uid: string): Promise<View<OwnershipInfo>> {
+  async #closeGuard(type: string, uid: string): Promise<void> {
     let closed = this.#closed.get(uid);
     if (!closed) this.#closed.set(uid, (closed = new Set()));
     if (!closed.has(type)) {
       await this.guards.close(type, uid);
       closed.add(type);
     }
-    const view = await this.#context.views.of(objectsView(type));
-    await view.fresh();
-    return view;
   }
 
   async #writeConditions(namespace: Namespace, remains: RemainingContent, client: ResourceClient): Promise<void> {

@@ -153,6 +153,10 @@ export class FakeViews {
     if (!view) this.#views.set(spec, (view = new FakeView(this.store, spec)));
     return view;
   }
+
+  async borrow(spec: ViewSpec<any>, use: (view: FakeView<any>) => Promise<any>): Promise<any> {
+    return use(await this.of(spec));
+  }
 }
 
 const about = (type: string, key: ObjectKey) => {

@@ -71,3 +71,35 @@ test('a view with an unscoped user stays open after its scopes close', async (t)
   await clock.advance(60_000);
   t.is(listeners.size, 1);
 });
+
+test('a borrowed view is closed after its last use has ended, failed or lost its scope', async (t) => {
+  const { caches, listeners } = followed();
+  const clock = new ManualClock();
+  const views = new ScopedViews(new LiveViews(caches, clock));
+  const openLater = () => clock.advance(60_000).then(() => listeners.size);
+  await views.borrow(names, async () => {
+    await t.throwsAsync(views.borrow(names, () => Promise.reject(new Error('failed'))));
+    t.is(await openLater(), 1);
+  });
+  t.is(await openLater(), 0);
+  void views.borrow(names, () => new Promise(() => {}));
+  t.is(await openLater(), 1);
+  views.close();
+  t.is(await openLater(), 0);
+});
+
+test('the views of deleted types do not accumulate in a scope', async (t) => {
+  const clock = new ManualClock();
+  const open = new Set<string>();
+  const aCache = (type: string) => ({ list: () => [], subscribe: () => (open.add(type), () => open.delete(type)) });
+  const defined = new Map<string, never>();
+  const caches = pinnedCaches({ of: async (type) => defined.get(type)!, loaded: (type) => defined.get(type) });
+  const views = new ScopedViews(new LiveViews(caches, clock));
+  for (const type of ['pods', 'a.example', 'b.example', 'secrets']) {
+    defined.set(type, aCache(type) as never);
+    await views.of({ ...names, type });
+    if (type.endsWith('.example')) defined.delete(type);
+  }
+  await clock.advance(60_000);
+  t.deepEqual([...open], ['pods', 'secrets']);
+});
