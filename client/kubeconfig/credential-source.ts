@@ -16,7 +16,7 @@ export interface Credentials {
 /** Each call reads the files, or runs the plugin, again. Rejects with one line. */
 export type CredentialSource = () => Promise<Credentials>;
 
-export function credentialSource(config: Kubeconfig, clock: Pick<Clock, 'now'>): CredentialSource {
+export function credentialSource(config: Kubeconfig, clock: Clock): CredentialSource {
   const { user } = config;
   let provider: CredentialSource | undefined;
   return async () => {

@@ -1,5 +1,5 @@
 /** Turns a kubeconfig's context into an endpoint whose credentials are renewed. */
-import { type Clock, SystemClock } from '../../runtime/process/clock.js';
+import { type Clock, ForegroundClock } from '../../runtime/process/clock.js';
 import { impersonationHeadersOf } from '../../schemas/access/impersonation-headers.js';
 import type { ApiAccess, ApiEndpoint } from '../transport/api-endpoint.js';
 import { type Credentials, credentialSource } from './credential-source.js';
@@ -22,7 +22,7 @@ export function serverOf(cluster: KubeconfigEntry): string {
 export function kubeconfigEndpoint(
   config: Kubeconfig,
   environment: NodeJS.ProcessEnv,
-  clock: Clock = new SystemClock(),
+  clock: Clock = new ForegroundClock(),
 ): ApiEndpoint {
   const { cluster, user } = config;
   const url = serverOf(cluster);

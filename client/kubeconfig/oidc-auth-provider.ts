@@ -10,6 +10,7 @@ import type { CredentialSource } from './credential-source.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
 import { reloadUser } from './load-kubeconfig.js';
 import { type OidcTokens, refreshOidcTokens } from './refresh-oidc-tokens.js';
+import { withRefreshLock } from './with-refresh-lock.js';
 
 /** A token is not sent if it could expire on its way. */
 const EXPIRY_MARGIN_MS = 10_000;
@@ -17,29 +18,34 @@ const EXPIRY_MARGIN_MS = 10_000;
 const configOf = (user: KubeconfigEntry): KubeconfigEntry =>
   user.child('auth-provider', user.name).child('config', user.name);
 
-export function oidcAuthProvider(user: KubeconfigEntry, clock: Pick<Clock, 'now'>): CredentialSource {
+export function oidcAuthProvider(user: KubeconfigEntry, clock: Clock): CredentialSource {
   /** Serves if the kubeconfig is read-only. */
   let unsaved = '';
-  return async () => {
-    // kubectl may have refreshed the tokens since. A pipe cannot be read again.
-    const isFile = statSync(user.file, { throwIfNoEntry: false })?.isFile();
-    const config = configOf((isFile && reloadUser(user)) || user);
-    const valid = [config.text('id-token'), unsaved].find(
-      (token) => expiryMsOf(token) - EXPIRY_MARGIN_MS > clock.now(),
-    );
-    if (valid) return { authorization: `Bearer ${valid}` };
+  // Another command may have refreshed the tokens since. A pipe cannot be read again.
+  const isFile = (): boolean => statSync(user.file, { throwIfNoEntry: false })?.isFile() ?? false;
+  const readConfig = (): KubeconfigEntry => configOf((isFile() && reloadUser(user)) || user);
+  const findValid = (config: KubeconfigEntry): string | undefined =>
+    [config.text('id-token'), unsaved].find((token) => expiryMsOf(token) - EXPIRY_MARGIN_MS > clock.now());
+  const refresh = async (): Promise<string> => {
+    const config = readConfig();
+    const valid = findValid(config);
+    if (valid) return valid;
     const tokens = await refreshOidcTokens(config).catch((error: Error) => {
       throw new Error(`the kubeconfig's auth-provider failed: ${error.message}`);
     });
     try {
-      if (!isFile) throw new Error('it is not a regular file');
+      if (!isFile()) throw new Error('it is not a regular file');
       await editLockedFile(user.file, (text) => withTokens(text, user.name, tokens));
     } catch (error) {
       if (tokens['refresh-token'] !== config.text('refresh-token'))
         throw new Error(`failed to save the new refresh token in ${user.file}: ${(error as Error).message}`);
       unsaved = tokens['id-token'];
     }
-    return { authorization: `Bearer ${tokens['id-token']}` };
+    return tokens['id-token'];
+  };
+  return async () => {
+    const token = findValid(readConfig()) ?? (await withRefreshLock(user.file, clock, refresh));
+    return { authorization: `Bearer ${token}` };
   };
 }
 

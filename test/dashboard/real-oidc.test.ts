@@ -178,6 +178,26 @@ on("Troupe's commands and kubectl share a kubeconfig whose refresh tokens work o
   await t.throwsAsync(list(), { message: /auth-provider failed: .*invalid_grant.*Log in again/ });
 });
 
+on('commands that start together with an expired ID token keep the login', async (t, cluster) => {
+  const k = await logInKubectl(cluster, 'kim');
+  const args = ['k', 'get', 'serviceaccounts', '-n', 'shop', '--kubeconfig', k.kubeconfig];
+  for (const { stdout } of await Promise.all([1, 2, 3].map(() => runTroupe(args)))) t.regex(stdout, /^default/m);
+  expireIdToken(k);
+  t.regex(await k.ok('get serviceaccounts -n shop'), /^default/m);
+});
+
+on('a user with 500 groups can use kubectl and the dashboard', async (t, cluster) => {
+  const [k, tab] = [await logInKubectl(cluster, 'lee'), await logInDashboard(cluster, 'lee')];
+  provider.groups.set('lee', [...Array.from({ length: 499 }, (_, i) => String(i).padStart(36, 'g')), 'dev']);
+  t.regex(await k.ok('get serviceaccounts -n shop'), /^default/m);
+  await awaitRefresh(tab);
+  t.true((await tokenOf(tab)).length > 32_768);
+  await tab.page.reload();
+  await tab.page.getByRole('button', { name: 'Account: sso:lee@example.com' }).waitFor();
+  t.is(await statusOf(tab, PODS), 200);
+  await tab.close();
+});
+
 on("the dashboard has its user's groups, refreshes them, and revokes the login at logout", async (t, cluster) => {
   const tab = await logInDashboard(cluster, 'ada');
   t.deepEqual([await statusOf(tab, PODS), await statusOf(tab, '/api/v1/nodes')], [200, 403]);

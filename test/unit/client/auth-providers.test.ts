@@ -1,12 +1,14 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { type CredentialSource, credentialSource } from '../../../client/kubeconfig/credential-source.js';
 import { loadKubeconfig } from '../../../client/kubeconfig/load-kubeconfig.js';
+import { ForegroundClock } from '../../../runtime/process/clock.js';
 import { aKey, signedBy, tokenIssuer } from '../../harness/token-issuer.js';
 import { newDataDirectory } from '../../harness/troupe-process.js';
 
 const idToken = signedBy(aKey('one'), { exp: 2 ** 40 });
+const clock = Object.assign(new ForegroundClock(), { now: () => 1_000_000 });
 
 function aKubeconfig(t: ExecutionContext, name: string, config: object): { file: string; source: CredentialSource } {
   const file = path.join(newDataDirectory(), 'config');
@@ -17,15 +19,19 @@ function aKubeconfig(t: ExecutionContext, name: string, config: object): { file:
     users: [{ name: 'a', user: { 'auth-provider': { name, config } } }],
   };
   writeFileSync(file, JSON.stringify(content));
-  return { file, source: credentialSource(loadKubeconfig([file], 'a'), { now: () => 1_000_000 }) };
+  return { file, source: credentialSource(loadKubeconfig([file], 'a'), clock) };
 }
 
 /** The issuer responds with `refreshToken`. The kubeconfig has `old`. */
 async function anOidcKubeconfig(t: ExecutionContext, refreshToken?: string) {
   const tokens = JSON.stringify({ id_token: idToken, refresh_token: refreshToken });
-  const { url, caPem } = await tokenIssuer(t, (_request, response) => response.end(tokens));
+  const refreshes: unknown[] = [];
+  const { url, caPem } = await tokenIssuer(t, (request, response) => {
+    refreshes.push(request.url);
+    response.end(tokens);
+  });
   const issuer = { 'idp-issuer-url': url, 'idp-certificate-authority-data': btoa(caPem) };
-  return aKubeconfig(t, 'oidc', { ...issuer, 'client-id': 'c', 'refresh-token': 'old' });
+  return { ...aKubeconfig(t, 'oidc', { ...issuer, 'client-id': 'c', 'refresh-token': 'old' }), refreshes };
 }
 
 test('refreshed tokens are saved, and a kubeconfig in JSON stays JSON', async (t) => {
@@ -33,6 +39,16 @@ test('refreshed tokens are saved, and a kubeconfig in JSON stays JSON', async (t
   t.is((await source()).authorization, `Bearer ${idToken}`);
   const { config } = JSON.parse(readFileSync(file, 'utf8')).users[0].user['auth-provider'];
   t.like(config, { 'id-token': idToken, 'refresh-token': '0123' });
+});
+
+test('commands that start together redeem the refresh token once, also after one was killed', async (t) => {
+  const { file, source, refreshes } = await anOidcKubeconfig(t, 'new');
+  writeFileSync(`${file}.refresh.lock`, '');
+  utimesSync(`${file}.refresh.lock`, 1, 1);
+  const other = credentialSource(loadKubeconfig([file], 'a'), clock);
+  for (const { authorization } of await Promise.all([source(), other()])) t.is(authorization, `Bearer ${idToken}`);
+  t.is(refreshes.length, 1);
+  t.deepEqual(readdirSync(path.dirname(file)), ['config']);
 });
 
 test('a kubeconfig that cannot be written is an error only if the refresh token has changed', async (t) => {
