@@ -5,6 +5,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { NodeLogins } from './container-runtime.js';
 import { runCredentialProgram } from './credential-program.js';
 import { Limiter } from './limiter.js';
+import { dockerServerOf } from './registry-pattern.js';
 
 /** The fields of Docker's configuration that name helpers. */
 export interface HelperSettings {
@@ -16,8 +17,6 @@ export interface HelperSettings {
 const DEADLINE_MS = 30_000;
 /** Pods choose the registries, and some helpers are large programs. */
 const RUNNING_MAX = 4;
-/** The name under which Docker stores the login for Docker Hub. */
-const DOCKER_HUB = 'https://index.docker.io/v1/';
 /** The protocol's answer if there is no login. Some helpers print it as an error. */
 const NOT_FOUND = 'credentials not found in native keychain';
 /** The protocol's user name for an identity token. */
@@ -37,7 +36,7 @@ export class CredentialHelpers {
 
   /** `domain` is the registry of a parsed image reference. Never rejects. */
   async loginsFor({ credsStore, credHelpers }: HelperSettings, domain: string): Promise<NodeLogins> {
-    const server = domain === 'docker.io' ? DOCKER_HUB : domain;
+    const server = dockerServerOf(domain);
     // As in Docker, an empty entry exempts its registry from `credsStore`.
     const name = Object.entries(credHelpers ?? {}).find(([key]) => key === server || key === domain)?.[1] ?? credsStore;
     if (!name) return NONE;

@@ -11,6 +11,9 @@ export function registryOf(image: string): { host: string; path: string } {
   return { host: first === 'index.docker.io' ? 'docker.io' : first, path: image.slice(slash + 1) };
 }
 
+/** Returns the name under which Docker stores and sends the login for a registry. */
+export const dockerServerOf = (host: string): string => (host === 'docker.io' ? 'https://index.docker.io/v1/' : host);
+
 /** Returns the length of the pattern's path, which ranks matches, or undefined if the pattern does not match. */
 export function matchRegistryPattern(pattern: string, image: string): number | undefined {
   const { host, path } = registryOf(image);
@@ -18,8 +21,12 @@ export function matchRegistryPattern(pattern: string, image: string): number | u
     .replace(/^https?:\/\//, '')
     .replace(/\/v[12]\/?$/, '')
     .split('/');
-  const prefix = rest.filter(Boolean).join('/');
-  return isSameHost(patternHost, host) && path.startsWith(prefix) ? prefix.length : undefined;
+  if (!isSameHost(patternHost, host)) return undefined;
+  const written = rest.filter(Boolean).join('/');
+  const paths = host === 'docker.io' && !path.includes('/') ? [path, `library/${path}`] : [path];
+  // The kubelet takes a leading `v2/` for the version of the registry's API.
+  const prefixes = [written, written.replace(/^v[12]\//, '')];
+  return prefixes.find((prefix) => paths.some((each) => each.startsWith(prefix)))?.length;
 }
 
 /** A `*` matches any text within one DNS label and never matches a port. */

@@ -9,6 +9,7 @@ import {
 } from '../../../schemas/kinds/pod/image-reference.js';
 import { type HealthConfig, healthcheckOf } from '../image-healthcheck.js';
 import { PULL_SILENCE_MS, pullErrorOf, stalledPullError } from '../pull-error.js';
+import { dockerServerOf } from '../registry-pattern.js';
 import { asRuntimeError, type Engine, messageOf } from './engine.js';
 import { jsonLines } from './json-lines.js';
 import { type PullProgress, PullWatch } from './pull-watch.js';
@@ -38,11 +39,15 @@ function infoOf(found: ImageInspectInfo, health = (found.Config ?? {}) as Health
   };
 }
 
-/** Leaves out the server's address: the containerd store would withhold a login whose address is a pattern. */
-function authOf(auth: RegistryAuth | undefined) {
+/**
+ * The address is the image's registry. The containerd store withholds a login whose address is a pattern, and in Docker
+ * 24 also one without an address.
+ */
+function authOf(auth: RegistryAuth | undefined, domain: string) {
   if (!auth) return undefined;
   const { username, password, identityToken } = auth;
   return {
+    serveraddress: dockerServerOf(domain),
     ...(username === undefined ? {} : { username }),
     ...(password === undefined ? {} : { password }),
     ...(identityToken === undefined ? {} : { identitytoken: identityToken }),
@@ -135,7 +140,7 @@ export class DockerImages {
     const present = await this.findExactly(name);
     if (!present || present.id === digest || (await this.engine.isPodman())) return;
     await this.engine
-      .call((docker) => docker.getImage(name).distribution({ authconfig: authOf(auth) }))
+      .call((docker) => docker.getImage(name).distribution({ authconfig: authOf(auth, domain) }))
       .catch((error: RuntimeError) => {
         throw error.kind === 'unavailable' || error.kind === 'timeout' ? error : pullErrorOf(error.message);
       });
@@ -152,7 +157,7 @@ export class DockerImages {
     try {
       const options = { fromImage: `${domain}/${path}`, tag: digest ?? tag };
       const stream = await this.engine.call((docker) =>
-        docker.createImage(authOf(auth) ?? {}, { ...options, abortSignal: stopped.signal }),
+        docker.createImage(authOf(auth, domain) ?? {}, { ...options, abortSignal: stopped.signal }),
       );
       for await (const line of jsonLines<PullLine>(stream)) {
         watched.onProgress(line);

@@ -15,6 +15,13 @@ test('in a registry pattern, * matches within one label, ports must be equal and
     ['https://example.com:5000/team/', 'example.com:5000/team/a', 4],
     ['example.com/team', 'example.com/other/a', undefined],
     ['https://index.docker.io/v1/', 'busybox', 0],
+    ['docker.io/library', 'busybox:1', 7],
+    ['docker.io/library/busybox', 'docker.io/busybox', 15],
+    ['docker.io/library', 'team/busybox', undefined],
+    ['example.com/library', 'example.com/busybox', undefined],
+    ['https://example.com/v2/team', 'example.com/team/a', 4],
+    ['https://example.com/v2/team', 'example.com/other/a', undefined],
+    ['example.com/v2/team', 'example.com/v2/team/a', 7],
   ] as const)
     t.is(matchRegistryPattern(pattern, image), fit, `${pattern} for ${image}`);
 });
