@@ -9,6 +9,15 @@ export interface PullProgress {
   readonly progressDetail?: { readonly current?: number };
 }
 
+/** Docker can be silent for as long as it extracts a layer, and a new attempt would extract that layer from the start. */
+const EXTRACTION_SILENCE_MS = 1_800_000;
+
+/** Whether the pull has layers to extract, and none to download. */
+function isExtracting(statuses: ReadonlySet<string>): boolean {
+  const isDownloading = [...statuses].some((status) => /^(Downloading|Pulling fs layer|Retrying)/.test(status));
+  return !isDownloading && (statuses.has('Extracting') || statuses.has('Download complete'));
+}
+
 export class PullWatch {
   /** The monotonic time at which any pull last reported progress. */
   #lastProgressMs = 0;
@@ -22,10 +31,13 @@ export class PullWatch {
     /** The last count of each layer and status. The containerd store repeats its lines while nothing arrives. */
     const counts = new Map<string, number>();
     let timer: Timer;
-    const wait = () => {
-      timer = this.clock.after(silenceMs, () =>
-        this.#isActive(new Set(layers.values()), silenceMs) ? stalled() : wait(),
-      );
+    const wait = (silentMs = silenceMs): void => {
+      timer = this.clock.after(silenceMs, () => {
+        const statuses = new Set(layers.values());
+        const mayBeSilent = isExtracting(statuses) && silentMs < EXTRACTION_SILENCE_MS;
+        if (mayBeSilent || !this.#isActive(statuses, silenceMs)) wait(silentMs + silenceMs);
+        else stalled();
+      });
     };
     wait();
     return {

@@ -76,3 +76,22 @@ test('a pull has stalled if its layers wait behind its own download', async (t) 
   await clock.advance(PULL_SILENCE_MS);
   t.deepEqual(stalled, ['first', 'second']);
 });
+
+test('a silent extraction has half an hour', async (t) => {
+  const { clock, stalled, first, second } = twoPulls();
+  first.onProgress({ id: 'a', status: 'Extracting' });
+  second.onProgress({ id: 'b', status: 'Download complete' });
+  await clock.advance(1_800_000 - 1);
+  t.deepEqual(stalled, []);
+  await clock.advance(1);
+  t.deepEqual(stalled, ['first', 'second']);
+});
+
+test('a complete layer gives the download of another no more time', async (t) => {
+  const { clock, stalled, first, second } = twoPulls();
+  for (const pull of [first, second]) pull.onProgress({ id: 'a', status: 'Download complete' });
+  first.onProgress({ id: 'b', status: 'Downloading' });
+  second.onProgress({ id: 'c', status: 'Retrying in 1 second' });
+  await clock.advance(PULL_SILENCE_MS);
+  t.deepEqual(stalled, ['first', 'second']);
+});
