@@ -15,7 +15,7 @@ export interface PulledImage {
   readonly pulledAtMs: number;
   /** 0 if the image was never seen in use. */
   readonly usedAtMs: number;
-  /** Hashes of the credentials with which the image was pulled. Absent if any pod may use it. */
+  /** Hashes of the logins with which the image was pulled, and their Secrets' UIDs. Absent if any pod may use it. */
   readonly by?: readonly string[];
 }
 

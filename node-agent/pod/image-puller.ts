@@ -2,23 +2,17 @@
  * Ensures that a container's image is present according to its pull policy, with the kubelet's events, reasons and
  * backoff.
  */
-import { createHash } from 'node:crypto';
 import { pullPolicyOf } from '../../schemas/kinds/pod/pod-image-pull-policy.js';
-import type { Container, Pod, Secret } from '../../schemas/meta/object.js';
+import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { WantedImage } from '../../schemas/sites/image-pulls.js';
-import {
-  type ContainerState,
-  type ImageInfo,
-  type RegistryAuth,
-  RuntimeError,
-} from '../containers/container-runtime.js';
+import { type ContainerState, type ImageInfo, RuntimeError } from '../containers/container-runtime.js';
 import { validateImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import { agentLimits } from '../agent-limits.js';
 import { isRegistryUnreachable } from '../offline/registry-errors.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
+import { grantAccess, hashOf, secretsOf } from './image-access.js';
 import type { ConfigSource, PodServices } from './pod-services.js';
 import { pullWithAnyAuth } from './pull-attempts.js';
-import { authsFor } from './registry-auth.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 
@@ -54,7 +48,7 @@ export async function ensureImage(
     throw new StartError('InvalidImageName', message, agentLimits.backOffMs);
   }
   const present = await services.runtime.image(reference);
-  if (present && policy !== 'Always' && (await mayUse(services, pod, reference, present))) {
+  if (present && policy !== 'Always' && (await grantAccess(services, pod, reference, present))) {
     event(
       'Normal',
       'Pulled',
@@ -74,6 +68,7 @@ export async function ensureImage(
   const cached = present && previous?.imageId === present.id && services.allowsCachedImages?.() ? present : undefined;
   const { image, by } = await pull(services, pod, container, key, backoff, event, hint, cached);
   if (image !== cached) await services.recordPull(reference, image.id, present?.id, by);
+  if (by !== undefined) await grantAccess(services, pod, reference, image);
   return image;
 }
 
@@ -81,20 +76,8 @@ export async function ensureImage(
 export async function needsPull(services: ImageServices, pod: Pod, wanted: WantedImage): Promise<boolean> {
   const { image, imagePullPolicy = pullPolicyOf(image) } = wanted;
   const present = imagePullPolicy === 'Always' ? undefined : await services.runtime.image(image);
-  return !present || !(await mayUse(services, pod, image, present));
+  return !present || !(await grantAccess(services, pod, image, present));
 }
-
-/**
- * An image that was pulled with credentials may be reused only by pods that have the same credentials. Other pods must
- * pull it themselves.
- */
-async function mayUse(services: ImageServices, pod: Pod, reference: string, { id }: ImageInfo): Promise<boolean> {
-  const needed = await services.requiredCredentials(reference, id);
-  if (!needed) return true;
-  return authsFor(reference, await secretsOf(services, pod)).some((auth) => needed.includes(hashOf(auth)));
-}
-
-const hashOf = (auth: RegistryAuth): string => createHash('sha256').update(JSON.stringify(auth)).digest('base64url');
 
 /**
  * A hint for users who built an image locally with the tag `latest` or no tag, for which the pull policy defaults to
@@ -189,16 +172,4 @@ async function download(services: ImageServices, pod: Pod, reference: string, ha
   const isFinal = (error: unknown) => hasCached && isRegistryUnreachable(error);
   const { image, podAuth } = await pullWithAnyAuth(services.runtime, { reference, secrets, silenceMs, isFinal });
   return { image, by: podAuth && hashOf(podAuth) };
-}
-
-async function secretsOf(
-  { config }: ImageServices,
-  { metadata, spec }: Pod,
-  reportMissing?: (names: readonly string[]) => void,
-): Promise<Secret[]> {
-  const names = [...new Set(spec.imagePullSecrets?.map(({ name }) => name ?? ''))].filter(Boolean);
-  const found = await Promise.all(names.map((name) => config.secret(metadata.namespace ?? '', name)));
-  const missing = names.filter((_, i) => !found[i]);
-  if (missing.length > 0) reportMissing?.(missing);
-  return found.filter((secret): secret is Secret => secret !== undefined);
 }

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.js';
 import { ensureImage } from '../../../../node-agent/pod/image-puller.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
 import { RuntimeError } from '../../../../node-agent/containers/container-runtime.js';
@@ -120,4 +121,37 @@ test('only a node in a site allows a pull more time without progress than the ru
     await ensureImage(services as never, { spec: {} } as never, { name: 'c', image: 'shop' }, new RestartBackOff());
   }
   t.deepEqual(limits, [undefined, 900_000]);
+});
+
+test('a Secret whose login was rotated keeps its access to an image while the registry is down', async (t) => {
+  const clock = new ManualClock();
+  const pulled = new PulledImages({ exists: () => false, read: async () => '{}', write: async () => {} }, clock);
+  let image: object | undefined;
+  const runtime = {
+    image: async () => image,
+    pullImage: async () => {
+      if (image) throw new RuntimeError('pull-failed', 'connection refused');
+      return (image = { id: 'i' });
+    },
+  };
+  const start = (uid: string, user: string, registry = 'shop.example'): Promise<object> => {
+    const secret = { metadata: { uid }, data: { '.dockerconfigjson': btoa(config(registry, user)) } };
+    const services = {
+      clock,
+      runtime,
+      event: () => {},
+      config: { secret: async () => secret },
+      recordPull: pulled.recordPull.bind(pulled),
+      requiredCredentials: pulled.requiredCredentials.bind(pulled),
+    };
+    const pod = { metadata: {}, spec: { imagePullSecrets: [{ name: 'mine' }] } };
+    return ensureImage(services as never, pod as never, { name: 'c', image: 'shop.example/a:1' }, new RestartBackOff());
+  };
+  for (const uid of ['first', 'copy']) {
+    await start(uid, 'ann');
+    await t.notThrowsAsync(start(uid, 'rotated'));
+  }
+  await t.throwsAsync(start('stranger', 'rotated'), { message: /^connection refused/ });
+  await t.throwsAsync(start('first', 'ann', 'other.example'), { message: /^connection refused/ });
+  for (let copy = 0; copy < 120; copy++) await start(`copy-${copy}`, 'ann');
 });
