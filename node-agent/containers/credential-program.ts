@@ -26,7 +26,19 @@ export interface ProgramResult {
 }
 
 /** Never rejects. */
-export function runCredentialProgram(call: ProgramCall, clock: Clock): Promise<ProgramResult> {
+export async function runCredentialProgram(call: ProgramCall, clock: Clock): Promise<ProgramResult> {
+  try {
+    return await run(call, clock);
+  } catch (error) {
+    // Node throws the less usual errors of a start, such as that for another architecture's program.
+    return { failure: startFailureOf(error as NodeJS.ErrnoException), stdout: '', stderr: '' };
+  }
+}
+
+const startFailureOf = ({ code }: NodeJS.ErrnoException): string =>
+  code === 'ENOENT' ? 'was not found' : `could not be started (${code})`;
+
+function run(call: ProgramCall, clock: Clock): Promise<ProgramResult> {
   const { program, args, env, input, deadlineMs } = call;
   const { promise, resolve } = Promise.withResolvers<ProgramResult>();
   // In its own session it cannot prompt on the terminal, and can be killed together with its children.
@@ -54,9 +66,7 @@ export function runCredentialProgram(call: ProgramCall, clock: Clock): Promise<P
       if (bytes > OUTPUT_BYTES_MAX) kill('printed more than 1 MiB');
       else output[name].push(chunk);
     });
-  child.on('error', ({ code }: NodeJS.ErrnoException) =>
-    finish(code === 'ENOENT' ? 'was not found' : `could not be started (${code})`),
-  );
+  child.on('error', (error) => finish(startFailureOf(error)));
   child.on('exit', (code, signal) => {
     if (isFinished) return;
     const conclude = () => finish(code === 0 ? undefined : `exited with ${code ?? signal}`);

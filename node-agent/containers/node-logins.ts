@@ -1,5 +1,5 @@
 /** Collects a node's own registry credentials. */
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { parseImageReference } from '../../schemas/kinds/pod/image-reference.js';
 import type { NodeLogins } from './container-runtime.js';
 import type { CredentialHelpers, HelperSettings } from './credential-helpers.js';
@@ -25,7 +25,12 @@ export async function readLogins({ files, helpers, providers }: LoginStores, ref
   const domain = parseImageReference(reference)?.domain;
   if (domain === undefined) return mergeLogins([]);
   const fromFile = async (file: string): Promise<NodeLogins> => {
-    const config = parseConfig(await readFile(file, 'utf8').catch(() => ''));
+    // A user without root cannot even tell whether the kubelet's file exists.
+    if (!(await stat(file).catch(() => undefined))) return mergeLogins([]);
+    const text = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => error);
+    if (typeof text !== 'string')
+      return { configs: [], failures: [`the node's file ${file} cannot be read (${text.code})`] };
+    const config = parseConfig(text);
     if (!config) return { configs: [], failures: [`the node's file ${file} is not valid JSON`] };
     const stored = { configs: config.auths ? [JSON.stringify({ auths: config.auths })] : [], failures: [] };
     return mergeLogins([await helpers.loginsFor(config, domain), stored]);

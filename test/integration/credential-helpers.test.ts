@@ -1,5 +1,5 @@
 /** Docker's credential helpers, run as real executables. The last test uses one for a real pull. */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -113,6 +113,24 @@ test('a configuration that is not JSON is named', async (t) => {
   const { lookUp, inside } = aMachine(t, {}, {});
   writeFileSync(inside('config.json'), '{"auths": ');
   t.deepEqual(await lookUp('nginx'), [`the node's file ${inside('config.json')} is not valid JSON`]);
+});
+
+test('a configuration that cannot be read is named, but a missing one is not', async (t) => {
+  const { lookUp, inside } = aMachine(t, {}, {});
+  rmSync(inside('config.json'));
+  t.deepEqual(await lookUp('nginx'), []);
+  mkdirSync(inside('config.json'));
+  t.deepEqual(await lookUp('nginx'), [`the node's file ${inside('config.json')} cannot be read (EISDIR)`]);
+});
+
+test('a helper that the system cannot execute hides no other login', async (t) => {
+  const config = { credsStore: 'store', auths: { 'shop.example': { auth: btoa('file:x') } } };
+  const { lookUp, inside } = aMachine(t, config, {});
+  symlinkSync('docker-credential-store', inside('docker-credential-store'));
+  t.deepEqual(await lookUp('shop.example/app'), [
+    'file:x',
+    "the node's credential helper docker-credential-store could not be started (ELOOP)",
+  ]);
 });
 
 withDocker(
