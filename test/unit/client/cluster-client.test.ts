@@ -41,6 +41,7 @@ const status =
 async function aServer(t: ExecutionContext, ...answers: Answer[]) {
   const seen: IncomingMessage[] = [];
   const server = createServer((request, response) => (answers[seen.push(request) - 1] ?? answers.at(-1)!)(response));
+  server.keepAliveTimeout = 0; // On a busy machine it would close the connection between two attempts.
   const port = await listenForTest(t, server);
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-client-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
