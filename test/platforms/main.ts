@@ -19,6 +19,8 @@ const CASES = [
   'non-root',
   'firewalld',
   'input-drop',
+  'virtual-machine-containerd',
+  'virtual-machine-non-root',
   'virtual-machine',
 ];
 

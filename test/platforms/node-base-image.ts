@@ -6,6 +6,7 @@ import { execFile, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import type Docker from 'dockerode';
@@ -20,7 +21,10 @@ const run = promisify(execFile);
 /** With the essential packages, these are what Debian's slim image has of the programs that the node uses. */
 const SLIM = ['apt', 'mount', 'login', 'bsdutils', 'ncurses-base'];
 
-export async function importBaseImage(docker: Docker, progress: Progress): Promise<void> {
+export const BASE_IMAGE_SETTING = 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Returns the image's files as a tar archive, for `docker import`. */
+export async function packBaseImage(progress: Progress): Promise<Readable> {
   const root = await debianRoot({ suite: 'bookworm', packages: SLIM, configure: true }, progress);
   const extras = await cachedDirectory(`node-base-${NODE_PACKAGES.join('-')}`, (into) =>
     progress.step("Fetching the packages of the node's image", () => fillRepository(into, root)),
@@ -29,10 +33,14 @@ export async function importBaseImage(docker: Docker, progress: Progress): Promi
   const tar = spawn('tar', ['-c', '-C', root, '.', '-C', extras, './debs', './etc/apt/sources.list', ...node], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
+  return tar.stdout;
+}
+
+export async function importBaseImage(docker: Docker, progress: Progress): Promise<void> {
+  const archive = await packBaseImage(progress);
   const [repo, tag] = BASE_IMAGE.split(':');
-  const changes = ['ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'];
   const answer = await progress.step(`Importing a stand-in for ${BASE_IMAGE}`, async () =>
-    text(await docker.importImage(tar.stdout, { repo, tag, changes })),
+    text(await docker.importImage(archive, { repo, tag, changes: [BASE_IMAGE_SETTING] })),
   );
   if (!answer.includes('sha256:')) throw new Error(`failed to import ${BASE_IMAGE}: ${answer}`);
 }

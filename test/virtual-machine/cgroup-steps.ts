@@ -5,7 +5,7 @@ import type { V1Job, V1Pod } from '@kubernetes/client-node';
 import { aPod } from '../harness/a-workload.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE as image } from '../harness/images.js';
-import { eventually, isContainerd, type Step, type StepContext, untilPrints } from './systemd-step.js';
+import { eventually, type Step, type StepContext, untilPrints } from './systemd-step.js';
 
 const MiB = 1_048_576;
 const BURSTABLE = '/sys/fs/cgroup/troupe.slice/troupe-burstable.slice';
@@ -13,12 +13,12 @@ const PODS = Number(process.env['TROUPE_VM_PODS'] ?? 200);
 const HELD_MIB = 16;
 
 /** The cgroup directories of the pod `limited` and of its container. */
-async function cgroupsOf({ k }: StepContext): Promise<{ pod: string; container: string }> {
+async function cgroupsOf({ k, setup }: StepContext): Promise<{ pod: string; container: string }> {
   const { metadata, status }: V1Pod = await k.get('pod limited');
   const pod = `${BURSTABLE}/troupe-burstable-pod${metadata!.uid!.replaceAll('-', '_')}.slice`;
   return {
     pod,
-    container: `${pod}/${isContainerd ? 'cri-containerd' : 'docker'}-${status!.containerStatuses![0]!.containerID!.split('//')[1]}.scope`,
+    container: `${pod}/${setup.scopePrefix}-${status!.containerStatuses![0]!.containerID!.split('//')[1]}.scope`,
   };
 }
 
@@ -29,7 +29,7 @@ async function assertLimits(context: StepContext, weight: number, quota: number,
   const expected = [weight, weight, `${quota} 100000`, mebibytes * MiB, mebibytes * MiB, 1].join('\n');
   await untilPrints(context.server, read, expected);
   const reload = `
-    freezer=/sys/fs/cgroup/system.slice/troupe-machine.service/cgroup.freeze
+    freezer=/sys/fs/cgroup/system.slice/${context.setup.agentUnit}/cgroup.freeze
     trap 'echo 0 > $freezer' EXIT
     echo 1 > $freezer
     systemctl daemon-reload
@@ -86,6 +86,16 @@ export const statistics: Step = async (context) => {
   );
 };
 
+export const throttling: Step = async (context) => {
+  const { pod, container } = await cgroupsOf(context);
+  // Both have the same quota, so either may run out first.
+  const count = `awk '$1 == "nr_throttled" { sum += $2 } END { print sum }' ${pod}/cpu.stat ${container}/cpu.stat`;
+  const before = Number(await context.server.run(count));
+  const spin = 'for _ in 1 2; do timeout 3 sh -c "while :; do :; done" & done; wait';
+  await context.k.ok(['exec', 'limited', '--', 'sh', '-c', spin]);
+  assert.ok(Number(await context.server.run(count)) > before, 'the kernel did not throttle two busy processes');
+};
+
 export const oomKill: Step = async ({ k, server }) => {
   const container = { resources: { limits: { memory: '16Mi' } } };
   const allocate = 'dd if=/dev/zero of=/dev/null bs=64M count=1';
@@ -131,6 +141,15 @@ const LIST_SLICES = `{
   systemctl list-units --all --plain --no-legend 'troupe-*.slice'
   find /sys/fs/cgroup /run/systemd -type d -name 'troupe-*'
 } | grep -o 'pod[0-9a-f_]*\\.slice' | sort -u`;
+
+export const deletedPod: Step = async (context) => {
+  const { pod } = await cgroupsOf(context);
+  const before = (await context.server.run(LIST_SLICES)).split('\n');
+  const others = before.filter((slice) => !pod.endsWith(slice));
+  assert.equal(others.length, before.length - 1);
+  await context.k.ok('delete pod limited');
+  await untilPrints(context.server, LIST_SLICES, others.join('\n'));
+};
 
 export const finishedPods: Step = async ({ k, server, progress, note }) => {
   const before = await server.run(LIST_SLICES);

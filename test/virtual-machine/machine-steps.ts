@@ -6,47 +6,71 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { TEST_IMAGE } from '../harness/images.js';
 import { runMainJob } from '../platforms/main-job.js';
-import { assertResized } from './cgroup-steps.js';
-import { eventually, fetchKubeconfig, isContainerd, type Step, type StepContext } from './systemd-step.js';
+import { assertKeepsContainers, assertRestoresPods, untilServiceAnswers } from './recovery.js';
+import { eventually, fetchKubeconfig, type Step, type StepContext } from './systemd-step.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
+const IMAGE_ARCHIVE = '/var/tmp/image.tar';
 
 /** Builds the .deb of this checkout, and returns its path. */
-export async function buildPackage(): Promise<string> {
+async function buildPackage(): Promise<string> {
   await promisify(execFile)(process.execPath, [path.join(build, 'tools/package/main.js'), 'deb']);
   const newestFirst = (a: string, b: string) => statSync(b).mtimeMs - statSync(a).mtimeMs;
   return globSync(path.join(build, 'packages', 'troupe_*_amd64.deb')).toSorted(newestFirst)[0]!;
 }
 
-export async function install({ server, note }: StepContext, file: string): Promise<void> {
-  await server.write('/var/tmp/troupe.deb', readFileSync(file));
+async function installPackage({ server, note }: StepContext): Promise<void> {
+  await server.write('/var/tmp/troupe.deb', readFileSync(await buildPackage()));
+  await server.run('apt-get install -y --reinstall /var/tmp/troupe.deb');
+  note(await server.run(`echo "Linux $(uname -r), $(systemctl --version | head -1 | cut -d ' ' -f 1,2)"`));
+}
+
+async function buildTestImage({ server }: StepContext): Promise<void> {
   await server.run(`
-    apt-get install -y --reinstall /var/tmp/troupe.deb
     mkdir -p /var/tmp/image/bin /var/tmp/image/tmp
     cd /var/tmp/image
     cp /usr/bin/busybox bin
     chroot . /bin/busybox --install -s /bin
     tar -c . | docker import -c 'ENV PATH=/bin' - ${TEST_IMAGE}`);
-  const engine = await server.run(`docker info -f '{{.ServerVersion}} {{.CgroupDriver}} {{.CgroupVersion}}'`);
-  assert.match(engine, / systemd 2$/);
-  const system = await server.run(`echo "Linux $(uname -r), $(systemctl --version | head -1 | cut -d ' ' -f 1,2)"`);
-  note(`${system}, Docker ${engine.split(' ')[0]}`);
 }
 
-export const init: Step = async ({ server, k }) => {
-  assert.match(await server.run(`troupe init${isContainerd ? ' --runtime containerd' : ''}`), /Cluster \S+ is running/);
-  if (isContainerd) await server.run(`troupe image import ${TEST_IMAGE}`);
+export const install: Step = async (context) => {
+  const { server, note } = context;
+  await Promise.all([installPackage(context), buildTestImage(context)]);
+  const engine = await server.run(`docker info -f '{{.ServerVersion}} {{.CgroupDriver}} {{.CgroupVersion}}'`);
+  assert.match(engine, / systemd 2$/);
+  note(`Docker ${engine.split(' ')[0]}`);
+};
+
+export const installWithoutDocker: Step = async (context) => {
+  const { server, note } = context;
+  await buildTestImage(context);
+  await server.run(`docker save -o ${IMAGE_ARCHIVE} ${TEST_IMAGE}; dpkg --remove docker.io docker-cli`);
+  await server.reboot(); // Docker leaves its bridge, rules, kernel modules and sysctls.
+  await installPackage(context);
+  assert.equal(await server.run('command -v dockerd || ip -o link show type bridge'), '');
+  note(`containerd ${await server.run("containerd --version | cut -d ' ' -f 3")}`);
+};
+
+async function initWith({ server, k }: StepContext, flags: string, runtime: RegExp): Promise<void> {
+  assert.match(await server.run(`troupe init ${flags}`), /Cluster \S+ is running/);
   await fetchKubeconfig(server);
   await k.ok('wait --for=condition=Ready node/vm');
+  assert.match(await k.ok('get node vm -o jsonpath={.status.nodeInfo.containerRuntimeVersion}'), runtime);
+}
+
+export const init: Step = (context) => initWith(context, '', /^docker:/);
+
+export const initWithContainerd: Step = async (context) => {
+  await initWith(context, '--runtime containerd', /^containerd:/);
+  await context.server.run(`troupe image import ${IMAGE_ARCHIVE}`);
 };
 
 /** Waits until the main job's client reaches its Service by name, and checks that IPVS forwards it. */
-async function assertService({ k, server }: StepContext): Promise<void> {
+async function assertService(context: StepContext): Promise<void> {
+  const { k, server } = context;
   const job = k.in('main-job');
-  await eventually(
-    () => job.run('exec client -- timeout 20 wget -qO- http://web'),
-    ({ stdout }) => stdout.startsWith('web-'),
-  );
+  await untilServiceAnswers(context);
   const address = await job.ok('get service web -o jsonpath={.spec.clusterIP}');
   const counters = await server.run(`ipvsadm -Ln --stats -t ${address}:80`);
   assert.match(counters, /^TCP +\S+ +[1-9]/m, `IPVS has forwarded no connection:\n${counters}`);
@@ -74,31 +98,12 @@ export const networkd: Step = async (context) => {
   await assertService(context);
 };
 
+export const restart: Step = (context) =>
+  assertKeepsContainers(context, () => context.server.run('systemctl restart troupe-machine'));
+
 export const reboot: Step = async (context) => {
-  const { server, k } = context;
-  const job = k.in('main-job');
-  const word = await job.ok('exec client -- cat /data/word');
-  await server.reboot();
-  await eventually(
-    () => job.run('exec client -- cat /data/word'),
-    ({ stdout }) => stdout === word,
-  );
+  await assertRestoresPods(context, () => context.server.reboot());
   await assertService(context);
-  await eventually(
-    () =>
-      k.run(
-        'get pod limited -o jsonpath={.status.containerStatuses[0].restartCount},{.status.containerStatuses[0].ready}',
-      ),
-    ({ stdout }) => /^[1-9]\d*,true$/.test(stdout),
-  );
-  await assertResized(context);
-  const ingress = ['wget', '-qO-', '-Y', 'off', '--header', 'Host: web.example'];
-  const request = () =>
-    promisify(execFile)('busybox', [...ingress, `http://127.0.0.1:${server.ports.ingress}/`], { timeout: 60_000 });
-  await eventually(
-    () => request().catch((error: Error) => ({ stdout: error.message })),
-    ({ stdout }) => stdout.startsWith('web-'),
-  );
 };
 
 /** As Raspberry Pi OS boots. */
@@ -114,14 +119,20 @@ export const withoutMemoryCgroup: Step = async ({ server, k }) => {
   );
 };
 
+/** Prints what a node has left on the machine. */
+export const LIST_TRACES = `
+  systemctl list-units --plain --no-legend 'troupe*' 'docker-*.scope' 'cri-containerd-*'
+  systemctl --failed --no-legend
+  find /sys/fs/cgroup /run/systemd /etc/systemd -name 'troupe*' -o -name 50-troupe.conf
+  if command -v docker > /dev/null; then docker ps --all --quiet; fi
+  pgrep -af '/run/troupe/[c]ontainerd-|[c]ontainerd-shim|[b]undle/main.js|[h]aproxy' || true
+  ipvsadm --save -n
+  ip -o link show type veth
+  ip netns
+  { ip rule; ip -o link; nft list tables; cat /proc/mounts; ls /etc /var/lib; } | grep -E 'fwmark|troupe' || true
+  find /run -maxdepth 2 -path '/run/troupe?*'`;
+
 export const reset: Step = async ({ server }) => {
   await server.run('troupe reset --yes');
-  const traces = `
-    systemctl list-units --plain --no-legend 'troupe*'
-    find /sys/fs/cgroup /run/systemd /etc/systemd -name 'troupe*' -o -name 50-troupe.conf
-    docker ps --all --quiet
-    pgrep -f '/run/troupe/[c]ontainerd-' || true
-    ipvsadm --save -n
-    { ip rule; nft list tables; ls /etc /var/lib; } | grep -E 'fwmark|troupe' || true`;
-  assert.equal(await server.run(traces), '');
+  assert.equal(await server.run(LIST_TRACES), '');
 };

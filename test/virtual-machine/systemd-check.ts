@@ -1,53 +1,37 @@
-/** The process that runs the `virtual-machine` case of `check:platforms`. README.md describes its variables. */
+/** The process that runs a `virtual-machine` case. Its argument names the setup; README.md describes its variables. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { installDebianPackages } from '../../server/process/debian-install.js';
 import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { finishedPods, hugePages, leakedSlices, limits, oomKill, resize, statistics } from './cgroup-steps.js';
 import { debianDisk } from './debian-disk.js';
 import { DebianServer } from './debian-server.js';
-import { buildPackage, init, install, mainJob, networkd, reboot, reset, withoutMemoryCgroup } from './machine-steps.js';
-import { eventually, fetchKubeconfig, isContainerd, kubectlFor, type Step } from './systemd-step.js';
+import { type SetupName, setups } from './setups.js';
+import { eventually, kubectlFor } from './systemd-step.js';
 
 const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
 
 const progress = new Progress();
-let archive: Promise<string> | undefined;
+const setup = setups[process.argv[2] as SetupName];
+const { steps } = setup;
 
-/** In order. Each step relies on what `init`, `main-job`, `limits` and `resize` have created before it. */
-const steps: Readonly<Record<string, Step>> = {
-  install: async (context) => install(context, await archive!),
-  init,
-  'main-job': mainJob,
-  networkd,
-  limits,
-  resize,
-  statistics,
-  'oom-kill': oomKill,
-  ...(isContainerd ? { 'huge-pages': hugePages } : { 'leaked-slices': leakedSlices }),
-  reboot,
-  ...(!isContainerd && { 'finished-pods': finishedPods }),
-  'no-memory-cgroup': withoutMemoryCgroup,
-  reset,
-};
 /** Runs only when it is named, because it costs another boot. */
 const OPTIONAL_STEP = 'no-memory-cgroup';
 
 async function runSteps(server: DebianServer, names: readonly string[]): Promise<void> {
-  if (names.includes('install')) archive = buildPackage();
-  await Promise.all([progress.step('Booting', () => server.boot()), archive]);
-  const context = { server, k: kubectlFor(server), progress, note: (fact: string) => process.send?.(fact) };
-  if (!names.includes('init') && names.some((name) => name !== 'install')) {
-    await fetchKubeconfig(server);
+  await progress.step('Booting', () => server.boot());
+  const context = { setup, server, k: kubectlFor(server), progress, note: (fact: string) => process.send?.(fact) };
+  const [installation, creation] = Object.keys(steps);
+  if (!names.includes(creation!) && names.some((name) => name !== installation)) {
+    await setup.resume(context);
     await progress.step('Waiting for the API', () => untilReady(context.k));
   }
   for (const name of names) {
     await progress
       .step(name, () => steps[name]!(context))
       .catch(async (error: Error) => {
-        const log = await server.run('journalctl -u troupe-machine -n 40 -o cat').catch(() => '');
+        const log = await server.run(setup.printLog).catch(() => '');
         throw new Error(`${name}: ${error.message}\n\nThe end of Troupe's log:\n${log}`);
       });
   }
