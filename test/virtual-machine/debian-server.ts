@@ -12,6 +12,8 @@ import type { DebianDisk } from './debian-disk.js';
 const GUEST_PORTS = { shell: 2_323, api: 6_443, ingress: 80 };
 export type Ports = Readonly<Record<keyof typeof GUEST_PORTS, number>>;
 
+/** On a busy machine, each emulated processor spins while it waits for one that is not scheduled. */
+const PROCESSORS = process.env['TROUPE_VM_CPUS'] ?? '2';
 const BOOT_DEADLINE_MS = 600_000;
 const SCRIPT_DEADLINE_MS = 900_000;
 /** Without address randomization, QEMU can reuse the code that it has translated for an earlier process. */
@@ -44,7 +46,7 @@ export class DebianServer {
     );
     const args = [
       // Newer models advertise vector and string instructions that are slower to emulate than their alternatives.
-      ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'Nehalem', '-smp', '2', '-m', '3072'],
+      ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'Nehalem', '-smp', PROCESSORS, '-m', '3072'],
       ['-nodefaults', '-no-reboot', '-display', 'none', '-serial', `file:${log}`, '-device', 'virtio-rng-pci'],
       ['-drive', `file=${disk},format=raw,if=none,id=disk,cache=unsafe`, '-device', 'nvme,drive=disk,serial=1'],
       [

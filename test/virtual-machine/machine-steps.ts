@@ -130,7 +130,8 @@ export const LIST_TRACES = `
   ip -o link show type veth
   ip netns
   { ip rule; ip -o link; nft list tables; cat /proc/mounts; ls /etc /var/lib; } | grep -E 'fwmark|troupe' || true
-  find /run -maxdepth 2 -path '/run/troupe?*'`;
+  # All clusters of a machine share the directory of the CNI plug-in.
+  find /run -maxdepth 3 -path '/run/troupe?*' ! -path /run/troupe/cni`;
 
 export const reset: Step = async ({ server }) => {
   await server.run('troupe reset --yes');

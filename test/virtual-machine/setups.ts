@@ -14,9 +14,9 @@ const asService: Pick<Setup, 'agentUnit' | 'printLog' | 'resume'> = {
 
 const resourceSteps: Setup['steps'] = {
   limits: cgroups.limits,
+  throttling: cgroups.throttling,
   resize: cgroups.resize,
   statistics: cgroups.statistics,
-  throttling: cgroups.throttling,
   'oom-kill': cgroups.oomKill,
 };
 
