@@ -7,23 +7,26 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { parseAmount } from '../checks/parts.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import type { DebianDisk } from './debian-disk.js';
 
 const GUEST_PORTS = { shell: 2_323, api: 6_443, ingress: 80 };
 export type Ports = Readonly<Record<keyof typeof GUEST_PORTS, number>>;
 
 /** On a busy machine, each emulated processor spins while it waits for one that is not scheduled. */
-const PROCESSORS = process.env['TROUPE_VM_CPUS'] ?? '2';
-const BOOT_DEADLINE_MS = 600_000;
-const SCRIPT_DEADLINE_MS = 900_000;
+const PROCESSORS = parseAmount('TROUPE_VM_CPUS', process.env['TROUPE_VM_CPUS'] ?? '2');
+const BOOT_DEADLINE_MS = deadlineFor(40_000);
+const SCRIPT_DEADLINE_MS = deadlineFor(60_000);
 /** Without address randomization, QEMU can reuse the code that it has translated for an earlier process. */
 const FAST_UNDER_EMULATION =
   'norandmaps nokaslr mitigations=off init_on_alloc=0 hardened_usercopy=off randomize_kstack_offset=off audit=0 nowatchdog preempt=none tsc=reliable';
 /**
  * Overstates the processor's frequency and hides the timer that would correct it, so the machine's clock runs at about
- * a quarter of the real speed. Otherwise timers and heartbeats alone would keep the emulated processors busy.
+ * a quarter of the real speed. Otherwise timers and heartbeats alone would keep the emulated processors busy. A
+ * single processor needs a slower clock still.
  */
-const SLOW_CLOCK = 'tsc_early_khz=12000000 pmtmr=0 nohpet';
+const SLOW_CLOCK = `tsc_early_khz=${PROCESSORS === 1 ? 20_000_000 : 12_000_000} pmtmr=0 nohpet`;
 const KERNEL_LINE = `root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet panic=-1 no_timer_check ${FAST_UNDER_EMULATION} ${SLOW_CLOCK}`;
 
 export class DebianServer {
@@ -46,7 +49,7 @@ export class DebianServer {
     );
     const args = [
       // Newer models advertise vector and string instructions that are slower to emulate than their alternatives.
-      ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'Nehalem', '-smp', PROCESSORS, '-m', '3072'],
+      ['-accel', 'tcg,thread=multi,tb-size=1024', '-cpu', 'Nehalem', '-smp', String(PROCESSORS), '-m', '3072'],
       ['-nodefaults', '-no-reboot', '-display', 'none', '-serial', `file:${log}`, '-device', 'virtio-rng-pci'],
       ['-drive', `file=${disk},format=raw,if=none,id=disk,cache=unsafe`, '-device', 'nvme,drive=disk,serial=1'],
       [
