@@ -57,7 +57,7 @@ export const setups: Readonly<Record<SetupName, Setup>> = {
   'non-root': {
     scopePrefix: 'docker',
     agentUnit: 'docker-$(docker ps --quiet --no-trunc --filter volume=/volume).scope',
-    printLog: `tail -n 40 ${user.DATA_DIRECTORY}/*.log`,
+    printLog: `tail -n 40 ${user.DATA_DIRECTORY}/up.log ${user.DATA_DIRECTORY}/troupe.log`,
     resume: user.start,
     steps: {
       install: user.install,

@@ -18,8 +18,10 @@ const FORWARD_TO_LOOPBACK = `
   nft 'destroy table ip test-ports; table ip test-ports { chain in {
     type nat hook prerouting priority dstnat
     ip saddr 10.0.2.2 tcp dport 6443 dnat to 127.0.0.1:6443
-    ip saddr 10.0.2.2 tcp dport 80 dnat to 127.0.0.1:8080
-  }; }'`;
+  }; }'
+  # The node's forwarded ports accept only local clients.
+  systemctl is-active test-ingress ||
+    systemd-run --unit test-ingress busybox nc -ll -p 80 -e /usr/bin/busybox nc 127.0.0.1 8080`;
 
 const troupe = ({ server }: StepContext, line: string): Promise<string> =>
   server.run(`runuser --login ${USER} -c 'troupe ${line}' < /dev/null`);
