@@ -25,7 +25,13 @@ async function main(names: readonly string[]): Promise<void> {
 
 async function run(name: string, scenario: EdgeScenario, progress: Progress): Promise<void> {
   const { hubMachines = 1, remoteMachines, hasEngine } = scenario;
-  const lab = await BareLab.start({ machines: hubMachines + remoteMachines, hasEngine, onPowerChange: () => {} });
+  const lab = await BareLab.start({
+    machines: hubMachines + remoteMachines,
+    siteMachines: remoteMachines,
+    isCloud: true,
+    hasEngine,
+    onPowerChange: () => {},
+  });
   let uplink: Uplink | undefined;
   try {
     await lab.ready();

@@ -55,7 +55,7 @@ export class Federation {
     );
   }
 
-  /** Boots a cluster's machine and starts the cluster. Routes from `routePods` do not survive a power failure. */
+  /** Boots a cluster's machine and starts the cluster. */
   async powerOn(cluster: LabCluster): Promise<void> {
     await cluster.boot();
     if (cluster !== this.hub)
@@ -76,13 +76,6 @@ export class Federation {
     const token = parseJoinToken(await this.hub.troupe('federation', 'token', '--name', member.name, ...labels));
     const flags = member instanceof KubernetesCluster ? ['--image', await member.addTroupeImage()] : [];
     await member.troupe('federation', 'join', token, ...flags);
-  }
-
-  /** Gives each of these members a route to the pods of the others. Their pod ranges must be distinct. */
-  async routePods(members: readonly LabCluster[]): Promise<void> {
-    for (const from of members)
-      for (const to of members)
-        if (from !== to) await from.shell(`ip route replace ${to.plan.podCidr} via ${to.address}`);
   }
 
   /** Runs a shell script on the workstation. */

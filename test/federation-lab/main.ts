@@ -43,7 +43,12 @@ function printLogs({ hub, members }: Federation): void {
 /** Runs parts that have the same members. With `keep`, a failed lab stays until Ctrl-C. */
 async function runParts(parts: readonly NamedPart[], kubernetes: KubernetesParts | undefined, keep: boolean) {
   const { members } = parts[0]!;
-  const lab = await BareLab.start({ machines: members.length + 1, hasEngine: true, onPowerChange: () => {} });
+  const lab = await BareLab.start({
+    machines: members.length + 1,
+    hasEngine: true,
+    isCloud: true,
+    onPowerChange: () => {},
+  });
   const federation = new Federation(lab, members, kubernetes, progress);
   try {
     await progress.step(`Starting ${lab.machines.length} machines`, () => lab.ready());

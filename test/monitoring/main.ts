@@ -132,6 +132,7 @@ async function main(): Promise<void> {
   const lab = await BareLab.start({
     machines: 3,
     hasEngine: true,
+    isCloud: true,
     executableDirectories: [serversPath],
     onPowerChange: () => {},
   });

@@ -72,7 +72,7 @@ export const dataPath: Scenario = async (lab, progress) => {
 
   await progress.step("the API's port is closed, and then the worker is offline", async () => {
     block(m1, 'iif != lo tcp dport 6443 reject');
-    assert.match(await doctor(m2), /^bad .*cannot reach the API at 10\.250\.0\.1:6443 either\. Fix: on 10\.250\.0\.1/);
+    assert.match(await doctor(m2), /^bad .*cannot reach the API at 10\.250\.1\.1:6443 either\. Fix: on 10\.250\.1\.1/);
     block(m1, 'iif != lo meta l4proto tcp reject with tcp reset');
     await eventually(async () =>
       assert.match(await doctor(m2), /^ok .*the API was not tested, because the node is offline/),

@@ -1,6 +1,5 @@
 /** A worker that joined before the second and third control-plane node starts without the first one. */
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
 import { runsPod } from './clocks.js';
 import { eventually, reboot } from './reboot.js';
@@ -8,8 +7,7 @@ import { cutPower, simulated, type Scenario, write } from './scenario.js';
 
 export const earlyWorker: Scenario = async (lab, progress) => {
   const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
-  const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
-  await mustRunOn(m4, 'join', parseJoinToken(await mustRunOn(m1, 'init', ...addresses, ...simulated)), ...simulated);
+  await mustRunOn(m4, 'join', parseJoinToken(await mustRunOn(m1, 'init', ...simulated)), ...simulated);
   const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
   for (const machine of [m2, m3]) await mustRunOn(machine, 'join', token, ...simulated);
   // Each of these waits until the node has a full copy of the store.

@@ -51,6 +51,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'moving-volumes': movingVolumes,
   'new-address': newAddress,
   'new-address-of-three': newAddressOfThree,
+  'new-address-of-three-virtual-ips': newAddressOfThree,
   'non-voting': nonVoting,
   'public-address': publicAddress,
   recovery,
@@ -75,15 +76,15 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'moving-volumes': 1,
   'public-address': 3,
 };
-/** These run on a cloud's network. The others run on one Ethernet. */
-const inCloud: readonly string[] = [
-  'backups',
-  'machines',
-  'public-address',
-  'recovery',
-  'refused-joins',
-  'three-machines',
-  'upgrades',
+/** These run on one Ethernet, which virtual IPs need. All others run on a cloud's network. */
+const onEthernet: readonly string[] = [
+  'machines-virtual-ips',
+  'manual',
+  'new-address-of-three-virtual-ips',
+  'recovery-virtual-ips',
+  'shared-addresses',
+  'undelivered-virtual-ips',
+  'upgrades-virtual-ips',
 ];
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
@@ -95,7 +96,7 @@ async function main(names: readonly string[]): Promise<void> {
     const lab = await BareLab.start({
       machines: machinesWithDocker[name] ?? 4,
       hasEngine: name in machinesWithDocker,
-      isCloud: inCloud.includes(name),
+      isCloud: !onEthernet.includes(name),
       executableDirectories: [path.dirname(etcd.binary)],
       ...(['clocks', 'wrong-clock'].includes(name) && { environment: await clocksSetAhead() }),
       onPowerChange: () => {},

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
-import { machineAddress, routerAddress } from '../../tools/lab/addresses.js';
+import { routerAddress } from '../../tools/lab/addresses.js';
+import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { runsPod } from './clocks.js';
@@ -21,13 +22,22 @@ import {
 const ipIn = ({ pid }: LabMachine, words: string) =>
   execFileSync('nsenter', ['-n', '-t', pid!, 'busybox', 'ip', ...words.split(' ')]);
 
+/** Adds the address of the machine's subnet that ends in `number`, and returns it. */
+function addAddress(lab: BareLab, machine: LabMachine, number: number): string {
+  const address = machine.plan.address.replace(/\d+$/, String(number));
+  if (lab.isCloud) lab.assign(machine, address);
+  ipIn(machine, `address add ${address}/${lab.isCloud ? 32 : 24} dev eth0`);
+  return address;
+}
+
 /** Replaces all addresses of the machine, as a new DHCP lease does. Returns the new one. */
-function renumber(machine: LabMachine, number: number): string {
-  const ip = (words: string) => ipIn(machine, words);
-  ip('-4 address flush dev eth0');
-  ip(`address add ${machineAddress(number)}/24 dev eth0`);
-  ip(`route add default via ${routerAddress}`);
-  return machineAddress(number);
+function renumber(lab: BareLab, machine: LabMachine, number: number): string {
+  ipIn(machine, '-4 address flush dev eth0');
+  const address = addAddress(lab, machine, number);
+  const { subnet } = machine.plan;
+  if (subnet) ipIn(machine, `route add ${subnet.router}/32 dev eth0`);
+  ipIn(machine, `route add default via ${subnet?.router ?? routerAddress}`);
+  return address;
 }
 
 const logOf = (machine: LabMachine): string => readFileSync(machine.fileIn('var/lib/troupe-machine/run.log'), 'utf8');
@@ -36,13 +46,13 @@ export const newAddress: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   await mustRunOn(m2, 'join', parseJoinToken(await mustRunOn(m1, 'init', ...simulated)), ...simulated);
   await write(m1, 'before');
-  const address = renumber(m1, 11);
+  const address = renumber(lab, m1, 11);
   await progress.step('backup without the address', () => mustRunOn(m1, 'backup', '/var/lib/cluster.backup'));
-  const cause = /no longer has its IP address 10.250.0.1: .*change-address 10.250.0.11/;
+  const cause = /no longer has its IP address 10.250.1.1: .*change-address 10.250.1.11/;
   assert.match((await runOn(m1, 'machines')).stderr, cause);
   await eventually(() => assert.match(logOf(m1), cause));
-  assert.match((await runOn(m1, 'change-address', machineAddress(12))).stderr, /is not an address of this machine/);
-  assert.match((await runOn(m1, 'change-address', '--api-address', machineAddress(2))).stderr, /is in use/);
+  assert.match((await runOn(m1, 'change-address', '10.250.1.12')).stderr, /is not an address of this machine/);
+  assert.match((await runOn(m1, 'change-address', '--api-address', m2.plan.address)).stderr, /is outside/);
   const follow = ['change-address', address, '--node', 'm1'];
   assert.match((await runOn(m2, ...follow)).stderr, /has not moved yet/);
 
@@ -54,19 +64,19 @@ export const newAddress: Scenario = async (lab, progress) => {
   await runsPod(m1, 'm2-1', 'after-move');
   await mustRunOn(m1, 'certs');
 
-  renumber(m2, 12);
-  await eventually(() => assert.match(logOf(m2), /address is now 10.250.0.12[^]*ready after/));
+  renumber(lab, m2, 12);
+  await eventually(() => assert.match(logOf(m2), /address is now 10.250.2.12[^]*ready after/));
   await progress.step('the worker has a new address', () => runsPod(m1, 'm2-1', 'after-worker-move'));
 
   // If the old address still works during the change, a second control-plane node and the worker switch automatically.
   await mustRunOn(m3, 'join', parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control')), ...simulated);
-  ipIn(m1, `address add ${machineAddress(21)}/32 dev eth0`);
-  await progress.step('a planned move', () => mustRunOn(m1, 'change-address', machineAddress(21)));
+  const planned = addAddress(lab, m1, 21);
+  await progress.step('a planned move', () => mustRunOn(m1, 'change-address', planned));
   const stored = () => new FleetDirectory(m2.fileIn('etc/troupe/fleet.json')).read().controlMachines;
   // The worker polls the old address, and a failed poll is repeated only after several seconds.
-  await eventually(() => assert.ok(stored().some(({ address }) => address === machineAddress(21))));
-  renumber(m1, 21);
-  await eventually(() => assert.match(logOf(m3), /MASTER 10.250.0.21:[^]*(Finished with success|Partial Resync)/));
+  await eventually(() => assert.ok(stored().some(({ address }) => address === planned)));
+  renumber(lab, m1, 21);
+  await eventually(() => assert.match(logOf(m3), /MASTER 10.250.1.21:[^]*(Finished with success|Partial Resync)/));
   await eventually(() => runClient(m3, 'get', 'nodes'));
   await runsPod(m3, 'm2-1', 'after-planned-move');
   assert.doesNotMatch(readFileSync(m1.fileIn('var/lib/troupe-machine/machine/machine.log'), 'utf8'), /was removed/);
@@ -76,7 +86,7 @@ export const newAddress: Scenario = async (lab, progress) => {
       stored()
         .map((one) => one.address)
         .join(),
-      machineAddress(21),
+      planned,
     ),
   );
 };
@@ -85,7 +95,7 @@ export const newAddressOfThree: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   await createThreeControlPlaneNodes(lab, progress);
   await write(m1, 'before');
-  renumber(m1, 11);
+  renumber(lab, m1, 11);
   await progress.step('change-address', () => mustRunOn(m1, 'change-address'));
   await sees(m2, ['m1 control', 'm2 control', 'm3 control']);
   // Waits until the node has a full copy of the store.
@@ -96,7 +106,7 @@ export const newAddressOfThree: Scenario = async (lab, progress) => {
   assert.match((await runOn(m1, 'doctor')).stdout, /high availability: the cluster cannot tolerate another failure/);
 
   cutPower(m3);
-  const address = renumber(m1, 21);
+  const address = renumber(lab, m1, 21);
   assert.match((await runOn(m1, 'change-address')).stderr, /no other control-plane node answers.*store recover/);
   await progress.step('store recover', () => mustRunOn(m1, 'store', 'recover', '--yes', '--address', address));
   await sees(m1, ['m1 control']);

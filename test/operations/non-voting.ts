@@ -1,7 +1,6 @@
 /** A non-voting control-plane node joins, serves the API, follows the operator's procedures, and is removed. */
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
-import { machineAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../harness/machine-commands.js';
@@ -25,7 +24,7 @@ const apiEndpoints = async (voter: LabMachine): Promise<readonly string[]> =>
 
 /** Creates a ConfigMap through the machine's own gateway, at the machine's address. */
 async function writeThrough(machine: LabMachine, name: string): Promise<void> {
-  const own = `s|server: .*|server: https://${machineAddress(2)}:6443|`;
+  const own = `s|server: .*|server: https://${machine.plan.address}:6443|`;
   shell(machine, `sed '${own}' /etc/troupe/admin.kubeconfig > /var/lib/own.kubeconfig`);
   writeFileSync(
     machine.fileIn('var/lib/own.json'),
@@ -49,7 +48,7 @@ export const nonVoting: Scenario = async (lab, progress) => {
       [],
     );
     await writeThrough(m2, 'joined');
-    await eventually(async () => assert.deepEqual(await apiEndpoints(m1), [1, 2].map(machineAddress)));
+    await eventually(async () => assert.deepEqual(await apiEndpoints(m1), [m1.plan.address, m2.plan.address]));
     assert.match(await mustRunOn(m2, 'status'), /m2 is a non-voting control-plane node in cluster troupe\.\n$/);
     assert.match(await mustRunOn(m1, 'certs'), /API server on m2/);
     await assertRefused(m2, /m2 is a non-voting control-plane node: run this command on m1/, 'backup', `/${BACKUP}`);
@@ -64,7 +63,7 @@ export const nonVoting: Scenario = async (lab, progress) => {
   });
   await progress.step('drain and uncordon', async () => {
     await mustRunOn(m1, 'machines', 'drain', 'm2');
-    assert.deepEqual([await connectedProcesses(m1), await apiEndpoints(m1)], [[], [machineAddress(1)]]);
+    assert.deepEqual([await connectedProcesses(m1), await apiEndpoints(m1)], [[], [m1.plan.address]]);
     await mustRunOn(m1, 'machines', 'uncordon', 'm2');
     await eventually(async () => assert.deepEqual(await connectedProcesses(m1), OWN));
   });
@@ -88,7 +87,7 @@ export const nonVoting: Scenario = async (lab, progress) => {
   await progress.step('removal and reset', async () => {
     await mustRunOn(m3, 'machines', 'remove', 'm2');
     await eventually(async () => assert.deepEqual(await connectedProcesses(m3), []));
-    await eventually(async () => assert.deepEqual(await apiEndpoints(m3), [machineAddress(3)]));
+    await eventually(async () => assert.deepEqual(await apiEndpoints(m3), [m3.plan.address]));
     await mustRunOn(m2, 'reset', '--yes');
     assert.equal(existsSync(m2.fileIn(DATA)), false);
     assert.equal((await runOn(m2, 'machines')).code, 1);

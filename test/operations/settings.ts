@@ -4,7 +4,6 @@
  */
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { encryptionConfig } from '../harness/setting-samples.js';
@@ -134,15 +133,7 @@ export const settings: Scenario = async (lab, progress) => {
 /** Three control-plane nodes turn encryption on while they run, and one of them misses a change. */
 export const settingsOfThree: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
-  const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
-  await mustRunOn(
-    m1,
-    'init',
-    '--token-auth-file',
-    put(m1, 'tokens.csv', 'token-of-ann,ann,1\n'),
-    ...addresses,
-    ...simulated,
-  );
+  await mustRunOn(m1, 'init', '--token-auth-file', put(m1, 'tokens.csv', 'token-of-ann,ann,1\n'), ...simulated);
   const token = parseJoinToken(await mustRunOn(m1, 'machines', 'token', '--control', '--uses', '2'));
   for (const machine of [m2, m3]) await mustRunOn(machine, 'join', token, ...simulated);
   await sees(m1, ['m1 control', 'm2 control', 'm3 control']);

@@ -16,6 +16,7 @@ export const sharedAddresses: Scenario = async (lab) => {
   assert.equal(existsSync(m1.fileIn('etc/troupe')), false);
 
   await mustRunOn(m1, 'init', ...simulated);
+  await assertRefused(m1, inUse, 'change-address', '--api-address', machineAddress(2));
   const token = await runOn(m1, 'machines', 'token', '--control');
   assert.doesNotMatch(token.stderr, /Warning/);
   const join = await runOn(m2, 'join', parseJoinToken(token.stdout), '--dry-run', ...simulated);

@@ -18,7 +18,7 @@ export const status: Scenario = async (lab) => {
   await mustRunOn(m2, 'join', parseJoinToken(await mustRunOn(m1, 'init', ...simulated)), ...simulated);
   assert.match(
     await mustRunOn(m1, 'status'),
-    /troupe-machine +https:\/\/10\.250\.0\.1:6443 +2 +simulated.*m1 is a control-plane/s,
+    /troupe-machine +https:\/\/10\.250\.1\.1:6443 +2 +simulated.*m1 is a control-plane/s,
   );
   assert.match(await mustRunOn(m2, 'status'), /m2 is a worker in cluster troupe/);
   const labelled = await runClient(m1, 'get', 'nodes', '-l', 'node-role.kubernetes.io/control-plane', '-o', 'name');

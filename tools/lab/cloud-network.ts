@@ -58,3 +58,10 @@ table ip cloud {
 RULES
 `;
 }
+
+/** The router's shell script that assigns a further address to the subnet's machine. */
+export const assignmentScript = ({ bridge }: CloudSubnet, assigned: string): string => `set -e
+PATH=/usr/sbin:/sbin:$PATH
+ip route replace ${assigned} dev ${bridge}
+nft insert rule ip cloud sources iifname ${bridge} ip saddr ${assigned} accept
+`;

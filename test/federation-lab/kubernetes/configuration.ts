@@ -97,7 +97,7 @@ export const prepareMachine = ({ address, podCidr }: NodeSettings): string =>
     'mkdir -p /var/lib/log /var/lib/kubelet; mount --bind /var/lib/log /var/log',
     'mount --bind /var/lib/kubelet /var/lib/kubelet; mount --make-shared /var/lib/kubelet',
     "nft 'add table ip pods; add chain ip pods out { type nat hook postrouting priority srcnat; }'",
-    `nft add rule ip pods out ip saddr ${podCidr} ip daddr ${address.replace(/\d+$/, '0/24')} masquerade`,
+    `nft add rule ip pods out ip saddr ${podCidr} ip daddr ${address.replace(/\d+\.\d+$/, '0.0/16')} masquerade`,
   ].join('\n');
 
 /** The flags of the programs that start first. */
