@@ -213,13 +213,14 @@ function proxyEnvironment(directory: FleetDirectory): Readonly<Record<string, st
 
 /** The agent reserves the same ports on the other control-plane nodes, which it knows as the API's endpoints. */
 function controlPlaneEndpoints(
-  { ports, storeAddress, storePort, apiAddress }: Fleet,
+  { ports, storeAddress, storePort, apiAddress, nonVoting }: Fleet,
   servers: Fleet['controlMachines'],
 ): string {
   const all = [ports.api, ports.join, ports.nats, ports.natsRoutes, ports.redis, ports.keeper, ports.keeper + 1];
-  if (storePort !== undefined) all.push(storePort);
+  if (storePort !== undefined) all.push(storePort, storePort + 1);
   return [
     ...servers.flatMap(({ address }) => all.map((port) => `${hostIn(address)}:${port}`)),
+    ...(nonVoting ? [ports.api, ports.join].map((port) => `${hostIn(nonVoting.address)}:${port}`) : []),
     ...(storeAddress ? [`${hostIn(storeAddress.address)}:${ports.redis}`] : []),
     ...(apiAddress ? [`${hostIn(apiAddress.address)}:${ports.api}`] : []),
   ].join(',');

@@ -24,14 +24,19 @@ const resolve = async (name: string): Promise<string[]> =>
 
 export function followServices(deps: Dependencies): ServiceFollower {
   const { location, firewall, onConflictsChanged } = deps;
-  const { addresses } = location;
+  const { addresses, controlPlane } = location;
   const onChange = (): void => void firewall.update({ healthChecks: checks.endpoints });
   const checks = new HealthChecks({ ...deps, onChange });
   const follower = new ServiceFollower({
     ...deps,
     context: location,
-    ports: new MachinePorts({ addresses, listening: () => listeningPorts(addresses), onConflictsChanged }),
-    controlPlane: new ControlPlanePorts(deps.clock, location.controlPlane, resolve),
+    ports: new MachinePorts({
+      addresses,
+      controlPlane,
+      listening: () => listeningPorts(addresses),
+      onConflictsChanged,
+    }),
+    controlPlane: new ControlPlanePorts(deps.clock, controlPlane, resolve),
     checks,
     onExposed: (frontends) => void firewall.update({ frontends, healthChecks: checks.endpoints }),
     flows: new StaleFlows(deps.clock, deps.logger),

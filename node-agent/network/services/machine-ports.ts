@@ -3,10 +3,15 @@
  * Service on port 22 must not lock out the administrator.
  */
 import type { EndpointSliceItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
-import { portText } from '../../../networking/services/frontends.js';
+import { type NodeNetworkContext, portText } from '../../../networking/services/frontends.js';
 
 export interface MachinePortsDependencies {
   readonly addresses: readonly string[];
+  /**
+   * The control plane's servers. Those on this machine count as listening at all times: a server may be restarting or
+   * not needed yet, and the store's leased port has no socket.
+   */
+  readonly controlPlane?: NodeNetworkContext['controlPlane'];
   /** Returns the ports on which local processes listen, such as `80/TCP`. */
   listening(): Promise<ReadonlySet<string>>;
   /** Called whenever the list of conflicting ports changes. */
@@ -34,7 +39,11 @@ export class MachinePorts {
   async refresh(): Promise<readonly string[]> {
     if (this.#conflictsByService.size === 0) return [];
     const before = this.#listening;
-    this.#listening = await this.deps.listening();
+    const { addresses, controlPlane = [] } = this.deps;
+    const reserved = controlPlane.flatMap(({ host, port }) =>
+      addresses.includes(host) ? portText({ port, protocol: 'TCP' }) : [],
+    );
+    this.#listening = new Set([...(await this.deps.listening()), ...reserved]);
     const isSame = before.size === this.#listening.size && [...before].every((port) => this.#listening.has(port));
     return isSame ? [] : [...this.#conflictsByService.keys()];
   }

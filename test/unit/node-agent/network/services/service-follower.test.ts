@@ -88,6 +88,10 @@ function startFollower() {
   const machine = { listening: new Set<string>(), taken: [] as readonly string[] };
   const ports = new MachinePorts({
     addresses: place.addresses,
+    controlPlane: [
+      { host: '192.0.2.1', port: 7_443 },
+      { host: '192.0.2.9', port: 80 },
+    ],
     listening: async () => new Set(machine.listening),
     onConflictsChanged: (taken) => void (machine.taken = taken),
   });
@@ -222,6 +226,15 @@ test('a Service gets a port on the node IP only while no process listens on it',
   await clock.advance(30_000);
   await settled();
   t.deepEqual([machine.taken, fronts.get('192.0.2.1')], [[], ['10.200.0.2']]);
+});
+
+test("a LoadBalancer Service does not get the port of this node's API server while that is down", async (t) => {
+  const { machine, services, ends, fronts, snapshot } = startFollower();
+  const ports = [{ ...web.ports[0]!, port: 7_443 }];
+  snapshot(services, [['shop/web', { ...web, ports, type: 'LoadBalancer', clusterIPs: [], nodeIPs: ['192.0.2.1'] }]]);
+  snapshot(ends, [['shop/web-1', endsOf('shop/web', '10.200.0.2')]]);
+  await settled();
+  t.deepEqual([machine.taken, fronts.size], [['7443/TCP'], 0]);
 });
 
 test('a hostNetwork endpoint that listens on the Service port is not a port conflict', async (t) => {
