@@ -7,7 +7,7 @@ import { BackOff, withJitter } from '../../schemas/back-off.js';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
-import { join } from '../install/join.js';
+import { attemptJoin } from '../install/join.js';
 import { startMachine } from '../install/machine-lifecycle.js';
 import { ENROLMENT_FILE, readEnrolment, writeEnrolment } from './enrolment-file.js';
 import { removeEnrolmentUnit } from './enrolment-unit.js';
@@ -33,7 +33,7 @@ export async function enrol(): Promise<void> {
     try {
       // The power may have failed after the machine was admitted, but before its unit was installed.
       if (existsSync(FLEET_FILE)) await startMachine({ fleet: FLEET_FILE, data, runtime, progress }, false);
-      else await join(token, { fleet: FLEET_FILE, name, runtime, data, proxy, hardware });
+      else await attemptJoin(token, { fleet: FLEET_FILE, name, runtime, data, proxy, hardware });
       break;
     } catch (error) {
       const delayMs = withJitter(backOff.next(), random);

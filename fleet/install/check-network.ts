@@ -8,7 +8,7 @@ import { type ControlPlaneNode, type Fleet, hasFailoverManagers } from '../../sc
 import { openRequest, SLOW_LINK_TIMEOUT_MS } from '../state/open-request.js';
 import { hostIn } from '../state/url-host.js';
 import { controlPlaneOwner, controlPlaneRules } from '../supervisor/control-plane-ports.js';
-import { describeRefusal, type JoinTarget } from '../join/join-client.js';
+import { JoinPostponedError, type JoinTarget, toRefusal } from '../join/join-client.js';
 import { checkPaths, type CheckReport, type CheckRequest } from '../join/network-check/check-messages.js';
 import {
   type Destination,
@@ -18,6 +18,7 @@ import {
 } from '../join/network-check/needed-ports.js';
 import { probePorts } from '../join/network-check/probe-ports.js';
 import { whileHolding, whileListening } from '../join/network-check/stand-ins.js';
+import { STARTUP_MAX_MS } from './retry-join.js';
 
 /** A renewal of the store's lease takes two round trips and a write to disk, and has 300 ms. */
 const ROUND_TRIP_MAX_MS = 50;
@@ -123,6 +124,9 @@ class NetworkCheck {
       if (!(error instanceof UnreachableError)) throw error;
       // A non-voting node can work while one of three voting nodes is down.
       const isNeeded = this.token.isControl || peer.name === this.#fleet.machine;
+      const isNew = peer.since !== undefined && this.clock.now() - Date.parse(peer.since) < STARTUP_MAX_MS;
+      if (isNeeded && isNew && this.#problems.length === 0)
+        throw new JoinPostponedError(`${peer.name} has just joined, and may still be starting. ${error.message}`);
       (isNeeded ? this.#problems : this.#warnings).push(error.message);
     }
   }
@@ -195,7 +199,7 @@ class NetworkCheck {
       const report: CheckReport & { readonly message: string } = JSON.parse(await readLine(response));
       if (response.statusCode === 404)
         return void this.#warnings.push(`${peer.name} runs a version that cannot test its ports before a join`);
-      if (response.statusCode !== 200) throw new Error(describeRefusal(response.statusCode, report.message));
+      if (response.statusCode !== 200) throw toRefusal(response.statusCode, report.message);
       this.#replaces ??= report.replaces;
       this.#problems.push(...report.problems);
       if (report.problems.length === 0) await meanwhile();

@@ -1,7 +1,7 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
 import { availableParallelism, hostname } from 'node:os';
-import path from 'node:path';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
+import { ForegroundClock } from '../../runtime/process/clock.js';
 import { hashCaKey, type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
   type Fleet,
@@ -12,8 +12,6 @@ import {
   supportsFailover,
   type VirtualIp,
 } from '../../schemas/fleet/machines.js';
-import { isCriRuntime } from '../../server/flags/runtime-name.js';
-import { readPersistedMachine } from '../../server/node/persisted-machine.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
@@ -37,6 +35,8 @@ import { prepareMachine, restartMachine, startMachine } from './machine-lifecycl
 import { type MachineSetupOptions, recordSettings } from './init.js';
 import { planMachine, formatPlan } from './machine-plan.js';
 import { natsVersion, natsClusteringWarning } from './nats-version.js';
+import { canResumeJoin, findRepeatProblems, resumeJoin } from './repeat-join.js';
+import { retryJoin } from './retry-join.js';
 import { availabilityWarning, sharedAddressProblems } from './shared-addresses.js';
 
 const dryRunNotice = 'No changes were made (--dry-run).';
@@ -49,7 +49,17 @@ interface JoinOptions extends MachineSetupOptions, SettingOptions {
   readonly hosts?: number;
 }
 
-export async function join(text: string, options: JoinOptions): Promise<void> {
+export function join(text: string, options: JoinOptions): Promise<void> {
+  const progress = new Progress();
+  return retryJoin(
+    () => attemptJoin(text, options),
+    new ForegroundClock(),
+    (line) => progress.print(line),
+  );
+}
+
+/** Can be repeated after a failure. */
+export async function attemptJoin(text: string, options: JoinOptions): Promise<void> {
   const progress = new Progress();
   const token = parseJoinToken(text);
   if (token.isMember)
@@ -68,14 +78,15 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     assertNoProblems([
       `${target.address} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
     ]);
+  if (directory.exists && canResumeJoin(token, directory.read(), target.facts.fleet)) {
+    assertNoProblems(findRepeatProblems(directory, given, options.runtime));
+    const { machine: name, cluster } = directory.read();
+    progress.print(`${name} has already joined cluster ${cluster} as a control-plane node.`);
+    return options.dryRun ? progress.print(dryRunNotice) : resumeJoin(directory, options.runtime, progress);
+  }
   if (isWorkerOf(token, directory)) {
-    const change = commandLine('settings', ['set', '--machine', directory.read().machine]);
-    if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
-    const { nonVoting, data } = directory.read();
-    if (isCriRuntime(options.runtime) && options.runtime !== readPersistedMachine(path.join(data, 'node'))?.runtime)
-      assertNoProblems([
-        `this machine has already joined: change its runtime with \`${commandLine('change-runtime', [options.runtime])}\``,
-      ]);
+    assertNoProblems(findRepeatProblems(directory, given, options.runtime));
+    const { nonVoting } = directory.read();
     if (nonVoting && target.tunnel)
       assertNoProblems(['a control-plane node cannot connect through a public endpoint or a proxy']);
     if (nonVoting && (options.hosts ?? nonVoting.hosts) !== nonVoting.hosts)
@@ -139,6 +150,7 @@ export async function join(text: string, options: JoinOptions): Promise<void> {
     hardware: options.hardware,
     runtime: options.runtime,
     knowsStorePort: true,
+    knownPeers: target.facts.fleet.controlMachines.map(({ name }) => name),
     knownFlags: [...settingCatalog().keys()],
     expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
   });

@@ -1,6 +1,7 @@
 /** Decides whether a machine may join, and stores its record. */
 import { isDeepStrictEqual } from 'node:util';
 import { isUserKey } from '../../bus/user-keys.js';
+import type { KeyedMutex } from '../../node-agent/keyed-mutex.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import {
@@ -23,6 +24,8 @@ interface AdmissionDependencies {
   readonly fleet: () => Fleet;
   readonly clock: Pick<Clock, 'now'>;
   readonly logger: Logger;
+  /** Shared by all requests to this node. */
+  readonly admissions: KeyedMutex;
   /** Whether the request proves that its sender has the machine's private key. Earlier releases send no proof. */
   readonly hasProof: (machine: MachineRecord) => boolean;
 }
@@ -38,12 +41,18 @@ export class JoinRejectedError extends Error {}
 /** A rejection that a new token would not fix. */
 export class JoinConflictError extends Error {}
 
-/** Stores the machine's record. Idempotent for the same keys. Rejects with one of the errors above. */
-export async function admitMachine(
+/** Stores the machine's record. Idempotent for the same keys. Only the errors above are final. */
+export function admitMachine(
   records: FleetRecords,
   request: JoinRequest,
   deps: AdmissionDependencies,
 ): Promise<Admitted> {
+  // Counting the voting nodes and adding one are separate steps. All applicants go to the first node that answers.
+  const work = (): Promise<Admitted> => admit(records, request, deps);
+  return request.machine.address === undefined ? work() : deps.admissions.run('voters', work);
+}
+
+async function admit(records: FleetRecords, request: JoinRequest, deps: AdmissionDependencies): Promise<Admitted> {
   const name = tokenSecretName(request.id);
   const token = await records.read<TokenRecord>(name);
   const problem = findTokenProblem(token?.value, request, deps.clock.now());
@@ -72,6 +81,11 @@ export async function admitMachine(
         throw new JoinRejectedError(
           `machine ${machine.name} already exists, and the token is not for its site: run \`troupe machines remove ${machine.name}\` on a control-plane node before you move it`,
         );
+      const { address } = existing.value;
+      if (isControl && address !== undefined && address !== machine.address)
+        throw new JoinConflictError(
+          `machine ${machine.name} has already joined at ${address}: repeat the command with --node-ip ${address}, or run \`troupe reset\` here and \`troupe machines replace ${machine.name}\` on a control-plane node`,
+        );
       // The machine is retrying an interrupted join, possibly with different settings.
       const again = { ...existing.value, settings: machine.settings, nonVoting: machine.nonVoting };
       if (!deps.hasProof(existing.value) && !isDeepStrictEqual(choicesOf(again), choicesOf(existing.value)))
@@ -79,7 +93,7 @@ export async function admitMachine(
           `machine ${machine.name} has already joined with other settings: repeat its first command, or install the version that the cluster runs`,
         );
       const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, existing.version);
-      return isStored ? { isControl, replaces, machine } : admitMachine(records, request, deps);
+      return isStored ? { isControl, replaces, machine } : admit(records, request, deps);
     }
     if (token.value.enrolment) {
       deps.logger.warn({ machine: machine.name, token: request.id }, 'refused to enrol a duplicate identity');
@@ -110,15 +124,17 @@ export async function admitMachine(
     throw new JoinRejectedError(
       `machine ${twin.name} has already joined with the same key: run \`troupe reset\` here, and do not copy /etc/troupe/keys between machines`,
     );
+  const untested = others.find((other) => other.address && request.knownPeers?.includes(other.name) === false);
+  if (isControl && untested) throw new Error(`${untested.name} has joined since this machine tested the network`);
   const refusal = reviewApplicant(token.value, request, deps.clock.now());
   if (refusal?.token && !(await records.replace(name, 'token', refusal.token, token.version)))
-    return admitMachine(records, request, deps);
+    return admit(records, request, deps);
   if (refusal) throw new JoinConflictError(refusal.message);
   const used = recordTokenUse(token.value, machine) ?? token.value;
   // Another machine may have used the token concurrently, or this one may have been removed.
-  if (!(await records.replace(name, 'token', used, token.version))) return admitMachine(records, request, deps);
+  if (!(await records.replace(name, 'token', used, token.version))) return admit(records, request, deps);
   if (replaces !== undefined) await records.deleteMachine(replaces);
-  if (!(await records.addMachine(machine))) return admitMachine(records, request, deps); // Lost a race for the name.
+  if (!(await records.addMachine(machine))) return admit(records, request, deps); // Lost a race for the name.
   return { isControl, replaces, machine };
 }
 

@@ -133,11 +133,16 @@ export async function requestJoin(
   });
   const answer = JSON.parse(response.body);
   if (response.code === 200) return answer;
-  throw new Error(describeRefusal(response.code, answer.message));
+  throw toRefusal(response.code, answer.message);
 }
 
-export const describeRefusal = (code: number | undefined, message: string): string =>
-  code === 403 ? `${message}. ${newTokenHint}` : message;
+/** The same join may succeed shortly. */
+export class JoinPostponedError extends Error {}
+
+export function toRefusal(code: number | undefined, message: string): Error {
+  if (code === 503) return new JoinPostponedError(message);
+  return new Error(code === 403 ? `${message}. ${newTokenHint}` : message);
+}
 
 /** Queries a known control-plane node, and verifies it by the CA's public key. */
 export async function fetchFleetFacts(address: string, ca: string, options: FactsOptions = {}): Promise<FleetFacts> {

@@ -46,6 +46,8 @@ export interface JoinRequest {
   readonly usesTunnel?: boolean;
   /** Whether the machine's version can use a leased store port. */
   readonly knowsStorePort?: boolean;
+  /** The voting nodes at the time of the machine's network check. Absent in earlier releases. */
+  readonly knownPeers?: readonly string[];
   /** The identifiers of an enrolling machine, for the administrator who approves it. They cannot be verified. */
   readonly hardware?: string | undefined;
   /** Hashes of the control-plane settings passed to `join`, which must match the cluster's. */

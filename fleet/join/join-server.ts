@@ -3,6 +3,7 @@
  * API operations.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { KeyedMutex } from '../../node-agent/keyed-mutex.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { admitMachine, JoinConflictError, JoinRejectedError } from './admit-machine.js';
@@ -45,6 +46,7 @@ export class JoinServer {
   readonly #checks: CheckEndpoint;
   readonly #updates: UpdateFeed;
   readonly #unauthenticated: UnauthenticatedConnections;
+  readonly #admissions = new KeyedMutex();
 
   constructor(private readonly deps: JoinServerDependencies) {
     this.#snapshotFormat =
@@ -173,7 +175,7 @@ export class JoinServer {
   async #join(request: JoinRequest, hasProof: (machine: MachineRecord) => boolean): Promise<JoinResult> {
     const { records, joined, directory, logger } = this.deps;
     const { isControl, replaces, machine } = await records((stored) =>
-      admitMachine(stored, request, { ...this.deps, hasProof }),
+      admitMachine(stored, request, { ...this.deps, admissions: this.#admissions, hasProof }),
     );
     await joined();
     const joinsVoters = isControl && replaces !== undefined && hasFailoverManagers(this.deps.fleet());

@@ -1,5 +1,6 @@
 import test from 'ava';
 import { findRejoinProblems } from '../../../../fleet/install/join.js';
+import { canResumeJoin } from '../../../../fleet/install/repeat-join.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 const all = ['m1', 'm2', 'm3'];
@@ -29,4 +30,17 @@ test('a worker cannot rejoin through a node that is no longer part of the cluste
   t.deepEqual(findRejoinProblems(plain, aFleet('m4', { era: 1 }), aFleet('m1')), [
     'the token was issued by m1, which is no longer part of the cluster',
   ]);
+});
+
+test('a control-plane node resumes its join only while the same cluster lists it', (t) => {
+  const [control, replacing] = [
+    { ...plain, isControl: true },
+    { isControl: true, isReplacing: true },
+  ];
+  t.true(canResumeJoin(control, aFleet('m2'), aFleet('m1')));
+  t.true(canResumeJoin(replacing, aFleet('m2', { joinsVoters: true }), aFleet('m1')));
+  for (const token of [plain, replacing]) t.false(canResumeJoin(token, aFleet('m2'), aFleet('m1')));
+  t.false(canResumeJoin(control, aFleet('m4'), aFleet('m1')));
+  for (const other of [{ era: 1 }, { clusterId: 'b2' }, { controlMachines: [{ name: 'm2', address: '10.0.0.9' }] }])
+    t.false(canResumeJoin(control, aFleet('m2'), aFleet('m1', other)));
 });

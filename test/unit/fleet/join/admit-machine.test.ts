@@ -6,6 +6,7 @@ import type { Applicant, TokenRecord } from '../../../../schemas/fleet/token-rec
 import { createJoinToken, readTokens, type TokenOptions } from '../../../../fleet/join/join-tokens.js';
 import { hashOf } from '../../../../schemas/fleet/token-rules.js';
 import { FleetRecords } from '../../../../fleet/state/fleet-records.js';
+import { KeyedMutex } from '../../../../node-agent/keyed-mutex.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { type JoinToken, parseJoinToken } from '../../../../schemas/fleet/join-token.js';
@@ -37,7 +38,7 @@ function createCluster(
   const clock = new ManualClock();
   const fleet = { controlMachines, storePort, ports: { join: 16443 } } as Fleet;
   const directory = { readSettings: () => ({ revision: 1, flags: {}, files: {} }) };
-  const deps = { directory, fleet: () => fleet, clock, logger: silentLogger };
+  const deps = { directory, fleet: () => fleet, clock, logger: silentLogger, admissions: new KeyedMutex() };
   const context = { fleet, caHash: hashOf('ca'), records, random: new SystemRandom() };
   const recordOf = ({ id }: JoinToken) => stored.get(tokenSecretName(id)) as TokenRecord;
   return {
@@ -46,9 +47,9 @@ function createCluster(
     recordOf,
     token: async (options: Partial<TokenOptions>) =>
       parseJoinToken(await createJoinToken({ isControl: false, uses: 1, hours: 1, ...options }, context, clock.now())),
-    join: async ({ id, secret }: JoinToken, name: string, seed = name, claims = {}, isProven = false) => {
+    join: async ({ id, secret }: JoinToken, name: string, seed = name, claims = {}, isProven = false, more = {}) => {
       const machine = { name, keys: { agent: { bus: busKeyOf(seed) } }, ...claims };
-      const request = { id, secret, machine, hardware: 'serial \u001b[2J' };
+      const request = { id, secret, machine, hardware: 'serial \u001b[2J', ...more };
       return (await admitMachine(records, request, { ...deps, hasProof: () => isProven })).machine;
     },
     decide: (token: JoinToken, name: string, state: Applicant['state']) =>
@@ -210,4 +211,34 @@ test('a version that does not know the leased store port joins such a cluster on
   });
   t.is(recordOf(control).usesLeft, 1);
   t.is((await join(await token({}), 'w1')).name, 'w1');
+});
+
+test('of the control-plane nodes that join at once, only three are admitted', async (t) => {
+  const { token, join } = createCluster();
+  const tokens = await Promise.all([1, 2, 3, 4].map(() => token({ isControl: true })));
+  const joins = tokens.map((one, i) => join(one, `m${i}`, `m${i}`, { address: `10.0.0.${i + 1}` }));
+  t.deepEqual(
+    (await Promise.allSettled(joins)).map(({ status }) => status),
+    ['fulfilled', 'fulfilled', 'fulfilled', 'rejected'],
+  );
+});
+
+test('a control-plane node is not admitted before it has tested the network to a node that joined meanwhile', async (t) => {
+  const { token, join, recordOf } = createCluster();
+  const control = await token({ isControl: true, uses: 2 });
+  await join(control, 'm2', 'm2', { address: '10.0.0.2' });
+  const third = (knownPeers: readonly string[]): Promise<MachineRecord> =>
+    join(control, 'm3', 'm3', { address: '10.0.0.3' }, true, { knownPeers });
+  await t.throwsAsync(third(['m1']), { message: /m2 has joined since/ });
+  t.is(recordOf(control).usesLeft, 1);
+  await t.notThrowsAsync(third(['m1', 'm2']));
+});
+
+test('a control-plane node cannot repeat an interrupted join at another address', async (t) => {
+  const { token, join } = createCluster();
+  const control = await token({ isControl: true });
+  const at = (address: string): Promise<MachineRecord> => join(control, 'm2', 'm2', { address }, true);
+  await at('10.0.0.2');
+  await t.throwsAsync(at('10.0.0.12'), { message: /already joined at 10\.0\.0\.2: .*--node-ip 10\.0\.0\.2/ });
+  await t.notThrowsAsync(at('10.0.0.2'));
 });
