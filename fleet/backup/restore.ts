@@ -26,6 +26,7 @@ import { serviceUsers } from '../supervisor/process-specs.js';
 import { Progress } from '../../server/process/progress.js';
 import { assertNoProblems } from '../state/preflight.js';
 import { type Backup, type BackupMetadata, verifyBackup, backedUpSecrets } from './backup-file.js';
+import { describeLostAddresses } from './lost-addresses.js';
 
 const run = promisify(execFile);
 
@@ -141,7 +142,7 @@ async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet
 }
 
 function formatNextSteps(
-  { fleet: before, made }: BackupMetadata,
+  { fleet: before, machines, made }: BackupMetadata,
   directory: FleetDirectory,
   fleet: Fleet,
   token: string,
@@ -165,5 +166,5 @@ function formatNextSteps(
   const agents = isKnown
     ? 'Worker nodes reconnect automatically.'
     : `Worker nodes still connect to ${old}. Run this on each of them within an hour:\n  ${commandLine('join', [token])}`;
-  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents].join('\n')}\n`;
+  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents, ...describeLostAddresses(machines, own)].join('\n')}\n`;
 }

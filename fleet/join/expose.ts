@@ -75,8 +75,13 @@ function describeExternalAddress(machine: string, { address, reason }: DerivedAd
 }
 
 /** Finds ports that are free now but will be needed: Ingress listens only once one exists, and etcd with three nodes. */
-function findReservedPort(port: number, { machine, ports }: Fleet, ingressPorts = '80,443'): string | undefined {
-  if ([...Object.values(ports), ports.keeper + 1].includes(port))
+function findReservedPort(
+  port: number,
+  { machine, ports, storePort }: Fleet,
+  ingressPorts = '80,443',
+): string | undefined {
+  const leased = storePort === undefined ? [] : [storePort, storePort + 1];
+  if ([...Object.values(ports), ports.keeper + 1, ...leased].includes(port))
     return `the control plane uses port ${port}: choose another with --port`;
   if (!ingressPorts.split(',').map(Number).includes(port)) return undefined;
   const move = commandLine('settings', ['set', '--machine', machine, '--edge-ports', '8080,8443']);

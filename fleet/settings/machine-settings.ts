@@ -64,8 +64,8 @@ export function changeMachineSettings(
       `Changed ${changed.join(', ')} of ${name}. Its ${hasGateway ? 'gateway and node agent restart' : 'node agent restarts'} within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
     );
     // A machine that runs an earlier version would ignore it.
-    const external = after.flags[EXTERNAL_ADDRESS_FLAG]?.at(-1);
-    if (external !== undefined && wasReady)
+    const external = after.flags[EXTERNAL_ADDRESS_FLAG]?.at(-1) ?? machine.publicEndpoint?.externalAddress;
+    if (wasReady)
       await progress.step('Waiting for the external IP', () =>
         waitForExternalAddress(options, nodesOf(machine)[0]!, external),
       );

@@ -16,7 +16,7 @@ export function ownAddress(given: string | undefined): string {
   const all = localAddresses();
   if (!all.some(({ address }) => address === own))
     throw new Error(
-      `${own} is not an address of this machine, which has ${all.map(({ address }) => address).join(', ')}`,
+      `${own} is not an address of this machine, which has ${all.map(({ address }) => address).join(', ')}. For a public address behind NAT, use the setting --node-external-ip`,
     );
   return own;
 }
