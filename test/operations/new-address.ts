@@ -52,7 +52,7 @@ export const newAddress: Scenario = async (lab, progress) => {
   assert.match((await runOn(m1, 'machines')).stderr, cause);
   await eventually(() => assert.match(logOf(m1), cause));
   assert.match((await runOn(m1, 'change-address', '10.250.1.12')).stderr, /is not an address of this machine/);
-  assert.match((await runOn(m1, 'change-address', '--api-address', m2.plan.address)).stderr, /is outside/);
+  assert.match((await runOn(m1, 'change-address', '--api-address', m2.plan.address)).stderr, /is not on the subnet/);
   const follow = ['change-address', address, '--node', 'm1'];
   assert.match((await runOn(m2, ...follow)).stderr, /has not moved yet/);
 
