@@ -14,6 +14,7 @@ import { clocks, clocksSetAhead } from './clocks.js';
 import { dataDirectory } from './data-directory.js';
 import { dataPath } from './data-path.js';
 import { earlyWorker } from './early-worker.js';
+import { externalIp } from './external-ip.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
 import { manifests } from './manifests.js';
@@ -22,6 +23,7 @@ import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { nonVoting } from './non-voting.js';
+import { parallelJoins } from './parallel-joins.js';
 import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
@@ -42,6 +44,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'data-directory': dataDirectory,
   'data-path': dataPath,
   'early-worker': earlyWorker,
+  'external-ip': externalIp,
   formats,
   machines,
   'machines-virtual-ips': machines,
@@ -53,6 +56,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'new-address-of-three': newAddressOfThree,
   'new-address-of-three-virtual-ips': newAddressOfThree,
   'non-voting': nonVoting,
+  'parallel-joins': parallelJoins,
   'public-address': publicAddress,
   recovery,
   'recovery-virtual-ips': recovery,
@@ -72,6 +76,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 /** The scenarios that run real containers, and how many machines each needs. */
 const machinesWithDocker: Readonly<Record<string, number>> = {
   'data-path': 2,
+  'external-ip': 2,
   manual: 3,
   'moving-volumes': 1,
   'public-address': 3,

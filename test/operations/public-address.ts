@@ -24,7 +24,7 @@ const GUARDED = ['4789/udp', '53/udp', '53/tcp'];
 const docker = ['--runtime', 'docker'];
 const admin = ['--kubeconfig', '/etc/troupe/admin.kubeconfig'];
 
-const aPod = (node: string) => ({
+export const aPod = (node: string): object => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name: node, labels: { node } },
@@ -40,7 +40,7 @@ const aPod = (node: string) => ({
   },
 });
 
-const aBalancer = {
+export const aBalancer = {
   apiVersion: 'v1',
   kind: 'Service',
   metadata: { name: 'web' },

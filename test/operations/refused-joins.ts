@@ -11,7 +11,7 @@ import { assertRefused, eventually, shell } from './machine-shell.js';
 import { type Scenario, sees, simulated, write } from './scenario.js';
 
 /** Replaces the rules by which the network drops packets between machines. */
-function dropInNetwork({ network, isCloud }: BareLab, matches: readonly string[]): void {
+export function dropInNetwork({ network, isCloud }: BareLab, matches: readonly string[]): void {
   const table = `table ${isCloud ? 'ip' : 'bridge'} groups`;
   const rules = matches.map((match) => `${match} drop;`).join(' ');
   const input = `${table}\ndelete ${table}\n${table} { chain forward { type filter hook forward priority 0; ${rules} }; }\n`;
