@@ -14,6 +14,7 @@ import { clocks, clocksSetAhead } from './clocks.js';
 import { dataDirectory } from './data-directory.js';
 import { dataPath } from './data-path.js';
 import { earlyWorker } from './early-worker.js';
+import { externalIp } from './external-ip.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
 import { manifests } from './manifests.js';
@@ -22,6 +23,7 @@ import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { nonVoting } from './non-voting.js';
+import { parallelJoins } from './parallel-joins.js';
 import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
@@ -43,6 +45,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'data-directory': dataDirectory,
   'data-path': dataPath,
   'early-worker': earlyWorker,
+  'external-ip': externalIp,
   formats,
   machines,
   'machines-virtual-ips': machines,
@@ -52,7 +55,9 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'moving-volumes': movingVolumes,
   'new-address': newAddress,
   'new-address-of-three': newAddressOfThree,
+  'new-address-of-three-virtual-ips': newAddressOfThree,
   'non-voting': nonVoting,
+  'parallel-joins': parallelJoins,
   'public-address': publicAddress,
   recovery,
   'recovery-virtual-ips': recovery,
@@ -73,22 +78,23 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 /** The scenarios that run real containers, and how many machines each needs. */
 const machinesWithDocker: Readonly<Record<string, number>> = {
   'data-path': 2,
+  'external-ip': 2,
   manual: 3,
   'moving-volumes': 3,
   'public-address': 3,
   'released-upgrade': 4,
   'three-machines': 4,
 };
-/** These run on a cloud's network. The others run on one Ethernet. */
-const inCloud: readonly string[] = [
-  'backups',
-  'machines',
-  'moving-volumes',
-  'public-address',
-  'recovery',
-  'refused-joins',
-  'three-machines',
-  'upgrades',
+/** These run on one Ethernet, which virtual IPs need. All others run on a cloud's network. */
+const onEthernet: readonly string[] = [
+  'machines-virtual-ips',
+  'manual',
+  'new-address-of-three-virtual-ips',
+  'recovery-virtual-ips',
+  'released-upgrade',
+  'shared-addresses',
+  'undelivered-virtual-ips',
+  'upgrades-virtual-ips',
 ];
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
@@ -100,7 +106,7 @@ async function main(names: readonly string[]): Promise<void> {
     const lab = await BareLab.start({
       machines: machinesWithDocker[name] ?? 4,
       hasEngine: name in machinesWithDocker,
-      isCloud: inCloud.includes(name),
+      isCloud: !onEthernet.includes(name),
       executableDirectories: [path.dirname(etcd.binary)],
       ...(['clocks', 'wrong-clock'].includes(name) && { environment: await clocksSetAhead() }),
       onPowerChange: () => {},
