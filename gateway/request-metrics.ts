@@ -51,7 +51,10 @@ export class RequestMetrics {
     if (this.#series.size < SERIES_MAX) return this.#create(key, series);
     const { code } = series;
     const { verb = '', subresource = '' } = series.labels;
-    const labels = { ...labelsOf(verb, '', '', undefined), subresource: LONG_RUNNING.has(subresource) ? subresource : '' };
+    const labels = {
+      ...labelsOf(verb, '', '', undefined),
+      subresource: LONG_RUNNING.has(subresource) ? subresource : '',
+    };
     const shared = `${verb} ${code} ${labels.subresource}`;
     return this.#series.get(shared) ?? this.#create(shared, { type: '', code, labels });
   }
