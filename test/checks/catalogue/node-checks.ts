@@ -72,13 +72,14 @@ export const nodeChecks: readonly Check[] = [
     needs: ['root', 'Debian'],
     partsNeed: ['Go'],
     covers: [
+      'node-agent/cgroups',
       'node-agent/containers',
       'node-agent/network/firewall',
       'node-agent/root-work',
       'server/dependencies',
       'server/node',
     ],
-    minutes: 70,
+    minutes: 130,
     short: { minutes: 3, args: ['containerd-debian-12'] },
   },
 ];
