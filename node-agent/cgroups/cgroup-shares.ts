@@ -2,10 +2,12 @@
  * Applies pod-level cgroup settings. A runtime creates a pod's cgroup without any, so requests would otherwise have no
  * effect between pods.
  */
+import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { PodCgroupResources } from '../../schemas/kinds/pod/pod-cgroup-resources.js';
 import { readCounters } from './cgroup-counters.js';
+import { valuesOf } from './cgroup-files.js';
 import { podCgroupPath } from './cgroup-paths.js';
 import {
   cpuSettings,
@@ -97,8 +99,22 @@ class CgroupChanges {
     for (const name of directoriesIn(join(this.mount, directory))) {
       if (name.endsWith('.scope') && this.units.isRunning && !this.units.hasProperties(name))
         yield () => this.units.keepGroupOomKill(name);
-      yield* this.#write({ file: join(directory, name, 'memory.oom.group'), text: '1' });
+      const setting = { file: join(directory, name, 'memory.oom.group'), text: '1' };
+      if (!this.#differs(setting)) continue;
+      yield* this.#write(setting);
+      yield* this.#completeOomKill(join(directory, name));
     }
+  }
+
+  /**
+   * Docker cannot start a container with `memory.oom.group`, so the kernel may already have killed just one of its
+   * processes, and the engine's event can be missed. Kills in nested cgroups do not count, since those may have their
+   * own limits. Needs Linux 5.14.
+   */
+  *#completeOomKill(container: string): Generator<Change> {
+    const kills = valuesOf(this.#read(join(container, 'memory.events.local')) ?? '')('oom_kill');
+    const file = join(container, 'cgroup.kill');
+    if (kills > 0 && existsSync(join(this.mount, file))) yield () => this.#writeFile({ file, text: '1' });
   }
 
   /** Counts all pod cgroups that the kernel has in the QoS class, because other agents may have pods there too. */
@@ -115,13 +131,15 @@ class CgroupChanges {
     yield* this.#set(tier, [weightSetting(tier, whole, this.#isUnified)]);
   }
 
-  /** Asynchronous, because a write can block until memory is reclaimed. Values that the kernel rejects are skipped. */
   *#write(setting: Pick<Setting, 'file' | 'text'>): Generator<Change> {
-    if (!this.#differs(setting)) return;
-    yield () =>
-      writeFile(join(this.mount, setting.file), setting.text).catch((error: NodeJS.ErrnoException) => {
-        if (error.code === 'EACCES' || error.code === 'EPERM' || error.code === 'EROFS') throw error;
-      });
+    if (this.#differs(setting)) yield () => this.#writeFile(setting);
+  }
+
+  /** Asynchronous, because a write can block until memory is reclaimed. Values that the kernel rejects are skipped. */
+  #writeFile({ file, text }: Pick<Setting, 'file' | 'text'>): Promise<void> {
+    return writeFile(join(this.mount, file), text).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'EACCES' || error.code === 'EPERM' || error.code === 'EROFS') throw error;
+    });
   }
 
   #differs(setting: Pick<Setting, 'file' | 'text'>): boolean {

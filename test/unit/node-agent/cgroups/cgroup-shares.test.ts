@@ -73,6 +73,23 @@ test('cgroup v2: a pod gets its weight and limits, and containers are OOM-killed
   });
 });
 
+test('cgroup v2: a container that lost a process before it had memory.oom.group is killed, and no other', async (t) => {
+  const container = (name: string, group: string, kills: number): Record<string, string> => ({
+    [`troupe/pod1/${name}/memory.oom.group`]: group,
+    [`troupe/pod1/${name}/memory.events.local`]: `oom 0\noom_kill ${kills}\n`,
+    [`troupe/pod1/${name}/cgroup.kill`]: '',
+  });
+  const { mount, now } = aMount(t, {
+    'cgroup.controllers': 'cpu memory',
+    ...container('partly-killed', '0', 1),
+    ...container('healthy', '0', 0),
+    ...container('configured', '1', 1),
+  });
+  await applyPodCgroups([{ parent: '/troupe/pod1', share }], mount, withoutSystemd);
+  const killed = Object.entries(now()).filter(([file, text]) => file.endsWith('/cgroup.kill') && text !== '');
+  t.deepEqual(killed, [['troupe/pod1/partly-killed/cgroup.kill', '1']]);
+});
+
 test('CPU shares convert to the same cgroup v2 weights as in container runtimes', (t) => {
   t.deepEqual([0, 2, 102, 512, 1_024, 4_096, 262_144].map(cpuWeightOf), [1, 1, 17, 59, 100, 303, 10_000]);
 });
