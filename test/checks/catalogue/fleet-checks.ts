@@ -58,7 +58,8 @@ export const fleetChecks: readonly Check[] = [
   },
   {
     name: 'operations',
-    about: "Operator procedures on lab machines, in a cloud's network unless they need virtual IPs. `backups` runs one; `manual` and `three-machines` run this manual's commands; `released-upgrade` starts from the last release",
+    about:
+      "Operator procedures on lab machines, in a cloud's network unless they need virtual IPs. `backups` runs one; `manual` and `three-machines` run this manual's commands; `released-upgrade` starts from the last release",
     run: ['test/operations/main.ts'],
     programs: CLUSTER_PROGRAMS,
     needs: ['root'],
