@@ -40,20 +40,14 @@ spec: { nodeName: m1-1, containers: [{ name: a, image: a }], volumes: [{ name: a
 const usersOf = (machine: LabMachine): string => readFileSync(machine.fileIn('etc/passwd'), 'utf8');
 
 inLab(`init and the printed join command create a cluster, and reset removes it completely${skipped}`, async (t) => {
-  const lab = await BareLab.start({
-    machines: 2,
-    hasEngine: false,
-    isCloud: true,
-    executableDirectories,
-    onPowerChange: () => {},
-  });
+  const lab = await BareLab.start({ machines: 2, hasEngine: false, executableDirectories, onPowerChange: () => {} });
   t.teardown(() => lab.stop());
   await lab.ready();
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];
   const users = usersOf(m1);
 
   const plan = await runOn(m1, 'init', '--dry-run', ...simulated);
-  t.regex(plan.stderr, /m1 \(10\.250\.1\.1\).*6443 \(Kubernetes API\).*No changes were made/s);
+  t.regex(plan.stderr, /m1 \(10\.250\.0\.1\).*6443 \(Kubernetes API\).*No changes were made/s);
   t.false(existsSync(m1.fileIn('etc/troupe')));
 
   const audit = ['--audit-policy', path.join(root, 'deploy', 'examples', 'audit-policy.yaml')];
@@ -144,7 +138,7 @@ echo left: $(find /usr/sbin /var/tmp -mindepth 1)
 `;
 
 inLab(`the air-gapped installer installs only missing packages, and cleans up after Ctrl-C${skipped}`, async (t) => {
-  const lab = await BareLab.start({ machines: 1, hasEngine: false, isCloud: true, onPowerChange: () => {} });
+  const lab = await BareLab.start({ machines: 1, hasEngine: false, onPowerChange: () => {} });
   t.teardown(() => lab.stop());
   await lab.ready();
   const machine = lab.machines[0]!;
