@@ -58,6 +58,8 @@ const ENDLESS_GRACE_MS = 1000;
 const REQUESTS_GRACE_MS = 20_000;
 /** How long a connection that was accepted before the shutdown may take for its handshake and its first request. */
 const FIRST_REQUEST_GRACE_MS = 3_000;
+/** How long clients that are using up a pool of HTTP/1.1 connections can delay the closing of idle ones. */
+const POOL_DRAIN_MAX_MS = 10_000;
 /** The kernel's queue of connections that have not been accepted yet. */
 const BACKLOG = 1024;
 const IDLE_CHECK_MS = 50;
@@ -114,6 +116,8 @@ export class HttpsServer {
   readonly #unused = new WeakSet<object>();
   #acceptedCount = 0;
   #isStopping = false;
+  /** When the shutdown began, or when an HTTP/1.1 request last began or ended since. */
+  #activeAtMs = 0;
   /** Called for each HTTP/2 request. If it returns true, the client must reconnect for further requests. */
   shouldGoAway: (() => boolean) | undefined;
 
@@ -177,8 +181,9 @@ export class HttpsServer {
   /**
    * Stops accepting connections and tells clients to reconnect. Every connection that was established may still send
    * a request. Running requests may finish within the grace period, and long-running responses are closed after a
-   * second. Idle HTTP/1.1 connections stay open for `idleGraceMs`: a client that gets `Connection: close`
-   * loses no request, whereas one whose request crosses the closing of the connection does.
+   * second. Idle HTTP/1.1 connections stay open until none has been used for `idleGraceMs`: a client that gets
+   * `Connection: close` loses no request, whereas one whose request crosses the closing of the connection does. That
+   * client takes the next connection from its pool, however long it has been idle.
    */
   async stop(idleGraceMs = 0): Promise<void> {
     // The listener closes first. Otherwise a client that reconnects at once could land in its queue, and be reset.
@@ -189,6 +194,7 @@ export class HttpsServer {
     for (const response of this.#busy.values()) if (response && !response.headersSent) response.shouldKeepAlive = false;
     for (const session of this.#sessions) if (!this.#unused.has(session)) session.close();
     const startMs = performance.now();
+    this.#activeAtMs = startMs;
     const closeOverdue = () => this.#closeOverdue(performance.now() - startMs, idleGraceMs);
     // Timers run before sockets are read, so after a stall a connection with a waiting request would seem idle.
     const timer = setInterval(() => setImmediate(closeOverdue), IDLE_CHECK_MS);
@@ -212,12 +218,17 @@ export class HttpsServer {
     if (elapsedMs >= REQUESTS_GRACE_MS) return this.#destroyAll();
     if (elapsedMs >= ENDLESS_GRACE_MS) this.#endless.destroyAll();
     if (elapsedMs >= FIRST_REQUEST_GRACE_MS) for (const session of this.#sessions) session.close();
+    const isDrained = performance.now() - this.#activeAtMs >= idleGraceMs || elapsedMs >= POOL_DRAIN_MAX_MS;
     for (const socket of this.#sockets) {
-      const graceMs = this.#unused.has(socket) ? FIRST_REQUEST_GRACE_MS : idleGraceMs;
-      if (elapsedMs >= graceMs && !this.#busy.has(socket) && socket.alpnProtocol !== 'h2') socket.destroy();
+      const isOverdue = this.#unused.has(socket) ? elapsedMs >= FIRST_REQUEST_GRACE_MS : isDrained;
+      if (isOverdue && !this.#busy.has(socket) && socket.alpnProtocol !== 'h2') socket.destroy();
     }
     // What remains has not even completed a TLS handshake.
     if (elapsedMs >= FIRST_REQUEST_GRACE_MS && this.#sockets.size === 0) this.#destroyAll();
+  }
+
+  #noteActivity(): void {
+    if (this.#isStopping) this.#activeAtMs = performance.now();
   }
 
   #destroyAll(): void {
@@ -239,7 +250,11 @@ export class HttpsServer {
       const target = response as unknown as ServerResponse;
       this.#busy.set(socket, target);
       this.#unused.delete(socket);
-      target.once('close', () => this.#busy.delete(socket));
+      this.#noteActivity();
+      target.once('close', () => {
+        this.#busy.delete(socket);
+        this.#noteActivity();
+      });
       if (this.#isStopping) target.shouldKeepAlive = false;
       const request = message as unknown as IncomingMessage;
       const user = this.#userOf(socket, request.headers, request.rawHeaders);

@@ -7,6 +7,9 @@ import type { Progress } from './progress.js';
 const policyFile = '/usr/sbin/policy-rc.d';
 const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
+/** Where a firewall drops packets, apt's defaults wait for minutes. The timeout is for silence, not for a download. */
+const UPDATE_LIMITS = ['-o', 'Acquire::Retries=0', '-o', 'Acquire::http::Timeout=15'] as const;
+
 const apt = (...args: string[]): Promise<void> =>
   runVisibly('apt-get', ['-o', 'DPkg::Lock::Timeout=120', '-q', ...args], {
     ...process.env,
@@ -18,7 +21,7 @@ const apt = (...args: string[]): Promise<void> =>
 /** One broken repository makes apt-get fail, although it has updated the others. Its output shows which. */
 export const updateDebianLists = (progress: Progress): Promise<void> =>
   progress.step('Updating Debian package lists', () =>
-    apt('update').catch(() => progress.print('Warning: not all package lists were updated.')),
+    apt(...UPDATE_LIMITS, 'update').catch(() => progress.print('Warning: not all package lists were updated.')),
   );
 
 /** Rejects if apt-get fails, whose output goes to stderr. Idempotent. */
