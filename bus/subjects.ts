@@ -38,8 +38,9 @@ export const changesSubject = (type: string): string => `changes.${type.replaceA
 /** Host → hosts that follow only a type's metadata: the same commits, with each object reduced to a stub. */
 export const metadataSubject = (type: string): string => `metadata.${type.replaceAll('.', '-')}`;
 
-/** Host → one host that follows only some routes of pods: its commits to pods. */
-export const routedSubject = (host: string): string => `routed.${nodeToken(host)}`;
+/** Host → one host that follows only some routes of a type: its commits to that type. */
+export const routedSubject = (host: string, type: string): string =>
+  `routed.${nodeToken(host)}${type === 'pods' ? '' : `.${type}`}`;
 
 /** Owners of slot 0 → all readers: the latest revision of each type, as read from the store. */
 export const headsSubject = 'heads';

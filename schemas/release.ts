@@ -4,7 +4,7 @@
  * `troupe upgrade finish` changes it.
  *
  * Processes that report no format use format 1. In format 2 the API can have two CAs at once; format 1 processes would
- * trust only one of them. Format 3 spreads work over processes in ways that earlier ones cannot take part in.
+ * trust only one of them. Formats 3 and 4 spread work over processes in ways that earlier ones cannot take part in.
  */
 export interface Release {
   /** The version in package.json. */
@@ -18,12 +18,15 @@ export interface Release {
   readonly formatOldest: number;
 }
 
-export const release: Release = { version: '0.2.0', format: 3, formatOldest: 1 };
+export const release: Release = { version: '0.2.0', format: 4, formatOldest: 1 };
 
 export const USER_AGENT = `troupe/${release.version}`;
 
 /** The first format with sharded controllers, routed changes and several Redis servers. */
 export const SCALE_OUT_FORMAT = 3;
+
+/** The first format in which a namespace's workloads stay on one host, and hosts exchange summaries of pods. */
+export const NAMESPACE_FORMAT = 4;
 
 export const DEFAULT_FORMAT = 1;
 

@@ -123,6 +123,7 @@ const indexes = {
  */
 export const podsView: ViewSpec<PodItem> = {
   type: 'pods',
+  readsSummaries: true,
   project: projectPod,
   indexes,
 };

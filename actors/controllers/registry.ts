@@ -118,7 +118,7 @@ export interface ControllerRegistryDependencies {
   readonly imagePullsMax?: number | undefined;
   /** Without it, autoscalers in federated namespaces are skipped. */
   readonly memberBids?: MemberBids | undefined;
-  /** Creates the controllers of features. They join existing shards, so the list of shards does not depend on them. */
+  /** Creates the controllers of features. Before storage format 4, they run in the shards of other controllers. */
   readonly featureControllers?: () => readonly Controller[];
 }
 
@@ -126,7 +126,7 @@ const local = (controller: Controller, copiedType?: string): Controller =>
   new OutsideFederation(controller, copiedType);
 const byNamespace = (create: ControllerShard['create']): ControllerShard => new ControllerShard(create, true);
 
-/** Each controller has its own shard, except for those that must run together. */
+/** The shards before storage format 4. From then on, hosts split those whose controllers need not run together. */
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
   const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;

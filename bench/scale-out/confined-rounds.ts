@@ -18,6 +18,8 @@ export interface Round {
   readonly othersThrottled: number;
   /** CPU time per unit of work in the busiest process of the limiting tier. */
   readonly busiestMicros: number;
+  /** Other costs per unit of work, by description. */
+  readonly perUnit?: Readonly<Record<string, number>>;
 }
 
 /** `work` resolves with how many units it has completed. Throws if a host loses its lease. */

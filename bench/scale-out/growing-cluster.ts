@@ -68,6 +68,11 @@ export class GrowingCluster {
     return { bytes: varz.out_bytes, scripts: calls.reduce((sum, count) => sum + count, 0) };
   }
 
+  /** Read from Redis, because a list would make the gateway follow all Events. */
+  async commitsOfEvents(): Promise<number> {
+    return Number(await this.processes.redis.control.hget('{troupe//events}:meta', 'rev'));
+  }
+
   get lostLeases(): number {
     const logs = this.hosts.map(({ dataDirectory }) => readFileSync(path.join(dataDirectory, 'host.log'), 'utf8'));
     return logs.join().split('the host lease expired').length - 1;

@@ -5,6 +5,7 @@
 import { StatusError } from '../../schemas/errors.js';
 import { splitKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
+import { summarize } from '../views/pod-summary.js';
 import type { CacheEntry, ResourceCaches } from '../views/resource-cache.js';
 import {
   decideSetAside,
@@ -100,8 +101,11 @@ export class Containment {
   }
 
   #digestOf(type: string, key: string): string | undefined {
-    const entry = this.#caches?.loaded(type)?.get(key);
-    if (entry && !this.#digests.has(entry)) this.#digests.set(entry, digestOf(entry.object));
+    const cache = this.#caches?.loaded(type);
+    const entry = (cache?.withSummaries ?? cache)?.get(key);
+    // Hosts must agree on a pod's digest, whether they have it whole or not.
+    if (entry && !this.#digests.has(entry))
+      this.#digests.set(entry, digestOf(type === 'pods' ? summarize(entry.object) : entry.object));
     return entry && this.#digests.get(entry);
   }
 }

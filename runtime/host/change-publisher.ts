@@ -10,7 +10,8 @@ import type { Logger } from '../process/logger.js';
 import type { HostMembership } from '../shards/host-membership.js';
 import type { ChangeFeeds } from '../views/change-feeds.js';
 import { fromMetadataEntry, hasMetadataFeed, toMetadataEntry } from '../views/metadata-feed.js';
-import { isOnRoutes, ROUTED_TYPE } from '../views/pod-routes.js';
+import { covers, isOnRoutes, ROUTED_TYPES, SUMMARIES } from '../views/pod-routes.js';
+import { encodeSummary } from '../views/pod-summary.js';
 import type { Committed } from '../views/type-cache.js';
 import type { CommitListener, PublishedCommit } from './group-commit.js';
 
@@ -22,7 +23,7 @@ export class ChangePublisher implements CommitListener {
     private readonly localFeeds?: Pick<ChangeFeeds, 'offer'>,
     /** Its metadata feeds. Only a host that has them publishes metadata. */
     private readonly metadataFeeds?: Pick<ChangeFeeds, 'offer' | 'isFollowing'>,
-    /** Tells which hosts follow only some routes of pods. */
+    /** Tells which hosts follow only some routes. */
     private readonly membership?: Pick<HostMembership, 'peers'>,
   ) {}
 
@@ -32,17 +33,26 @@ export class ChangePublisher implements CommitListener {
     if (this.localFeeds)
       for (const run of splitByGeneration(commits))
         this.localFeeds.offer(type, run[0]!.storeGeneration, run.map(toCommitted));
-    for (const message of splitIntoMessages(type, commits)) {
+    for (const part of splitIntoMessages(commits)) {
+      const message = toMessage(type, part);
       this.#publish(type, changesSubject(type), message, () => withoutBytes(message));
-      if (type !== ROUTED_TYPE) continue;
-      for (const { host, podRoutes } of this.membership?.peers() ?? []) {
-        if (podRoutes === undefined) continue;
-        const routed = toRoutedMessage(message, podRoutes);
-        this.#publish(type, routedSubject(host), routed, () => withoutBytes(routed));
-      }
+      if (ROUTED_TYPES.includes(type)) this.#publishRouted(message, part);
     }
     if (this.metadataFeeds && hasMetadataFeed(type))
       for (const run of splitByGeneration(commits)) this.#publishMetadata(type, run);
+  }
+
+  #publishRouted(message: ChangesMessage, commits: readonly PublishedCommit[]): void {
+    const { type } = message;
+    const summaries: ChangeEntry[] = [];
+    const summaryOf = (entry: ChangeEntry, i: number): ChangeEntry =>
+      (summaries[i] ??= { ...entry, bytes: encodeSummary(entry.bytes!, commits[i]!.object) });
+    for (const peer of this.membership?.peers() ?? []) {
+      const routes = type === 'pods' ? peer.podRoutes : peer.routes?.[type];
+      if (routes === undefined) continue;
+      const routed = toRoutedMessage(message, routes, summaryOf);
+      this.#publish(type, routedSubject(peer.host, type), routed, () => withoutBytes(routed));
+    }
   }
 
   #publishMetadata(type: string, run: readonly PublishedCommit[]): void {
@@ -67,22 +77,22 @@ export class ChangePublisher implements CommitListener {
 }
 
 /** Splits commits into messages by store generation and by size, so that each fits the usual payload limit. */
-function splitIntoMessages(type: string, commits: readonly PublishedCommit[]): ChangesMessage[] {
-  const messages: ChangesMessage[] = [];
+function splitIntoMessages(commits: readonly PublishedCommit[]): PublishedCommit[][] {
+  const messages: PublishedCommit[][] = [];
   for (const run of splitByGeneration(commits)) {
     let part: PublishedCommit[] = [];
     let bytes = 0;
     for (const commit of run) {
       const size = bytesOf(commit)?.length ?? 0;
       if (part.length > 0 && bytes + size > limits.messageBytesMax) {
-        messages.push(toMessage(type, part));
+        messages.push(part);
         part = [];
         bytes = 0;
       }
       part.push(commit);
       bytes += size;
     }
-    messages.push(toMessage(type, part));
+    messages.push(part);
   }
   return messages;
 }
@@ -93,15 +103,21 @@ function toMessage(type: string, commits: readonly PublishedCommit[]): ChangesMe
   return { type, storeGeneration, first: first.revision, last: last.revision, entries: commits.map(toChangeEntry) };
 }
 
-/** Keeps the changes on a reader's routes, and only the revisions of the others. */
-function toRoutedMessage({ storeGeneration, entries: all }: ChangesMessage, routes: string): RoutedMessage {
+/** Keeps the changes on a reader's routes, and only the summaries or the revisions of the others. */
+function toRoutedMessage(
+  { type, storeGeneration, entries: all }: ChangesMessage,
+  routes: string,
+  summaryOf: (entry: ChangeEntry, index: number) => ChangeEntry,
+): RoutedMessage {
   const mask = BigInt(routes);
   const entries: ChangeEntry[] = [];
   const skipped: number[] = [];
-  for (const entry of all)
+  const wantsSummaries = covers(mask, SUMMARIES);
+  for (const [i, entry] of all.entries())
     if (isOnRoutes(mask, entry)) entries.push(entry);
+    else if (wantsSummaries && entry.bytes) entries.push(summaryOf(entry, i));
     else skipped.push(entry.revision);
-  return { storeGeneration, routes, entries, skipped };
+  return { type, storeGeneration, routes, entries, skipped };
 }
 
 function toChangeEntry(commit: PublishedCommit): ChangeEntry {

@@ -38,6 +38,8 @@ export interface ControllerHostDependencies {
   readonly run: (controllers: readonly Controller[], shard?: NamespaceShard) => RunningController;
   /** Returns a controller's current number of shards. The default is 1. */
   readonly slotsOf?: (type: string) => number;
+  /** Whether shared shards are split. They must be dropped when this changes. */
+  readonly isSplit?: () => boolean;
   readonly transitions?: Transitions;
 }
 
@@ -45,18 +47,30 @@ type Group = ControllerShard['groups'][number];
 
 const restartMs = 1_000;
 
+const byType = (shards: readonly ControllerShard[]): ReadonlyMap<string, ControllerShard> =>
+  new Map(shards.map((shard) => [controllerType(shard.name), shard]));
+
 export class ControllerHost implements ShardServer {
-  readonly types: readonly string[];
-  readonly #shards: ReadonlyMap<string, ControllerShard>;
+  readonly #shared: ReadonlyMap<string, ControllerShard>;
+  readonly #split: ReadonlyMap<string, ControllerShard>;
   /** By type, then by slot. */
   readonly #running: ReadonlyMap<string, Map<number, Map<Group, RunningController>>>;
   readonly #restarts = new Map<string, number>();
   #isStopped = false;
 
   constructor(private readonly dependencies: ControllerHostDependencies) {
-    this.#shards = new Map(dependencies.shards.map((shard) => [controllerType(shard.name), shard]));
-    this.types = [...this.#shards.keys()];
-    this.#running = new Map(this.types.map((type) => [type, new Map()]));
+    const { shards, isSplit } = dependencies;
+    this.#shared = byType(shards);
+    this.#split = isSplit ? byType(shards.flatMap((shard) => shard.split())) : this.#shared;
+    this.#running = new Map([...this.#split.keys()].map((type) => [type, new Map()]));
+  }
+
+  get #shards(): ReadonlyMap<string, ControllerShard> {
+    return this.dependencies.isSplit?.() ? this.#split : this.#shared;
+  }
+
+  get types(): readonly string[] {
+    return [...this.#shards.keys()];
   }
 
   /** The names of the controllers that have a shard on this host. */

@@ -28,6 +28,14 @@ export class ControllerShard {
     this.groups = sharesState ? [names] : names.map((name) => [name]);
   }
 
+  /** Returns a shard for each group. Shards by namespace stay whole, because those of one number share a host anyway. */
+  split(): readonly ControllerShard[] {
+    if (this.isByNamespace || this.groups.length === 1) return [this];
+    const createOnly = (group: readonly string[]) => () =>
+      this.create().filter(({ name }) => group.includes(name)) as [Controller, ...Controller[]];
+    return this.groups.map((group) => new ControllerShard(createOnly(group)));
+  }
+
   /** For controllers that `create` gives a common object. */
   static sharingState(create: ControllerShard['create']): ControllerShard {
     return new ControllerShard(create, false, true);

@@ -1,6 +1,7 @@
 /** The namespaces that one shard of a controller is responsible for, and views that are limited to them. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import { namespaceShard, namespaceShardRoutes, type Routes } from '../views/pod-routes.js';
+import { namespaceShard } from '../snapshots/slots.js';
+import { namespaceShardRoutes, type Routes } from '../views/pod-routes.js';
 import { type View, type ViewChange, Views, type ViewSpec } from '../views/view.js';
 
 /** Every listener of every shard asks about the same key in turn. */

@@ -66,9 +66,10 @@ export class HostMembership {
   moving = 0;
   /** The highest store generation that this host has seen, directly or in another host's announcement. */
   seenGeneration = 0;
-  /** These two are announced to the others. See HostAnnouncement. */
+  /** These three are announced to the others. See HostAnnouncement. */
   controllerShards = 1;
-  podRoutes: string | undefined;
+  hasSplitShards = false;
+  routes: NonNullable<HostAnnouncement['routes']> = {};
 
   constructor(private readonly dependencies: HostMembershipDependencies) {
     this.#busProbe = new BusProbe(dependencies.bus, dependencies.clock);
@@ -367,7 +368,9 @@ export class HostMembership {
       storeGeneration,
       controllerShards: this.controllerShards,
       kubernetesMinor: KUBERNETES_MINOR,
-      podRoutes: this.podRoutes,
+      hasSplitShards: this.hasSplitShards,
+      podRoutes: this.routes['pods'],
+      routes: this.routes,
     };
     this.dependencies.bus.publish(hostsSubject, message);
   }

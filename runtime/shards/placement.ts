@@ -9,6 +9,8 @@ export interface ScaledTypes {
   readonly byNamespace: ReadonlySet<string>;
   /** Actors that follow all pods. */
   readonly withAllPods: ReadonlySet<string>;
+  /** The controllers that have their own shard from storage format 4 on, each with the shard that it shared before. */
+  readonly splitOff?: ReadonlyMap<string, string>;
 }
 
 const NONE: ScaledTypes = { byNamespace: new Set(), withAllPods: new Set() };
@@ -32,6 +34,18 @@ export class Placement {
     return this.types.byNamespace.has(type);
   }
 
+  isSplitOff(type: string): boolean {
+    return this.types.splitOff?.has(type) ?? false;
+  }
+
+  /** Describes what each shard of the type contains. No shard may be served across a change. It is stored in guards. */
+  divisionOf(type: string): string {
+    const { layout, types } = this;
+    const count = this.slotsOf(type);
+    if (layout?.isByNamespace(type)) return `${count} by namespace`;
+    return layout?.placesNamespaces && [...(types.splitOff?.values() ?? [])].includes(type) ? 'split' : String(count);
+  }
+
   slotsOf(type: string): number {
     if (!this.layout) return slotsOf(type);
     return this.isByNamespace(type) ? this.layout.controllerShards : this.layout.slotsOf(type);
@@ -49,6 +63,9 @@ export class Placement {
     if (types.withAllPods.has(type)) return firstRanked(hosts, type, slot, new Map([[`${type}#${slot}`, podsHome]]));
     const count = this.slotsOf(type);
     if (count > 1 && this.isByNamespace(type)) return this.#spread(hosts, 'namespaces', count)[slot];
+    const { controllerShards } = layout;
+    if (controllerShards > 1 && layout.isByNamespace(type))
+      return this.#spread(hosts, 'namespaces', controllerShards)[slot % controllerShards];
     if (count === 1 || this.homes.has(`${type}#${slot}`)) return firstRanked(hosts, type, slot, this.homes);
     // The busiest host limits a type's throughput, and ranking alone may give one of four hosts five of eight shards.
     return this.#spread(hosts, type, count)[slot];

@@ -1,7 +1,7 @@
 /**
- * Changes the number of shards of a resource type (docs/concepts/protocol.md, Shard counts). A guard of the type records
- * the count under which it may be served, and a host reads it after each claim. Every step can be repeated, so a later
- * claimant completes a change that a crash interrupted.
+ * Changes how a resource type is divided into shards (docs/concepts/protocol.md, Shard counts). A guard of the type
+ * records the division under which it may be served, and a host reads it after each claim. Every step can be repeated,
+ * so a later claimant completes a change that a crash interrupted.
  */
 import { slotsOf } from '../snapshots/slots.js';
 import { formatToken, type OwnerToken, type SnapshotStore } from '../snapshots/snapshot-store.js';
@@ -12,19 +12,19 @@ export const SHARDS_GUARD = 'shards';
 
 export const ALL_SLOTS: readonly number[] = Array.from({ length: SHARDS_MAX }, (_, slot) => slot);
 
-/** Whether shards that were claimed before this call may be served as `count` shards. */
-export async function hasShardCount(store: SnapshotStore, type: string, count: number): Promise<boolean> {
-  return ((await store.guard(type, SHARDS_GUARD)) ?? String(slotsOf(type))) === String(count);
+/** Whether shards that were claimed before this call may be served under `division` (Placement.divisionOf). */
+export async function hasDivision(store: SnapshotStore, type: string, division: string): Promise<boolean> {
+  return ((await store.guard(type, SHARDS_GUARD)) ?? String(slotsOf(type))) === division;
 }
 
 /**
- * Records a new count and fences every earlier owner. The caller's claim identifies the attempt, and is void afterwards.
+ * Records a new division and fences every earlier owner. The caller's claim identifies the attempt, and is void afterwards.
  * If the change is overtaken by another one, it has no effect.
  */
 export async function reshard(
   store: SnapshotStore,
   type: string,
-  count: number,
+  division: string,
   [slot, token]: readonly [number, OwnerToken],
 ): Promise<void> {
   const guard = (value: string) => new Map([[SHARDS_GUARD, value]]);
@@ -32,6 +32,6 @@ export async function reshard(
   // From here on, no claim is served. The claims from before are replaced next.
   await store.setGuards(type, changing);
   const fenced = await store.claim(type, ALL_SLOTS, token.incarnation);
-  if (fenced.size === ALL_SLOTS.length) await store.swapGuards(type, guard(String(count)), changing);
+  if (fenced.size === ALL_SLOTS.length) await store.swapGuards(type, guard(division), changing);
   await store.release(type, ALL_SLOTS, token.incarnation);
 }

@@ -1,11 +1,12 @@
 /** What a host does when shard counts change (docs/concepts/protocol.md, Shard counts). */
 import { hosts as limits } from '../../schemas/limits.js';
+import type { HostAnnouncement } from '../../schemas/messages/hosts.js';
 import type { Clock } from '../process/clock.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
 import type { HostMembership } from './host-membership.js';
 import type { OwnedShards } from './owned-shards.js';
 import type { Placement } from './placement.js';
-import { hasShardCount, reshard } from './resharding.js';
+import { hasDivision, reshard } from './resharding.js';
 
 export interface ShardCountChangesDependencies {
   readonly store: SnapshotStore;
@@ -19,9 +20,9 @@ export interface ShardCountChangesDependencies {
 const TAKE_OVER_AFTER_MS = 2 * limits.leaseTtlMs;
 
 export class ShardCountChanges {
-  /** By type: the count under which its shards are served. */
-  readonly #served = new Map<string, number>();
-  /** By type: since when the store has recorded another count than this host's. */
+  /** By type: the division under which its shards are served. */
+  readonly #served = new Map<string, string>();
+  /** By type: since when the store has recorded another division than this host's. */
   readonly #mismatchedMs = new Map<string, number>();
   readonly #startedMs: number;
   #changes = 0;
@@ -33,6 +34,7 @@ export class ShardCountChanges {
     const { placement, membership, clock } = dependencies;
     this.#startedMs = clock.monotonic();
     membership.controllerShards = placement.layout?.controllerShards ?? 1;
+    membership.hasSplitShards = placement.layout?.placesNamespaces ?? false;
     placement.layout?.onChange(() => this.#handleChange());
   }
 
@@ -42,37 +44,40 @@ export class ShardCountChanges {
   }
 
   recordServed(type: string): void {
-    this.#served.set(type, this.dependencies.placement.slotsOf(type));
+    this.#served.set(type, this.dependencies.placement.divisionOf(type));
   }
 
-  /** Whether another host may still run this controller under a different count, and so for the same namespaces. */
+  /** Whether another host may still run this controller under a different count, or in a shard that it shared. */
   mustWait(type: string): boolean {
     const { placement, membership, clock } = this.dependencies;
-    if (!placement.layout || !placement.isByNamespace(type)) return false;
+    const isSplitOff = placement.isSplitOff(type);
+    if (!placement.layout || !(isSplitOff || placement.isByNamespace(type))) return false;
     const peers = [...membership.peers()];
-    if (peers.some(({ controllerShards = 1 }) => controllerShards !== membership.controllerShards)) return true;
+    const differs = ({ controllerShards = 1, hasSplitShards }: HostAnnouncement): boolean =>
+      isSplitOff ? !hasSplitShards : controllerShards !== membership.controllerShards;
+    if (peers.some(differs)) return true;
     const hasJustStarted = clock.monotonic() - this.#startedMs < 2 * limits.renewIntervalMs;
     return hasJustStarted && peers.length < membership.eligibleHosts().length - 1;
   }
 
   /**
-   * Whether newly claimed shards of a resource type may be served. If the store records another count, either this host
+   * Whether newly claimed shards of a resource type may be served. If the store records another division, either this host
    * learns of it or it reshards the type: at once as the claimant of slot 0, and otherwise after a while, because the
    * owner of slot 0 does not notice an attempt that a former owner began late and never completed.
    */
   async confirm(type: string, granted: ReadonlyMap<number, OwnerToken>): Promise<boolean> {
     const { store, placement, clock } = this.dependencies;
-    const count = placement.slotsOf(type);
-    if (!placement.layout || (await hasShardCount(store, type, count))) {
+    const division = placement.divisionOf(type);
+    if (!placement.layout || (await hasDivision(store, type, division))) {
       this.#mismatchedMs.delete(type);
       return true;
     }
     await placement.layout.refresh();
-    if (placement.slotsOf(type) !== count) return false;
+    if (placement.divisionOf(type) !== division) return false;
     const sinceMs = this.#mismatchedMs.get(type) ?? clock.monotonic();
     this.#mismatchedMs.set(type, sinceMs);
     if (granted.has(0) || clock.monotonic() - sinceMs >= TAKE_OVER_AFTER_MS) {
-      await reshard(store, type, count, [...granted][0]!);
+      await reshard(store, type, division, [...granted][0]!);
       this.#mismatchedMs.delete(type);
       this.requestRound();
     }
@@ -84,9 +89,10 @@ export class ShardCountChanges {
     this.#changes++;
     this.#mismatchedMs.clear();
     for (const [type, slot, token] of shards.all())
-      if (this.#served.get(type) !== placement.slotsOf(type)) shards.markLost(type, slot, token, 'unknown');
-    // Announce the new count only now that the old instances have stopped.
+      if (this.#served.get(type) !== placement.divisionOf(type)) shards.markLost(type, slot, token, 'unknown');
+    // Announce the new layout only now that the old instances have stopped.
     membership.controllerShards = placement.layout!.controllerShards;
+    membership.hasSplitShards = placement.layout!.placesNamespaces;
     membership.announce();
     this.requestRound();
   }

@@ -2,18 +2,32 @@
  * The shard counts that `troupe shards set` has stored, as this process last read them. Processes may disagree for a
  * moment: resharding.ts keeps that safe for resource types, and hosts wait for each other before they run controllers.
  */
-import { SCALE_OUT_FORMAT } from '../../schemas/release.js';
+import { NAMESPACE_FORMAT, SCALE_OUT_FORMAT } from '../../schemas/release.js';
 import type { Clock, Timer } from '../process/clock.js';
-import { hashOf, slotsOf } from '../snapshots/slots.js';
+import { hashOf, namespaceShard, slotsOf } from '../snapshots/slots.js';
 import type { StorageFormat } from '../snapshots/storage-format.js';
 
-/** Shard counts by resource type, and under `CONTROLLERS`. */
+/** Shard counts by resource type, and under `CONTROLLERS`. It also has the flags of `byNameFlag`. */
 export type ShardCounts = ReadonlyMap<string, number>;
 
 /** The name under which the count of the controllers that are sharded by namespace is set. */
 export const CONTROLLERS = 'controllers';
-export const DEFAULT_CONTROLLER_SHARDS = 8;
+const DEFAULT_CONTROLLER_SHARDS = 8;
 export const SHARDS_MAX = 64;
+
+/** The types that controllers write in a rollout. Their objects are placed with their namespace's controllers. */
+export const NAMESPACE_TYPES: ReadonlySet<string> = new Set([
+  'pods',
+  'replicasets.apps',
+  'deployments.apps',
+  'statefulsets.apps',
+  'jobs.batch',
+  'endpoints',
+  'endpointslices.discovery.k8s.io',
+]);
+
+/** Stored as 1 if one of `NAMESPACE_TYPES` is divided by name like other types, and as 0 otherwise. */
+export const byNameFlag = (type: string): string => `by-name/${type}`;
 
 export const isShardCount = (count: number): boolean =>
   Number.isInteger(count) && count > 0 && SHARDS_MAX % count === 0;
@@ -40,16 +54,41 @@ export class ShardLayout {
     return this.format.atLeast(SCALE_OUT_FORMAT);
   }
 
+  /** Whether all hosts place workloads by namespace, route them, and give each controller its own shard. */
+  get placesNamespaces(): boolean {
+    return this.format.atLeast(NAMESPACE_FORMAT);
+  }
+
+  get defaultControllerShards(): number {
+    return this.isScaledOut ? DEFAULT_CONTROLLER_SHARDS : 1;
+  }
+
   get controllerShards(): number {
-    return this.isScaledOut ? (this.#counts.get(CONTROLLERS) ?? DEFAULT_CONTROLLER_SHARDS) : 1;
+    return this.isScaledOut ? (this.#counts.get(CONTROLLERS) ?? this.defaultControllerShards) : 1;
+  }
+
+  isByNamespace(type: string): boolean {
+    return (
+      NAMESPACE_TYPES.has(type) &&
+      this.placesNamespaces &&
+      (this.#counts.size === 0 || this.#counts.get(byNameFlag(type)) !== 1)
+    );
+  }
+
+  /** With fewer shards than the controllers, some namespaces' objects would not be on their controllers' host. */
+  defaultSlotsOf(type: string): number {
+    return this.isByNamespace(type) ? Math.max(slotsOf(type), this.controllerShards) : slotsOf(type);
   }
 
   slotsOf(type: string): number {
-    return this.#counts.get(type) ?? slotsOf(type);
+    return this.#counts.get(type) ?? this.defaultSlotsOf(type);
   }
 
   slotOf(type: string, key: string): number {
-    return (hashOf(key) >>> 0) % this.slotsOf(type);
+    const count = this.slotsOf(type);
+    return this.isByNamespace(type)
+      ? namespaceShard(key.slice(0, key.indexOf('/')), count)
+      : (hashOf(key) >>> 0) % count;
   }
 
   onChange(listener: () => void): void {

@@ -37,3 +37,10 @@ export function hashOf(text: string, prefixHash = 0x811c9dc5): number {
 }
 
 export const slotOfHash = (type: string, hash: number): number => (hash >>> 0) % slotsOf(type);
+
+/** Returns which of `count` shards a namespace belongs to. `count` divides 64. */
+export function namespaceShard(namespace: string, count: number): number {
+  const hash = hashOf(namespace);
+  // The low bits of the hash depend only on the low bits of each character.
+  return (Math.imul(hash ^ (hash >>> 16), 0x85ebca6b) >>> 26) % count;
+}

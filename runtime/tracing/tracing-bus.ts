@@ -2,7 +2,7 @@
 import type { Ask, AskHandler, AskOptions, Bus, EventHandler, Subscription } from '../../bus/bus.js';
 import { ForwardingBus } from '../../bus/forwarding-bus.js';
 import type { Award } from '../../schemas/messages/auction.js';
-import type { ChangesMessage } from '../../schemas/messages/changes.js';
+import type { ChangesMessage, RoutedMessage } from '../../schemas/messages/changes.js';
 import {
   formatTraceParent,
   parseTraceParent,
@@ -22,6 +22,8 @@ const toTraceParents = (spans: readonly (readonly [string, SpanContext])[]): Tra
 
 /** An award does not change its pod. It is remembered apart, as the cause of the pod's binding. */
 const awardOf = (pod: string): string => `award:${pod}`;
+
+const carriesChanges = (subject: string): boolean => subject.startsWith('changes.') || subject.startsWith('routed.');
 
 export class TracingBus extends ForwardingBus {
   constructor(
@@ -88,7 +90,7 @@ export class TracingBus extends ForwardingBus {
   }
 
   override publish(subject: string, message: unknown, smaller?: () => unknown): void {
-    const spans = subject.startsWith('changes.')
+    const spans = carriesChanges(subject)
       ? this.#causesOf(message as ChangesMessage)
       : subject.startsWith('down.')
         ? this.#sendPods(message as PodsMessage)
@@ -117,9 +119,9 @@ export class TracingBus extends ForwardingBus {
   }
 
   override subscribe(subject: string, handler: EventHandler): Subscription {
-    if (!subject.startsWith('changes.')) return this.bus.subscribe(subject, handler);
+    if (!carriesChanges(subject)) return this.bus.subscribe(subject, handler);
     return this.bus.subscribe(subject, (message, from) => {
-      const { type, entries, traceParents } = message as ChangesMessage;
+      const { type = 'pods', entries, traceParents } = message as RoutedMessage;
       for (const { key } of entries) this.#noteChange(`${type}/${key}`, traceParents);
       handler(message, from);
     });

@@ -17,9 +17,8 @@ import type { Freshness } from './freshness.js';
 import { decodeChangesMessage, decodeMetadataMessage, type FeedStore, reduceToMetadata } from './metadata-feed.js';
 import { NewestReader } from './newest-reader.js';
 import { retryWhileUnavailable } from './retry-while-unavailable.js';
-import { ROUTED_TYPE } from './pod-routes.js';
-import type { RoutedPods } from './routed-pods.js';
-import { limitToRoutes } from './routed-store.js';
+import type { RoutedType } from './routed-type.js';
+import { routeReads } from './routed-store.js';
 import type { Committed, TypeCache } from './type-cache.js';
 
 export interface FeedPorts {
@@ -54,16 +53,16 @@ export class ChangeFeeds implements Freshness {
     return new ChangeFeeds({ ...ports, store: reduceToMetadata(ports.store) }, METADATA);
   }
 
-  /** Creates feeds that deliver only the routes of pods that `pods` currently has. */
-  static withRoutes(ports: FeedPorts, pods: RoutedPods): ChangeFeeds {
-    return new ChangeFeeds({ ...ports, store: limitToRoutes(ports.store, pods) }, OBJECTS, pods);
+  /** Creates feeds that deliver only the current routes of the types in `routed`. */
+  static withRoutes(ports: FeedPorts, routed: ReadonlyMap<string, RoutedType>): ChangeFeeds {
+    return new ChangeFeeds({ ...ports, store: routeReads(ports.store, routed) }, OBJECTS, routed);
   }
 
   constructor(
     private readonly ports: FeedPorts,
     private readonly channel = OBJECTS,
-    /** Given if this process follows only the routes of pods that it needs. */
-    readonly routedPods?: RoutedPods,
+    /** The types of which this process follows only the routes that it needs. */
+    readonly routed?: ReadonlyMap<string, RoutedType>,
   ) {
     const { store, clock, random, turn, logger } = ports;
     this.store = store;
@@ -91,7 +90,8 @@ export class ChangeFeeds implements Freshness {
     this.#subscribeOnce(headsSubject, (message) => this.#handleHeads(message as HeadsMessage));
     const subject = this.channel.subjectOf(type);
     const handler = (message: unknown) => this.#feeds.get(type)?.offer(...this.channel.decode(message));
-    if (this.routedPods && type === ROUTED_TYPE) this.#subscriptions.set(subject, this.routedPods.follow(handler));
+    const routed = this.routed?.get(type);
+    if (routed) this.#subscriptions.set(subject, routed.follow(handler));
     else this.#subscribeOnce(subject, handler);
     try {
       await feed.start();
@@ -112,7 +112,7 @@ export class ChangeFeeds implements Freshness {
 
   /** Accepts this process's own commits directly, without waiting for the bus. */
   offer(type: string, storeGeneration: number, commits: readonly Committed[]): void {
-    const routed = type === ROUTED_TYPE ? this.routedPods : undefined;
+    const routed = this.routed?.get(type);
     this.#feeds.get(type)?.offer(storeGeneration, routed?.mask(commits) ?? commits);
   }
 

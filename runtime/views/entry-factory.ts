@@ -26,6 +26,8 @@ import {
 } from './cache-entry.js';
 import type { ChangeEvent } from './change.js';
 import { DetachedEntry } from './detached-entry.js';
+import { isSummary } from './pod-summary.js';
+import { SummaryEntry } from './summary-entry.js';
 import type { CacheEntry } from './resource-cache.js';
 import { RecentStringMapInterner, StringMapInterner } from './string-map-interner.js';
 import type { SlabArena } from './slab-arena.js';
@@ -64,6 +66,8 @@ export class EntryFactory {
   readonly #labels = new StringMapInterner(labelSetsMax);
   readonly #fields = new RecentStringMapInterner();
   readonly #metadata = new SharedMetadataReader();
+  /** Whether it has ever created the entry of a summary. */
+  hasSummaries = false;
 
   constructor(
     private readonly definition: KindDefinition,
@@ -84,7 +88,8 @@ export class EntryFactory {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
     const object = objectOf(state, resourceVersion);
-    const entry = new SlabEntry(
+    const Entry = this.#classOf(state.bytes);
+    const entry = new Entry(
       this.#entryFields(state, object, before),
       storeGeneration,
       revision,
@@ -109,7 +114,8 @@ export class EntryFactory {
     const labels = this.#labels.intern(metadata.labels);
     const facts = { key, namespace: this.#namespaceOf(key), labels, fields: this.#fields.intern(fields) };
     const object = isUntied(metadata) ? 'untied' : undefined;
-    const entry = new SlabEntry(facts, storeGeneration, revision, this.parsed, object, lazySource);
+    const Entry = this.#classOf(bytes);
+    const entry = new Entry(facts, storeGeneration, revision, this.parsed, object, lazySource);
     if (!lazySource) entry.storeBytes(bytes, this.arena, this.#prefixLength);
     return entry;
   }
@@ -134,6 +140,17 @@ export class EntryFactory {
       entry: bytes && key !== undefined ? this.createDetached({ key, bytes, storeGeneration, revision }) : undefined,
       previous,
     };
+  }
+
+  /** Whether `bytes` and `entry` are both whole, or both summaries. */
+  isSameForm(entry: SlabEntry, bytes: Uint8Array): boolean {
+    return entry.constructor === this.#classOf(bytes);
+  }
+
+  #classOf(bytes: Uint8Array): typeof SlabEntry {
+    if (this.definition.type !== 'pods' || !isSummary(bytes)) return SlabEntry;
+    this.hasSummaries = true;
+    return SummaryEntry;
   }
 
   #offsetIn(bytes: Uint8Array): number {

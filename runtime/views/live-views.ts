@@ -5,8 +5,8 @@ import { skipItem } from '../process/skipped-items.js';
 import type { ChangeEvent } from './change.js';
 import { InitialParseCache, type ObjectOf, ownObject } from './initial-parse-cache.js';
 import { hasMetadataFeed } from './metadata-feed.js';
-import { NO_ROUTES, type Routes } from './pod-routes.js';
-import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
+import { ALL_ROUTES, NO_ROUTES, type Routes, SUMMARIES } from './pod-routes.js';
+import type { CacheEntry, CacheReader, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { type View, type ViewChange, Views, type ViewSpec } from './view.js';
 import { attribute, type Contained, type SetAsideError } from '../containment/containment.js';
 import { viewWork } from '../containment/work.js';
@@ -59,13 +59,13 @@ export class LiveViews extends Views {
     const open = this.#getOrOpen(spec as ViewSpec<unknown>);
     open.isPermanent = true;
     const view = open.view as Promise<View<unknown>> as Promise<View<P>>;
-    return this.#isRouted(spec as ViewSpec<unknown>)
-      ? Promise.all([view, this.caches.of(spec.type)]).then(() => view)
-      : view;
+    if (!this.#isRouted(spec as ViewSpec<unknown>)) return view;
+    const complete = spec.readsSummaries ? this.caches.borrow(spec.type, SUMMARIES).cache : this.caches.of(spec.type);
+    return Promise.all([view, complete]).then(() => view);
   }
 
-  /** Borrows a view. It is closed some time after the last borrower releases it. `routes` limits the pods it needs. */
-  acquire<P>(spec: ViewSpec<P>, routes?: Routes): ViewHandle {
+  /** Borrows a view. It is closed some time after the last borrower releases it. `routes` limits the objects it needs. */
+  acquire<P>(spec: ViewSpec<P>, routes: Routes = spec.readsSummaries ? SUMMARIES : ALL_ROUTES): ViewHandle {
     const routed = this.#isRouted(spec as ViewSpec<unknown>) ? this.caches.borrow(spec.type, routes) : undefined;
     const open = this.#getOrOpen(spec as ViewSpec<unknown>);
     open.refCount++;
@@ -147,6 +147,7 @@ class LiveView<P> implements View<P> {
   readonly #listeners = new Set<Listener<P>>();
   /** Listeners by index name, then by value. */
   readonly #listenersOf = new Map<string, Map<string, Set<Listener<P>>>>();
+  readonly #source: CacheReader;
   readonly #unsubscribe: () => void;
   /** The unreadable objects that are set aside, which may end without a change. */
   #setAside: { readonly keys: Set<ObjectKey>; readonly timer: Timer | undefined } | undefined;
@@ -158,11 +159,12 @@ class LiveView<P> implements View<P> {
     private readonly deps: Contained,
   ) {
     this.type = spec.type;
-    for (const entry of cache.list()) {
+    this.#source = (spec.readsSummaries ? cache.withSummaries : undefined) ?? cache;
+    for (const entry of this.#source.list()) {
       const item = this.#attribute(entry.key, () => this.#project(entry.key, entry, parse));
       if (item !== undefined) this.#items.set(entry.key, item);
     }
-    this.#unsubscribe = cache.subscribe((changes) => {
+    this.#unsubscribe = this.#source.subscribe((changes) => {
       for (const change of changes)
         if (change.kind !== 'marker') this.#attribute(change.key, () => this.#apply(change));
     });
@@ -250,7 +252,7 @@ class LiveView<P> implements View<P> {
     const { keys } = this.#setAside!;
     this.#setAside = undefined;
     for (const key of keys) {
-      const entry = this.cache.get(key);
+      const entry = this.#source.get(key);
       if (entry && (this.spec.fallback || this.unreadable.has(key)) && !this.#refusalOf(key))
         this.#attribute(key, () => this.#apply({ kind: 'modified', key, entry, revision: this.revision }));
     }

@@ -1,33 +1,36 @@
 /**
  * The routes of pod changes. Every pod is on the route of its namespace and, once it is bound, on that of its node. A
- * pod never leaves a route, because neither can change.
+ * pod never leaves a route, because neither can change. The owners of pods are on the routes of their namespaces.
  */
-import type { Pod } from '../../schemas/meta/object.js';
-import { hashOf, slotOf } from '../snapshots/slots.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { namespaceShard, slotOf, slotsOf } from '../snapshots/slots.js';
 import type { Selectables } from '../snapshots/snapshot-store.js';
+import { encodeSummary } from './pod-summary.js';
 
-/** A set of routes as a bit mask: 64 for namespaces, then one for each shard of node links. */
+/** A set of routes as a bit mask: 64 for namespaces, one for each shard of node links, then `SUMMARIES`. */
 export type Routes = bigint;
 
-export const ROUTED_TYPE = 'pods';
+/** Before storage format 4, only pods are routed. */
+export const ROUTED_TYPES: readonly string[] = [
+  'pods',
+  'replicasets.apps',
+  'deployments.apps',
+  'statefulsets.apps',
+  'jobs.batch',
+];
 export const NO_ROUTES: Routes = 0n;
 export const ALL_ROUTES: Routes = -1n;
 
 const NAMESPACE_ROUTES = 64;
 const EVERY_NAMESPACE: Routes = (1n << BigInt(NAMESPACE_ROUTES)) - 1n;
+/** The summaries of all pods that are on none of the other routes. */
+export const SUMMARIES: Routes = 1n << BigInt(NAMESPACE_ROUTES + slotsOf('node-link'));
 const NODE_NAME = '"nodeName":"';
 
 export const covers = (routes: Routes, wanted: Routes): boolean => (routes & wanted) === wanted;
 
 /** The routes of all namespaces carry every pod. */
 export const normalize = (routes: Routes): Routes => (covers(routes, EVERY_NAMESPACE) ? ALL_ROUTES : routes);
-
-/** Returns which of `count` shards a namespace belongs to. `count` divides 64. */
-export function namespaceShard(namespace: string, count: number): number {
-  const hash = hashOf(namespace);
-  // The low bits of the hash depend only on the low bits of each character.
-  return (Math.imul(hash ^ (hash >>> 16), 0x85ebca6b) >>> 26) % count;
-}
 
 export const namespaceRoute = (namespace: string): Routes => 1n << BigInt(namespaceShard(namespace, NAMESPACE_ROUTES));
 
@@ -44,12 +47,21 @@ export function namespaceShardRoutes(slot: number, count: number): Routes {
 export interface RoutedState {
   readonly key?: string | undefined;
   readonly bytes?: Uint8Array | undefined;
+  readonly object?: KubeObject | undefined;
   readonly selectables?: Selectables | undefined;
+}
+
+/** Returns the state as a reader of these routes gets it: whole, as a summary, or not at all. */
+export function limitToRoutes<T extends RoutedState>(routes: Routes, state: T): T | undefined {
+  if (isOnRoutes(routes, state)) return state;
+  if (state.key === undefined || !covers(routes, SUMMARIES)) return undefined;
+  return { ...state, bytes: state.bytes && encodeSummary(state.bytes, state.object), object: undefined };
 }
 
 export function isOnRoutes(routes: Routes, { key, bytes, selectables }: RoutedState): boolean {
   if (key === undefined) return false;
   if (covers(routes, namespaceRoute(key.slice(0, key.indexOf('/'))))) return true;
+  if (routes <= EVERY_NAMESPACE) return false;
   const isOwn = (node: string | undefined) => Boolean(node) && covers(routes, nodeRoute(node!));
   if (selectables?.fields) return isOwn(selectables.fields['spec.nodeName']);
   if (!bytes) return true; // The reader must fetch it from the log, and decides then.

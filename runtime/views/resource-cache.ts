@@ -50,6 +50,8 @@ export interface PageQuery {
   readonly matches?: (entry: CacheEntry) => boolean;
 }
 
+export type CacheReader = Pick<ResourceCache, 'get' | 'list' | 'subscribe'>;
+
 export interface ResourceCache {
   readonly type: string;
   readonly storeGeneration: number;
@@ -57,6 +59,8 @@ export interface ResourceCache {
   readonly revision: number;
   readonly resourceVersion: string;
   readonly size: number;
+  /** Also shows the summaries of pods (pod-summary.ts), which the cache's own methods hide. */
+  readonly withSummaries?: CacheReader;
 
   get(key: ObjectKey): CacheEntry | undefined;
 
@@ -114,8 +118,8 @@ export interface ResourceCaches {
   /** Returns the cache of a type, loading it on first use. The process follows the type from then on. */
   of(type: string): Promise<ResourceCache>;
   /**
-   * Like `of`, but the cache may be released after `release`, which is idempotent. With `routes`, a cache of pods may
-   * lack those on other routes.
+   * Like `of`, but the cache may be released after `release`, which is idempotent. With `routes`, a routed cache may
+   * lack the objects on other routes.
    */
   borrow(type: string, routes?: Routes): { readonly cache: Promise<ResourceCache>; readonly release: () => void };
   /** Whether the type's cache holds only the routes that its readers need. */

@@ -11,7 +11,7 @@ export class ScopedViews extends Views {
   readonly #handles = new Map<Promise<View<unknown>> | ViewHandle, ViewHandle>();
   #isClosed = false;
 
-  /** Without `routes`, views of pods hold all pods. */
+  /** Without `routes`, views hold all objects. */
   constructor(
     private readonly views: LiveViews,
     private readonly routes?: Routes,

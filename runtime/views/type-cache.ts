@@ -25,10 +25,11 @@ import { storeGenerationAt, isInHistory, type Position } from './lineage.js';
 import { NodeIndex, nodeOf } from './node-index.js';
 import { inNamespace, selectPage, statesBefore } from './pages.js';
 import type { PastList, PastLists } from './past-lists.js';
-import type { CacheEntry, ChangeListener, Page, PageQuery, ResourceCache } from './resource-cache.js';
+import type { CacheEntry, CacheReader, ChangeListener, Page, PageQuery, ResourceCache } from './resource-cache.js';
 import { DetachedEntry } from './detached-entry.js';
 import { SlabArena } from './slab-arena.js';
 import { SortedEntries } from './sorted-entries.js';
+import { hideSummary, isSummaryEntry } from './summary-entry.js';
 import { type LoadedType, loadType } from './type-load.js';
 import type { WindowBudget } from './window-budget.js';
 
@@ -80,7 +81,8 @@ export class TypeCache implements ResourceCache {
   /** Built by the first list of a node's objects. */
   #byNode: NodeIndex | undefined;
   readonly #window: ChangeWindow;
-  readonly #listeners = new Set<ChangeListener>();
+  /** The value tells whether the listener sees summaries. */
+  readonly #listeners = new Map<ChangeListener, boolean>();
   readonly #waiting = new Set<Waiter>();
   /**
    * Each type has its own arena. In a shared one, a retained change of a quiet type would pin megabytes of busy types'
@@ -91,6 +93,11 @@ export class TypeCache implements ResourceCache {
   #compactedAt = 0;
   #factory: EntryFactory;
   #generations: readonly GenerationRecord[] = [];
+  readonly withSummaries: CacheReader = {
+    get: (key) => this.#entries.get(key),
+    list: (namespace) => this.#list(namespace),
+    subscribe: (listener) => this.#subscribe(listener, true),
+  };
 
   constructor(
     public definition: KindDefinition,
@@ -194,7 +201,8 @@ export class TypeCache implements ResourceCache {
   }
 
   get(key: ObjectKey): CacheEntry | undefined {
-    return this.#entries.get(key);
+    const entry = this.#entries.get(key);
+    return isSummaryEntry(entry) ? undefined : entry;
   }
 
   entries(): Iterable<CacheEntry> {
@@ -202,6 +210,11 @@ export class TypeCache implements ResourceCache {
   }
 
   list(namespace?: string): readonly CacheEntry[] {
+    const entries = this.#list(namespace);
+    return this.#factory.hasSummaries ? entries.filter((entry) => !isSummaryEntry(entry)) : entries;
+  }
+
+  #list(namespace: string | undefined): readonly CacheEntry[] {
     if (namespace === undefined) return this.#order.snapshot(this.#entries);
     return inNamespace(this.#order.sorted(this.#entries), namespace);
   }
@@ -332,7 +345,11 @@ export class TypeCache implements ResourceCache {
   }
 
   subscribe(listener: ChangeListener): () => void {
-    this.#listeners.add(listener);
+    return this.#subscribe(listener, false);
+  }
+
+  #subscribe(listener: ChangeListener, seesSummaries: boolean): () => void {
+    this.#listeners.set(listener, seesSummaries);
     return () => this.#listeners.delete(listener);
   }
 
@@ -354,9 +371,10 @@ export class TypeCache implements ResourceCache {
 
   /** A listener's defect must neither fail the commits, which are stored, nor hide them from other listeners. */
   #notify(changes: readonly ChangeEvent[], isReload?: true): void {
-    for (const listener of this.#listeners) {
+    const whole = this.#factory.hasSummaries ? changes.map(hideSummary) : changes;
+    for (const [listener, seesSummaries] of this.#listeners) {
       try {
-        listener(changes, isReload);
+        listener(seesSummaries ? changes : whole, isReload);
       } catch (error) {
         skipItem('cache-listener', changes.length === 1 ? `${this.type}/${changes[0]!.key}` : this.type, error);
       }

@@ -18,8 +18,8 @@ import { toStubDefinition } from './metadata-feed.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { PastLists } from './past-lists.js';
 import { retryWhileUnavailable } from './retry-while-unavailable.js';
-import { ALL_ROUTES, ROUTED_TYPE } from './pod-routes.js';
-import type { RoutedPods } from './routed-pods.js';
+import { ALL_ROUTES } from './pod-routes.js';
+import type { RoutedType } from './routed-type.js';
 import { type TypeCacheDependencies, TypeCache } from './type-cache.js';
 import { WindowBudget } from './window-budget.js';
 
@@ -69,7 +69,7 @@ export class TypeCaches implements ResourceCaches {
     if (!options.soleWriter && !options.feeds)
       throw new Error('a process that is not the only writer requires change feeds');
     this.#cacheDependencies = {
-      store: options.feeds?.routedPods ? options.feeds.store : store,
+      store: options.feeds?.routed ? options.feeds.store : store,
       clock,
       parsed: new ParsedObjects(limits.parsedObjectsMax, limits.parsedCreatedMax),
       pastLists: new PastLists(clock),
@@ -114,12 +114,12 @@ export class TypeCaches implements ResourceCaches {
     return this.#routed(type) !== undefined;
   }
 
-  #routed(type: string): RoutedPods | undefined {
-    return type === ROUTED_TYPE ? this.options.feeds?.routedPods : undefined;
+  #routed(type: string): RoutedType | undefined {
+    return this.options.feeds?.routed?.get(type);
   }
 
   forList(type: string): TypeCache | Promise<TypeCache> {
-    return this.#openForRead(type, 'markRead');
+    return this.isRouted(type) ? this.of(type) : this.#openForRead(type, 'markRead');
   }
 
   #openForRead(type: string, how: 'markRead' | 'markGet'): TypeCache | Promise<TypeCache> {
@@ -134,6 +134,7 @@ export class TypeCaches implements ResourceCaches {
   }
 
   forGet(type: string): TypeCache | Promise<TypeCache> | undefined {
+    if (this.isRouted(type)) return undefined;
     if (this.#loaded.has(type)) return this.#openForRead(type, 'markGet');
     const left = this.#directGetsLeft.get(type);
     if (!left) return this.#openForRead(type, left === undefined ? 'markGet' : 'markRead');

@@ -124,7 +124,10 @@ class TypeLoad {
     const { key, storeGeneration, revision } = snapshot;
     const known = this.existing.get(key);
     const isSame = known?.revision === revision && known.storeGeneration === storeGeneration;
-    this.#set(key, isSame ? known : this.factory.fromSnapshot(snapshot));
+    this.#set(
+      key,
+      isSame && this.factory.isSameForm(known, snapshot.bytes) ? known : this.factory.fromSnapshot(snapshot),
+    );
     this.#highest = Math.max(this.#highest, revision);
   }
 

@@ -26,6 +26,8 @@ export interface ViewSpec<P> {
   readonly fallback?: (entry: Pick<CacheEntry, 'namespace' | 'name' | 'uid' | 'labels' | 'fields'>) => P | undefined;
   /** True if `concerns` selects only objects that the metadata feed carries whole (metadata-feed.ts). */
   readonly isInMetadataFeed?: boolean;
+  /** True if the view's readers need only what the summary of a pod has (pod-summary.ts). */
+  readonly readsSummaries?: boolean;
   /** Index functions by name. Each returns the values under which an item is indexed. */
   readonly indexes?: Readonly<Record<string, (item: P) => readonly string[]>>;
 }

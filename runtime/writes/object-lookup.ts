@@ -32,7 +32,7 @@ export class ObjectLookup {
 
   /** Lists the objects of one namespace, or of all if none is given. */
   all<T extends KubeObject>(type: string, namespace?: string): readonly T[] | Promise<readonly T[]> {
-    const cache = this.caches.loaded(type) ?? this.caches.of(type);
+    const cache = (this.caches.isRouted?.(type) ? undefined : this.caches.loaded(type)) ?? this.caches.of(type);
     return andThen(cache, (resolved) => resolved.list(namespace).map(({ object }) => object as T));
   }
 

@@ -56,14 +56,17 @@ export type MetadataEntry =
   | readonly [revision: number, isDelete: boolean, key: string, bytes: Uint8Array]
   | readonly [revision: number, isDelete: boolean, key: string, uid: string, ties: string];
 
-/** One host's commits to pods, for a reader that follows only some routes (runtime/views/pod-routes.ts). */
+/** One host's commits to a type, for a reader that follows only some routes (runtime/views/pod-routes.ts). */
 export interface RoutedMessage {
+  /** Absent from earlier releases, which route only pods. */
+  readonly type?: string;
   readonly storeGeneration: number;
   /** The routes that the reader announced. */
   readonly routes: string;
   readonly entries: readonly ChangeEntry[];
   /** The revisions of the commits that are on none of these routes. */
   readonly skipped: readonly number[];
+  readonly traceParents?: TraceParents;
 }
 
 /** The newest revisions of some types, as just read from the store. */

@@ -26,6 +26,10 @@ export interface HostAnnouncement {
   readonly kubernetesMinor?: number;
   /** The routes whose pod changes the host needs, as a decimal bit mask. Absent if it follows all pods, or none. */
   readonly podRoutes?: string | undefined;
+  /** The same for all routed types. Absent from earlier releases. */
+  readonly routes?: Readonly<Record<string, string | undefined>>;
+  /** Whether the host no longer runs controllers in the shards that they shared before storage format 4. */
+  readonly hasSplitShards?: boolean;
 }
 
 /** A joining host asks the current owners to release the shards for which it ranks first. */

@@ -10,8 +10,8 @@ import type { HostLeases } from '../../runtime/shards/host-leases.js';
 import { HostMembership } from '../../runtime/shards/host-membership.js';
 import type { LeaseThread } from '../../runtime/shards/shared-lease.js';
 import type { ShardLayout } from '../../runtime/shards/shard-layout.js';
-import { ROUTED_TYPE } from '../../runtime/views/pod-routes.js';
-import { RoutedPods } from '../../runtime/views/routed-pods.js';
+import { ROUTED_TYPES } from '../../runtime/views/pod-routes.js';
+import { RoutedType } from '../../runtime/views/routed-type.js';
 import { ChangeFeeds, type FeedPorts } from '../../runtime/views/change-feeds.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { mailbox } from '../../schemas/limits.js';
@@ -73,16 +73,18 @@ export function hostSharing(
 }
 
 function routedFeeds(ports: FeedPorts, layout: ShardLayout, membership: HostMembership): ChangeFeeds {
-  const pods = new RoutedPods({
-    ...ports,
-    layout,
-    host: membership.host,
-    announce(routes) {
-      membership.podRoutes = routes?.toString();
-      membership.announce();
-    },
-    reload: (prepare) => feeds.reload(ROUTED_TYPE, prepare),
-  });
-  const feeds: ChangeFeeds = ChangeFeeds.withRoutes(ports, pods);
+  const route = (type: string): RoutedType =>
+    new RoutedType({
+      ...ports,
+      layout,
+      host: membership.host,
+      type,
+      announce(routes) {
+        membership.routes = { ...membership.routes, [type]: routes?.toString() };
+        membership.announce();
+      },
+      reload: (prepare) => feeds.reload(type, prepare),
+    });
+  const feeds: ChangeFeeds = ChangeFeeds.withRoutes(ports, new Map(ROUTED_TYPES.map((type) => [type, route(type)])));
   return feeds;
 }

@@ -129,6 +129,22 @@ test('a request that is on its way on a persistent connection when the server st
   t.regex(response, LAST_RESPONSE);
 });
 
+test('a client can use up its pool of persistent connections, although that takes longer than the grace period', async (t) => {
+  const { server, port } = await aServer(t);
+  const pool = Array.from({ length: 10 }, () => connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false }));
+  for (const socket of pool) {
+    socket.write(REQUEST);
+    await once(socket, 'data');
+  }
+  const stopped = server.stop(2_000);
+  for (const socket of pool) {
+    await pause(300);
+    socket.write(REQUEST);
+    t.regex(await text(socket), LAST_RESPONSE);
+  }
+  await stopped;
+});
+
 test('a client that reconnects as soon as it gets GOAWAY is refused, and not reset', async (t) => {
   const { server, port } = await aServer(t);
   const session = connect(`https://127.0.0.1:${port}`, { rejectUnauthorized: false });

@@ -64,9 +64,13 @@ export class UnusedTokensController implements Controller {
       await unlessGone(client.delete('secrets', key, { preconditions: { uid, resourceVersion } }));
   }
 
-  async #isUsedByPod(secret: ObjectKey): Promise<boolean> {
-    const pods = await this.#context.views.of(podSecretsView);
-    return !pods.by('secret', secret).next().done || findUnreadable(pods, splitKey(secret).namespace) !== undefined;
+  /** A lasting view would make this host follow all pods whole. */
+  #isUsedByPod(secret: ObjectKey): Promise<boolean> {
+    return this.#context.views.borrow(
+      podSecretsView,
+      async (pods) =>
+        !pods.by('secret', secret).next().done || findUnreadable(pods, splitKey(secret).namespace) !== undefined,
+    );
   }
 }
 

@@ -39,6 +39,7 @@ export const claimsView: ViewSpec<ResourceClaim> = {
 /** Only pods with claims. Indexed by the keys of each `claim` and `template`. */
 export const claimPodsView: ViewSpec<Pod> = {
   type: 'pods',
+  readsSummaries: true,
   project: (pod) => (usesClaims(pod as Pod) ? (pod as Pod) : undefined),
   indexes: {
     claim: (pod) => podClaimsOf(pod).flatMap(({ name }) => (name ? keyOf(pod.metadata.namespace, name) : [])),

@@ -33,6 +33,7 @@ const isShutDown = ({ metadata }: KubeObject): boolean =>
 /** Only bound pods: an unbound pod cannot start with a terminating claim. The `claim` index uses the claim's key. */
 export const usersView: ViewSpec<ClaimUser> = {
   type: 'pods',
+  readsSummaries: true,
   concerns: (_, fields) => Boolean(fields['spec.nodeName']),
   project(object) {
     const { spec, status } = object as Pod;

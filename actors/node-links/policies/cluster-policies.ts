@@ -24,8 +24,9 @@ export const policySpec: ViewSpec<CompiledPolicy> = {
   fallback: ({ namespace = '' }) => ({ namespace, selector: {}, in: [], out: [], sets: new Map() }),
 };
 
-const podSpec: ViewSpec<PolicyPod> = {
+export const podSpec: ViewSpec<PolicyPod> = {
   type: 'pods',
+  readsSummaries: true,
   concerns: (_, fields) => Boolean(fields['spec.nodeName']),
   project: (object) => policyPod(object as Pod),
   // Policies still select it, but no rule allows it as a peer.

@@ -80,6 +80,7 @@ function claimKeysOf(pod: Pod): ObjectKey[] {
 
 const podsView: ViewSpec<Pod> = {
   type: 'pods',
+  readsSummaries: true,
   project(object) {
     const pod = object as Pod;
     return !isTerminalPhase(pod.status?.phase) && (usesClaims(pod) || hasExtendedResources(pod)) ? pod : undefined;

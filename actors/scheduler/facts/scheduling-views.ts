@@ -38,6 +38,7 @@ const isUnbound = (_: ObjectKey, fields: Readonly<Record<string, string>>) => !f
  */
 export const boundPodsView: ViewSpec<BoundPod> = {
   type: 'pods',
+  readsSummaries: true,
   concerns: (_, fields) => Boolean(fields['spec.nodeName']) && !isTerminalPhase(fields['status.phase']),
   project: (object: KubeObject, key: ObjectKey) => {
     const pod = object as Pod;
@@ -94,6 +95,7 @@ export interface UnboundPod {
 /** All unbound pods, for any scheduler. After the store has lost commits, an agent may still be running one of them. */
 export const lostPodsView: ViewSpec<Pick<UnboundPod, 'uid' | 'request' | 'identity'>> = {
   type: 'pods',
+  readsSummaries: true,
   concerns: isUnbound,
   project: (object: KubeObject) => {
     const { metadata, spec } = object as Pod;
@@ -134,6 +136,7 @@ export function unboundPodOf(pod: Pod, key: ObjectKey): UnboundPod {
 /** Pods that wait for a node, for any scheduler. Indexed by `claim` key. */
 export const unboundPodsView: ViewSpec<UnboundPod> = {
   type: 'pods',
+  readsSummaries: true,
   concerns: isUnbound,
   project: (object: KubeObject, key: ObjectKey) => {
     const pod = object as Pod;

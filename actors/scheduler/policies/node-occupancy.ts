@@ -15,6 +15,7 @@ export interface LastingPod {
 /** Bound pods that never finish by themselves. DaemonSet and static pods are permanent: they leave with the node. */
 export const lastingPodsView: ViewSpec<LastingPod> = {
   type: 'pods',
+  readsSummaries: true,
   concerns: (key, fields) => boundPodsView.concerns!(key, fields),
   project(object, key) {
     const { metadata, spec } = object as Pod;

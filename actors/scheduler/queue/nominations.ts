@@ -21,6 +21,7 @@ export interface NominatedPod {
 /** Indexed by `node`. */
 export const nominatedPodsView: ViewSpec<NominatedPod> = {
   type: 'pods',
+  readsSummaries: true,
   concerns: (_, fields) => Boolean(fields['status.nominatedNodeName']),
   project: (object: KubeObject, key: ObjectKey) => {
     const { metadata, spec, status } = object as Pod;

@@ -21,6 +21,7 @@ const BOUND_TO_NODES: readonly string[] = ['DaemonSet', 'Node'];
 /** Bound, active pods, except for bare, DaemonSet, static and system-critical pods. */
 export const movablePodsView: ViewSpec<MovablePod> = {
   type: 'pods',
+  readsSummaries: true,
   project: (object: KubeObject, key: ObjectKey) => {
     const { metadata, spec, status } = object as Pod;
     if (!spec.nodeName || metadata.deletionTimestamp !== undefined || isTerminalPhase(status?.phase)) return undefined;

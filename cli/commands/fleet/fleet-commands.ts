@@ -159,6 +159,12 @@ function addShards(program: Command): void {
     .description('Change a shard count while the cluster runs')
     .argument('<name>', '`controllers`, or a resource type such as configmaps or widgets.example.com')
     .argument('<count>', '1, 2, 4, 8, 16, 32 or 64')
+    .addOption(
+      new Option(
+        '--by <key>',
+        'What divides pods, their owners or endpoints; `name` spreads one namespace over all hosts',
+      ).choices(['namespace', 'name']),
+    )
     .addHelpText('after', examples('shards', ['set controllers 16', 'set certificates.cert-manager.io 8']))
     .action(async (name, count, options) => printResult((await commands()).setShards(name, count, options)));
 }

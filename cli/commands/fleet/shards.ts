@@ -1,27 +1,40 @@
 /** `troupe shards`: lists and sets shard counts. The hosts apply a new count themselves (runtime/shards/resharding.ts). */
 import { type StoreOptions, storeAccess, withFormat } from '../../../fleet/store/store-access.js';
-import { CONTROLLERS, DEFAULT_CONTROLLER_SHARDS, isShardCount } from '../../../runtime/shards/shard-layout.js';
+import {
+  byNameFlag,
+  CONTROLLERS,
+  isShardCount,
+  NAMESPACE_TYPES,
+  ShardLayout,
+} from '../../../runtime/shards/shard-layout.js';
 import type { ClusterFormat } from '../../../runtime/snapshots/redis/cluster-format.js';
-import { slotsOf } from '../../../runtime/snapshots/slots.js';
+import { StorageFormat } from '../../../runtime/snapshots/storage-format.js';
 import { storedKinds } from '../../../schemas/kind-registry.js';
-import { SCALE_OUT_FORMAT } from '../../../schemas/release.js';
+import { NAMESPACE_FORMAT, SCALE_OUT_FORMAT } from '../../../schemas/release.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
+
+type DividedBy = 'namespace' | 'name';
 
 interface ShardCount {
   readonly name: string;
   readonly shards: number;
   readonly default: number;
+  readonly by: DividedBy;
 }
 
 export async function listShards(options: StoreOptions & { readonly output?: string }): Promise<string> {
   const counts = await withFormat(storeAccess(options), readCounts);
   if (options.output) return `${JSON.stringify(counts, undefined, 2)}\n`;
-  const rows = counts.map((count) => [count.name, String(count.shards), String(count.default)]);
-  return `${columnsOf([['NAME', 'SHARDS', 'DEFAULT'], ...rows]).join('\n')}\n`;
+  const rows = counts.map((count) => [count.name, String(count.shards), String(count.default), count.by]);
+  return `${columnsOf([['NAME', 'SHARDS', 'DEFAULT', 'BY'], ...rows]).join('\n')}\n`;
 }
 
-export async function setShards(name: string, text: string, options: StoreOptions): Promise<string> {
+export async function setShards(
+  name: string,
+  text: string,
+  options: StoreOptions & { readonly by?: DividedBy },
+): Promise<string> {
   const count = /^\d+$/.test(text) ? Number(text) : 0;
   if (!isShardCount(count))
     throw new Error(`${JSON.stringify(text)} is not a valid shard count: use 1, 2, 4, 8, 16, 32 or 64`);
@@ -34,9 +47,21 @@ export async function setShards(name: string, text: string, options: StoreOption
     const before = (await readCounts(store)).find((known) => known.name === name);
     if (!before)
       throw new Error(`the cluster has no type ${JSON.stringify(name)}: \`${commandLine('shards')}\` lists the names`);
-    if (before.shards === count) return `The shard count of ${name} is already ${count}.\n`;
-    await store.setShardCount(name, count);
-    return `Changed the shard count of ${name} from ${before.shards} to ${count}. The hosts apply it within a few seconds.\n`;
+    const { by = before.by } = options;
+    if (by !== before.by && !NAMESPACE_TYPES.has(name))
+      throw new Error(`${name} can only be divided by ${before.by}: omit --by`);
+    if (by === 'namespace' && by !== before.by && format < NAMESPACE_FORMAT)
+      throw new Error(
+        `${name} are divided by name in storage format ${format}: run \`${commandLine('upgrade', ['finish'])}\` first`,
+      );
+    // Also store what equals the default, which changes with the format and the count of controllers.
+    const counts = new Map([[name, count]]);
+    if (options.by && NAMESPACE_TYPES.has(name)) counts.set(byNameFlag(name), by === 'name' ? 1 : 0);
+    await store.setShardCounts(counts);
+    if (before.shards === count && by === before.by) return `The shard count of ${name} is already ${count}.\n`;
+    const change =
+      by === before.by ? `${before.shards} to ${count}` : `${before.shards} by ${before.by} to ${count} by ${by}`;
+    return `Changed the shard count of ${name} from ${change}. The hosts apply it within a few seconds.\n`;
   });
 }
 
@@ -44,9 +69,16 @@ async function readCounts(store: ClusterFormat): Promise<readonly ShardCount[]> 
   const [format, types, set] = await Promise.all([store.inUse(), store.types(), store.shardCounts()]);
   // Custom types have an API group. The types of actors and controllers have none.
   const resources = new Set([...storedKinds.map(({ type }) => type), ...types.filter((type) => type.includes('.'))]);
-  const defaults = [
-    [CONTROLLERS, format < SCALE_OUT_FORMAT ? 1 : DEFAULT_CONTROLLER_SHARDS] as const,
-    ...[...resources].sort().map((type) => [type, slotsOf(type)] as const),
+  const layout = new ShardLayout(async () => set, new StorageFormat(format), set);
+  return [
+    { name: CONTROLLERS, shards: layout.controllerShards, default: layout.defaultControllerShards, by: 'namespace' },
+    ...[...resources].sort().map(
+      (name): ShardCount => ({
+        name,
+        shards: layout.slotsOf(name),
+        default: layout.defaultSlotsOf(name),
+        by: layout.isByNamespace(name) ? 'namespace' : 'name',
+      }),
+    ),
   ];
-  return defaults.map(([name, count]) => ({ name, shards: set.get(name) ?? count, default: count }));
 }

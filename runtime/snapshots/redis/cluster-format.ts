@@ -61,8 +61,9 @@ export class ClusterFormat {
     return readShardCounts(this.link, this.cluster);
   }
 
-  async setShardCount(name: string, count: number): Promise<void> {
-    await this.link.call('HSET', shardCountsKey(this.cluster), name, count);
+  /** Sets all of the given counts at once. */
+  async setShardCounts(counts: ReadonlyMap<string, number>): Promise<void> {
+    await this.link.call('HSET', shardCountsKey(this.cluster), ...[...counts].flat());
   }
 
   close(): Promise<void> {

@@ -114,10 +114,10 @@ export class ShardCensus {
   /** Reads from the server that currently serves the type. During a move, there may be none. */
   async #claims(key: string): Promise<Record<string, string>> {
     const { redis, addedRedis = [] } = this.cluster;
-    if (addedRedis.length === 0) return redis.control.hgetall(key);
+    if (addedRedis.length === 0) return claimsInUse(redis.control, key);
     for (const { control } of [redis, ...addedRedis]) {
       const state = await control.hget(key.replace(/:claims$/, ':meta'), 'state');
-      if (state === 'serving' || (state === null && control === redis.control)) return control.hgetall(key);
+      if (state === 'serving' || (state === null && control === redis.control)) return claimsInUse(control, key);
     }
     return {};
   }
@@ -139,6 +139,16 @@ export class ShardCensus {
     } while (cursor !== '0');
     return found.sort();
   }
+}
+
+/** Resharding claims all possible slots for a moment, and the released claims stay in Redis. */
+async function claimsInUse(redis: RedisServer['control'], key: string): Promise<Record<string, string>> {
+  const [claims, division] = await Promise.all([
+    redis.hgetall(key),
+    redis.hget(key.replace(/:claims$/, ':guards'), 'shards'),
+  ]);
+  if (division === null) return claims;
+  return Object.fromEntries(Object.entries(claims).filter(([slot]) => Number(slot) < Number.parseInt(division, 10)));
 }
 
 /** `<generation>.<epoch>.<incarnation>` */

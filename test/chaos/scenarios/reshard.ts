@@ -41,7 +41,8 @@ export const runOnStore = ({ cluster }: RunScene, ...words: string[]): Promise<{
 export async function setShardCounts(scene: RunScene, count: number): Promise<void> {
   const names = ['controllers', 'configmaps', 'pods'];
   await scene.diary.during(`${names.join(', ')} get ${count} shards`, async () => {
-    await Promise.all(names.map((name) => runOnStore(scene, 'shards', 'set', name, String(count))));
+    const flagsOf = (name: string) => (name === 'pods' ? ['--by', count === 16 ? 'name' : 'namespace'] : []);
+    await Promise.all(names.map((name) => runOnStore(scene, 'shards', 'set', name, String(count), ...flagsOf(name))));
     for (const name of names) scene.census.setCount(name, count);
   });
 }

@@ -1,11 +1,11 @@
-/** Rolls out a Deployment in each of 100 namespaces on 8 hosts, and counts each host's share of the pods. */
-import { slotOf } from '../../../runtime/snapshots/slots.js';
+/** Rolls out a Deployment in each of 100 namespaces, and counts each host's share of the pods and the bus's bytes. */
+import { encode } from '../../../bus/codec.js';
 import type { Deployment } from '../../../schemas/meta/object.js';
 import { World } from '../../../simulator/world/world.js';
 import { FullWorld } from './full-world.js';
 
-const HOSTS = 8;
 const NAMESPACES = Array.from({ length: 100 }, (_, i) => `team-${i}`);
+const IDLE_MS = 2_000;
 const REPLICAS = 1;
 /** Enough for the old and the new pods at once. */
 const MACHINES = 24;
@@ -19,12 +19,20 @@ export interface PodShare {
   /** The changes that the host followed or, as the owner of the pod's shard, committed. */
   readonly followedOrCommitted: number;
   readonly cached: number;
+  /** The pods that the host has whole or as summaries. */
+  readonly known: number;
 }
 
-export async function countPodShares(): Promise<readonly PodShare[]> {
+export interface RolloutCounts {
+  readonly shares: readonly PodShare[];
+  /** All that the bus delivers, less what it delivers to an idle cluster in the same time. */
+  readonly bytesPerPod: number;
+}
+
+export async function countPodShares(hosts: number): Promise<RolloutCounts> {
   const world = new World(1);
-  const cluster = new FullWorld(world, { hosts: HOSTS, gateways: 1, machines: MACHINES });
-  let shares: readonly PodShare[] | undefined;
+  const cluster = new FullWorld(world, { hosts, gateways: 1, machines: MACHINES });
+  let shares: RolloutCounts | undefined;
   story(cluster).then(
     (counted) => (shares = counted),
     (error: Error) => world.fail(error),
@@ -34,7 +42,7 @@ export async function countPodShares(): Promise<readonly PodShare[]> {
   return shares;
 }
 
-async function story(cluster: FullWorld): Promise<readonly PodShare[]> {
+async function story(cluster: FullWorld): Promise<RolloutCounts> {
   const { history } = cluster.audit;
   cluster.faults.isQuiet = true;
   cluster.startAll();
@@ -50,21 +58,31 @@ async function story(cluster: FullWorld): Promise<readonly PodShare[]> {
   });
   const keys = new Map<number, string>();
   const auctioneer = hosts.find(({ host }) => host.running!.actors.names('auctioneer').length > 0)!.host;
-  auctioneer.caches!.loaded('pods')!.subscribe((changes) => {
+  auctioneer.caches!.loaded('pods')!.withSummaries!.subscribe((changes) => {
     for (const { revision, key } of changes) keys.set(revision, key);
   });
+  let bytes = 0;
+  cluster.bus.onDelivery = (_, message) => (bytes += encode(message).length);
+  await cluster.sleep(IDLE_MS);
+  const idleBytesPerMs = bytes / IDLE_MS;
+  const startMs = cluster.world.elapsedMs - IDLE_MS;
   await rollOut(cluster, 'POST', 1);
   await rollOut(cluster, 'PUT', 2);
-  return hosts.map(({ host, followed }) => {
-    const isOwn = (key: string) => host.running!.shards.token('pods', slotOf('pods', key)) !== undefined;
+  const bytesPerPod =
+    (bytes - idleBytesPerMs * (cluster.world.elapsedMs - startMs)) / (2 * REPLICAS * NAMESPACES.length);
+  const shares = hosts.map(({ host, followed }) => {
+    const isOwn = (key: string) =>
+      host.running!.shards.token('pods', host.running!.placement.slotOf('pods', key)) !== undefined;
     return {
       host: host.name,
       hasAuctioneer: host === auctioneer,
       followed: followed.size / keys.size,
       followedOrCommitted: [...keys].filter(([at, key]) => followed.has(at) || isOwn(key)).length / keys.size,
-      cached: host.caches!.loaded('pods')!.size / history.current('pods').size,
+      cached: host.caches!.loaded('pods')!.list().length / history.current('pods').size,
+      known: host.caches!.loaded('pods')!.size / history.current('pods').size,
     };
   });
+  return { shares, bytesPerPod };
 }
 
 async function rollOut(cluster: FullWorld, method: 'POST' | 'PUT', version: number): Promise<void> {

@@ -1,5 +1,5 @@
 /** The faults of the full simulation: those of hosts, and processes that lose the bus temporarily or all at once. */
-import { changesSubject } from '../../../bus/subjects.js';
+import { changesSubject, routedSubject } from '../../../bus/subjects.js';
 import type { BatchOutcome } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
@@ -135,7 +135,8 @@ export class FullFaults extends HostFaults implements LinkFaults {
     const nowMs = this.inWorld.elapsedMs;
     if (this.isCut(sender, receiver)) return [];
     if (told && nowMs < this.#newsLostUntilMs && isHost(sender) && isHost(receiver)) return [];
-    if (told === changesSubject('pods') && this.losesRenewals(receiver)) return [this.#deceived.podsLateMs];
+    const isAboutPods = told === changesSubject('pods') || told === routedSubject(receiver, 'pods');
+    if (isAboutPods && this.losesRenewals(receiver)) return [this.#deceived.podsLateMs];
     const slow = this.#slow.get(sender);
     if (slow && nowMs < slow.untilMs) return [slow.byMs];
     if (!this.isStorm || this.isQuiet) return [quickMs];

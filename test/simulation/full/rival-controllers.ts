@@ -3,14 +3,12 @@
  * notices only when the lease expires by its own clock. Meanwhile, pods of a Job terminate, and that host receives
  * their changes late.
  */
-import { controllerType } from '../../../runtime/snapshots/slots.js';
+import { controllerType, namespaceShard } from '../../../runtime/snapshots/slots.js';
 import { hosts as limits } from '../../../schemas/limits.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { hostOf } from '../../../runtime/snapshots/incarnation.js';
 import type { FullUser } from './full-user.js';
 import type { FullWorld } from './full-world.js';
-import { CONTROLLERS, DEFAULT_CONTROLLER_SHARDS } from '../../../runtime/shards/shard-layout.js';
-import { namespaceShard } from '../../../runtime/views/pod-routes.js';
 
 const JOBS = '/apis/batch/v1/namespaces/default/jobs';
 const NAME = 'sum-of-rivals';
@@ -29,7 +27,7 @@ export async function rivalControllers(cluster: FullWorld, user: FullUser, chanc
     await user.request('PATCH', `${JOBS}/${NAME}`, { spec: { parallelism } }, 'application/merge-patch+json');
   }
   await cluster.sleep(APART_MS * (2 + chance.next()));
-  const slot = namespaceShard('default', cluster.server.layout!.counts.get(CONTROLLERS) ?? DEFAULT_CONTROLLER_SHARDS);
+  const slot = namespaceShard('default', cluster.server.layout!.current.controllerShards);
   const { token } = await cluster.server.truth.owner(controllerType('job-controller'), slot);
   if (!token) return;
   const host = hostOf(token.incarnation);

@@ -1,8 +1,10 @@
 /** Checks routed caches of pods and sharded controllers against the store. */
 import { CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
-import { controllerType } from '../../../runtime/snapshots/slots.js';
+import { controllerType, namespaceShard } from '../../../runtime/snapshots/slots.js';
+import { isSummary } from '../../../runtime/views/pod-summary.js';
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import type { Pod } from '../../../schemas/meta/object.js';
+import { release } from '../../../schemas/release.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { FullWorld } from './full-world.js';
 
@@ -10,8 +12,8 @@ const REPLICA_SETS = controllerType('replicaset-controller');
 const RESHARD_MS = 3_000;
 
 /**
- * A cache that has reached a pod's last change has that state, if it has the pod at all. It must have the pod if the
- * host serves its node.
+ * A cache that has reached a pod's last change has that state, if it has the pod at all. It must have the whole pod
+ * if the host serves its node.
  */
 export function checkRoutedCaches(cluster: FullWorld): void {
   const { server, audit, world } = cluster;
@@ -20,8 +22,10 @@ export function checkRoutedCaches(cluster: FullWorld): void {
     if (!cache || !host.running || !server.isCurrent(cache.storeGeneration)) continue;
     for (const [key, { log, object }] of audit.history.current('pods')) {
       if (log.revision > cache.revision) continue;
-      const entry = cache.get(key);
+      const whole = cache.get(key);
+      if (whole && isSummary(whole.bytes)) world.broken('no summary is taken for a pod', `${host.name}: ${key}`);
       const isNeeded = host.servedNodes.has((object as Pod).spec.nodeName ?? '');
+      const entry = isNeeded ? whole : cache.withSummaries!.get(key);
       if (entry ? entry.revision !== log.revision : isNeeded) world.broken(...outdated(host.name, cache, key));
     }
   }
@@ -30,10 +34,46 @@ export function checkRoutedCaches(cluster: FullWorld): void {
 const outdated = (host: string, cache: ResourceCache, key: string) =>
   ['a routed cache has every change on its routes', `${host} at ${cache.revision}: ${key}`] as const;
 
+/** Raises the storage format while there are no faults. No controller may run in its old and its new shard at once. */
+export async function finishUpgrade(cluster: FullWorld): Promise<void> {
+  if (cluster.server.layout!.format === release.format) return;
+  cluster.server.layout!.format = release.format;
+  const instances = () =>
+    [...cluster.hosts.values()].flatMap(({ running }) =>
+      running!.controllers.types.flatMap((type) =>
+        running!.placement.isByNamespace(type)
+          ? []
+          : [...new Set(running!.controllers.stats(type).map(({ name }) => name))],
+      ),
+    );
+  const before = instances().sort();
+  for (const untilMs = cluster.world.elapsedMs + 3 * RESHARD_MS; cluster.world.elapsedMs < untilMs; ) {
+    await cluster.sleep(20);
+    const twice = instances().find((name, i, all) => all.indexOf(name) !== i);
+    if (twice) cluster.world.broken('a controller runs in one shard', twice);
+  }
+  const missing = before.filter((name) => !instances().includes(name));
+  if (missing.length > 0) cluster.world.broken('every controller runs after an upgrade', missing.join(', '));
+}
+
+/** Valid only while there are no faults. */
+export function checkPlacement(cluster: FullWorld): void {
+  const layout = cluster.server.layout!.current;
+  const type = 'replicasets.apps';
+  for (const { name, running } of cluster.hosts.values())
+    for (const namespace of ['default', 'shop', 'kube-system']) {
+      const hasController = running!.controllers
+        .slots(REPLICA_SETS)
+        .includes(namespaceShard(namespace, layout.controllerShards));
+      if (hasController && !running!.shards.token(type, layout.slotOf(type, `${namespace}/web`)))
+        cluster.world.broken("a namespace's workloads are on its controllers' host", `${name}: ${namespace}`);
+    }
+}
+
 /** Changes the controllers' shard count while there are no faults. No two counts may be in use at once. */
 export async function reshardControllers(cluster: FullWorld, chance: SeededRandom): Promise<void> {
   const { counts } = cluster.server.layout!;
-  const before = counts.get(CONTROLLERS) ?? 8;
+  const before = cluster.server.layout!.current.controllerShards;
   counts.set(CONTROLLERS, chance.pick([1, 2, 4, 8].filter((count) => count !== before)));
   for (const untilMs = cluster.world.elapsedMs + RESHARD_MS; cluster.world.elapsedMs < untilMs; ) {
     await cluster.sleep(20);

@@ -4,13 +4,13 @@ import type { Mutation } from '../mutations.js';
 export const routingMutations: readonly Mutation[] = [
   {
     name: 'a host trusts the revisions that a sender skipped for other routes',
-    module: 'runtime/views/routed-pods.js',
+    module: 'runtime/views/routed-type.js',
     find: 'covers(BigInt(message.routes), this.#current)',
     replace: 'true',
   },
   {
     name: 'a reader does not wait until its routes are loaded',
-    module: 'runtime/views/routed-pods.js',
+    module: 'runtime/views/routed-type.js',
     find: '!covers(this.#complete, routes) &&',
     replace: 'false &&',
   },
@@ -49,5 +49,65 @@ export const routingMutations: readonly Mutation[] = [
     module: 'runtime/shards/shard-count-changes.js',
     find: 'controllerShards !== membership.controllerShards',
     replace: 'false',
+  },
+  {
+    name: 'a cache returns a summary for a pod',
+    module: 'runtime/views/type-cache.js',
+    find: 'isSummaryEntry(entry) ? undefined : entry',
+    replace: 'entry',
+  },
+  {
+    name: 'a cache reports summaries to readers of whole pods',
+    module: 'runtime/views/type-cache.js',
+    find: 'seesSummaries ? changes : whole',
+    replace: 'changes',
+  },
+  {
+    name: 'a reload keeps the summary of a pod that is now needed whole',
+    module: 'runtime/views/type-load.js',
+    find: 'this.factory.isSameForm(known, snapshot.bytes)',
+    replace: 'true',
+  },
+  {
+    name: 'a host accepts a summary of a pod that it needs whole',
+    module: 'runtime/views/routed-type.js',
+    find: 'message.entries.filter(isUsable)',
+    replace: 'message.entries',
+  },
+  {
+    name: 'loads and log reads give no summaries',
+    module: 'runtime/views/pod-routes.js',
+    find: '!covers(routes, SUMMARIES)',
+    replace: 'true',
+  },
+  {
+    name: 'a sender skips the pods that it should summarize',
+    module: 'runtime/host/change-publisher.js',
+    find: 'wantsSummaries && entry.bytes',
+    replace: 'false',
+  },
+  {
+    name: 'the guard of a type does not record that it is divided by namespace',
+    module: 'runtime/shards/placement.js',
+    find: '`${count} by namespace`',
+    replace: 'String(count)',
+  },
+  {
+    name: 'workloads are placed apart from their controllers',
+    module: 'runtime/shards/placement.js',
+    find: 'controllerShards > 1 && layout.isByNamespace(type)',
+    replace: 'false',
+  },
+  {
+    name: 'a controller starts in its own shard while another host runs it in a shared one',
+    module: 'runtime/shards/shard-count-changes.js',
+    find: '!hasSplitShards',
+    replace: 'false',
+  },
+  {
+    name: 'a shared shard keeps the controllers that have got their own',
+    module: 'runtime/shards/placement.js',
+    find: "? 'split'",
+    replace: '? String(count)',
   },
 ];

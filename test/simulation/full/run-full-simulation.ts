@@ -10,9 +10,9 @@ import { Forger } from './forger.js';
 import { FullUser } from './full-user.js';
 import { FullWorld } from './full-world.js';
 import { rivalControllers } from './rival-controllers.js';
-import { CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
-import { SCALE_OUT_FORMAT } from '../../../schemas/release.js';
-import { reshardControllers } from './routing-audit.js';
+import { byNameFlag, CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
+import { release, SCALE_OUT_FORMAT } from '../../../schemas/release.js';
+import { checkPlacement, finishUpgrade, reshardControllers } from './routing-audit.js';
 
 export interface FullSimulationReport {
   readonly seed: number;
@@ -76,8 +76,9 @@ class FullLifeRun {
     this.#chance = world.random('full story');
     const sizes = { hosts: this.#chance.between(2, 3), gateways: 1, machines: this.#chance.between(3, 4) };
     const cluster = (this.#cluster = new FullWorld(world, sizes));
-    // Some clusters finish an upgrade during the faults.
-    if (world.seed % 4 === 0) cluster.server.layout!.format = SCALE_OUT_FORMAT - 1;
+    // Some clusters finish an upgrade during the faults, and some after them.
+    cluster.server.layout!.format =
+      [SCALE_OUT_FORMAT - 1, SCALE_OUT_FORMAT, SCALE_OUT_FORMAT][world.seed % 6] ?? release.format;
     this.#accidents = new Accidents(cluster);
     const nodes = () => [...cluster.machines.keys()];
     this.#users = Array.from(
@@ -112,6 +113,8 @@ class FullLifeRun {
     await this.#users[0]!.createDeployment('api', 4);
     await this.#storm();
     await this.#calm();
+    await finishUpgrade(cluster);
+    checkPlacement(cluster);
     await reshardControllers(cluster, this.#chance);
     await rivalControllers(cluster, this.#users[0]!, this.#chance);
     await this.#users[0]!.makeRoom();
@@ -144,13 +147,15 @@ class FullLifeRun {
     const { server, faults } = this.#cluster;
     const chance = this.world.random('layout');
     await this.#cluster.sleep(chance.next() * 5_000);
-    server.layout!.format = SCALE_OUT_FORMAT;
+    if (this.world.seed % 6 !== 2) server.layout!.format = release.format;
     for (const name of [CONTROLLERS, 'pods']) {
       await this.#cluster.sleep(chance.next() * 3_000);
       const count = chance.pick([2, 4, 8]);
       faults.count('reshard', 'idle', `${name} to ${count}`);
       server.layout!.counts.set(name, count);
     }
+    await this.#cluster.sleep(chance.next() * 3_000);
+    if (chance.chance(0.3)) server.layout!.counts.set(byNameFlag('pods'), 1);
   }
 
   #mend(): void {

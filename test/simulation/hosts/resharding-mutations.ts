@@ -11,7 +11,7 @@ export const reshardingMutations: readonly Mutation[] = [
   {
     name: 'claims are served while a type is being resharded',
     module: 'runtime/shards/resharding.js',
-    find: '=== String(count);',
+    find: '=== division;',
     replace: "!== 'any';",
   },
   {
@@ -23,7 +23,7 @@ export const reshardingMutations: readonly Mutation[] = [
   {
     name: 'a host keeps its shards when their count changes',
     module: 'runtime/shards/shard-count-changes.js',
-    find: 'this.#served.get(type) !== placement.slotsOf(type)',
+    find: 'this.#served.get(type) !== placement.divisionOf(type)',
     replace: 'false',
   },
   {

@@ -19,7 +19,7 @@ import type { World } from '../../../simulator/world/world.js';
 import type { AuditMark, HostAudit } from './host-audit.js';
 import { type HostFaults, hostNameOf, type Phase } from './host-faults.js';
 import { SHARDS_GUARD } from '../../../runtime/shards/resharding.js';
-import { hashOf, slotsOf } from '../../../runtime/snapshots/slots.js';
+import { hashOf, namespaceShard, slotsOf } from '../../../runtime/snapshots/slots.js';
 import type { StoredLayout } from './stored-layout.js';
 
 type Outcomes = ReadonlyMap<string, readonly CommitOutcome[] | Error>;
@@ -373,9 +373,11 @@ export class StoreServer {
     });
     const recorded = counts && (await counts.catch(() => undefined));
     for (const [i, { type, entries }] of committed.entries()) {
-      const count = recorded && Number(recorded[i] ?? slotsOf(type));
+      const count = recorded && Number.parseInt(recorded[i] ?? String(slotsOf(type)), 10);
+      const slotOf = (key: string, of: number) =>
+        recorded?.[i]?.endsWith('by namespace') ? namespaceShard(key.split('/')[0]!, of) : (hashOf(key) >>> 0) % of;
       for (const { key, slot } of entries)
-        if (count && key && (hashOf(key) >>> 0) % count !== slot)
+        if (count && key && slotOf(key, count) !== slot)
           this.world.broken('only its shard writes an object', `${type}#${slot} of ${count}: ${key}`);
     }
     return outcomes;

@@ -1,6 +1,5 @@
 /** The storage format and shard counts of a simulated cluster, which each process polls over its own connection. */
 import { ShardLayout } from '../../../runtime/shards/shard-layout.js';
-import { slotsOf } from '../../../runtime/snapshots/slots.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import { StorageFormat } from '../../../runtime/snapshots/storage-format.js';
 import { release } from '../../../schemas/release.js';
@@ -10,8 +9,12 @@ export class StoredLayout {
   format = release.format;
   readonly counts = new Map<string, number>();
 
+  get current(): ShardLayout {
+    return new ShardLayout(async () => this.counts, new StorageFormat(this.format), this.counts);
+  }
+
   slotsOf(type: string): number {
-    return this.counts.get(type) ?? slotsOf(type);
+    return this.current.slotsOf(type);
   }
 
   followedBy(life: SimProcess, store: SnapshotStore): ShardLayout {

@@ -1,18 +1,19 @@
 import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { namespaceRoute, nodeRoute } from '../../../../runtime/views/pod-routes.js';
-import { RoutedPods } from '../../../../runtime/views/routed-pods.js';
+import { RoutedType } from '../../../../runtime/views/routed-type.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 test('a host keeps its routes when the reload that would narrow them fails, and tries again', async (t) => {
   const clock = new ManualClock();
   const announced: unknown[] = [];
   let isStoreAvailable = false;
-  const pods = new RoutedPods({
+  const pods = new RoutedType({
     bus: new MemoryBus(),
     clock,
     layout: { isScaledOut: true, onChange: () => {} } as any,
     host: 'host-1',
+    type: 'pods',
     announce: (routes) => announced.push(routes),
     async reload(prepare) {
       const undo = prepare();

@@ -1,5 +1,5 @@
 /**
- * Limits a host's cache of pods to the routes that its readers hold (docs/concepts/protocol.md, Routes). A change on
+ * Limits a host's cache of one type to the routes that its readers hold (docs/concepts/protocol.md, Routes). A change on
  * another route reaches the cache as a marker, so revisions stay gapless and the ordinary change feed finds and repairs
  * gaps. When the routes change, the cache is reloaded.
  */
@@ -13,18 +13,21 @@ import {
   ALL_ROUTES,
   covers,
   isOnRoutes,
+  limitToRoutes,
   NO_ROUTES,
   normalize,
-  ROUTED_TYPE,
   type RoutedState,
   type Routes,
+  SUMMARIES,
 } from './pod-routes.js';
+import { isSummary } from './pod-summary.js';
 
-export interface RoutedPodsDependencies {
+export interface RoutedTypeDependencies {
   readonly bus: Pick<Bus, 'subscribe'>;
   readonly clock: Clock;
   readonly layout: ShardLayout;
   readonly host: string;
+  readonly type: string;
   /** Tells the other hosts which routes to send. Undefined if this host needs no routed messages. */
   readonly announce: (routes: Routes | undefined) => void;
   /** Reloads the cache. */
@@ -34,19 +37,19 @@ export interface RoutedPodsDependencies {
 /** How long routes stay after their last reader, which may only be restarting. */
 const UNUSED_MS = 10_000;
 
-export class RoutedPods {
+export class RoutedType {
   /** The number of readers of each set of routes. */
   readonly #holds = new Map<Routes, number>();
   /** The routes whose changes are applied to the cache. */
   #current = ALL_ROUTES;
-  /** The routes of which the cache has every pod. Fewer than the current ones only during a reload. */
+  /** The routes of which the cache has every object. Fewer than the current ones only during a reload. */
   #complete = ALL_ROUTES;
   #handler: EventHandler | undefined;
   #subscription: Subscription | undefined;
   #reloading: Promise<void> | undefined;
   #narrowTimer: Timer | undefined;
 
-  constructor(private readonly dependencies: RoutedPodsDependencies) {
+  constructor(private readonly dependencies: RoutedTypeDependencies) {
     dependencies.layout.onChange(() => this.#narrowLater());
   }
 
@@ -73,7 +76,7 @@ export class RoutedPods {
     this.#holds.set(routes, Number.POSITIVE_INFINITY);
   }
 
-  /** Resolves when the loaded cache has every pod of routes that are held. Throws ServiceUnavailableError. */
+  /** Resolves when the loaded cache has every object of routes that are held. Throws ServiceUnavailableError. */
   async load(routes: Routes): Promise<void> {
     while (!covers(this.#complete, routes) && this.#holds.has(routes)) await this.#reload();
   }
@@ -93,17 +96,19 @@ export class RoutedPods {
     };
   }
 
-  /** Replaces the changes on other routes with markers. */
+  /** Replaces the changes on other routes with summaries or markers. */
   mask<T extends RoutedState & { readonly kind: ChangeEntry['kind'] }>(changes: readonly T[]): readonly T[] {
     const routes = this.#current;
     if (routes === ALL_ROUTES) return changes;
     const marker = { kind: 'marker', key: undefined, bytes: undefined, object: undefined };
-    return changes.map((change) => (isOnRoutes(routes, change) ? change : { ...change, ...marker }));
+    return changes.map((change) => limitToRoutes(routes, change) ?? { ...change, ...marker });
   }
 
   #wanted(): Routes {
-    if (!this.dependencies.layout.isScaledOut) return ALL_ROUTES;
-    return normalize([...this.#holds.keys()].reduce((all, routes) => all | routes, NO_ROUTES));
+    const { layout, type } = this.dependencies;
+    const held = normalize([...this.#holds.keys()].reduce((all, routes) => all | routes, NO_ROUTES));
+    const canHostsSend = type === 'pods' && !covers(held, SUMMARIES) ? layout.isScaledOut : layout.placesNamespaces;
+    return canHostsSend ? held : ALL_ROUTES;
   }
 
   #narrowLater(): void {
@@ -128,7 +133,7 @@ export class RoutedPods {
       const before = this.#current;
       this.#switchTo(this.#wanted());
       this.#complete &= this.#current;
-      // A failed reload leaves the pods of the previous routes in the cache, so they must stay up to date.
+      // A failed reload leaves the objects of the previous routes in the cache, so they must stay up to date.
       return () => {
         if (this.#handler !== handler) return;
         this.#switchTo(before);
@@ -140,25 +145,28 @@ export class RoutedPods {
   }
 
   #switchTo(routes: Routes): void {
-    const { bus, host, announce } = this.dependencies;
+    const { bus, host, type, announce } = this.dependencies;
     const handler = this.#handler;
     this.#current = routes;
     this.#subscription?.unsubscribe();
     this.#subscription =
       handler &&
       (routes === ALL_ROUTES
-        ? bus.subscribe(changesSubject(ROUTED_TYPE), handler)
-        : bus.subscribe(routedSubject(host), (message, subject) =>
+        ? bus.subscribe(changesSubject(type), handler)
+        : bus.subscribe(routedSubject(host, type), (message, subject) =>
             handler(this.#decode(message as RoutedMessage), subject),
           ));
     announce(routes === ALL_ROUTES ? undefined : routes);
   }
 
   #decode(message: RoutedMessage): Pick<ChangesMessage, 'type' | 'storeGeneration' | 'entries'> {
-    // A sender that has not heard of the current routes yet may have skipped changes on them.
-    const skipped = covers(BigInt(message.routes), this.#current) ? message.skipped : [];
+    // A sender that has not heard of the current routes yet may have skipped or summarized changes on them.
+    const isCovered = covers(BigInt(message.routes), this.#current);
+    const skipped = isCovered ? message.skipped : [];
+    const isUsable = (entry: ChangeEntry): boolean =>
+      !(entry.bytes && isSummary(entry.bytes) && isOnRoutes(this.#current, entry));
     const markers = skipped.map((revision): ChangeEntry => ({ kind: 'marker', revision, previousRevision: 0 }));
-    const entries = [...this.mask(message.entries), ...markers];
-    return { type: ROUTED_TYPE, storeGeneration: message.storeGeneration, entries };
+    const entries = [...this.mask(isCovered ? message.entries : message.entries.filter(isUsable)), ...markers];
+    return { type: this.dependencies.type, storeGeneration: message.storeGeneration, entries };
   }
 }
