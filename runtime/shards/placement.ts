@@ -43,7 +43,7 @@ export class Placement {
     const { layout, types } = this;
     const count = this.slotsOf(type);
     if (layout?.isByNamespace(type)) return `${count} by namespace`;
-    return layout?.placesNamespaces && [...(types.splitOff?.values() ?? [])].includes(type) ? 'split' : String(count);
+    return layout?.placesNamespaces && [...(types.splitOff ?? [])].flat().includes(type) ? 'split' : String(count);
   }
 
   slotsOf(type: string): number {

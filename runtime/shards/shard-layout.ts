@@ -1,14 +1,19 @@
 /**
- * The shard counts that `troupe shards set` has stored, as this process last read them. Processes may disagree for a
- * moment: resharding.ts keeps that safe for resource types, and hosts wait for each other before they run controllers.
+ * The storage format and the shard counts, as this process last read them. Processes may disagree for a moment:
+ * resharding.ts keeps that safe for resource types, and hosts wait for each other before they run controllers. If the
+ * store loses a change, even of the format, all processes go back with it, because those that start later must agree.
  */
 import { NAMESPACE_FORMAT, SCALE_OUT_FORMAT } from '../../schemas/release.js';
 import type { Clock, Timer } from '../process/clock.js';
 import { hashOf, namespaceShard, slotsOf } from '../snapshots/slots.js';
-import type { StorageFormat } from '../snapshots/storage-format.js';
 
 /** Shard counts by resource type, and under `CONTROLLERS`. It also has the flags of `byNameFlag`. */
 export type ShardCounts = ReadonlyMap<string, number>;
+
+export interface LayoutRecord {
+  readonly format: number;
+  readonly counts: ShardCounts;
+}
 
 /** The name under which the count of the controllers that are sharded by namespace is set. */
 export const CONTROLLERS = 'controllers';
@@ -32,31 +37,35 @@ export const byNameFlag = (type: string): string => `by-name/${type}`;
 export const isShardCount = (count: number): boolean =>
   Number.isInteger(count) && count > 0 && SHARDS_MAX % count === 0;
 
+const validCounts = (counts: ShardCounts): ShardCounts =>
+  new Map([...counts].filter(([, count]) => isShardCount(count)));
+
 const POLL_EVERY_MS = 1_000;
 
 export class ShardLayout {
   readonly #listeners: (() => void)[] = [];
+  #format: number;
   #counts: ShardCounts;
   #reading: Promise<void> | undefined;
   #timer: Timer | undefined;
 
+  /** Without `read`, the layout never changes. */
   constructor(
-    private readonly read: () => Promise<ShardCounts>,
-    private readonly format: StorageFormat,
-    counts: ShardCounts = new Map(),
+    stored: LayoutRecord,
+    private readonly read = async (): Promise<LayoutRecord> => stored,
   ) {
-    this.#counts = counts;
-    format.onChange(() => this.#notify());
+    this.#format = stored.format;
+    this.#counts = validCounts(stored.counts);
   }
 
   /** Whether all hosts route pod changes and can run sharded controllers. */
   get isScaledOut(): boolean {
-    return this.format.atLeast(SCALE_OUT_FORMAT);
+    return this.#format >= SCALE_OUT_FORMAT;
   }
 
   /** Whether all hosts place workloads by namespace, route them, and give each controller its own shard. */
   get placesNamespaces(): boolean {
-    return this.format.atLeast(NAMESPACE_FORMAT);
+    return this.#format >= NAMESPACE_FORMAT;
   }
 
   get defaultControllerShards(): number {
@@ -95,17 +104,17 @@ export class ShardLayout {
     this.#listeners.push(listener);
   }
 
-  /** Reads the counts. Concurrent calls share one read. Rejects if the store is unavailable. */
+  /** Reads the layout. Concurrent calls share one read. Rejects if the store is unavailable. */
   refresh(): Promise<void> {
     this.#reading ??= this.read()
-      .then((counts) => this.#adopt(new Map([...counts].filter(([, count]) => isShardCount(count)))))
+      .then(({ format, counts }) => this.#adopt(format, validCounts(counts)))
       .finally(() => {
         this.#reading = undefined;
       });
     return this.#reading;
   }
 
-  /** Polls the counts until `stop`. */
+  /** Polls the layout until `stop`. */
   follow(clock: Clock): void {
     this.#timer = clock.after(POLL_EVERY_MS, () => {
       this.follow(clock);
@@ -117,14 +126,13 @@ export class ShardLayout {
     this.#timer?.cancel();
   }
 
-  #adopt(counts: ShardCounts): void {
+  #adopt(format: number, counts: ShardCounts): void {
     const before = this.#counts;
-    if (counts.size === before.size && [...counts].every(([type, count]) => before.get(type) === count)) return;
+    const isSame = counts.size === before.size && [...counts].every(([type, count]) => before.get(type) === count);
+    // A server that has no such cluster reports format 0.
+    if (format === 0 || (isSame && format === this.#format)) return;
+    this.#format = format;
     this.#counts = counts;
-    this.#notify();
-  }
-
-  #notify(): void {
     for (const listener of this.#listeners) listener();
   }
 }

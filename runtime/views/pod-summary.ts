@@ -23,9 +23,16 @@ export function isSummary(bytes: Uint8Array): boolean {
 export const encodeSummary = (bytes: Uint8Array, object?: KubeObject): Uint8Array =>
   isSummary(bytes) ? bytes : encodeCanonical(summarize(object ?? parseCanonical(bytes)));
 
-/** Idempotent. */
+/** Idempotent. A malformed pod keeps all its fields, so that only the views that cannot read it report it. */
 export function summarize(pod: KubeObject): KubeObject {
-  const { kind, apiVersion, metadata, spec, status } = pod as Pod;
+  try {
+    return summarizeValid(pod as Pod);
+  } catch {
+    return { ...pod, summary: true };
+  }
+}
+
+function summarizeValid({ kind, apiVersion, metadata, spec, status }: Pod): KubeObject {
   return {
     kind,
     apiVersion,

@@ -59,7 +59,10 @@ export interface ResourceCache {
   readonly revision: number;
   readonly resourceVersion: string;
   readonly size: number;
-  /** Also shows the summaries of pods (pod-summary.ts), which the cache's own methods hide. */
+  /**
+   * These three methods, without hiding the summaries of pods (pod-summary.ts). The others serve API clients, and a
+   * process that does so has no summaries.
+   */
   readonly withSummaries?: CacheReader;
 
   get(key: ObjectKey): CacheEntry | undefined;

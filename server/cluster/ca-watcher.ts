@@ -50,12 +50,7 @@ export function onCaChange(
 }
 
 /** Controllers that receive the CA when they are created, and so must be restarted. */
-const caPublishers = [
-  'root-ca-cert-publisher',
-  'tokens-controller',
-  'cluster-authentication-trust-controller',
-  'kube-apiserver-serving-clustertrustbundle-publisher',
-];
+const caPublishers = ['root-ca-cert-publisher', 'tokens-controller', 'cluster-authentication-trust-controller'];
 const CLUSTER_INFO = 'kube-public/cluster-info';
 
 /** Updates the objects that publish the CA to pods, aggregated API servers and joining kubelets. Idempotent. */

@@ -13,7 +13,7 @@ import { parseServiceRangeFlag, loadServiceRange } from '../control-plane/servic
 import type { WiringPorts } from '../wiring/wiring-ports.js';
 import { loadGatewayCertificates, openServiceAccountTokens } from './cluster-certificates.js';
 import { openBus, retryUntilAvailable } from './connections.js';
-import { followFormat, followLayout, openStore } from './store-connections.js';
+import { followLayout, openStore } from './store-connections.js';
 import { BoundObjectChecker } from '../auth/bound-objects.js';
 import { takeReadinessNotifier } from '../process/readiness.js';
 import { createContainer } from '../wiring/wiring.js';
@@ -74,8 +74,7 @@ export async function startGateway(
   const bus = tracing?.traceBus(untraced) ?? untraced;
   const store = await openStore(options, { incarnation: name, readOnly: true }, context);
   context.cleanups.push(() => store.close());
-  const format = await followFormat(store, context);
-  const layout = await followLayout(store, format, context);
+  const layout = await followLayout(store, context);
   const { host, port } = options.api ?? defaultApi;
   const moreNames = options.apiserverCertExtraSans?.split(',').flatMap((name) => name.trim() || []);
   const certificates = await loadGatewayCertificates(store, host, context, moreNames, options.certificateYears);
@@ -93,7 +92,6 @@ export async function startGateway(
     ...context,
     bus,
     store,
-    format,
     layout,
     incarnation: name,
     plugins,

@@ -37,7 +37,7 @@ import { ensureHostCertificates, openServiceAccountTokens } from './cluster-cert
 import { ClusterGateway } from './cluster-gateway.js';
 import { ClusterHostFactory } from './cluster-host.js';
 import { openBus, retryUntilAvailable } from './connections.js';
-import { followFormat, followLayout, openLeases, openStore, startLeaseThread } from './store-connections.js';
+import { followLayout, openLeases, openStore, startLeaseThread } from './store-connections.js';
 import { publishCa, onCaChange } from './ca-watcher.js';
 import { runUntilSignal, sinceStart } from './process-lifecycle.js';
 import { hostSharing, stopFollowing } from './sharing.js';
@@ -136,8 +136,7 @@ export async function startHostProcess(
   const incarnation = formatIncarnation(name, Buffer.from(context.random.bytes(8)).toString('hex'));
   const store = await openStore(options, { incarnation }, context);
   context.cleanups.push(() => store.close());
-  const format = await followFormat(store, context);
-  const layout = await followLayout(store, format, context);
+  const layout = await followLayout(store, context);
   await retryUntilAvailable(context, () => recordChaos(store, options));
   const leases = await openLeases(options, context);
   context.cleanups.push(() => leases.close());
@@ -150,7 +149,7 @@ export async function startHostProcess(
   let { ca } = certificates;
   const watched = { ...options, store, name: `host.${name}` };
   const { containment, incidents } = await retryUntilAvailable(context, () => startContainment(watched, context));
-  const ports = { ...context, bus, store, format, layout, incarnation, tracing, containment };
+  const ports = { ...context, bus, store, layout, incarnation, tracing, containment };
   const sharing = hostSharing(ports, { host: name, leases, leaseThread, isWatched });
   const container = createContainer({ ...ports, eventLog: new EventLog(context) }, sharing);
   context.cleanups.push(() => stopFollowing(container.resolve(CrdWatcher), sharing));

@@ -1,10 +1,9 @@
 /** Connects a host or a gateway to Redis. Agents do not load this file, and so not the Redis client. */
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
-import { ShardLayout } from '../../runtime/shards/shard-layout.js';
+import { type LayoutRecord, ShardLayout } from '../../runtime/shards/shard-layout.js';
 import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
-import { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import { loadEncryption } from '../control-plane/encryption.js';
 import type { ProcessContext, ProcessPorts } from '../process/process-ports.js';
 import { retryUntilAvailable } from './connections.js';
@@ -34,21 +33,13 @@ export async function openStore(
   }
 }
 
-/** Reads the cluster's storage format, and follows it until the process stops. */
-export async function followFormat(store: RedisStore, context: ProcessContext): Promise<StorageFormat> {
-  const format = await retryUntilAvailable(context, () => StorageFormat.follow(() => store.format(), context.clock));
-  context.cleanups.push(() => format.stop());
-  return format;
-}
-
-/** Reads the cluster's shard counts, and follows them until the process stops. */
-export async function followLayout(
-  store: RedisStore,
-  format: StorageFormat,
-  context: ProcessContext,
-): Promise<ShardLayout> {
-  const layout = new ShardLayout(() => store.shardCounts(), format);
-  await retryUntilAvailable(context, () => layout.refresh());
+/** Reads the cluster's storage format and shard counts, and follows them until the process stops. */
+export async function followLayout(store: RedisStore, context: ProcessContext): Promise<ShardLayout> {
+  const read = async (): Promise<LayoutRecord> => {
+    const [format, counts] = await Promise.all([store.format(), store.shardCounts()]);
+    return { format, counts };
+  };
+  const layout = new ShardLayout(await retryUntilAvailable(context, read), read);
   layout.follow(context.clock);
   context.cleanups.push(() => layout.stop());
   return layout;

@@ -14,7 +14,6 @@ import type { Random } from '../../runtime/process/random.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { ShardLayout } from '../../runtime/shards/shard-layout.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
-import type { StorageFormat } from '../../runtime/snapshots/storage-format.js';
 import type { CacheOptions } from '../../runtime/views/type-caches.js';
 import type { PostJson } from '../../runtime/webhooks/post-json.js';
 import type { EventLog } from '../process/event-log.js';
@@ -38,8 +37,6 @@ export interface WiringPorts extends Contained {
   readonly bus: Bus;
   readonly store: SnapshotStore;
   readonly logger: Logger;
-  /** Absent if the cluster always has the newest format, as an embedded one does. */
-  readonly format?: StorageFormat | undefined;
   /** Absent if shard counts cannot change, as in an embedded cluster. */
   readonly layout?: ShardLayout | undefined;
   /** Absent in the simulation. */

@@ -8,7 +8,6 @@ import {
   ShardLayout,
 } from '../../../runtime/shards/shard-layout.js';
 import type { ClusterFormat } from '../../../runtime/snapshots/redis/cluster-format.js';
-import { StorageFormat } from '../../../runtime/snapshots/storage-format.js';
 import { storedKinds } from '../../../schemas/kind-registry.js';
 import { NAMESPACE_FORMAT, SCALE_OUT_FORMAT } from '../../../schemas/release.js';
 import { commandLine } from '../../../server/process/command-line.js';
@@ -22,6 +21,9 @@ interface ShardCount {
   readonly default: number;
   readonly by: DividedBy;
 }
+
+const PLACEMENT_NOTE =
+  'Types that are divided by namespace are placed with the shards of `controllers`, whose count limits how many hosts they use.\n';
 
 export async function listShards(options: StoreOptions & { readonly output?: string }): Promise<string> {
   const counts = await withFormat(storeAccess(options), readCounts);
@@ -54,14 +56,16 @@ export async function setShards(
       throw new Error(
         `${name} are divided by name in storage format ${format}: run \`${commandLine('upgrade', ['finish'])}\` first`,
       );
-    // Also store what equals the default, which changes with the format and the count of controllers.
-    const counts = new Map([[name, count]]);
+    // The default of a type that is divided by namespace follows the controllers' count. A stored 0 selects it.
+    const isDefault = NAMESPACE_TYPES.has(name) && by === before.by && count === before.default;
+    const counts = new Map([[name, isDefault ? 0 : count]]);
     if (options.by && NAMESPACE_TYPES.has(name)) counts.set(byNameFlag(name), by === 'name' ? 1 : 0);
     await store.setShardCounts(counts);
     if (before.shards === count && by === before.by) return `The shard count of ${name} is already ${count}.\n`;
     const change =
       by === before.by ? `${before.shards} to ${count}` : `${before.shards} by ${before.by} to ${count} by ${by}`;
-    return `Changed the shard count of ${name} from ${change}. The hosts apply it within a few seconds.\n`;
+    const note = by === 'namespace' && format >= NAMESPACE_FORMAT ? PLACEMENT_NOTE : '';
+    return `Changed the shard count of ${name} from ${change}. The hosts apply it within a few seconds.\n${note}`;
   });
 }
 
@@ -69,7 +73,7 @@ async function readCounts(store: ClusterFormat): Promise<readonly ShardCount[]> 
   const [format, types, set] = await Promise.all([store.inUse(), store.types(), store.shardCounts()]);
   // Custom types have an API group. The types of actors and controllers have none.
   const resources = new Set([...storedKinds.map(({ type }) => type), ...types.filter((type) => type.includes('.'))]);
-  const layout = new ShardLayout(async () => set, new StorageFormat(format), set);
+  const layout = new ShardLayout({ format, counts: set });
   return [
     { name: CONTROLLERS, shards: layout.controllerShards, default: layout.defaultControllerShards, by: 'namespace' },
     ...[...resources].sort().map(

@@ -17,6 +17,8 @@ return 0
 `,
 );
 
+const REPLICA_WAIT_MS = 2_000;
+
 export class ClusterFormat {
   private constructor(
     private readonly link: RedisLink,
@@ -50,6 +52,7 @@ export class ClusterFormat {
   /** Upgrades the format, unless it is already at least `format`. */
   async upgradeTo(format: number): Promise<void> {
     await this.link.run(BUMP_FORMAT, clusterTag(this.cluster), [format]);
+    await this.#awaitReplica();
   }
 
   /** Returns every type that a host has claimed, including those of actors and controllers. */
@@ -64,6 +67,16 @@ export class ClusterFormat {
   /** Sets all of the given counts at once. */
   async setShardCounts(counts: ReadonlyMap<string, number>): Promise<void> {
     await this.link.call('HSET', shardCountsKey(this.cluster), ...[...counts].flat());
+    await this.#awaitReplica();
+  }
+
+  /** A failover must not undo a change that was reported as done. */
+  async #awaitReplica(): Promise<void> {
+    if (!/state=online/.test(String(await this.link.call('INFO', 'replication')))) return;
+    if (Number(await this.link.call('WAIT', 1, REPLICA_WAIT_MS)) === 0)
+      throw new StoreUnusableError(
+        `no replica of ${this.link.where} confirmed the change, so a failover may undo it: repair the replicas, and run this command again`,
+      );
   }
 
   close(): Promise<void> {

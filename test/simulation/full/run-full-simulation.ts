@@ -155,6 +155,8 @@ class FullLifeRun {
       server.layout!.counts.set(name, count);
     }
     await this.#cluster.sleep(chance.next() * 3_000);
+    // The store loses the end of an upgrade.
+    if (this.world.seed % 6 === 1) server.layout!.format = SCALE_OUT_FORMAT;
     if (chance.chance(0.3)) server.layout!.counts.set(byNameFlag('pods'), 1);
   }
 

@@ -2,10 +2,9 @@ import test from 'ava';
 import { Placement } from '../../../../runtime/shards/placement.js';
 import { firstRanked } from '../../../../runtime/shards/ranking.js';
 import { ShardLayout } from '../../../../runtime/shards/shard-layout.js';
-import { StorageFormat } from '../../../../runtime/snapshots/storage-format.js';
 
 function ownersOf(type: string, hosts: readonly string[], format: number) {
-  const placement = new Placement(new Map(), new ShardLayout(async () => new Map(), new StorageFormat(format)));
+  const placement = new Placement(new Map(), new ShardLayout({ format, counts: new Map() }));
   return Array.from({ length: placement.slotsOf(type) }, (_, slot) => placement.hostOf(hosts, type, slot));
 }
 
@@ -33,7 +32,7 @@ test('in storage format 2, shards are placed as the released hosts place them', 
 test('a type is placed only on the hosts that can serve it', (t) => {
   const candidatesOf = (hosts: readonly string[], type: string) => (type === 'secrets' ? hosts.slice(2) : hosts);
   for (const format of [2, 3]) {
-    const layout = new ShardLayout(async () => new Map(), new StorageFormat(format));
+    const layout = new ShardLayout({ format, counts: new Map() });
     const placement = new Placement(new Map(), layout, undefined, candidatesOf);
     for (let slot = 0; slot < placement.slotsOf('secrets'); slot++) {
       t.is(placement.hostOf(hostsOf(3), 'secrets', slot), 'host-3');

@@ -7,7 +7,6 @@ import { SHARDS_GUARD } from '../../../../runtime/shards/resharding.js';
 import { ShardCountChanges } from '../../../../runtime/shards/shard-count-changes.js';
 import { ShardLayout } from '../../../../runtime/shards/shard-layout.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
-import { StorageFormat } from '../../../../runtime/snapshots/storage-format.js';
 import { hosts as limits } from '../../../../schemas/limits.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
@@ -17,7 +16,7 @@ function createHost(count: number) {
   const clock = new ManualClock();
   const store = new MemoryStore({ clock, turn: new SystemTurn(), incarnation: 'a' });
   const counts = new Map([[TYPE, count]]);
-  const placement = new Placement(new Map(), new ShardLayout(async () => counts, new StorageFormat(), counts));
+  const placement = new Placement(new Map(), new ShardLayout({ format: 4, counts }));
   const dependencies = { store, clock, placement, shards: new OwnedShards(store, 'a') };
   const changes = new ShardCountChanges({ ...dependencies, membership: {} as HostMembership }, () => {});
   const mayServe = async (slot: number) => changes.confirm(TYPE, await store.claim(TYPE, [slot], 'a'));

@@ -6,7 +6,7 @@ import { boundPodsView, lostPodsView, unboundPodsView } from '../../../../actors
 import { lastingPodsView } from '../../../../actors/scheduler/policies/node-occupancy.js';
 import { nominatedPodsView } from '../../../../actors/scheduler/queue/nominations.js';
 import { movablePodsView } from '../../../../actors/scheduler/rebalancing/movable-pods.js';
-import { digestOf } from '../../../../runtime/containment/incident-record.js';
+import { digestOf } from '../../../../runtime/containment/incidents.js';
 import { encodeSummary, isSummary, summarize } from '../../../../runtime/views/pod-summary.js';
 import { encodeCanonical, parseCanonical } from '../../../../schemas/meta/canonical.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
@@ -82,7 +82,7 @@ function storedPod(seed: number): Buffer {
     containerStatuses: spec.containers.map(statusOf),
     initContainerStatuses: [statusOf(sidecar)],
   };
-  return encodeCanonical({ ...pod, metadata, spec, status }, '[{"manager":"omitted"}]');
+  return encodeCanonical({ ...pod, metadata, spec, status } as never, '[{"manager":"omitted"}]');
 }
 
 test('a view that reads summaries keeps the same of a summary as of its pod', (t) => {
