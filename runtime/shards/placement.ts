@@ -17,6 +17,12 @@ const NONE: ScaledTypes = { byNamespace: new Set(), withAllPods: new Set() };
 /** A round uses two lists: the live hosts, and the recently seen ones. */
 const HOST_LISTS_MAX = 4;
 
+/** What the scheduler's host spends on each pod of a rollout, relative to the host of the pod's namespace. */
+const SCHEDULER_COST = 1 / 4;
+
+const schedulerHostOf = (hosts: readonly string[]): string | undefined =>
+  firstRanked(hosts, 'bidder', 0, new Map([['bidder#0', podsHome]]));
+
 export class Placement {
   /** By list of hosts, then by family and count. Every round ranks all shards, and the hosts seldom change. */
   readonly #spreads = new Map<string, Map<string, readonly string[]>>();
@@ -60,7 +66,7 @@ export class Placement {
     const hosts = this.candidatesOf(all, type);
     const { layout, types } = this;
     if (!layout?.isScaledOut) return firstRanked(hosts, type, slot, this.homes);
-    if (types.withAllPods.has(type)) return firstRanked(hosts, type, slot, new Map([[`${type}#${slot}`, podsHome]]));
+    if (types.withAllPods.has(type)) return schedulerHostOf(hosts);
     const count = this.slotsOf(type);
     if (count > 1 && this.isByNamespace(type)) return this.#spread(hosts, 'namespaces', count)[slot];
     const { controllerShards } = layout;
@@ -73,9 +79,12 @@ export class Placement {
 
   #spread(hosts: readonly string[], family: string, count: number): readonly string[] {
     const spreads = this.#spreadsOf(hosts);
-    const name = `${family} ${count}`;
+    const isWeighted = this.layout!.placesNamespaces && family === 'namespaces';
+    const shards = isWeighted ? Math.floor(count * SCHEDULER_COST) : 0;
+    const name = `${family} ${count} ${shards}`;
     let spread = spreads.get(name);
-    if (!spread) spreads.set(name, (spread = spreadEvenly(hosts, family, count)));
+    if (!spread)
+      spreads.set(name, (spread = spreadEvenly(hosts, family, count, { host: schedulerHostOf(hosts), shards })));
     return spread;
   }
 

@@ -50,15 +50,34 @@ export function firstRanked(hosts: Iterable<string>, type: string, slot: number,
   return first;
 }
 
+/** Work that one host has already, counted in shards. */
+export interface OtherLoad {
+  readonly host: string | undefined;
+  readonly shards: number;
+}
+
 /**
  * Returns a host for each of `count` shards, so that no host has two more than another. Each shard goes to the host that
  * ranks first among those with room.
  */
-export function spreadEvenly(hosts: readonly string[], family: string, count: number): readonly string[] {
-  const loads = new Map(hosts.map((host) => [host, 0]));
-  const evenly = count - (count % hosts.length);
+export function spreadEvenly(
+  hosts: readonly string[],
+  family: string,
+  count: number,
+  other?: OtherLoad,
+): readonly string[] {
+  const extra = other?.shards ?? 0;
+  const total = count + extra;
+  if (extra > total / hosts.length)
+    return spreadEvenly(
+      hosts.filter((host) => host !== other!.host),
+      family,
+      count,
+    );
+  const loads = new Map(hosts.map((host) => [host, host === other?.host ? extra : 0]));
+  const evenly = total - (total % hosts.length);
   return Array.from({ length: hosts.length === 0 ? 0 : count }, (_, slot) => {
-    const loadMax = evenly / hosts.length + (slot < evenly ? 0 : 1);
+    const loadMax = evenly / hosts.length + (slot + extra < evenly ? 0 : 1);
     const withRoom = hosts.filter((host) => loads.get(host)! < loadMax);
     const host = firstRanked(withRoom, family, slot, new Map())!;
     loads.set(host, loads.get(host)! + 1);

@@ -17,7 +17,6 @@ export interface LayoutRecord {
 
 /** The name under which the count of the controllers that are sharded by namespace is set. */
 export const CONTROLLERS = 'controllers';
-const DEFAULT_CONTROLLER_SHARDS = 8;
 export const SHARDS_MAX = 64;
 
 /** The types that controllers write in a rollout. Their objects are placed with their namespace's controllers. */
@@ -68,8 +67,10 @@ export class ShardLayout {
     return this.#format >= NAMESPACE_FORMAT;
   }
 
+  /** Eight are too coarse to give the scheduler's host a smaller share. */
   get defaultControllerShards(): number {
-    return this.isScaledOut ? DEFAULT_CONTROLLER_SHARDS : 1;
+    if (this.placesNamespaces) return 16;
+    return this.isScaledOut ? 8 : 1;
   }
 
   get controllerShards(): number {

@@ -14,6 +14,7 @@ import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import type { Turn } from '../process/turn.js';
 import { type Newest, type StoreReads, StoreUnavailableError } from '../snapshots/snapshot-store.js';
+import { GapWait } from './gap-wait.js';
 import { ReorderBuffer } from './reorder-buffer.js';
 import type { NewestReader } from './newest-reader.js';
 import type { Committed, TypeCache } from './type-cache.js';
@@ -37,6 +38,7 @@ const freshTriesMax = 3;
 
 export class ChangeFeed {
   readonly #buffer = new ReorderBuffer();
+  readonly #gapWait: GapWait;
   /** The highest store generation seen. Changes from a lower one are dropped. */
   #seenGeneration = 0;
   /**
@@ -59,7 +61,9 @@ export class ChangeFeed {
   constructor(
     readonly cache: TypeCache,
     private readonly dependencies: ChangeFeedDependencies,
-  ) {}
+  ) {
+    this.#gapWait = new GapWait(dependencies.clock);
+  }
 
   get seenGeneration(): number {
     return this.#seenGeneration;
@@ -101,6 +105,7 @@ export class ChangeFeed {
     if (this.#isStopped || !this.#acceptGeneration(storeGeneration)) return;
     let fits = true;
     for (const change of changes) {
+      this.#gapWait.noteArrival(change.revision);
       if (change.revision <= this.cache.revision && this.#syncedGeneration === this.#seenGeneration) continue;
       this.#knownRevision = Math.max(this.#knownRevision, change.revision);
       fits = this.#buffer.add(change) && fits;
@@ -216,7 +221,7 @@ export class ChangeFeed {
     const { clock, random, turn } = this.dependencies;
     const mayStillArrive =
       this.#syncedGeneration === this.#seenGeneration && !this.#buffer.lacksBytesAfter(this.cache.revision);
-    const waitMs = (mayStillArrive ? limits.gapMs : limits.holdMs) + random.next() * limits.holdJitterMs;
+    const waitMs = (mayStillArrive ? this.#gapWait.ms : limits.holdMs) + random.next() * limits.holdJitterMs;
     // A busy process runs its timers before reading pending messages, so let the turn finish first.
     const timer = clock.after(waitMs, () => turn.afterThisTurn(() => this.#timer === timer && this.#checkGap()));
     this.#timer = timer;
@@ -226,8 +231,9 @@ export class ChangeFeed {
     this.#timer = undefined;
     if (!this.#isBehind) return;
     const hasAdvanced = this.#syncedGeneration === this.#seenGeneration && this.cache.revision > this.#gapRevision;
-    if (hasAdvanced) this.#scheduleGapCheck();
-    else this.#catchUpInBackground();
+    if (hasAdvanced) return this.#scheduleGapCheck();
+    this.#gapWait.giveUp(this.cache.revision + 1);
+    this.#catchUpInBackground();
   }
 
   #cancelTimer(): void {

@@ -101,7 +101,15 @@ real('a custom type keeps its objects when its shard count changes, and bad coun
       t.is((await api('PATCH', `${widgets}/${name}`, patch, { type: 'application/merge-patch+json' })).status, 200);
     t.is((await api('GET', `${widgets}?labelSelector=count%3D${count}`)).body.items.length, names.length);
   }
-  t.regex((await shards()).stdout, /^NAME +SHARDS +DEFAULT\ncontrollers +8 +8\n[^]*widgets.example.com +2 +1\n/);
+  t.regex(
+    (await shards()).stdout,
+    /^NAME +SHARDS +DEFAULT +BY\ncontrollers +16 +16 +namespace\n[^]*widgets.example.com +2 +1 +name\n/,
+  );
+  await t.throwsAsync(shards('set', type, '2', '--by', 'namespace'), { message: /can only be divided by name/ });
+  for (const by of ['name', 'namespace']) {
+    t.regex((await shards('set', 'pods', '64', '--by', by)).stdout, new RegExp(`to 64 by ${by}\\.`));
+    t.regex((await shards()).stdout, new RegExp(`\npods +64 +64 +${by}\n`));
+  }
   await t.throwsAsync(shards('set', type, '3'), { message: /"3" is not a valid shard count/ });
   await t.throwsAsync(shards('set', 'widgets', '4'), { message: /the cluster has no type "widgets"/ });
 });

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { Placement } from '../../../../runtime/shards/placement.js';
-import { firstRanked } from '../../../../runtime/shards/ranking.js';
+import { firstRanked, podsHome } from '../../../../runtime/shards/ranking.js';
 import { ShardLayout } from '../../../../runtime/shards/shard-layout.js';
 
 function ownersOf(type: string, hosts: readonly string[], format: number) {
@@ -38,5 +38,18 @@ test('a type is placed only on the hosts that can serve it', (t) => {
       t.is(placement.hostOf(hostsOf(3), 'secrets', slot), 'host-3');
       t.is(placement.hostOf(hostsOf(2), 'secrets', slot), undefined);
     }
+  }
+});
+
+test("in storage format 4, the scheduler's host gets fewer namespaces, and the others equally many", (t) => {
+  for (let count = 2; count <= 20; count++) {
+    const hosts = hostsOf(count);
+    const owners = ownersOf('deployments.apps', hosts, 4);
+    const loadOf = (host: string | undefined) => owners.filter((owner) => owner === host).length;
+    const scheduler = firstRanked(hosts, 'auctioneer', 0, new Map([['auctioneer#0', podsHome]]));
+    const loads = hosts.filter((host) => host !== scheduler).map(loadOf);
+    t.is(loadOf(undefined), 0);
+    t.true(Math.max(...loads) - Math.min(...loads) <= 1 && loadOf(scheduler) < Math.max(...loads), loads.join(' '));
+    t.deepEqual(ownersOf('pods', hosts.toReversed(), 4), [...owners, ...owners, ...owners, ...owners]);
   }
 });
