@@ -47,6 +47,12 @@ export function encode(value: unknown): Buffer {
   return packr.pack(value);
 }
 
+/** Encodes an array of items that are already encoded. */
+export function joinEncoded(items: readonly Buffer[]): Buffer {
+  const nulls = encode(items.map(() => null)); // The array's header, and one byte for each null.
+  return Buffer.concat([nulls.subarray(0, nulls.length - items.length), ...items]);
+}
+
 /**
  * Byte arrays in the result are views into `bytes`, so copy any that are kept for long. Throws only
  * MalformedMessageError, whatever the input is.

@@ -3,7 +3,7 @@
  * requester in one event-loop turn are sent as one message.
  */
 import { type AskHandler, MessageTooLargeError, NoResponderError } from '../bus.js';
-import { MalformedMessageError } from '../codec.js';
+import { encode, MalformedMessageError } from '../codec.js';
 import { encodeError } from '../error-record.js';
 import { callHandler } from '../local-gather.js';
 import type { BusTurn } from '../ports.js';
@@ -12,7 +12,7 @@ import type { Connection } from './connection.js';
 import { natsLimits } from './limits.js';
 import type { PacedSender } from './paced-sender.js';
 import { packMessages, TurnBatches } from './turn-batches.js';
-import { type AnswerRecord, parseAsk, encodeEnvelope, kinds } from './wire.js';
+import { type AnswerRecord, type EncodedAnswer, parseAsk, encodeEnvelope, joinAnswers, kinds } from './wire.js';
 import type { WireSubjects } from './wire-subjects.js';
 
 export interface ResponderDependencies {
@@ -27,6 +27,12 @@ export interface ResponderDependencies {
    * Absent in processes that serve no shards.
    */
   readonly home?: string | undefined;
+}
+
+interface Message {
+  readonly items: readonly AnswerRecord[];
+  readonly bytes: Buffer;
+  readonly isPaced?: boolean;
 }
 
 export class Responder {
@@ -71,23 +77,17 @@ export class Responder {
   }
 
   #send(to: string, answers: readonly AnswerRecord[]): void {
-    const { connection, subjects, paced, nextTransferId, home } = this.dependencies;
-    const hasSession = subjects.role !== 'agent' && paced.accepts(to);
-    const isPaced = hasSession && paced.shouldPace(to);
-    // The last field tells an agent that this process accepts paced transfers too.
-    const encode = (some: readonly AnswerRecord[]) =>
-      hasSession ? encodeEnvelope(kinds.answers, some, null, true) : encodeEnvelope(kinds.answers, some, home);
-    const bytesMax = isPaced ? natsLimits.unpacedBytesMax : connection.payloadBytesMax;
-    let messages: readonly { readonly items: readonly AnswerRecord[]; readonly bytes: Buffer }[];
+    const { connection, nextTransferId } = this.dependencies;
+    let messages: readonly Message[];
     try {
-      messages = packMessages(answers, bytesMax, encode);
+      messages = this.#pack(to, answers);
     } catch (error) {
       this.#handleSendFailure(to, answers, error as Error);
       return;
     }
-    for (const { items, bytes } of messages) {
+    for (const { items, bytes, isPaced } of messages) {
       try {
-        if (isPaced && bytes.length > bytesMax) this.#sendPaced(to, items[0]!);
+        if (isPaced) this.#sendPaced(to, items[0]!, bytes);
         else
           for (const piece of splitIntoChunks(bytes, connection.payloadBytesMax, nextTransferId))
             connection.publish(to, piece);
@@ -97,9 +97,16 @@ export class Responder {
     }
   }
 
-  /** The request's number travels outside the message, so that the reply to a retry has the same digest. */
-  #sendPaced(to: string, [request, isRejection, value]: AnswerRecord): void {
-    const message = encodeEnvelope(kinds.answers, [[0, isRejection, value]]);
+  #pack(to: string, answers: readonly AnswerRecord[]): Message[] {
+    const { connection, subjects, paced, home } = this.dependencies;
+    const hasSession = subjects.role !== 'agent' && paced.accepts(to);
+    // The last field tells an agent that this process accepts paced transfers too.
+    const fields = hasSession ? [null, true] : [home];
+    if (hasSession && paced.shouldPace(to)) return packForPacing(answers, fields);
+    return packMessages(answers, connection.payloadBytesMax, (some) => encodeEnvelope(kinds.answers, some, ...fields));
+  }
+
+  #sendPaced(to: string, [request]: AnswerRecord, message: Buffer): void {
     if (!this.dependencies.paced.send(to, message, { request }))
       throw new NoResponderError('too much data is waiting to be sent to nodes');
   }
@@ -118,4 +125,20 @@ export class Responder {
     for (const [number] of answers)
       this.dependencies.connection.publish(to, encodeEnvelope(kinds.answers, [[number, 1, encodeError(reason)]]));
   }
+}
+
+/** Batches the small replies, and gives each large one a paced message. Each value is encoded only once. */
+function packForPacing(answers: readonly AnswerRecord[], fields: readonly unknown[]): Message[] {
+  const values = new Map(answers.map((answer) => [answer, encode(answer[2])]));
+  const encoded = (answer: AnswerRecord, number = answer[0]): EncodedAnswer => [number, answer[1], values.get(answer)!];
+  const join = (some: readonly AnswerRecord[]) =>
+    joinAnswers(
+      some.map((answer) => encoded(answer)),
+      ...fields,
+    );
+  return packMessages(answers, natsLimits.unpacedBytesMax, join).map(({ items, bytes }) => {
+    if (bytes.length <= natsLimits.unpacedBytesMax) return { items, bytes };
+    // The request's number travels outside the message, so that the reply to a retry has the same digest.
+    return { items, bytes: joinAnswers([encoded(items[0]!, 0)]), isPaced: true };
+  });
 }

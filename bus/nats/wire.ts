@@ -5,7 +5,7 @@
 import type { Ask } from '../bus.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { exactJsonBytes, parseWritten } from '../../schemas/meta/json-bytes.js';
-import { decode, encode, MalformedMessageError } from '../codec.js';
+import { decode, encode, joinEncoded, MalformedMessageError } from '../codec.js';
 import type { ErrorRecord } from '../error-record.js';
 import { natsLimits } from './limits.js';
 
@@ -72,6 +72,17 @@ export interface Envelope {
 
 export const encodeEnvelope = (kind: number, ...fields: readonly unknown[]): Buffer =>
   encode([version, kind, ...fields]);
+
+/** An `AnswerRecord` whose value is already encoded. */
+export type EncodedAnswer = readonly [number, 0 | 1, Buffer];
+
+/** Gives the same bytes as `encodeEnvelope(kinds.answers, …)` does for the plain values. */
+export function joinAnswers(answers: readonly EncodedAnswer[], ...fields: readonly unknown[]): Buffer {
+  const records = answers.map(([number, isRejection, value]) =>
+    joinEncoded([encode(number), encode(isRejection), value]),
+  );
+  return joinEncoded([encode(version), encode(kinds.answers), joinEncoded(records), ...fields.map(encode)]);
+}
 
 /** Throws MalformedMessageError if the message is malformed or has an unknown version. */
 export function decodeEnvelope(bytes: Uint8Array): Envelope {
