@@ -1,5 +1,6 @@
 /** The actor definitions of this directory, for the process that hosts them. */
 import type { ActorContext, ActorDefinition } from '../../runtime/actor/actor.js';
+import type { Logger } from '../../runtime/process/logger.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
@@ -19,6 +20,7 @@ import type { TokenIssuer } from './token-issuer.js';
 export interface NodeLinkDependencies extends Pick<NodeLinkActorDependencies, 'logSinks' | 'recordSpans'> {
   readonly caches: ResourceCaches;
   readonly heartbeats: Heartbeats;
+  readonly logger?: Logger;
   /** The process's instance, if controllers share it. */
   readonly sites?: NodeSites;
   /** Whether machines can join, so that their records determine the sites of nodes. Defaults to false. */
@@ -42,7 +44,8 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
   const policiesOf = ({ bus, clock, random }: ActorContext, { siteFeeds }: SharedFeeds) =>
     (policies ??= new PolicyFeeds({ views, siteFeeds, bus, clock, random }));
   let admission: RegistrationAdmission | undefined;
-  const admissionOf = ({ clock }: ActorContext) => (admission ??= new RegistrationAdmission(clock));
+  const admissionOf = ({ clock }: ActorContext) =>
+    (admission ??= new RegistrationAdmission(clock, dependencies.logger));
   const feedPartsOf = (context: ActorContext) => {
     const feeds = feedsOf(context);
     return {

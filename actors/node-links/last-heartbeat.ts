@@ -34,7 +34,7 @@ export class LastHeartbeat {
     if (last?.digest !== digest) return { wantPositions: true };
     this.#traffic = traffic;
     const reply = await this.handle(last.positions);
-    if (!reply.wantStatus && deepEqual(reply, last.reply)) return {};
+    if (!reply.wantStatus && reply.resumeBelow === undefined && deepEqual(reply, last.reply)) return {};
     last.reply = reply;
     return { reply };
   }

@@ -23,6 +23,7 @@ import {
 } from '../../schemas/messages/node-link.js';
 import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
+import { subtractPods } from '../../schemas/messages/pod-difference.js';
 import { digestOfPods } from '../../schemas/messages/session-digests.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import { findAgentVersionSkew } from '../../schemas/release.js';
@@ -102,9 +103,9 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {
       const method = parseUpMethod(ask.method);
       if (!method) throw new BadRequestError(`a node agent may not call ${ask.method}`);
-      const handler = this[method] as (message: unknown) => Promise<unknown>;
+      const handler = this[method] as (message: unknown, budgetMs: number) => Promise<unknown>;
       const isKnownGood = inProcessAgent in ask && frequent.has(method);
-      return handler.call(this, isKnownGood ? ask.message : validateUpMessage(method, ask.message));
+      return handler.call(this, isKnownGood ? ask.message : validateUpMessage(method, ask.message), ask.budgetMs);
     });
     void this.#syncIfBehind();
   }
@@ -157,43 +158,47 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     };
   }
 
-  async register({ node, format, site }: Message<'register'>): Promise<Reply<'register'>> {
+  async register({ node, format, site }: Message<'register'>, budgetMs = Infinity): Promise<Reply<'register'>> {
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
-    return this.#admit(format, async () => {
+    return this.#admit(format, budgetMs, async (checkBudget) => {
       await this.deps.sites.load(); // The Lease's duration depends on the site.
       await this.#labels.admit(node, async (admitted) => this.#node.register(await this.#site.labeled(admitted)));
       const settings = await this.#site.register(site);
       const cache = await this.deps.pods.cache();
       await cache.fresh();
+      checkBudget();
       return { desired: this.#pods.snapshot(cache), ...settings };
     });
   }
 
-  async resume({ storeGeneration, podsDigest, format, site }: Message<'resume'>): Promise<Reply<'resume'>> {
-    return this.#admit(format, async () => {
+  async resume(message: Message<'resume'>, budgetMs = Infinity): Promise<Reply<'resume'>> {
+    const { storeGeneration, podsDigest, podDigests, format, site } = message;
+    return this.#admit(format, budgetMs, async (checkBudget) => {
       const cache = await this.deps.pods.cache();
       const [isRegistered] = await Promise.all([this.#node.isRegistered(), cache.fresh()]);
       // A new store generation may have lost what the agent registered.
       if (!isRegistered || cache.storeGeneration !== storeGeneration) return {};
       const wantStatus = await this.#node.resume();
-      const settings = await this.#site.repair(site);
-      const { pods, ...position } = this.#pods.snapshot(cache);
-      const desired = digestOfPods(pods) === podsDigest ? position : { ...position, pods };
-      return { desired, ...settings, ...(wantStatus ? { wantStatus } : {}) };
+      const update = { ...(await this.#site.repair(site)), ...(wantStatus ? { wantStatus } : {}) };
+      checkBudget();
+      const snapshot = this.#pods.snapshot(cache);
+      if (podDigests) return { difference: subtractPods(snapshot, podDigests), ...update };
+      const { pods, ...position } = snapshot;
+      return { desired: digestOfPods(pods) === podsDigest ? position : snapshot, ...update };
     });
   }
 
   /** A node that has to wait counts as alive, so that its pods are not evicted meanwhile. */
-  #admit<T>(format: number | undefined, work: () => Promise<T>): Promise<T> {
+  #admit<T>(format: number | undefined, budgetMs: number, work: (checkBudget: () => void) => Promise<T>): Promise<T> {
     const { name } = this.self;
     const problem = findAgentVersionSkew(format);
     if (problem !== undefined) throw new ForbiddenError(aboutObject('nodes', name), problem);
     this.deps.heartbeats.record(name);
-    return this.deps.admission.admit(name, () => {
+    return this.deps.admission.admit(name, budgetMs, (checkBudget) => {
       if (this.#stopped) throw new ServiceUnavailableError(`the node link of ${name} has moved to another host`);
-      return work();
+      return work(checkBudget);
     });
   }
 
@@ -205,13 +210,12 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#lastHeartbeat.receiveDigest(digest, traffic);
   }
 
-  async #handleHeartbeat({ desiredRevision, status, feeds, refusedFeeds, site }: Heartbeat): Promise<HeartbeatReply> {
+  async #handleHeartbeat(heartbeat: Heartbeat): Promise<HeartbeatReply> {
+    const { status, feeds, refusedFeeds, site } = heartbeat;
     this.deps.heartbeats.record(this.self.name);
     const wantStatus = await this.#node.recordHeartbeat(status);
     await this.#labels.review();
-    const { storeGeneration } = await this.deps.pods.cache();
-    const resend = this.#pods.hasGapAt(desiredRevision, storeGeneration);
-    if (resend) await this.#pods.resend();
+    const repair = await this.#repairPods(heartbeat);
     const followed = feeds && (await this.deps.feeds.handleHeartbeat(this.self.name, feeds, refusedFeeds));
     if (this.#stopped) this.deps.feeds.forget(this.self.name); // Otherwise two hosts would relay to the node.
     const policies = feeds?.[policyFeed.name];
@@ -220,13 +224,23 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const { configSerial } = this.#pods;
     const logSinks = this.deps.logSinks?.digest();
     return {
-      resend,
+      ...repair,
       configSerial,
       ...settings,
       ...(wantStatus ? { wantStatus } : {}),
       ...(followed ? { feeds: followed } : {}),
       ...(logSinks ? { logSinks } : {}),
     };
+  }
+
+  /** On a slow host most heartbeats are outdated, and a snapshot for each would slow it down further. */
+  async #repairPods(heartbeat: Heartbeat): Promise<Pick<HeartbeatReply, 'resend' | 'resumeBelow'>> {
+    const { storeGeneration } = await this.deps.pods.cache();
+    if (!this.#pods.hasGapAt(heartbeat.desiredRevision, storeGeneration)) return { resend: false };
+    if (heartbeat.storeGeneration === storeGeneration)
+      return { resend: false, resumeBelow: this.#pods.expectedAfter(heartbeat.desiredRevision) };
+    await this.#pods.resend();
+    return { resend: true };
   }
 
   async report(message: Message<'report'>): Promise<{ outcomes: ReportOutcome[] }> {

@@ -1,6 +1,6 @@
 /**
  * The feed of one node's pods: a snapshot at one revision, then changes. Its position is the pod revision last sent to
- * the agent. An agent whose heartbeat reports another position gets a new snapshot.
+ * the agent. An agent whose heartbeat reports another position resumes its session or gets a new snapshot.
  */
 import { nodeDownSubject } from '../../bus/subjects.js';
 import type { ActorContext } from '../../runtime/actor/actor.js';
@@ -95,6 +95,11 @@ export class PodFeed {
   hasGapAt(revision: number, storeGeneration: number): boolean {
     if (this.self.bus.hasBacklog?.(nodeDownSubject(this.self.name))) return false; // It is still receiving.
     return !this.hasSentSnapshot || this.#generation !== storeGeneration || this.#position.hasGapAt(revision);
+  }
+
+  /** The revision that an agent with a gap at `revision` has reached by now, unless it has missed a message. */
+  expectedAfter(revision: number): number {
+    return Math.max(this.#position.current ?? 0, revision + 1);
   }
 
   /** Whether the pod is on this node, or was until recently. */

@@ -1,13 +1,22 @@
 /**
  * Bounds the registrations and resumed sessions that one host works on. Without a bound, thousands of agents that
- * reconnect together would keep the host too busy to renew its lease.
+ * reconnect together would keep the host too busy to renew its lease. The bounds follow the host's speed, because a
+ * late reply is wasted, and the retries would keep all further replies late.
  */
-import type { Clock } from '../../runtime/process/clock.js';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
+import { type Logger, silentLogger } from '../../runtime/process/logger.js';
+import { RateLimitedWarnings } from '../../runtime/process/rate-limited-warnings.js';
 import { TooManyRequestsError } from '../../schemas/errors.js';
 
 /** Enough for their commits to share batches. */
 const ACTIVE_MAX = 64;
-/** A queue of this length drains well within an agent's request budget. */
+/** Twice what one node can occupy. */
+const ACTIVE_MIN = 8;
+/** Each request that takes longer lowers the limit of active ones by one, and each quicker one raises it. */
+const SLOW_WORK_MS = 3_000;
+/** Leaves most of an agent's shortest budget, 10 s, for the work and for the time on the bus. */
+const WAIT_MAX_MS = 3_000;
+/** Bounds the queue's memory. A fast host drains this many within a second. */
 const WAITING_MAX = 192;
 /** Allows for retries that overlap, but keeps one node from filling the queue. */
 const PER_NODE_MAX = 4;
@@ -15,49 +24,102 @@ const PER_NODE_MAX = 4;
 const RETRY_SPACING_MS = 5;
 /** Below the default grace period, so that the retries alone keep a waiting node Ready. */
 const RETRY_AFTER_MAX_MS = 12_000;
+const WARN_EVERY_MS = 30_000;
+
+interface Waiter {
+  readonly untilMs: number;
+  readonly timer: Timer;
+  readonly resolve: (isAdmitted: boolean) => void;
+}
 
 export class RegistrationAdmission {
   #active = 0;
-  readonly #waiting: (() => void)[] = [];
+  #activeLimit = ACTIVE_MAX;
+  /** In order of arrival. */
+  readonly #waiting = new Set<Waiter>();
   readonly #countByNode = new Map<string, number>();
   /** The monotonic time at which the most recently rejected agent should return. */
   #lastRetryMs = Number.NEGATIVE_INFINITY;
+  #rejectedTotal = 0;
+  readonly #warnings: RateLimitedWarnings;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(
+    private readonly clock: Clock,
+    logger: Logger = silentLogger,
+  ) {
+    this.#warnings = new RateLimitedWarnings(clock, logger, WARN_EVERY_MS);
+  }
 
-  /** Runs `work` when its turn comes. Throws TooManyRequestsError, with the time to retry, if the queue is full. */
-  async admit<T>(node: string, work: () => Promise<T>): Promise<T> {
-    const count = this.#countByNode.get(node) ?? 0;
-    if (count >= PER_NODE_MAX)
+  /**
+   * Runs `work` when its turn comes. Throws TooManyRequestsError, with the time to retry, if the queue is full or the
+   * wait too long. `checkBudget` throws the same once the budget has expired; `work` calls it before a costly step.
+   */
+  async admit<T>(node: string, budgetMs: number, work: (checkBudget: () => void) => Promise<T>): Promise<T> {
+    if ((this.#countByNode.get(node) ?? 0) >= PER_NODE_MAX)
       throw new TooManyRequestsError(`failed to register node ${node}: its earlier registrations are still running`);
-    if (this.#waiting.length >= WAITING_MAX)
-      throw new TooManyRequestsError(
-        `failed to register node ${node}: too many nodes are registering; the agent will retry`,
-        this.#scheduleRetry(),
-      );
-    this.#countByNode.set(node, count + 1);
-    if (this.#active < ACTIVE_MAX) this.#active++;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    if (this.#waiting.size >= WAITING_MAX) throw this.#reject(node);
+    const deadlineMs = this.clock.monotonic() + budgetMs;
+    const checkBudget = () => {
+      if (this.clock.monotonic() > deadlineMs) throw this.#reject(node);
+    };
+    this.#count(node, 1);
     try {
-      return await work();
+      if (this.#active < this.#activeLimit) this.#active++;
+      else if (!(await this.#wait(Math.min(WAIT_MAX_MS, budgetMs / 2)))) throw this.#reject(node);
+      return await this.#run(() => work(checkBudget));
     } finally {
-      this.#release(node);
+      this.#count(node, -1);
     }
   }
 
-  #release(node: string): void {
-    const left = this.#countByNode.get(node)! - 1;
-    if (left > 0) this.#countByNode.set(node, left);
+  #count(node: string, change: number): void {
+    const count = (this.#countByNode.get(node) ?? 0) + change;
+    if (count > 0) this.#countByNode.set(node, count);
     else this.#countByNode.delete(node);
-    const next = this.#waiting.shift();
-    if (next) next();
-    else this.#active--;
   }
 
-  /** Returns the delay in seconds. */
-  #scheduleRetry(): number {
-    const now = this.clock.monotonic();
-    this.#lastRetryMs = Math.min(Math.max(this.#lastRetryMs, now) + RETRY_SPACING_MS, now + RETRY_AFTER_MAX_MS);
-    return Math.ceil((this.#lastRetryMs - now) / 1_000);
+  /** Resolves with whether the request has become active. */
+  #wait(waitMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const timer = this.clock.after(waitMs, () => this.#dequeue(waiter, false));
+      const waiter: Waiter = { untilMs: this.clock.monotonic() + waitMs, timer, resolve };
+      this.#waiting.add(waiter);
+    });
+  }
+
+  #dequeue(waiter: Waiter, isAdmitted: boolean): void {
+    this.#waiting.delete(waiter);
+    waiter.timer.cancel();
+    if (isAdmitted) this.#active++;
+    waiter.resolve(isAdmitted);
+  }
+
+  async #run<T>(work: () => Promise<T>): Promise<T> {
+    const startedMs = this.clock.monotonic();
+    try {
+      return await work();
+    } finally {
+      const nowMs = this.clock.monotonic();
+      const change = nowMs - startedMs > SLOW_WORK_MS ? -1 : 1;
+      this.#activeLimit = Math.min(Math.max(this.#activeLimit + change, ACTIVE_MIN), ACTIVE_MAX);
+      this.#active--;
+      for (const waiter of this.#waiting) {
+        if (this.#active >= this.#activeLimit) break;
+        this.#dequeue(waiter, nowMs < waiter.untilMs); // The timers of a busy host fire late.
+      }
+    }
+  }
+
+  #reject(node: string): TooManyRequestsError {
+    this.#warnings.warn(
+      { node, active: this.#active, waiting: this.#waiting.size, rejectedTotal: ++this.#rejectedTotal },
+      'nodes are connecting faster than this host can admit them; their agents will retry',
+    );
+    const nowMs = this.clock.monotonic();
+    this.#lastRetryMs = Math.min(Math.max(this.#lastRetryMs, nowMs) + RETRY_SPACING_MS, nowMs + RETRY_AFTER_MAX_MS);
+    return new TooManyRequestsError(
+      `failed to register node ${node}: too many nodes are registering; the agent will retry`,
+      Math.ceil((this.#lastRetryMs - nowMs) / 1_000),
+    );
   }
 }

@@ -48,7 +48,11 @@ export class HeartbeatSender {
   #reportedFeeds = 0;
   #configSerial: number | undefined;
 
-  constructor(private readonly deps: HeartbeatSenderDependencies) {
+  /** `onBehind` is called when a reply shows that the agent has missed a change to its pods. */
+  constructor(
+    private readonly deps: HeartbeatSenderDependencies,
+    private readonly onBehind: () => void,
+  ) {
     this.#startedMs = deps.clock.monotonic();
   }
 
@@ -104,6 +108,7 @@ export class HeartbeatSender {
       feeds.markAcknowledged(sentMs);
       if (status) this.deps.onSent(status);
       if (reply?.wantStatus) machine.setUnsent();
+      if (this.deps.desired.revision < (reply?.resumeBelow ?? 0)) this.onBehind();
     } catch (error) {
       if (status) machine.setUnsent();
       throw error;
@@ -140,6 +145,7 @@ export class HeartbeatSender {
     return {
       incarnation,
       desiredRevision: desired.revision,
+      storeGeneration: desired.storeGeneration,
       ...site.position,
       ...(positions ? { feeds: positions } : {}),
       ...(refused.length > 0 ? { refusedFeeds: refused } : {}),

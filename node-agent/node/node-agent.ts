@@ -36,6 +36,7 @@ import { PodSync } from './pod-sync.js';
 import type { PodServices } from '../pod/pod-services.js';
 import { PodCgroupSync } from './pod-cgroup-sync.js';
 import { Registration } from './registration.js';
+import { ReplyTimes } from './reply-times.js';
 import { RuntimeConnection } from './runtime-connection.js';
 import { SiteMembership } from './site-membership.js';
 import { StateSaver } from './state-saver.js';
@@ -93,7 +94,7 @@ export class NodeAgent {
     this.#options = deps.options ?? {};
     const { bus, nodeName, random, clock, turn, logger } = deps;
     const incarnation = random.uuid();
-    const link = (this.#link = new UpLink(bus, nodeName, random));
+    const link = (this.#link = new UpLink(bus, nodeName, random, new ReplyTimes(clock)));
     const site = (this.site = new SiteMembership(deps));
     const feeds = (this.feeds = new FeedSubscriptions(deps, () => void this.#registration.sendHeartbeat()));
     feeds.setBroadcastsEnabled(false); // Until the registration shows whether the node is in a site.
@@ -142,7 +143,7 @@ export class NodeAgent {
       namespaceUids,
       unclaimed: deps.volumes.unclaimed,
       report: (message) => this.#sync.report(message),
-      onLost: () => registration.lost(),
+      onLost: (error) => registration.lost(error),
     }));
     this.claims = new NodeClaims({ ...deps, link });
     const services = (this.#services = this.#servicesOf(config, namespaceUids));

@@ -9,11 +9,13 @@ import type { Random } from '../../runtime/process/random.js';
 import { backOffMs, withJitter } from '../../schemas/back-off.js';
 import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
-import { digestOfPods } from '../../schemas/messages/session-digests.js';
+import { restorePods } from '../../schemas/messages/pod-difference.js';
+import { digestOfPod, digestOfPods } from '../../schemas/messages/session-digests.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
 import { HeartbeatSender, type HeartbeatSenderDependencies } from './heartbeat-sender.js';
+import { SessionFailures } from './session-failures.js';
 
 export interface RegistrationDependencies extends HeartbeatSenderDependencies {
   readonly nodeName: string;
@@ -26,14 +28,20 @@ export interface RegistrationDependencies extends HeartbeatSenderDependencies {
   onRegistrationError?: ((error: Error) => void) | undefined;
 }
 
+interface Digests {
+  readonly podsDigest: string;
+  readonly podDigests: string[];
+}
+
 /** This many retries take about 6 s: longer than a shard needs to move to another host. */
 const MANY_RETRIES = 5;
 
 export class Registration {
   readonly #heartbeats: HeartbeatSender;
+  readonly #failures: SessionFailures;
   #isRegistered = false;
   #isRegistering = false;
-  #lastDigest: { readonly pods: readonly Pod[]; readonly digest: string } | undefined;
+  #lastDigest: { readonly pods: readonly Pod[]; readonly digests: Digests } | undefined;
   #canResume = false;
   #stopped = false;
   #retries = 0;
@@ -44,7 +52,8 @@ export class Registration {
   #whenRegistered: (() => void)[] = [];
 
   constructor(private readonly deps: RegistrationDependencies) {
-    this.#heartbeats = new HeartbeatSender(deps);
+    this.#heartbeats = new HeartbeatSender(deps, () => this.#catchUp());
+    this.#failures = new SessionFailures(deps);
     // The interval may be shorter now, and another site has other feeds.
     deps.site.onChange(() => void this.sendHeartbeat());
   }
@@ -73,10 +82,11 @@ export class Registration {
     await this.#connect();
   }
 
-  /** Resumes the session after a request has failed. */
-  lost(): void {
+  /** Resumes the session after a request has failed, because a lost reply may have carried a one-time request. */
+  lost(error: Error): void {
     if (!this.#isRegistered || this.#stopped) return;
     this.#isRegistered = false;
+    this.#failures.record(error);
     this.deps.lost();
     this.#retryLater();
   }
@@ -94,7 +104,12 @@ export class Registration {
   /** With `ifDue`, a node in a site skips the heartbeat unless its interval has passed or its status has changed. */
   async sendHeartbeat({ ifDue = false } = {}): Promise<void> {
     if (this.#stopped || !this.#isRegistered) return;
-    await this.#heartbeats.send(ifDue).catch(() => this.lost());
+    await this.#heartbeats.send(ifDue).catch((error: Error) => this.lost(error));
+  }
+
+  /** Fetches the pods that differ, without ending the session. The delay bounds the rate if that does not help. */
+  #catchUp(): void {
+    if (!this.#isRegistering) this.#connectAfter(withJitter(agentLimits.reconnectMs, this.deps.random));
   }
 
   async #connect(): Promise<void> {
@@ -126,11 +141,12 @@ export class Registration {
   async #resume(): Promise<DesiredPods | undefined> {
     const { desired, link, machine, site } = this.deps;
     const { pods, storeGeneration } = desired.snapshot();
-    const message = { storeGeneration, podsDigest: this.#digestOf(pods), format: release.format, ...site.position };
+    const message = { storeGeneration, ...this.#digestsOf(pods), format: release.format, ...site.position };
     try {
-      const { desired: current, wantStatus, ...update } = await link.ask('resume', message);
+      const { desired: current, difference, wantStatus, ...update } = await link.ask('resume', message);
       site.receive(update);
       if (wantStatus) machine.setUnsent();
+      if (difference) return restorePods(difference, pods);
       return current && { pods, ...current };
     } catch (error) {
       if (error instanceof BadRequestError) return undefined; // Hosts of earlier releases have no such request.
@@ -139,11 +155,11 @@ export class Registration {
   }
 
   /** The pods rarely change between the attempts of one outage. */
-  #digestOf(pods: readonly Pod[]): string {
+  #digestsOf(pods: readonly Pod[]): Digests {
     const last = this.#lastDigest;
-    if (last?.pods.length === pods.length && last.pods.every((pod, i) => pod === pods[i])) return last.digest;
-    this.#lastDigest = { pods, digest: digestOfPods(pods) };
-    return this.#lastDigest.digest;
+    if (last?.pods.length === pods.length && last.pods.every((pod, i) => pod === pods[i])) return last.digests;
+    this.#lastDigest = { pods, digests: { podsDigest: digestOfPods(pods), podDigests: pods.map(digestOfPod) } };
+    return this.#lastDigest.digests;
   }
 
   #accept(desired: DesiredPods): void {
@@ -162,7 +178,9 @@ export class Registration {
   #handleFailure(error: Error): void {
     const { clock, logger, nodeName, onRegistrationError, random } = this.deps;
     logger.debug({ node: nodeName, error: error.message }, 'failed to register with the control plane; will retry');
-    if (this.#whenRegistered.length > 0 && this.#retries >= MANY_RETRIES) onRegistrationError?.(error);
+    if (onRegistrationError && this.#whenRegistered.length > 0 && this.#retries >= MANY_RETRIES)
+      onRegistrationError(error);
+    else this.#failures.record(error);
     const seconds = error instanceof TooManyRequestsError ? error.details?.retryAfterSeconds : undefined;
     if (seconds === undefined) return this.#retryLater();
     // Retry-After has whole seconds, so the agents that share one spread over the following second.

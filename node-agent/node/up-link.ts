@@ -5,12 +5,25 @@
 import { type Bus, NoResponderError } from '../../bus/bus.js';
 import { nodeHelloSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Random } from '../../runtime/process/random.js';
+import { StatusError } from '../../schemas/errors.js';
 import type { NodeHello, NodeUpProtocol } from '../../schemas/messages/node-link.js';
 import { inProcessAgent } from '../../schemas/messages/in-process-agent.js';
 import { agentLimits } from '../agent-limits.js';
+import type { ReplyTimes } from './reply-times.js';
 
 type Message<M extends keyof NodeUpProtocol> = Parameters<NodeUpProtocol[M]>[0];
 type Answer<M extends keyof NodeUpProtocol> = Awaited<ReturnType<NodeUpProtocol[M]>>;
+
+/** Requests that are retried until they succeed, and whose duration depends only on the control plane and the link. */
+const SESSION_METHODS: ReadonlySet<keyof NodeUpProtocol> = new Set([
+  'register',
+  'resume',
+  'heartbeat',
+  'keepalive',
+  'report',
+  'podGone',
+  'events',
+]);
 
 export class UpLink {
   readonly #subject: string;
@@ -19,6 +32,8 @@ export class UpLink {
     private readonly bus: Bus,
     private readonly nodeName: string,
     private readonly random: Random,
+    /** Without it, budgets are fixed. */
+    private readonly replyTimes?: ReplyTimes,
   ) {
     this.#subject = nodeUpSubject(nodeName);
   }
@@ -34,18 +49,23 @@ export class UpLink {
     budgetMs: number = agentLimits.askBudgetMs,
   ): Promise<Answer<M>> {
     const id = this.random.uuid();
+    const times = SESSION_METHODS.has(method) ? this.replyTimes : undefined;
+    const onReply = times?.start();
     const ask = {
       id,
       address: `node-link/${this.nodeName}`,
       method,
       message,
-      budgetMs,
+      budgetMs: times?.extend(budgetMs) ?? budgetMs,
       from: 'system' as const,
       [inProcessAgent]: true,
     };
     try {
-      return (await this.bus.ask(this.#subject, ask)) as Answer<M>;
+      const answer = await this.bus.ask(this.#subject, ask);
+      onReply?.();
+      return answer as Answer<M>;
     } catch (error) {
+      if (error instanceof StatusError) onReply?.();
       if (error instanceof NoResponderError) this.hello();
       throw error;
     }

@@ -163,6 +163,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   heartbeat: object({
     incarnation: uid,
     desiredRevision: nonNegativeInteger,
+    storeGeneration: optional(nonNegativeInteger),
     status: optional(nodeStatus),
     feeds: optional(textMap),
     refusedFeeds: optional(list(name, labelsMax)),
@@ -174,6 +175,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   resume: object({
     storeGeneration: nonNegativeInteger,
     podsDigest: uid,
+    podDigests: optional(list(uid, podsMax)),
     format: nonNegativeInteger,
     site: optional(uid),
   }),

@@ -66,6 +66,8 @@ export interface PodVolume {
 export interface Heartbeat {
   incarnation: string;
   desiredRevision: number;
+  /** The store generation of `desiredRevision`. An agent that sends it understands `resumeBelow`. */
+  storeGeneration?: number;
   status?: Node['status'];
   /** The positions of the agent's copies of shared feeds, by name. */
   feeds?: Record<string, string>;
@@ -83,6 +85,11 @@ export type TrafficCounts = readonly [sentBytes: number, receivedBytes: number, 
 export interface HeartbeatReply extends SiteUpdate {
   /** The agent's desired pods are out of date, and a `down.desired` follows. */
   resend: boolean;
+  /**
+   * Sent instead of a snapshot. The heartbeat may merely have crossed the latest changes, so the agent resumes its
+   * session only if its pods are still below this revision.
+   */
+  resumeBelow?: number;
   /** The next heartbeat should include `status`. */
   wantStatus?: boolean;
   /** The feeds that this host serves. Hosts of releases without feeds omit it. */
@@ -118,15 +125,24 @@ export interface NodeUpProtocol {
   }): Promise<{ desired: DesiredPods } & SiteUpdate>;
   /**
    * Continues the session of an agent that has registered before. `podsDigest` covers the agent's desired pods
-   * (session-digests.ts), and the reply omits the pods if they are current. A reply without `desired` means that the
-   * agent must register. Like `register`, it fails with TooManyRequests while the host is busy with other nodes.
+   * (session-digests.ts), and the reply omits the pods if they are current. If `podDigests` has the
+   * digest of each, the reply has a `difference` instead of `desired`. Hosts of earlier releases ignore `podDigests`.
+   * A reply with neither means that the agent must register. Like `register`, it fails with TooManyRequests while the
+   * host is busy with other nodes.
    */
   resume(message: {
     storeGeneration: number;
     podsDigest: string;
+    podDigests?: string[];
     format: number;
     site?: string;
-  }): Promise<{ desired?: Omit<DesiredPods, 'pods'> & { pods?: Pod[] }; wantStatus?: boolean } & SiteUpdate>;
+  }): Promise<
+    {
+      desired?: Omit<DesiredPods, 'pods'> & { pods?: Pod[] };
+      difference?: PodDifference;
+      wantStatus?: boolean;
+    } & SiteUpdate
+  >;
   /** Sent every `heartbeatMs`, or at the site's interval. Causes no commit if `status` is absent or unchanged. */
   heartbeat(message: Heartbeat): Promise<HeartbeatReply>;
   /** Repeats the last heartbeat with this digest, without its status. */
@@ -247,6 +263,16 @@ export interface DesiredPods {
    * ignored.
    */
   token?: string;
+}
+
+/** A node's pods, relative to the `podDigests` of one request. It has no `pods`, so it cannot pass for the whole. */
+export interface PodDifference extends Omit<DesiredPods, 'pods'> {
+  /** The pods that are new to the agent or have changed. */
+  added: Pod[];
+  /** The indexes of the digests whose pods are gone or have changed. */
+  outdated: number[];
+  /** The length of the whole list. */
+  total: number;
 }
 
 /** One-way messages from the node link to the agent. The next heartbeat detects a lost message. */

@@ -88,6 +88,7 @@ export class ClusterActors {
         caches,
         heartbeats,
         sites,
+        logger: this.ports.logger,
         hasMachineRecords: !caches.isSoleWriter,
         tokens,
         serviceRange: facts.serviceRange,

@@ -1,20 +1,25 @@
 import test from 'ava';
 import { RegistrationAdmission } from '../../../../actors/node-links/registration-admission.js';
+import { silentLogger } from '../../../../runtime/process/logger.js';
 import { TooManyRequestsError } from '../../../../schemas/errors.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
+const BUDGET_MS = 10_000;
+
 function storm(nodes: readonly string[]) {
-  const admission = new RegistrationAdmission(new ManualClock());
+  const clock = new ManualClock();
+  const warnings: string[] = [];
+  const admission = new RegistrationAdmission(clock, { ...silentLogger, warn: (_, text) => warnings.push(text) });
   const running: PromiseWithResolvers<void>[] = [];
   const retrySeconds: number[] = [];
-  const register = (node: string) => {
+  const register = (node: string, budgetMs = BUDGET_MS) => {
     const work = () => running[running.push(Promise.withResolvers()) - 1]!.promise;
-    admission.admit(node, work).catch((error: unknown) => {
+    admission.admit(node, budgetMs, work).catch((error: unknown) => {
       if (error instanceof TooManyRequestsError) retrySeconds.push(error.details!.retryAfterSeconds!);
     });
   };
   for (const node of nodes) register(node);
-  return { running, retrySeconds, register };
+  return { clock, warnings, running, retrySeconds, register };
 }
 
 const names = (count: number) => Array.from({ length: count }, (_, i) => `node-${i}`);
@@ -47,4 +52,45 @@ test('one node cannot fill the queue', async (t) => {
   register('other');
   await settle();
   t.deepEqual([running.length, retrySeconds.length], [5, 296]);
+});
+
+test('requests that have waited too long are told to retry and never run, with one warning', async (t) => {
+  const { clock, running, retrySeconds, warnings } = storm(names(100));
+  await clock.advance(BUDGET_MS / 2);
+  for (const work of running) work.resolve();
+  await settle();
+  t.deepEqual([running.length, retrySeconds.length, warnings.length], [64, 36, 1]);
+});
+
+test('an expired request does not run even if its timer is late', async (t) => {
+  const { clock, running, retrySeconds, register } = storm(names(64));
+  register('hurried', 100);
+  clock.monotonic = () => 200;
+  running[0]!.resolve();
+  await settle();
+  t.deepEqual([running.length, retrySeconds.length], [64, 1]);
+});
+
+test('work whose budget has expired stops before its costly step', async (t) => {
+  const clock = new ManualClock();
+  const admitted = new RegistrationAdmission(clock).admit('node', BUDGET_MS, async (checkBudget) => {
+    t.notThrows(checkBudget);
+    clock.jump(BUDGET_MS + 1);
+    checkBudget();
+  });
+  await t.throwsAsync(admitted, { instanceOf: TooManyRequestsError });
+});
+
+test('a slow host works on fewer registrations at once, until it is quick again', async (t) => {
+  const { clock, running, register } = storm(names(64));
+  const finish = async () => {
+    for (const work of running.splice(0)) work.resolve();
+    await settle();
+  };
+  await clock.advance(BUDGET_MS);
+  await finish();
+  for (const node of names(200)) register(node);
+  t.is(running.length, 8);
+  for (let round = 0; round < 4; round++) await finish();
+  t.is(running.length, 64);
 });

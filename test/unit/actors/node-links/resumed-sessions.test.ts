@@ -93,3 +93,32 @@ test('an agent in a site backs off to between 30 and 60 seconds', async (t) => {
   const delayMs = last!.atMs - before!.atMs;
   t.true(delayMs >= 30_000 && delayMs <= 60_000, `${delayMs} ms`);
 });
+
+const keysOf = ({ agent }: Session) => [...agent.pods].map(({ key }) => key).sort();
+
+test('a resume sends only the pods that differ, and the agent keeps the others', async (t) => {
+  const session = await startSessionStage();
+  await outage(session, () => session.stage.createPod('next', 'node-a'));
+  t.notRegex(JSON.stringify(session.answered('resume')), /"name":"web"/);
+  t.deepEqual(keysOf(session), ['default/next', 'default/web']);
+  t.is(session.answered('register').length, 0);
+});
+
+test('if either side is of a release without differences, a resume sends the whole list', async (t) => {
+  const session = await startSessionStage();
+  session.link.intercept = (ask) => ({ ...ask, message: { ...(ask.message as object), podDigests: undefined } });
+  await outage(session, () => session.stage.createPod('next', 'node-a'));
+  t.like(session.answered('resume')[0]!.reply, {
+    difference: undefined,
+    desired: { pods: [{ metadata: { name: 'web' } }, { metadata: { name: 'next' } }] },
+  });
+  t.deepEqual(keysOf(session), ['default/next', 'default/web']);
+});
+
+test('an agent registers if a difference does not add up to the whole list', async (t) => {
+  const session = await startSessionStage();
+  session.link.intercept = (ask) => ({ ...ask, message: { ...(ask.message as object), podDigests: [] } });
+  await outage(session);
+  t.is(session.answered('register').length, 1);
+  t.deepEqual(keysOf(session), ['default/web']);
+});

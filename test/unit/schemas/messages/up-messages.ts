@@ -39,9 +39,9 @@ export const goodMessages = (node: string, uid: string) => ({
     },
     incarnation: 'one',
   },
-  heartbeat: { incarnation: 'one', desiredRevision: 3, status: nodeStatus },
+  heartbeat: { incarnation: 'one', desiredRevision: 3, storeGeneration: 0, status: nodeStatus },
   keepalive: { digest: 'abc', traffic: [1, 2, 3] },
-  resume: { storeGeneration: 0, podsDigest: 'abc', format: 1 },
+  resume: { storeGeneration: 0, podsDigest: 'abc', podDigests: ['def'], format: 1 },
   report: { reports: [{ ...place, uid, status }] },
   podGone: { ...place, uid },
   events: {
