@@ -91,6 +91,9 @@ async function command({ loads }: Run, kind: 'cut' | 'restore' | 'count'): Promi
     connected: sum('connected'),
     registrations: sum('registrations'),
     deferred: sum('deferred'),
+    resumes: sum('resumes'),
+    timeouts: sum('timeouts'),
+    containersStarted: sum('containersStarted'),
   };
 }
 

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { Ask, AskOptions } from '../../bus/bus.js';
+import { type Ask, type AskOptions, AskTimeoutError } from '../../bus/bus.js';
 import { ForwardingBus } from '../../bus/forwarding-bus.js';
 import { connectNatsBus } from '../../bus/nats-bus.js';
 import { SimulatedFleet } from '../../node-agent/node/simulated-fleet.js';
@@ -30,6 +30,10 @@ export interface AgentCounts {
   readonly registrations: number;
   /** Requests that a host rejected with 429. */
   readonly deferred: number;
+  readonly resumes: number;
+  readonly timeouts: number;
+  /** Since the start of the process. */
+  readonly containersStarted: number;
 }
 
 /** The number of agents that start concurrently. */
@@ -38,7 +42,9 @@ const ports = { clock: new SystemClock(), random: new SystemRandom(), turn: new 
 
 const sockets = new Set<Socket>();
 const connected = new Set<string>();
-let counts = { bytes: 0, registrations: 0, deferred: 0 };
+const NO_COUNTS = { bytes: 0, registrations: 0, deferred: 0, resumes: 0, timeouts: 0 };
+let counts = { ...NO_COUNTS };
+let containersStarted = 0;
 /** While the link is cut, new connections are held, so that all of them continue at the same moment. */
 let held: Set<() => void> | undefined;
 
@@ -47,9 +53,11 @@ class CountingBus extends ForwardingBus {
     try {
       const answer = await super.ask(subject, ask, options);
       if (ask.method === 'register') counts.registrations++;
+      if (ask.method === 'resume') counts.resumes++;
       return answer;
     } catch (error) {
       if (error instanceof TooManyRequestsError) counts.deferred++;
+      if (error instanceof AskTimeoutError) counts.timeouts++;
       throw error;
     }
   }
@@ -82,7 +90,11 @@ async function start(natsPort: number, names: readonly string[]): Promise<void> 
   const servers = [`nats://127.0.0.1:${(server.address() as AddressInfo).port}`];
   const startAgent = async (name: string) => {
     const bus = await connectNatsBus({ cluster: 'troupe', servers, identity: { role: 'agent', name }, ...ports });
-    const { agent } = await new SimulatedFleet({ bus: new CountingBus(bus), logger: silentLogger, ...ports }).add(name);
+    const fleet = new SimulatedFleet({ bus: new CountingBus(bus), logger: silentLogger, ...ports });
+    const { agent, runtime } = await fleet.add(name);
+    runtime.watch(({ kind }) => {
+      if (kind === 'started') containersStarted++;
+    });
     agent.feeds.subscribe(serviceFeed);
     agent.feeds.onAnswered(() => connected.add(name));
   };
@@ -99,9 +111,9 @@ answerParent<AgentsCommand>(async (command): Promise<AgentCounts> => {
   if (command.kind === 'restore') {
     const waiting = held ?? [];
     held = undefined;
-    counts = { bytes: 0, registrations: 0, deferred: 0 };
+    counts = { ...NO_COUNTS };
     connected.clear();
     for (const open of waiting) open();
   }
-  return { ...counts, connected: connected.size };
+  return { ...counts, containersStarted, connected: connected.size };
 });

@@ -130,6 +130,17 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 1, env: { TROUPE_POWER_CUT_SEEDS: '1' } },
   },
   {
+    name: 'slow-host',
+    about:
+      '300 `--agents` with 110 `--pods` each reconnect to a host with 0.1 `--cores` while 10 pods each are `--replaced`: the rollout finishes',
+    run: ['bench/reconnect/check-slow-host.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root'],
+    covers: ['actors/node-links', 'bus/nats', 'node-agent/node'],
+    minutes: 12,
+    short: { minutes: 2, args: ['--agents', '30', '--pods', '20', '--replaced', '4'] },
+  },
+  {
     name: 'store',
     about:
       "24 failures of the Redis primary under writes, on a cloud's network ([test/store-faults](../../test/store-faults/README.md)). The argument sets their number",
