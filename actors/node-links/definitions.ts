@@ -44,8 +44,8 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
   const policiesOf = ({ bus, clock, random }: ActorContext, { siteFeeds }: SharedFeeds) =>
     (policies ??= new PolicyFeeds({ views, siteFeeds, bus, clock, random }));
   let admission: RegistrationAdmission | undefined;
-  const admissionOf = ({ clock }: ActorContext) =>
-    (admission ??= new RegistrationAdmission(clock, dependencies.logger));
+  const admissionOf = ({ clock, turn }: ActorContext) =>
+    (admission ??= new RegistrationAdmission(clock, turn, dependencies.logger));
   const feedPartsOf = (context: ActorContext) => {
     const feeds = feedsOf(context);
     return {

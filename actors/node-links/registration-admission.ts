@@ -6,6 +6,7 @@
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { type Logger, silentLogger } from '../../runtime/process/logger.js';
 import { RateLimitedWarnings } from '../../runtime/process/rate-limited-warnings.js';
+import type { Turn } from '../../runtime/process/turn.js';
 import { TooManyRequestsError } from '../../schemas/errors.js';
 
 /** Enough for their commits to share batches. */
@@ -24,6 +25,8 @@ const PER_NODE_MAX = 4;
 const RETRY_SPACING_MS = 5;
 /** Below the default grace period, so that the retries alone keep a waiting node Ready. */
 const RETRY_AFTER_MAX_MS = 12_000;
+/** Active requests wait for the same read. If they all continued in one turn, a slow host would appear to be hung. */
+const SNAPSHOTS_PER_TURN_MAX = 8;
 const WARN_EVERY_MS = 30_000;
 
 interface Waiter {
@@ -41,10 +44,13 @@ export class RegistrationAdmission {
   /** The monotonic time at which the most recently rejected agent should return. */
   #lastRetryMs = Number.NEGATIVE_INFINITY;
   #rejectedTotal = 0;
+  #snapshotsInTurn = 0;
+  #nextTurn = Promise.resolve();
   readonly #warnings: RateLimitedWarnings;
 
   constructor(
     private readonly clock: Clock,
+    private readonly turn: Turn,
     logger: Logger = silentLogger,
   ) {
     this.#warnings = new RateLimitedWarnings(clock, logger, WARN_EVERY_MS);
@@ -52,21 +58,27 @@ export class RegistrationAdmission {
 
   /**
    * Runs `work` when its turn comes. Throws TooManyRequestsError, with the time to retry, if the queue is full or the
-   * wait too long. `checkBudget` throws the same once the budget has expired; `work` calls it before a costly step.
+   * wait too long. `work` awaits `beforeSnapshot` before its costly step, which throws the same if the
+   * budget has expired.
    */
-  async admit<T>(node: string, budgetMs: number, work: (checkBudget: () => void) => Promise<T>): Promise<T> {
+  async admit<T>(
+    node: string,
+    budgetMs: number,
+    work: (beforeSnapshot: () => Promise<void>) => Promise<T>,
+  ): Promise<T> {
     if ((this.#countByNode.get(node) ?? 0) >= PER_NODE_MAX)
       throw new TooManyRequestsError(`failed to register node ${node}: its earlier registrations are still running`);
     if (this.#waiting.size >= WAITING_MAX) throw this.#reject(node);
     const deadlineMs = this.clock.monotonic() + budgetMs;
-    const checkBudget = () => {
+    const beforeSnapshot = async () => {
+      await this.#takeTurn();
       if (this.clock.monotonic() > deadlineMs) throw this.#reject(node);
     };
     this.#count(node, 1);
     try {
       if (this.#active < this.#activeLimit) this.#active++;
       else if (!(await this.#wait(Math.min(WAIT_MAX_MS, budgetMs / 2)))) throw this.#reject(node);
-      return await this.#run(() => work(checkBudget));
+      return await this.#run(() => work(beforeSnapshot));
     } finally {
       this.#count(node, -1);
     }
@@ -108,6 +120,17 @@ export class RegistrationAdmission {
         this.#dequeue(waiter, nowMs < waiter.untilMs); // The timers of a busy host fire late.
       }
     }
+  }
+
+  async #takeTurn(): Promise<void> {
+    while (this.#snapshotsInTurn >= SNAPSHOTS_PER_TURN_MAX) await this.#nextTurn;
+    if (this.#snapshotsInTurn++ > 0) return;
+    this.#nextTurn = new Promise((resolve) =>
+      this.turn.afterThisTurn(() => {
+        this.#snapshotsInTurn = 0;
+        resolve();
+      }),
+    );
   }
 
   #reject(node: string): TooManyRequestsError {

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { RegistrationAdmission } from '../../../../actors/node-links/registration-admission.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
+import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { TooManyRequestsError } from '../../../../schemas/errors.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
@@ -9,7 +10,10 @@ const BUDGET_MS = 10_000;
 function storm(nodes: readonly string[]) {
   const clock = new ManualClock();
   const warnings: string[] = [];
-  const admission = new RegistrationAdmission(clock, { ...silentLogger, warn: (_, text) => warnings.push(text) });
+  const admission = new RegistrationAdmission(clock, new SystemTurn(), {
+    ...silentLogger,
+    warn: (_, text) => warnings.push(text),
+  });
   const running: PromiseWithResolvers<void>[] = [];
   const retrySeconds: number[] = [];
   const register = (node: string, budgetMs = BUDGET_MS) => {
@@ -73,11 +77,15 @@ test('an expired request does not run even if its timer is late', async (t) => {
 
 test('work whose budget has expired stops before its costly step', async (t) => {
   const clock = new ManualClock();
-  const admitted = new RegistrationAdmission(clock).admit('node', BUDGET_MS, async (checkBudget) => {
-    t.notThrows(checkBudget);
-    clock.jump(BUDGET_MS + 1);
-    checkBudget();
-  });
+  const admitted = new RegistrationAdmission(clock, new SystemTurn()).admit(
+    'node',
+    BUDGET_MS,
+    async (beforeSnapshot) => {
+      await t.notThrowsAsync(beforeSnapshot);
+      clock.jump(BUDGET_MS + 1);
+      await beforeSnapshot();
+    },
+  );
   await t.throwsAsync(admitted, { instanceOf: TooManyRequestsError });
 });
 
@@ -93,4 +101,16 @@ test('a slow host works on fewer registrations at once, until it is quick again'
   t.is(running.length, 8);
   for (let round = 0; round < 4; round++) await finish();
   t.is(running.length, 64);
+});
+
+test('active requests take eight snapshots per turn, so that the event loop keeps running', async (t) => {
+  const turns: (() => void)[] = [];
+  const admission = new RegistrationAdmission(new ManualClock(), { afterThisTurn: (next) => turns.push(next) });
+  let snapshots = 0;
+  for (const node of names(20)) void admission.admit(node, BUDGET_MS, (before) => before().then(() => snapshots++));
+  for (const expected of [8, 16, 20]) {
+    await settle();
+    t.is(snapshots, expected);
+    turns.shift()!();
+  }
 });
