@@ -8,6 +8,18 @@
 export abstract class NamespaceGuards {
   /** Once this resolves, no object of `type` can be created in the namespace with this UID. Idempotent. */
   abstract close(type: string, namespaceUid: string): Promise<void>;
-  /** Removes the guard. Call only when no write that was admitted before `close` can still be in flight. */
-  abstract open(type: string, namespaceUid: string): Promise<void>;
+  /**
+   * Ages the closed guards of these types and of all stored ones by an hour, and removes those that are a day old, and
+   * those of deleted nodes. Not idempotent: wait for SWEEP_INTERVAL_MS before each call, also after a failure.
+   */
+  abstract sweep(types: readonly string[], findOwners: () => Promise<GuardOwners>): Promise<void>;
+}
+
+export const SWEEP_INTERVAL_MS = 3_600_000;
+
+/** The objects that exist, and so keep their guards. */
+export interface GuardOwners {
+  /** Of namespaces and CRDs. */
+  readonly uids: ReadonlySet<string>;
+  readonly nodes: ReadonlySet<string>;
 }

@@ -292,6 +292,11 @@ export class LmdbStore implements SnapshotStore {
     return true;
   }
 
+  async guards(type: StoreType): Promise<ReadonlyMap<string, string>> {
+    await this.#writer.settled();
+    return new Map(this.#types.get(type)?.ledger.guards);
+  }
+
   async guard(type: StoreType, name: string): Promise<string | null> {
     await this.#writer.settled();
     return this.#types.get(type)?.ledger.guards.get(name) ?? null;

@@ -212,6 +212,11 @@ export class MemoryStore implements SnapshotStore {
     return true;
   }
 
+  async guards(type: StoreType): Promise<ReadonlyMap<string, string>> {
+    await this.#read();
+    return new Map(this.#durable.get(type)?.guards);
+  }
+
   async guard(type: StoreType, name: string): Promise<string | null> {
     await this.#read();
     return this.#durable.get(type)?.guards.get(name) ?? null;

@@ -7,6 +7,7 @@
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import { slotsOf } from './slots.js';
+import { scanHash } from './redis/scan-hash.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, HEAD_MARK, TRIM } from './redis/commit-script.js';
 import { LogShares } from './redis/log-shares.js';
 import { MemoryWatch } from './redis/memory-watch.js';
@@ -255,6 +256,13 @@ export class RedisStore implements SnapshotStore {
     const answer = await this.#write(SWAP_GUARDS, this.#tag(type), args);
     if (answer === 1) throw bumpNeededError(type);
     return answer === 0;
+  }
+
+  async guards(type: StoreType): Promise<ReadonlyMap<string, string>> {
+    const guards = new Map<string, string>();
+    for await (const fields of scanHash(await this.#links.reader(), `${this.#tag(type)}:guards`))
+      for (let i = 0; i < fields.length; i += 2) guards.set(fields[i]!, fields[i + 1]!);
+    return guards;
   }
 
   async guard(type: StoreType, name: string): Promise<string | null> {

@@ -245,6 +245,8 @@ export interface SnapshotStore {
     seen: ReadonlyMap<string, string | null>,
   ): Promise<boolean>;
   guard(type: StoreType, name: string): Promise<string | null>;
+  /** Returns all guards of a type. Those that change during the call may be missing or outdated. */
+  guards(type: StoreType): Promise<ReadonlyMap<string, string>>;
 
   /** Returns the latest durable revision of each type, read after the call. */
   newest(types: readonly StoreType[]): Promise<ReadonlyMap<StoreType, Newest>>;

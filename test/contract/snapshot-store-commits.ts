@@ -119,6 +119,17 @@ export const COMMIT_PROMISES: readonly StorePromise[] = [
     },
   },
   {
+    title: 'all guards of a type are listed, except for removed ones',
+    async holds({ store, incarnation }) {
+      await owned(store, incarnation);
+      const guards = new Map(Array.from({ length: 1_500 }, (_, i) => [`closed/u${i}`, String(i)]));
+      await store.setGuards(TYPE, new Map([...guards, ['node/a', 'x']]));
+      await store.setGuards(TYPE, new Map([['node/a', null]]));
+      assert.deepEqual(await store.guards(TYPE), guards);
+      assert.equal((await store.guards('others')).size, 0);
+    },
+  },
+  {
     title: 'a guard applies to the very next commit, even before setting it is acknowledged',
     async holds({ store, incarnation }) {
       const token = await owned(store, incarnation);

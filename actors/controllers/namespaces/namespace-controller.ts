@@ -12,7 +12,7 @@ import {
   done,
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
-import type { NamespaceGuards } from '../../../runtime/reconcile/namespace-guards.js';
+import { type NamespaceGuards, SWEEP_INTERVAL_MS } from '../../../runtime/reconcile/namespace-guards.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { inBatches } from '../in-batches.js';
@@ -20,6 +20,7 @@ import { namespaceConditions, type RemainingContent } from './namespace-conditio
 import { namespacesView } from './namespace-view.js';
 import { objectsView } from '../object-view.js';
 import type { RemoteContent } from './remote-content.js';
+import { sweepGuards } from './sweep-guards.js';
 import { TRACKING } from '../workloads/job/job-pod.js';
 import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
@@ -29,8 +30,8 @@ const FINALIZER = 'kubernetes';
 const RECHECK_MS = 500;
 /** Retry interval while an aggregated API is unavailable. Another controller probes it, and it may never return. */
 const UNAVAILABLE_MS = 5_000;
-/** How long a deleted namespace's guards stay closed. No admitted write is in flight for longer. */
-const SHUT_MS = 24 * 3_600_000;
+/** The key of the sweep of guards. No namespace has this name. */
+const SWEEP = '(guards)';
 
 /** How a type is named in the condition's message. */
 const labelOf = ({ plural, group }: KindDefinition): string => `${plural}.${group}`;
@@ -41,8 +42,6 @@ export class NamespaceController implements Controller {
   readonly concurrency = 10;
   /** The types whose guard has been closed, by namespace UID. */
   readonly #closed = new Map<string, Set<string>>();
-  /** The monotonic time at which each namespace was finalized, by UID, oldest first. */
-  readonly #gone = new Map<string, number>();
   #context!: ControllerContext;
   #namespaces!: View<Namespace>;
   #definitions!: View<OwnershipInfo>;
@@ -59,6 +58,11 @@ export class NamespaceController implements Controller {
     this.#namespaces = await context.views.of(namespacesView);
     this.#definitions = await context.views.of(objectsView(customResourceDefinition.type));
     context.watch(this.#namespaces, (_, key) => [key]);
+    context.watchChanges(this.#namespaces, ({ before, after }) => {
+      if (before && before.metadata.uid !== after?.metadata.uid) this.#closed.delete(before.metadata.uid);
+      return [];
+    });
+    context.enqueue(SWEEP, SWEEP_INTERVAL_MS);
     // The other types are deleted only after the last pod is gone.
     this.#pods = await context.views.of(podsView);
     context.watch(this.#pods, ({ namespace, terminating }) =>
@@ -71,6 +75,10 @@ export class NamespaceController implements Controller {
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
+    if (key === SWEEP) {
+      await sweepGuards(this.guards, this.kinds, this.#context);
+      return again(SWEEP_INTERVAL_MS);
+    }
     const namespace = this.#namespaces.get(key);
     if (!namespace?.metadata.deletionTimestamp || !namespace.spec?.finalizers?.includes(FINALIZER)) return done;
     await this.#definitions.fresh(); // New types may have been defined.
@@ -81,7 +89,6 @@ export class NamespaceController implements Controller {
     if (isEmpty(remains)) remains = await this.remote.empty(key);
     if (isEmpty(remains) && this.remote.unavailable.length === 0) {
       await this.#finalize(namespace, client);
-      await this.#forgetGuards();
       return done;
     }
     await this.#writeConditions(namespace, remains, client);
@@ -166,21 +173,6 @@ export class NamespaceController implements Controller {
     const finalizers = namespace.spec?.finalizers?.filter((name) => name !== FINALIZER) ?? [];
     const next = { ...namespace, spec: { ...namespace.spec, finalizers } } as KubeObject;
     await client.replace('namespaces', next, { target: 'finalize', preconditions: { uid, resourceVersion } });
-    this.#gone.set(uid, this.#context.clock.monotonic());
-  }
-
-  /**
-   * Removes the guards of long-deleted namespaces, each time another one is finalized. Otherwise one guard would remain
-   * per type for every namespace that ever existed.
-   */
-  async #forgetGuards(): Promise<void> {
-    const now = this.#context.clock.monotonic();
-    for (const [uid, since] of this.#gone) {
-      if (now - since < SHUT_MS) return;
-      await inBatches([...(this.#closed.get(uid) ?? [])], (type) => this.guards.open(type, uid));
-      this.#closed.delete(uid);
-      this.#gone.delete(uid);
-    }
   }
 }
 

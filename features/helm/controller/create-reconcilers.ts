@@ -18,7 +18,7 @@ export function createReconcilers(
   findCharts: FindCharts,
 ): Reconcilers {
   const openSession: LockDependencies['openSession'] = (delegation) => deps.openSession(delegation, stopping);
-  const locks = new ReleaseLocks({ ...deps, openSession, clock: context.clock });
+  const locks = new ReleaseLocks({ ...deps, openSession });
   const slots = new HelmSlots(context.clock);
   return {
     charts: new ChartReconciler(context, locks, slots, findCharts),

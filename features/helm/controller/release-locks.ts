@@ -5,7 +5,6 @@
  */
 import { createHash } from 'node:crypto';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import type { Clock } from '../../../runtime/process/clock.js';
 import { HelmError, type HelmSession } from '../helm-runner.js';
 import type { NamespaceGuards } from '../../../runtime/reconcile/namespace-guards.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
@@ -19,14 +18,11 @@ import type { Delegation } from '../../../gateway/access/delegation.js';
 export interface LockDependencies {
   readonly kinds: Pick<KindCatalog, 'stored'>;
   readonly guards: NamespaceGuards;
-  readonly clock: Clock;
   readonly openSession: (delegation: Delegation) => Promise<HelmSession>;
 }
 
 const LEASES = 'leases.coordination.k8s.io';
 const NAMESPACE = 'kube-system';
-/** How long an attempt's guards stay closed. No authenticated write is in flight for longer. */
-const CLOSED_MS = 24 * 3_600_000;
 /** After these, Helm has not seen the response to each of its requests. */
 const UNFINISHED = ['Interrupted', 'LimitExceeded'];
 
@@ -77,10 +73,8 @@ export class ReleaseLocks {
   }
 
   async #fence(attempt: string): Promise<void> {
-    const { kinds, guards, clock } = this.deps;
+    const { kinds, guards } = this.deps;
     const [types, uid] = [kinds.stored.map(({ type }) => type), attemptGuardUid(attempt)];
     await inBatches(types, (type) => guards.close(type, uid));
-    // A guard that is left behind wastes a few bytes.
-    clock.after(CLOSED_MS, () => void inBatches(types, (type) => guards.open(type, uid)).catch(() => {}));
   }
 }

@@ -1,4 +1,5 @@
 /** Copies one type between two Redis servers, byte for byte, so encrypted objects stay encrypted. */
+import { scanHash } from './scan-hash.js';
 import type { TypeCopy } from '../servers/store-server.js';
 import type { StoredSnapshot, StoreType } from '../snapshot-store.js';
 import { HEAD_MARK } from './commit-script.js';
@@ -13,7 +14,6 @@ type Argument = string | number | Buffer;
 
 const PAGE_ENTRIES_MAX = 512;
 const PAGE_BYTES_MAX = 1_048_576;
-const FIELDS_PER_SCAN = 1_000;
 
 const command = (name: string, suffix: string, ...args: readonly Argument[]): Argument[] => [
   name,
@@ -105,13 +105,8 @@ export class RedisTypeCopy implements TypeCopy {
 
   async #copyHash(suffix: string): Promise<void> {
     const reader = await this.from.store.reader();
-    let cursor = '0';
-    do {
-      const page = await reader.call('HSCAN', this.#tag + suffix, cursor, 'COUNT', FIELDS_PER_SCAN);
-      const [next, fields] = page as [string, string[]];
-      if (fields.length > 0) await this.#fill(FILL, command('HSET', suffix, ...fields));
-      cursor = next;
-    } while (cursor !== '0');
+    for await (const fields of scanHash(reader, this.#tag + suffix))
+      await this.#fill(FILL, command('HSET', suffix, ...fields));
   }
 
   async #readStream(suffix: string, after: string, last: string): Promise<[isEnd: number, ...rows: LogRow[]]> {

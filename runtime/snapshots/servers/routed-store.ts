@@ -148,6 +148,10 @@ export class RoutedStore implements SnapshotStore {
     return this.#of(type).swapGuards(type, guards, seen);
   }
 
+  async guards(type: StoreType): Promise<ReadonlyMap<string, string>> {
+    return this.#of(type).guards(type);
+  }
+
   async guard(type: StoreType, name: string): Promise<string | null> {
     return this.#of(type).guard(type, name);
   }

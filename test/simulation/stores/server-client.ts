@@ -54,6 +54,7 @@ function storeOf(server: SimServer, call: ServerClient['call'], connection: Conn
     release: (...args) => call('release', () => server.release(...args)),
     setGuards: (...args) => call('setGuards', () => writable(args[0]).setGuards(...args)),
     swapGuards: (...args) => call('swapGuards', () => writable(args[0]).swapGuards(...args)),
+    guards: (type) => call('guards', () => server.copyOf(type).store.guards(type)),
     guard: (type, name) => call('guard', () => server.copyOf(type).store.guard(type, name)),
     newest: (types) => call('newest', () => each(types, (type) => server.newest(type))),
     load: (type, slots) => connection.pages(() => server.readable(type).load(type, slots)),

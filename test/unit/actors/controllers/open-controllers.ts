@@ -26,7 +26,7 @@ export async function openControllers(
       lastSeen: () => clock.monotonic(),
       confirmSilent: async () => new Set<string>(),
     },
-    namespaceGuards: { close: async () => {}, open: async () => {} },
+    namespaceGuards: { close: async () => {}, sweep: async () => {} },
     directories: new NodeDirectories(bus),
     usage: { of: async () => undefined },
     records: store,

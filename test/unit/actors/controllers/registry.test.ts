@@ -14,7 +14,7 @@ import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../schemas/kind-registry.js';
 
 const dependencies = {
-  namespaceGuards: { close: async () => {}, open: async () => {} },
+  namespaceGuards: { close: async () => {}, sweep: async () => {} },
   heartbeats: { connectedSinceMs: 0, lastSeen: () => 0, confirmSilent: async () => new Set<string>() },
   sites: { load: async () => {}, get: () => undefined, onChange: () => () => {} },
   explainPlacement: async () => ({ kind: 'absent' as const }),

@@ -11,7 +11,7 @@ test('a deleted CRD blocks creates once, and is rechecked with backoff while a f
   const closed: string[] = [];
   const controller = new CustomCleanupController({
     close: async (type, uid) => void closed.push(`${type} ${uid}`),
-    open: async () => {},
+    sweep: async () => {},
   });
   await stage.start(controller);
   const widget = aWidget();

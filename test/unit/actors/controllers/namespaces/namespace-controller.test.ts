@@ -28,7 +28,7 @@ const inTeam = (kind: string, name: string, more: any = {}) => ({
 test('namespace deletion blocks creates before listing, deletes pods first and removes the finalizer last', async (t) => {
   const stage = new Stage();
   const closed: string[] = [];
-  const guards = { close: async (type: string) => void closed.push(type), open: async () => {} };
+  const guards = { close: async (type: string) => void closed.push(type), sweep: async () => {} };
   const controller = new NamespaceController(guards, new KindCatalog(kinds), new RemoteContent(noApis, noServers));
   await stage.start(controller);
   stage.store.put('pods', { ...inTeam('Pod', 'p'), spec: { nodeName: 'n1' } });
@@ -68,7 +68,7 @@ test('namespace deletion blocks creates before listing, deletes pods first and r
 
 test('a finished pod with only the Job tracking finalizer does not block deleting other namespace content', async (t) => {
   const stage = new Stage();
-  const guards = { close: async () => {}, open: async () => {} };
+  const guards = { close: async () => {}, sweep: async () => {} };
   const controller = new NamespaceController(guards, new KindCatalog(kinds), new RemoteContent(noApis, noServers));
   await stage.start(controller);
   const held = inTeam('Pod', 'p', { ...going, finalizers: ['batch.kubernetes.io/job-tracking'] });
@@ -107,7 +107,7 @@ test('namespace deletion covers aggregated APIs and waits for unavailable ones, 
   };
   const away = anApi('away.io/v1', false);
   const all = [anApi('example.com/v1', true), away, anApi('external.metrics.k8s.io/v1beta1', false)] as never;
-  const guards = { close: async () => {}, open: async () => {} };
+  const guards = { close: async () => {}, sweep: async () => {} };
   const remote = new RemoteContent({ ...noApis, all }, { request: ask });
   const controller = new NamespaceController(guards, new KindCatalog(kinds), remote);
   await stage.start(controller);
@@ -132,29 +132,6 @@ test('namespace deletion covers aggregated APIs and waits for unavailable ones, 
   away.isAvailable = true;
   t.deepEqual(await resync(), []);
   t.false(asked.some((one) => one.includes('metrics') || one.endsWith('/samples')));
-});
-
-test('the guards that block creates are removed long after their namespace was deleted', async (t) => {
-  const stage = new Stage();
-  const shut = new Set<string>();
-  const guards = {
-    close: async (type: string, uid: string) => void shut.add(`${type} ${uid}`),
-    open: async (type: string, uid: string) => void shut.delete(`${type} ${uid}`),
-  };
-  const controller = new NamespaceController(guards, new KindCatalog(kinds), new RemoteContent(noApis, noServers));
-  await stage.start(controller);
-  const end = async (name: string) => {
-    stage.store.put('namespaces', aNamespace(name, going));
-    await stage.run(controller);
-    t.deepEqual(stage.get('namespaces', undefined, name).spec.finalizers, []);
-    return [...shut].filter((door) => door.startsWith('pods '));
-  };
-  t.deepEqual(await end('a'), ['pods uid-a']);
-  stage.clock.jump(20 * 3_600_000);
-  t.deepEqual(await end('b'), ['pods uid-a', 'pods uid-b']);
-  stage.clock.jump(20 * 3_600_000);
-  t.deepEqual(await end('c'), ['pods uid-b', 'pods uid-c']);
-  t.false([...shut].some((door) => door.endsWith(' uid-a')));
 });
 
 test('each namespace gets a default ServiceAccount and kube-root-ca.crt, which is restored if changed', async (t) => {
