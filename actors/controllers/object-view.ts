@@ -2,11 +2,12 @@
 import type { ViewSpec } from '../../runtime/views/view.js';
 import { type OwnershipInfo, ownershipInfoOf } from '../../schemas/meta/object.js';
 
-const specs = new Map<string, ViewSpec<OwnershipInfo>>();
+/** Weak, because custom types come and go. An open view keeps its spec alive. */
+const specs = new Map<string, WeakRef<ViewSpec<OwnershipInfo>>>();
 
 /** Indexed by `namespace` and by `owner` UID. Memoized, so that each type has a single spec. */
 export function objectsView(type: string): ViewSpec<OwnershipInfo> {
-  let spec = specs.get(type);
+  let spec = specs.get(type)?.deref();
   if (!spec) {
     spec = {
       type,
@@ -17,7 +18,8 @@ export function objectsView(type: string): ViewSpec<OwnershipInfo> {
         owner: ({ ownerReferences }) => ownerReferences?.map(({ uid }) => uid) ?? [],
       },
     };
-    specs.set(type, spec);
+    for (const [other, known] of specs) if (!known.deref()) specs.delete(other);
+    specs.set(type, new WeakRef(spec));
   }
   return spec;
 }

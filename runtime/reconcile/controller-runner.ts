@@ -43,6 +43,8 @@ export interface ControllerDependencies extends Contained {
 const viewWaitMs = 30_000;
 /** Long enough for a host to restart and record an incident. */
 const SUSPECT_HOLD_MS = 15_000;
+/** How many keys' writes may accumulate before those that the views contain are forgotten. */
+const OWN_WRITES_SLACK = 32;
 
 export class ControllerRunner {
   readonly #queue: WorkQueue;
@@ -51,6 +53,7 @@ export class ControllerRunner {
   readonly #cleanups: (() => void)[] = [];
   readonly #views: FreshViews;
   readonly #seenGenerations = new WeakMap<ResourceCache, number>();
+  #ownWritesMax = OWN_WRITES_SLACK;
   #generationChanges = 0;
   /** The value of `#generations` when all views were last refreshed together. */
   #settledAt = -1;
@@ -63,7 +66,10 @@ export class ControllerRunner {
     readonly controller: Controller,
     private readonly deps: ControllerDependencies,
   ) {
-    this.#views = new FreshViews(deps.shard ? new NamespaceShardViews(deps.views, deps.shard) : deps.views);
+    this.#views = new FreshViews(
+      deps.shard ? new NamespaceShardViews(deps.views, deps.shard) : deps.views,
+      (type) => this.#cachesOf(type).length > 0,
+    );
     this.#queue = new WorkQueue(
       deps.clock,
       deps.turn,
@@ -117,8 +123,8 @@ export class ControllerRunner {
   }
 
   #watch<P>(view: View<P>, keys: (item: P, key: ObjectKey) => Iterable<ObjectKey>): void {
-    const name = (item: P | undefined, key: ObjectKey) => {
-      if (item !== undefined) for (const named of keys(item, key)) this.#queue.add(named);
+    const name = (item: P | undefined, key: ObjectKey, isDeleted = false) => {
+      if (item !== undefined) this.#enqueue(keys(item, key), key, isDeleted);
     };
     for (const [key, item] of view.all())
       tryItem('view-listener', `${view.type}/${key}`, () =>
@@ -126,17 +132,26 @@ export class ControllerRunner {
       );
     this.#cleanups.push(
       view.onChange(({ key, before, after }) => {
-        name(before, key);
+        name(before, key, after === undefined);
         name(after, key);
       }),
     );
   }
 
   #watchChanges<P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>): void {
-    const end = view.onChange((change) => {
-      for (const key of keys(change)) this.#queue.add(key);
-    });
+    const end = view.onChange((change) => this.#enqueue(keys(change), change.key, change.after === undefined));
     this.#cleanups.push(end);
+  }
+
+  /**
+   * A deleted object's own key, which may have a prefix, loses its delay: that of a CronJob can last a year. The key
+   * runs at once instead, and can ask for a new delay.
+   */
+  #enqueue(keys: Iterable<ObjectKey>, changed: ObjectKey, isDeleted: boolean): void {
+    for (const key of keys) {
+      if (isDeleted && key.endsWith(changed)) this.#queue.cancelDelay(key);
+      this.#queue.add(key);
+    }
   }
 
   readonly #guardByOwnership = (asks: Asks): Asks => ({
@@ -162,7 +177,13 @@ export class ControllerRunner {
     } finally {
       // Retained only while a view is behind, because most keys never run again.
       if (this.#isBehind(seen)) this.#ownWrites.set(key, seen);
+      if (this.#ownWrites.size > this.#ownWritesMax) this.#forgetVisibleWrites();
     }
+  }
+
+  #forgetVisibleWrites(): void {
+    for (const [key, versions] of this.#ownWrites) if (!this.#isBehind(versions)) this.#ownWrites.delete(key);
+    this.#ownWritesMax = OWN_WRITES_SLACK + 2 * this.#ownWrites.size;
   }
 
   /** A key that has caused one incident may just have caused the second, on the host from which this one took over. */

@@ -7,27 +7,40 @@ import { type View, Views, type ViewSpec } from '../views/view.js';
 import { findUnreadable } from '../views/unreadable.js';
 
 export class FreshViews extends Views {
-  /** The resource types of all requested views. */
+  /** The resource types of the requested views. */
   readonly types = new Set<string>();
-  readonly #unreadable = new Set<ReadonlyMap<ObjectKey, Error>>();
+  readonly #unreadable = new Map<{ readonly type: string }, ReadonlyMap<ObjectKey, Error>>();
 
-  constructor(private readonly views: Views) {
+  constructor(
+    private readonly views: Views,
+    private readonly isLoaded: (type: string) => boolean,
+  ) {
     super();
   }
 
   /** Throws ServiceUnavailableError if the store's latest revision cannot be read. */
   async of<P>(spec: ViewSpec<P>): Promise<View<P>> {
     const view = await this.views.of(spec);
-    this.types.add(spec.type);
-    if (view.unreadable) this.#unreadable.add(view.unreadable);
+    this.#addType(spec.type);
+    if (view.unreadable) this.#unreadable.set(spec, view.unreadable);
     await view.fresh();
     return view;
   }
 
   /** `assertReadable` does not cover such a view. */
   override borrow<P, T>(spec: ViewSpec<P>, use: (view: View<P>) => Promise<T>): Promise<T> {
-    this.types.add(spec.type);
-    return this.views.borrow(spec, (view) => view.fresh().then(() => use(view)));
+    return this.views.borrow(spec, (view) => {
+      this.#addType(spec.type);
+      return view.fresh().then(() => use(view));
+    });
+  }
+
+  /** Also forgets the types that have no cache any more, such as those of deleted CRDs. An open view keeps its cache. */
+  #addType(added: string): void {
+    if (this.types.has(added)) return;
+    for (const type of this.types) if (!this.isLoaded(type)) this.types.delete(type);
+    for (const spec of this.#unreadable.keys()) if (!this.types.has(spec.type)) this.#unreadable.delete(spec);
+    this.types.add(added);
   }
 
   /**
@@ -35,7 +48,7 @@ export class FreshViews extends Views {
    * create it again, free its quota or delete what it uses. It must check other namespaces and cluster-scoped types itself.
    */
   assertReadable(key: ObjectKey): void {
-    for (const unreadable of this.#unreadable) {
+    for (const unreadable of this.#unreadable.values()) {
       if (unreadable.size === 0) continue;
       const { namespace } = splitKey(key);
       const error = namespace ? findUnreadable({ unreadable }, namespace) : unreadable.get(key);

@@ -15,6 +15,8 @@ export class WorkQueue {
   readonly #running = new Set<ObjectKey>();
   readonly #requeued = new Set<ObjectKey>();
   readonly #delayed = new Map<ObjectKey, { atMs: number; timer: Timer }>();
+  /** Running keys whose run began before `cancelDelay`. */
+  readonly #outdated = new Set<ObjectKey>();
   #scheduled = false;
   #stopped = false;
   #held = false;
@@ -55,6 +57,13 @@ export class WorkQueue {
       this.add(key);
     });
     this.#delayed.set(key, { atMs, timer });
+  }
+
+  /** Cancels the key's delay, and any that is added before its current run ends. */
+  cancelDelay(key: ObjectKey): void {
+    this.#delayed.get(key)?.timer.cancel();
+    this.#delayed.delete(key);
+    if (this.#running.has(key)) this.#outdated.add(key);
   }
 
   /** Pauses the queue: keys are accepted, but none starts until `release`. */
@@ -109,6 +118,7 @@ export class WorkQueue {
   #handleFinished(key: ObjectKey, startedMs: number): void {
     this.metrics?.worked(this.clock.monotonic() - startedMs);
     this.#running.delete(key);
+    if (this.#outdated.delete(key)) this.cancelDelay(key);
     if (this.#requeued.delete(key)) this.#makeReady(key);
     if (this.#ready.size > 0) this.#schedule();
   }

@@ -80,3 +80,20 @@ test('namespaces take turns, each in its own order', async (t) => {
   await settle();
   t.deepEqual(started, ['busy/0', 'quiet/a', 'node', 'busy/1', 'quiet/b', 'busy/2']);
 });
+
+test('a cancelled delay frees its timer, and so does one that the current run adds, but not the next run', async (t) => {
+  const { clock, queue, end } = aQueue();
+  queue.addAfter('a', 1_000);
+  queue.cancelDelay('a');
+  t.is(clock.nextMs(), undefined);
+  queue.add('a');
+  await settle();
+  queue.cancelDelay('a');
+  queue.add('a');
+  queue.addAfter('a', 1_000);
+  await end('a');
+  t.is(clock.nextMs(), undefined);
+  queue.addAfter('a', 1_000);
+  await end('a');
+  t.is(queue.depth, 1);
+});
