@@ -41,9 +41,16 @@ const others = ['bench', 'test'];
  * The young generation is limited to 32 MB: V8's default is larger and keeps more memory, while with 16 MB a large
  * rollout needs a tenth more CPU time. The old generation is collected when it has doubled: by default it grows to 2.5
  * times its live size, which is 30 MB more with 100,000 objects. Buffers count toward that size: by default, every 64 MB
- * of new buffers starts a full collection, and a busy host with 100,000 pods never stops collecting.
+ * of new buffers starts a full collection, and a busy host with 100,000 pods never stops collecting. See heap-limit.ts for
+ * the heap's limit. V8 aborts if it gets that together with --max-heap-size.
  */
-const serverFlags = fs.readFileSync(path.join(__dirname, 'node-flags'), 'utf8').trim().split(' ');
+const serverFlags = fs
+  .readFileSync(path.join(__dirname, 'node-flags'), 'utf8')
+  .trim()
+  .split(' ')
+  .filter(
+    (flag) => !flag.startsWith('--max-old-space-size') || !/--max.heap.size/.test(process.env.NODE_OPTIONS ?? ''),
+  );
 
 /** The optional dependencies that contain Node 24: Troupe's own, and those of tools/node-packages. */
 const nodePackages = {

@@ -36,6 +36,7 @@ import { addVolume } from './commands/volume/volume-command.js';
 import { parseJsonFormat } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
+import { respectExplicitHeapLimits } from './heap-limit.js';
 import { withHelpGroups, withHelpLayout } from './help-layout.js';
 import { helpAsFlag } from './help-word.js';
 import { ignoreBrokenPipe } from './ignore-broken-pipe.js';
@@ -46,6 +47,7 @@ const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url))
 await main(process.argv);
 
 async function main(argv: readonly string[]): Promise<void> {
+  respectExplicitHeapLimits();
   for (const stream of [process.stdout, process.stderr]) ignoreBrokenPipe(stream);
   useCompileCache(buildDirectory);
   setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));

@@ -60,6 +60,8 @@ if [ "$node" = node ] && ! node -e 'const [a, b] = process.versions.node.split("
 fi
 
 read -r flags < "$root/cli/node-flags"
+# V8 aborts if it gets both limits.
+case ${NODE_OPTIONS-} in *--max?heap?size*) flags=${flags% --max-old-space-size-percentage=*} ;; esac
 # The flags only tune V8, and a later Node on the PATH may have dropped one.
 # shellcheck disable=SC2086 # Several flags.
 if [ "$node" = node ] && ! node $flags -e '' 2> /dev/null; then flags=; fi
