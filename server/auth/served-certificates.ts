@@ -12,6 +12,8 @@ import { type ServedCluster, writeKubeconfig } from './kubeconfig-file.js';
 export interface ServedApi extends ServedCluster {
   readonly server: Pick<GatewayServer, 'renewCertificates'>;
   readonly certificates: ClusterCertificates;
+  /** Called after a renewal. If it rejects, the next check calls it again. */
+  readonly onRenewed?: (next: ClusterCertificates) => Promise<void>;
 }
 
 interface Process {
@@ -85,6 +87,7 @@ export function maintainCertificates(served: ServedApi, process: Process, trigge
     (next) => {
       server.renewCertificates(tlsOf(next));
       writeKubeconfig(process.dataDirectory, served, next);
+      return served.onRenewed?.(next);
     },
     trigger,
   );

@@ -1,11 +1,7 @@
 /** Lets hosts and gateways pick up a CA rotation (`troupe certs rotate-ca`) within seconds, without a restart. */
-import type { ClusterCertificates, RecordStore } from '../../gateway/access/certificates.js';
-import { trustedPem } from '../../gateway/access/stored-ca.js';
-import type { ResourceClient } from '../../runtime/writes/resource-client.js';
-import type { ControllerHost } from '../../runtime/host/controller-host.js';
+import type { RecordStore } from '../../gateway/access/certificates.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { controllerType } from '../../runtime/snapshots/slots.js';
 import type { Cleanups } from '../process/process-ports.js';
 import type { RenewalTrigger } from '../auth/served-certificates.js';
 
@@ -47,25 +43,4 @@ export function onCaChange(
       timer = undefined;
     });
   };
-}
-
-/** Controllers that receive the CA when they are created, and so must be restarted. */
-const caPublishers = ['root-ca-cert-publisher', 'tokens-controller', 'cluster-authentication-trust-controller'];
-const CLUSTER_INFO = 'kube-public/cluster-info';
-
-/** Updates the objects that publish the CA to pods, aggregated API servers and joining kubelets. Idempotent. */
-export async function publishCa(
-  { ca }: ClusterCertificates,
-  controllers: ControllerHost,
-  client: ResourceClient,
-): Promise<void> {
-  for (const name of caPublishers) if (controllers.running.includes(name)) await controllers.open(controllerType(name));
-  const info = await client.read('configmaps', CLUSTER_INFO);
-  if (!info) return;
-  const line = `certificate-authority-data: ${Buffer.from(trustedPem(ca)).toString('base64')}`;
-  await client.update('configmaps', CLUSTER_INFO, info.object.metadata.uid, (object) => {
-    const before: string | undefined = object['data']?.kubeconfig;
-    const kubeconfig = before?.replace(/certificate-authority-data: \S+/, line);
-    return kubeconfig === before ? undefined : { ...object, data: { ...object['data'], kubeconfig } };
-  });
 }

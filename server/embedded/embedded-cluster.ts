@@ -9,7 +9,7 @@ import { MemoryBus } from '../../bus/memory-bus.js';
 import { apiAdminSubject } from '../../bus/subjects.js';
 import type { HostAdmin } from '../../runtime/host/admin.js';
 import type { ControllerHost } from '../../runtime/host/controller-host.js';
-import { Certificates, serverNames } from '../../gateway/access/certificates.js';
+import { Certificates, type ClusterCertificates, serverNames } from '../../gateway/access/certificates.js';
 import { CachedFrontProxy } from '../../gateway/access/front-proxy.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
@@ -30,6 +30,8 @@ import { BoundObjectChecker } from '../auth/bound-objects.js';
 import { embeddedChecks } from '../api/health-checks.js';
 import { actorTypes, ClusterActors } from '../wiring/cluster-actors.js';
 import { createCsrSigner } from '../auth/csr-signer.js';
+import { publishCa } from '../auth/publish-ca.js';
+import { firstPemOf } from '../../gateway/access/stored-ca.js';
 import { ControlPlane } from '../control-plane/control-plane.js';
 import { type EncryptionOptions, loadEncryption } from '../control-plane/encryption.js';
 import {
@@ -186,11 +188,18 @@ async function startComponents(
   const services6 = await loadServiceRange6(caches, serviceRange6);
   const api = { url: async () => served.url, caPem: () => served.server.tls.caPem };
   const client = controlPlane.clients.clientFor('gateway');
+  let { ca } = certificates;
+  const onRenewed = async (next: ClusterCertificates) => {
+    ({ ca } = next);
+    await publishCa(next, await controllers.promise, client);
+  };
   const facts = {
-    caCertificatePem: certificates.ca.certificatePem,
-    rangesSeed: certificates.ca.firstPem,
+    get caCertificatePem() {
+      return ca.certificatePem;
+    },
+    rangesSeed: firstPemOf(ca),
     tokens: podTokens(tokens, caches),
-    csrSigner: createCsrSigner(context, container.resolve(LiveViews), () => certificates.ca),
+    csrSigner: createCsrSigner(context, container.resolve(LiveViews), () => ca),
     frontProxy: container.resolve(CachedFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,
@@ -246,7 +255,11 @@ async function startComponents(
   };
   // The controllers are a fifth of the server's code, so they are loaded after the cluster has reported ready.
   context.turn.afterThisTurn(() => void startControllers().then(controllers.resolve, options.onFatal));
-  const kubeconfigPath = maintainCertificates({ ...served, cluster: options.cluster }, context, whenInvalid(context));
+  const kubeconfigPath = maintainCertificates(
+    { ...served, cluster: options.cluster, onRenewed },
+    context,
+    whenInvalid(context),
+  );
   addWriteSeries(context.metrics.host, container.resolve(GroupCommit), container.resolve(ResourceHost));
   for (const parts of container.resolve<readonly HostParts[]>(HOST_PARTS)) parts.start?.(facts.process);
   const notice = openAccessWarning(authorization);

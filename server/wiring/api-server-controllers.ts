@@ -19,13 +19,13 @@ export class ApiServerControllers {
     @inject(RemoteServers) private readonly servers: RemoteServers,
   ) {}
 
-  shards({ caCertificatePem, frontProxy }: ClusterFacts): readonly ControllerShard[] {
+  shards(facts: ClusterFacts): readonly ControllerShard[] {
     const guards = new StoreNamespaceGuards(this.ports.store);
     return [
       new ControllerShard(() => [new CustomNamesController()]),
       new ControllerShard(() => [new CustomCleanupController(guards)]),
       new ControllerShard(() => [new ReservationController(guards)]),
-      new ControllerShard(() => [new ClusterAuthenticationController(caCertificatePem, frontProxy)]),
+      new ControllerShard(() => [new ClusterAuthenticationController(facts.caCertificatePem, facts.frontProxy)]),
       new ControllerShard(() => [new AvailabilityController(this.servers)]),
     ];
   }
