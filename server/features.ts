@@ -1,5 +1,6 @@
 /** The features that the server processes include. No other file in server/ or below it imports one. */
 import { dashboardFeature } from '../features/dashboard/dashboard-feature.js';
+import { extensionsFeature } from '../features/extensions/extensions-feature.js';
 import type { Feature } from '../features/feature.js';
 import { federationFeature } from '../features/federation/federation-feature.js';
 import { helmFeature } from '../features/helm/helm-feature.js';
@@ -16,4 +17,5 @@ export const features: readonly Feature[] = [
   helmFeature(),
   federationFeature(),
   dashboardFeature(),
+  extensionsFeature(),
 ];

@@ -5,7 +5,8 @@ import type { Extension } from '../definitions/extension.js';
 import { type Kind, kind } from '../definitions/kind.js';
 import type { Resource } from '../definitions/resource.js';
 
-export const EXTENSION_NAMESPACE = 'troupe-extensions';
+export { EXTENSION_NAMESPACE, qualifiedNameOf } from '../../schemas/extension-names.js';
+
 /** On the objects that make up an extension. The value is its name. */
 export const EXTENSION_LABEL = 'troupe.dev/extension';
 /** On an operator's children. The value is its name. */
@@ -19,8 +20,6 @@ export const SETTINGS_ANNOTATION = 'troupe.dev/deploy-settings';
 export const finalizerOf = (name: string): string => `extensions.troupe.dev/${name}`;
 /** Holds the timers of an object whose status belongs to another controller. */
 export const timersAnnotationOf = (name: string): string => `timers.troupe.dev/${name}`;
-/** Names an extension's roles, bindings and webhook configurations. */
-export const qualifiedNameOf = (name: string): string => `troupe-extension-${name}`;
 
 export const Lease = kind<object>('coordination.k8s.io/v1', 'Lease');
 export const Event = kind<IEvent>('v1', 'Event');

@@ -1,6 +1,6 @@
 /** The objects that run an extension in a cluster: its code, its Deployment, and an admission rule's Service. */
-import { hash } from 'node:crypto';
 import type { IContainer, IPodSpec } from '../../schemas/api/core-v1.js';
+import { certificateAnnotationOf, digestOf, tlsSecretNameOf } from '../../schemas/extension-names.js';
 import type { Extension } from '../definitions/extension.js';
 import { type ExtensionObject, labelled } from './extension-manifests.js';
 import { EXTENSION_LABEL, EXTENSION_NAMESPACE, SETTINGS_ANNOTATION } from './names.js';
@@ -33,11 +33,6 @@ export interface Workload {
   /** The data of an admission rule's TLS Secret. */
   readonly tls?: Readonly<Record<string, string>> | undefined;
 }
-
-/** No extension's name has a dot, so this cannot be the Secret of another's environment. */
-export const tlsSecretNameOf = (name: string): string => `${name}.tls`;
-
-const digestOf = (value: unknown): string => hash('sha256', JSON.stringify(value)).slice(0, 10);
 
 function containerOf(name: string, { command, image, onlyOn, settings, tls }: Workload): IContainer {
   const { cpu = '500m', memory = '256Mi' } = settings;
@@ -108,8 +103,7 @@ export function workloadManifests({ name, type }: Extension, workload: Workload)
   const [labels, codeName] = [{ [EXTENSION_LABEL]: name }, `${name}.${digestOf([...files])}`];
   const data = Object.fromEntries([...files.values()].map((text, i) => [`file-${i}`, text]));
   const template = {
-    // The process reads its certificate once, so a new one must replace the pods.
-    metadata: { labels, ...(tls && { annotations: { 'troupe.dev/certificate': digestOf(tls['tls.crt']) } }) },
+    metadata: { labels, ...(tls && { annotations: certificateAnnotationOf(tls) }) },
     spec: podSpecOf(name, workload, codeName),
   };
   const strategy = { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } };

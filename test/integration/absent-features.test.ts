@@ -25,6 +25,9 @@ const PATHS: Readonly<Record<string, string>> = {
   dashboard: '/troupe/v1/namespaces',
 };
 
+/** That one has only a controller. */
+const serving = features.filter(({ name }) => name !== 'extensions');
+
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
 const labels = { app: 'web' };
 const template = { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'web' }] } };
@@ -37,7 +40,7 @@ for (const { name: absent } of features)
     t.is((await api('POST', DEPLOYMENTS, JSON.stringify(deployment))).status, 201);
     const countReady = async () => (await api('GET', `${DEPLOYMENTS}/web`)).body.status?.readyReplicas;
     t.is(await until(countReady, (count) => count === 2), 2);
-    for (const { name } of features) t.is((await api('GET', PATHS[name]!)).status, name === absent ? 404 : 200, name);
+    for (const { name } of serving) t.is((await api('GET', PATHS[name]!)).status, name === absent ? 404 : 200, name);
     t.is((await troupe.stop()).code, 0);
   });
 

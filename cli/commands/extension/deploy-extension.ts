@@ -1,18 +1,14 @@
 /** `troupe extension deploy`. */
 import { Console } from 'node:console';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { tlsSecretNameOf } from '../../../schemas/extension-names.js';
 import { keyOf, type Node as NodeObject } from '../../../schemas/meta/object.js';
 import { Deployment, Node, Secret } from '../../../sdk/definitions/built-in-kinds.js';
 import type { Extension } from '../../../sdk/definitions/extension.js';
 import { accessManifests } from '../../../sdk/manifests/extension-manifests.js';
 import { EXTENSION_NAMESPACE } from '../../../sdk/manifests/names.js';
 import { webhookManifests } from '../../../sdk/manifests/webhook-manifests.js';
-import {
-  type PodSettings,
-  tlsSecretNameOf,
-  type Workload,
-  workloadManifests,
-} from '../../../sdk/manifests/workload-manifests.js';
+import { type PodSettings, type Workload, workloadManifests } from '../../../sdk/manifests/workload-manifests.js';
 import { loadExtension } from '../../../sdk/process/load-extension.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
@@ -26,7 +22,9 @@ import { collectPodFiles, type PodFiles } from './pod-files.js';
 import { resolveSettings } from './pod-settings.js';
 import { awaitReachable, registerWebhooks, trustCa } from './register-webhooks.js';
 import { requireConfirmation } from './require-confirmation.js';
-import { isReusable, issueWebhookCertificate, type TlsData } from './webhook-certificate.js';
+import { isReusable, issueWebhookCertificate, type TlsData } from '../../../features/extensions/webhook-certificate.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
+import { SystemRandom } from '../../../runtime/process/random.js';
 import { yamlText } from '../../../schemas/openapi/yaml-text.js';
 import { stdout } from '../../../server/process/terminal.js';
 
@@ -47,7 +45,9 @@ function manifestsOf(extension: Extension, workload: Workload, existing?: Partia
   if (extension.type !== 'admission')
     return { first: [...access, ...workloadManifests(extension, workload)], webhooks: [] };
   const dnsNames = [`${extension.name}.${EXTENSION_NAMESPACE}.svc`];
-  const tls = isReusable(existing) ? existing : issueWebhookCertificate({ dnsNames });
+  const tls = isReusable(existing, Date.now())
+    ? existing
+    : issueWebhookCertificate({ dnsNames }, { clock: new SystemClock(), random: new SystemRandom() });
   const webhooks = webhookManifests(extension, { caBundle: tls['ca.crt'] });
   return { first: [...access, ...workloadManifests(extension, { ...workload, tls })], webhooks, ca: tls['ca.crt'] };
 }

@@ -18,7 +18,9 @@ import { onStopSignal } from '../../../server/process/stop-signals.js';
 import { checkKinds } from './check-kinds.js';
 import { checkUpdate } from './check-update.js';
 import { ExtensionCluster, waitUntil, webhookKinds } from './extension-cluster.js';
-import { issueWebhookCertificate } from './webhook-certificate.js';
+import { issueWebhookCertificate } from '../../../features/extensions/webhook-certificate.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
+import { SystemRandom } from '../../../runtime/process/random.js';
 
 const LOOPBACK = '127.0.0.1';
 const KEEP_ALIVE_MS = 3_600_000;
@@ -27,7 +29,10 @@ const isDeployed = async ({ objects }: ExtensionCluster, name: string) =>
   (await objects.get(Deployment, keyOf(EXTENSION_NAMESPACE, name))) !== undefined;
 
 async function serveLocally(rule: Admission, running: RunningExtension) {
-  const tls = issueWebhookCertificate({ addresses: [LOOPBACK] });
+  const tls = issueWebhookCertificate(
+    { addresses: [LOOPBACK] },
+    { clock: new SystemClock(), random: new SystemRandom() },
+  );
   const server = await serveWebhook(
     running,
     { cert: atob(tls['tls.crt']), key: atob(tls['tls.key']) },

@@ -5,7 +5,9 @@ import { Agent, request as httpsRequest } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import test, { type ExecutionContext } from 'ava';
-import { issueWebhookCertificate } from '../../../cli/commands/extension/webhook-certificate.js';
+import { issueWebhookCertificate } from '../../../features/extensions/webhook-certificate.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
+import { SystemRandom } from '../../../runtime/process/random.js';
 import { applyJsonPatch } from '../../../schemas/patch/json-patch.js';
 import { type Admission, admission, ConfigMap } from '../../../sdk/index.js';
 import { drainWebhook, serveWebhook } from '../../../sdk/process/webhook-server.js';
@@ -18,7 +20,10 @@ const reviewOf = (fields = '') => `{"request":{"uid":"1","operation":"CREATE","o
 
 async function serve(t: ExecutionContext, functions: Pick<Admission, 'mutate' | 'validate'>) {
   const running = new FakeCluster().start(admission(ConfigMap, { name: 'a', failurePolicy: 'Fail', ...functions }));
-  const [host, tls] = ['127.0.0.1', issueWebhookCertificate({ addresses: ['127.0.0.1'] })];
+  const [host, tls] = [
+    '127.0.0.1',
+    issueWebhookCertificate({ addresses: ['127.0.0.1'] }, { clock: new SystemClock(), random: new SystemRandom() }),
+  ];
   const server = await serveWebhook(
     running,
     { cert: atob(tls['tls.crt']), key: atob(tls['tls.key']) },

@@ -23,6 +23,7 @@ test("the features' controllers run in the shards in which released hosts run th
     'federation-controller',
     'site-placement-controller',
     'member-agent-controller',
+    'extension-certificate-controller',
   ]);
 });
 
