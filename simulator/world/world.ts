@@ -73,6 +73,11 @@ export class World {
     this.#epochMs += ms;
   }
 
+  /** Sets all clocks forward. The timers that this makes due run late, so a periodic task runs only once. */
+  jump(ms: number): void {
+    this.#elapsedMs += ms;
+  }
+
   random(label: string): SeededRandom {
     return new SeededRandom(this.seed, label);
   }

@@ -20,6 +20,7 @@ import { deviceMutations } from './devices/device-mutations.js';
 import { shareMutations } from './shares/share-mutations.js';
 import { federationMutations } from './federation/federation-mutations.js';
 import { mistakeMutations } from './mistakes/mistake-mutations.js';
+import { agingMutations } from './aging/aging-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
 
 export interface JudgedMutation extends Mutation {
@@ -46,5 +47,6 @@ export const allMutations: readonly JudgedMutation[] = [
   ...federationMutations.map((mutation) => ({ ...mutation, by: 'federation' as const })),
   ...copyMutations.map((mutation) => ({ ...mutation, by: 'copies' as const })),
   ...mistakeMutations.map((mutation) => ({ ...mutation, by: 'mistakes' as const })),
+  ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),
   ...stallMutations.map((mutation) => ({ ...mutation, by: 'stalls' as const })),
 ];

@@ -22,6 +22,7 @@ interface Options {
   readonly sites?: true;
   readonly stores?: true;
   readonly sinks?: true;
+  readonly aging?: true;
   readonly stalls?: true;
   readonly helm?: true;
   readonly devices?: true;
@@ -50,6 +51,7 @@ const values = new Command('npm run simulate --')
   .option('--sites', 'Simulate a site with long partitions, offline reboots and wrong clocks')
   .option('--stores', 'Like --hosts, with types that move between two store servers')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
+  .option('--aging', 'Simulate 400 days of expiry and renewal')
   .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
   .option('--devices', 'Like --full, with pods that compete for devices through ResourceClaims')
@@ -90,6 +92,7 @@ const kind: SimulationKind =
       'stores',
       'sinks',
       'helm',
+      'aging',
       'stalls',
       'devices',
       'shares',

@@ -11,6 +11,7 @@ import { runDeviceSimulation } from './devices/run-device-simulation.js';
 import { runShareSimulation } from './shares/run-share-simulation.js';
 import { runFederationSimulation } from './federation/run-federation-simulation.js';
 import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
+import { runAgingSimulation } from './aging/run-aging-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
 
 export interface SeedReport {
@@ -39,6 +40,7 @@ export interface SeedReport {
  * - `federation`: a single-process hub, and the agents of modelled members.
  * - `copies`: a single-process cluster with a Placement for three sites.
  * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
+ * - `aging`: a single-process cluster whose clock jumps through 400 days.
  * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
  */
 export type SimulationKind =
@@ -55,6 +57,7 @@ export type SimulationKind =
   | 'federation'
   | 'copies'
   | 'mistakes'
+  | 'aging'
   | 'stalls';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
@@ -71,6 +74,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   federation: runFederationSimulation,
   copies: runCopiesSimulation,
   mistakes: runMistakeSimulation,
+  aging: runAgingSimulation,
   stalls: runStallSimulation,
 };
 
