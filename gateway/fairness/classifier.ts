@@ -52,6 +52,7 @@ export class Classifier {
       const level = allLevels.get(schema.spec?.priorityLevelConfiguration.name ?? '');
       return level ? { ...schema, flow: flowOf(schema, level, counts) } : [];
     });
+    counts.keepOnly(new Set(this.#schemas.map(({ flow }) => flow.count)));
     this.#catchAll = this.#schemas.find(({ flow }) => flow.schema === 'catch-all')!.flow;
     const rules = this.#schemas.flatMap(({ spec }) => spec?.rules ?? []).flatMap((rule) => rule.resourceRules ?? []);
     this.#usesNamespaces = rules.some(({ namespaces = [] }) => namespaces.some((name) => name !== '*'));

@@ -24,6 +24,11 @@ export class FlowCounts {
     return count;
   }
 
+  /** Drops all other counters, which are those of deleted schemas and levels. */
+  keepOnly(used: ReadonlySet<FlowCount>): void {
+    for (const [key, count] of this.#all) if (!used.has(count)) this.#all.delete(key);
+  }
+
   families(seats: FairSeats): Family[] {
     const flows = [...this.#all.values()];
     const labelsOf = ({ level, schema }: FlowCount) => ({ priority_level: level, flow_schema: schema });

@@ -3,6 +3,7 @@
  * or no reply arrives. On a bus that can lose messages, each request has an id, by which the current or next owner
  * recognizes a retry.
  */
+import { dropOldest } from '../../schemas/meta/drop-oldest.js';
 import {
   type Ask,
   AnswerLostError,
@@ -50,6 +51,9 @@ export interface DirectoryOptions {
   /** Absent if shard counts cannot change. */
   readonly layout?: Pick<ShardLayout, 'slotOf'> | undefined;
 }
+
+/** Bounds what is cached for each type, because custom types come and go. */
+const TYPES_MAX = 1_024;
 
 export class BusDirectory extends Directory {
   readonly #subjects = new Map<string, string[]>();
@@ -109,6 +113,7 @@ export class BusDirectory extends Directory {
   replyTimeoutOf(type: string): ReplyTimeout {
     let timeout = this.#replyTimeouts.get(type);
     if (!timeout) this.#replyTimeouts.set(type, (timeout = new ReplyTimeout()));
+    dropOldest(this.#replyTimeouts, TYPES_MAX);
     return timeout;
   }
 
@@ -125,6 +130,7 @@ export class BusDirectory extends Directory {
     if (!subjects) {
       subjects = [];
       this.#subjects.set(type, subjects);
+      dropOldest(this.#subjects, TYPES_MAX);
     }
     const slot = this.options.layout?.slotOf(type, name) ?? slotOf(type, name);
     return (subjects[slot] ??= askSubject(type, slot));

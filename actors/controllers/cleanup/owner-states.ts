@@ -22,7 +22,9 @@ const stateOf = ({
 }: Pick<OwnershipInfo, 'deletionTimestamp' | 'finalizers'>): OwnerState =>
   deletionTimestamp !== undefined && finalizers?.includes(FOREGROUND) ? 'waiting' : 'solid';
 
-const isOutOfReach = ({ namespaced }: KindDefinition, namespace: string | undefined): boolean =>
+type Scope = Pick<KindDefinition, 'namespaced'>;
+
+const isOutOfReach = ({ namespaced }: Scope, namespace: string | undefined): boolean =>
   namespaced && namespace === undefined;
 
 /** Returns undefined if the kind is not served. */
@@ -35,7 +37,7 @@ export class OwnerStates {
   /** Addresses and UIDs of deleted owners. Safe to cache, because a UID is never reused. */
   readonly #gone = new Set<string>();
   /** Kinds whose definition was deleted, keyed by `group/Kind`. */
-  readonly #deletedKinds = new Map<string, KindDefinition>();
+  readonly #deletedKinds = new Map<string, Scope>();
   readonly #pendingReads = new Map<string, Promise<OwnerState>>();
 
   constructor(
@@ -56,7 +58,7 @@ export class OwnerStates {
   /** Records that a kind's definition was deleted, which happens only after all of its objects are gone. */
   markDeleted(kind: KindDefinition): void {
     if (this.#deletedKinds.size >= GONE_MAX) this.#deletedKinds.clear();
-    this.#deletedKinds.set(`${kind.group}/${kind.kind}`, kind);
+    this.#deletedKinds.set(`${kind.group}/${kind.kind}`, { namespaced: kind.namespaced });
   }
 
   /** Whether the views show that all owners exist. False is inconclusive. */

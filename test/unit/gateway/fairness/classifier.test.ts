@@ -88,3 +88,11 @@ test('FlowSchemas of equal precedence are ordered by name, and one without a pri
   t.is(all.flowOf(asks(jane, 'get', 'pods', 'shop')).schema, 'b');
   t.is(all.flowOf(asks(jane, 'get', 'pods')).schema, 'b');
 });
+
+test('the counters of a deleted FlowSchema are dropped, and the others keep their values', (t) => {
+  const counts = new FlowCounts();
+  for (const schema of ['deleted', 'exempt']) counts.of(schema, 'exempt').dispatched++;
+  void new Classifier(defaults, levels, counts);
+  t.is(counts.of('deleted', 'exempt').dispatched, 0);
+  t.is(counts.of('exempt', 'exempt').dispatched, 1);
+});
