@@ -7,7 +7,11 @@ import { TroupeServer } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
 
-const nodeFlags = ['--expose-gc', '--import', fileURLToPath(new URL('../harness/heap-probe.js', import.meta.url))];
+const nodeFlags = [
+  '--expose-gc',
+  '--import',
+  fileURLToPath(new URL('../../test/harness/heap-probe.js', import.meta.url)),
+];
 const DEADLINE_MS = 600_000;
 /** Longer than any delay by which the hub batches its status writes. */
 const QUIET_MS = 1_200;

@@ -130,6 +130,17 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 1, env: { TROUPE_POWER_CUT_SEEDS: '1' } },
   },
   {
+    name: 'soak',
+    about:
+      'Objects of every kind churn, embedded and over NATS and Redis: memory, descriptors, actors and series [stay flat](testing.md#the-soak-check)',
+    run: ['test/soak/main.ts'],
+    needs: ['root', 'dockerd'],
+    programs: CLUSTER_PROGRAMS,
+    covers: ['gateway/metrics', 'runtime/kinds', 'runtime/reconcile', 'runtime/views'],
+    minutes: 92,
+    short: { minutes: 31, args: ['--minutes', '30'] },
+  },
+  {
     name: 'store',
     about:
       "24 failures of the Redis primary under writes, on a cloud's network ([test/store-faults](../../test/store-faults/README.md)). The argument sets their number",
