@@ -21,6 +21,7 @@ import { shareMutations } from './shares/share-mutations.js';
 import { federationMutations } from './federation/federation-mutations.js';
 import { mistakeMutations } from './mistakes/mistake-mutations.js';
 import { reconnectMutations } from './reconnects/reconnect-mutations.js';
+import { agingMutations } from './aging/aging-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
 
 export interface JudgedMutation extends Mutation {
@@ -48,5 +49,6 @@ export const allMutations: readonly JudgedMutation[] = [
   ...copyMutations.map((mutation) => ({ ...mutation, by: 'copies' as const })),
   ...mistakeMutations.map((mutation) => ({ ...mutation, by: 'mistakes' as const })),
   ...reconnectMutations.map((mutation) => ({ ...mutation, by: 'reconnects' as const })),
+  ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),
   ...stallMutations.map((mutation) => ({ ...mutation, by: 'stalls' as const })),
 ];

@@ -23,6 +23,7 @@ interface Options {
   readonly stores?: true;
   readonly sinks?: true;
   readonly reconnects?: true;
+  readonly aging?: true;
   readonly stalls?: true;
   readonly helm?: true;
   readonly devices?: true;
@@ -52,6 +53,7 @@ const values = new Command('npm run simulate --')
   .option('--stores', 'Like --hosts, with types that move between two store servers')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--reconnects', 'Simulate many agents that reconnect to a slow host')
+  .option('--aging', 'Simulate 400 days of expiry and renewal')
   .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
   .option('--devices', 'Like --full, with pods that compete for devices through ResourceClaims')
@@ -93,6 +95,7 @@ const kind: SimulationKind =
       'sinks',
       'helm',
       'reconnects',
+      'aging',
       'stalls',
       'devices',
       'shares',

@@ -12,6 +12,7 @@ import { runShareSimulation } from './shares/run-share-simulation.js';
 import { runFederationSimulation } from './federation/run-federation-simulation.js';
 import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
 import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js';
+import { runAgingSimulation } from './aging/run-aging-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
 
 export interface SeedReport {
@@ -41,6 +42,7 @@ export interface SeedReport {
  * - `copies`: a single-process cluster with a Placement for three sites.
  * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
  * - `reconnects`: a single-process cluster that is too slow for its many agents.
+ * - `aging`: a single-process cluster whose clock jumps through 400 days.
  * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
  */
 export type SimulationKind =
@@ -58,6 +60,7 @@ export type SimulationKind =
   | 'copies'
   | 'mistakes'
   | 'reconnects'
+  | 'aging'
   | 'stalls';
 
 export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => Promise<SeedReport>>> = {
@@ -75,6 +78,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   copies: runCopiesSimulation,
   mistakes: runMistakeSimulation,
   reconnects: runReconnectSimulation,
+  aging: runAgingSimulation,
   stalls: runStallSimulation,
 };
 
