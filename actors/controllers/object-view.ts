@@ -11,6 +11,7 @@ export function objectsView(type: string): ViewSpec<OwnershipInfo> {
   if (!spec) {
     spec = {
       type,
+      readsSummaries: type === 'pods',
       project: ({ metadata }, key) => ownershipInfoOf(key, metadata),
       ofTies: (ties) => ties,
       indexes: {

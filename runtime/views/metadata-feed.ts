@@ -9,8 +9,8 @@ import { type ObjectKey, type ObjectMeta, splitKey } from '../../schemas/meta/ob
 import type { SnapshotStore, StoreReads } from '../snapshots/snapshot-store.js';
 import type { Committed } from './type-cache.js';
 
-/** Events are more than half of all writes, and no host follows them for long. */
-export const hasMetadataFeed = (type: string): boolean => type !== 'events';
+/** Events are more than half of all writes, and no host follows them for long. Pods have summaries instead. */
+export const hasMetadataFeed = (type: string): boolean => type !== 'events' && type !== 'pods';
 
 /** The ConfigMaps that controllers maintain stay whole, so that their hosts need not follow all other ConfigMaps. */
 function isWholeInMetadataFeed(type: string, key: ObjectKey): boolean {

@@ -64,7 +64,7 @@ export function hostSharing(
     feeds,
     caches: { ...caches, metadataFeeds, ...(isWatched ? {} : { windowChangesMax: 0, waitsForStore: false }) },
     askOptions: { ...askOptions, mayAct: () => membership.mayAct() },
-    onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds, membership),
+    onCommits: new ChangePublisher(bus, logger, feeds, metadataFeeds, membership, layout),
     heartbeats: new SharedHeartbeats(bus, clock),
     userMessagesMax: () => (membership.isBehind ? mailbox.behindUserMessagesMax : Number.POSITIVE_INFINITY),
     recordsClock: { monotonic: () => membership.runningMs() },
