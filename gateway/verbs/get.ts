@@ -20,7 +20,7 @@ export function readEntry(call: ResourceCall): CacheEntry | Promise<CacheEntry> 
   return cache instanceof Promise ? cache.then((loaded) => entryIn(loaded, call)) : entryIn(cache, call);
 }
 
-/** Reads an object of a type that this gateway has stopped following. Only a cache can check a resourceVersion. */
+/** Reads an object of a type that this gateway is loading or has released. Only a cache can check a resourceVersion. */
 async function readUncached(call: ResourceCall): Promise<CacheEntry> {
   const version = call.query.get('resourceVersion');
   if (version !== '' && version !== '0') return entryIn(await cacheOf(call), call);

@@ -129,7 +129,7 @@ export interface ResourceCaches {
   isRouted?(type: string): boolean;
   /** Returns the cache for one list or watch. It is released if the type keeps changing and nobody reads it. */
   forList(type: string): ResourceCache | Promise<ResourceCache>;
-  /** Like `forList`, for one object. Returns undefined if reading that object alone is cheaper than a cache. */
+  /** Like `forList`, for one object. Returns undefined if reading that object alone is cheaper or quicker. */
   forGet(type: string): ResourceCache | Promise<ResourceCache> | undefined;
   /** Keeps a cache from `forList` until the returned function is called. */
   hold(cache: ResourceCache): () => void;

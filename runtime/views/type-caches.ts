@@ -137,8 +137,11 @@ export class TypeCaches implements ResourceCaches {
     if (this.isRouted(type)) return undefined;
     if (this.#loaded.has(type)) return this.#openForRead(type, 'markGet');
     const left = this.#directGetsLeft.get(type);
-    if (!left) return this.#openForRead(type, left === undefined ? 'markGet' : 'markRead');
-    this.#directGetsLeft.set(type, left - 1);
+    if (left) return void this.#directGetsLeft.set(type, left - 1);
+    const loading = this.#openForRead(type, left === undefined ? 'markGet' : 'markRead');
+    if (this.isSoleWriter) return loading;
+    // Loading a large type takes longer than clients wait. If it fails, the next get starts it again.
+    Promise.resolve(loading).catch(() => {});
     return undefined;
   }
 
