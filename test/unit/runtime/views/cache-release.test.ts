@@ -71,6 +71,22 @@ test('a list, or as many gets as a load costs, make the gateway follow a release
   t.true(isFollowing());
 });
 
+test('a get does not wait until its type is loaded', async (t) => {
+  const stage = new FeedStage();
+  await (await stage.writer()).put('a');
+  const slowLoad = Promise.withResolvers<void>();
+  const load = stage.store.load.bind(stage.store);
+  stage.store.load = async function* (type) {
+    await slowLoad.promise;
+    yield* load(type);
+  };
+  const reader = new Reader(stage, 0.5);
+  t.deepEqual([(await reader.get(`${LIST}/a`)).status, (await reader.get(`${LIST}/b`)).status], [200, 404]);
+  t.true(reader.feeds.isFollowing(TYPE));
+  slowLoad.resolve();
+  t.is((await reader.get(LIST)).body.items.length, 1);
+});
+
 test('a released cache refuses to confirm that it is current, although its successor is', async (t) => {
   const { reader, churn } = await start();
   const released = reader.cache;
