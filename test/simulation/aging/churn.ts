@@ -58,6 +58,10 @@ export async function churn(cluster: AgingCluster, round: number): Promise<strin
   await create(cluster, 'cronjobs.batch', { name, namespace: name }, { spec });
   while (!pods.get(`${name}/${name}`)?.object['spec'].nodeName) await cluster.pass(0);
   expectOnNode(1);
+  await client.delete('pods', `${name}/${name}`, { gracePeriodSeconds: 0 });
+  const pending = { containers: [{ name: 'c', image: 'app' }], schedulerName: 'absent' };
+  await create(cluster, 'pods', { name, namespace: name }, { spec: pending });
+  expectOnNode(0);
 
   await client.delete(CRDS, minimalObjects[CRDS]!.metadata!.name);
   await client.delete('namespaces', name);
