@@ -136,7 +136,7 @@ export const faultChecks: readonly Check[] = [
     run: ['test/soak/main.ts'],
     needs: ['root', 'dockerd'],
     programs: CLUSTER_PROGRAMS,
-    covers: ['gateway/metrics', 'runtime/kinds', 'runtime/reconcile', 'runtime/views'],
+    covers: ['runtime/metrics', 'runtime/kinds', 'runtime/reconcile', 'runtime/views'],
     minutes: 92,
     short: { minutes: 31, args: ['--minutes', '30'] },
   },
