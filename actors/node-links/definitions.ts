@@ -17,6 +17,8 @@ import { RegistrationAdmission } from './registration-admission.js';
 import { NodeSites } from './sites/node-sites.js';
 import type { TokenIssuer } from './token-issuer.js';
 
+const ORPHAN_SILENCE_MS = 600_000;
+
 export interface NodeLinkDependencies extends Pick<NodeLinkActorDependencies, 'logSinks' | 'recordSpans'> {
   readonly caches: ResourceCaches;
   readonly heartbeats: Heartbeats;
@@ -69,6 +71,9 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
   return [
     {
       type: 'node-link',
+      // An agent that lost its link would register its deleted Node again.
+      isOrphan: async (node) =>
+        !(await caches.of('nodes')).get(node) && dependencies.heartbeats.isSilentFor(node, ORPHAN_SILENCE_MS),
       create: (context) =>
         new NodeLinkActor(context, { ...parts, admission: admissionOf(context), ...feedPartsOf(context) }),
     },

@@ -15,6 +15,10 @@ export class Heartbeats extends NodeHeartbeats {
     return this.#seen.get(node);
   }
 
+  isSilentFor(node: string, ms: number): boolean {
+    return this.clock.monotonic() - (this.lastSeen(node) ?? Number.NEGATIVE_INFINITY) >= ms;
+  }
+
   get connectedSinceMs(): number {
     return this.#connectedSinceMs;
   }

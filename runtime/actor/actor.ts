@@ -70,5 +70,7 @@ export interface ActorDefinition {
   readonly resident?: readonly string[];
   /** Homes by actor name. All actors and controllers with the same home run on the same host. */
   readonly homes?: Readonly<Record<string, string>>;
+  /** Whether the actor's object no longer exists. The host then stops the actor, until its next message. */
+  readonly isOrphan?: (name: string) => Promise<boolean>;
   create(context: ActorContext): Actor;
 }

@@ -14,7 +14,7 @@ import {
 } from '../../schemas/errors.js';
 import { actors as limits } from '../../schemas/limits.js';
 import type { Actor, ActorContext, ActorDefinition } from '../actor/actor.js';
-import type { Clock } from '../process/clock.js';
+import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
 import type { ShardServer } from '../shards/shard-server.js';
@@ -31,7 +31,11 @@ import { MovedError } from './live-resource-context.js';
 import type { Transitions } from './transitions.js';
 import { contain, type Contained } from '../containment/containment.js';
 
+/** An orphan stops at its second sweep, so that a new actor has this long to create its object. */
+const ORPHAN_SWEEP_MS = 60_000;
+
 interface Activation {
+  wasOrphan?: boolean;
   readonly context: ActorContext;
   readonly started: Promise<Actor>;
   actor: Actor | undefined;
@@ -88,6 +92,7 @@ export type ContextFactory = (type: string, name: string, token: string) => Acto
 export class ActorHost implements ShardServer {
   readonly #definitions = new Map<string, ActorDefinition>();
   readonly #shards = new Map<string, ActorShard>();
+  #sweepTimer: Timer | undefined;
 
   constructor(
     private readonly dependencies: ActorHostDependencies,
@@ -200,7 +205,16 @@ export class ActorHost implements ShardServer {
   }
 
   stop(): void {
+    this.#sweepTimer?.cancel();
     for (const { definition, slot } of this.#shards.values()) this.drop(definition.type, slot);
+  }
+
+  #scheduleSweep(): void {
+    this.#sweepTimer ??= this.dependencies.clock.after(ORPHAN_SWEEP_MS, async () => {
+      for (const shard of this.#shards.values()) await stopOrphans(shard).catch(() => {}); // The next sweep retries.
+      this.#sweepTimer = undefined;
+      if (this.#shards.size > 0) this.#scheduleSweep();
+    });
   }
 
   #shardOf(type: string, name: string): ActorShard | undefined {
@@ -229,6 +243,8 @@ export class ActorHost implements ShardServer {
     const activation = this.#activate(shard, ask.address.slice(shard.definition.type.length + 1));
     if (activation.pending >= limits.pendingMax)
       throw new TooManyRequestsError(`too many messages are queued for ${ask.address}`);
+    activation.wasOrphan = false;
+    if (shard.definition.isOrphan) this.#scheduleSweep();
     activation.pending++;
     shard.pending++;
     try {
@@ -349,6 +365,18 @@ export class ActorHost implements ShardServer {
       if (shard.isOwned && shard.activations.get(name) === activation)
         this.#activate(shard, name).started.catch(() => {});
     });
+  }
+}
+
+async function stopOrphans(shard: ActorShard): Promise<void> {
+  for (const [name, activation] of shard.activations) {
+    const isOrphan = await shard.definition.isOrphan?.(name);
+    if (!shard.isOwned || shard.activations.get(name) !== activation || activation.pending > 0) continue;
+    if (isOrphan && activation.wasOrphan) {
+      shard.activations.delete(name);
+      if (activation.notBeforeMs === 0) stopActivation(activation);
+    }
+    activation.wasOrphan = isOrphan;
   }
 }
 

@@ -99,5 +99,6 @@ async function startProcess(world: World, disk: MemoryStore, bus: SimBus, name: 
   const controllers = await controlPlane.hostControllers(container.resolve(ClusterControllers).shards(facts));
   const onRenewed = (next: ClusterCertificates) => publishCa((certificates = next), controllers, client);
   followCertificates(certificates, { clock, logger, cleanups: [] }, onRenewed);
-  return { life, caches, client, controllers, tokens, frontProxy, certificates: () => certificates };
+  const links = () => controlPlane['actors'].names('node-link');
+  return { life, links, caches, client, controllers, tokens, frontProxy, certificates: () => certificates };
 }

@@ -20,6 +20,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'this.#queue.cancelDelay(key)',
     '',
   ],
+  ['a deleted node keeps its link', 'runtime/host/actor-host', 'isOrphan && activation.wasOrphan', 'false'],
   ['Events never expire', 'actors/controllers/cleanup/event-expiry', 'expired.push(entry)', ''],
   ['changes never expire', BUDGET, 'limits.windowAgeMs', 'Infinity'],
   ['changes expire early', BUDGET, 'limits.windowAgeMs', 'SWEEP_MS'],

@@ -46,6 +46,8 @@ async function story(cluster: AgingCluster, count: (fault: string) => void): Pro
           `${guard} is gone after ${jump} jumps`,
         );
     }
+    const links = cluster.process.links().join();
+    cluster.expect('exactly the existing nodes have links', links === 'cordoned', links);
     const sizes = await measureStore(cluster);
     first ??= sizes;
     for (const [name, size] of sizes) {
