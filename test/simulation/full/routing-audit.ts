@@ -10,6 +10,7 @@ import type { FullWorld } from './full-world.js';
 
 const REPLICA_SETS = controllerType('replicaset-controller');
 const RESHARD_MS = 3_000;
+const followed = new WeakSet<ResourceCache>();
 
 /**
  * A cache that has reached a pod's last change has that state, if it has the pod at all. It must have the whole pod
@@ -20,6 +21,12 @@ export function checkRoutedCaches(cluster: FullWorld): void {
   for (const host of cluster.hosts.values()) {
     const cache = host.caches?.loaded('pods');
     if (!cache || !host.running || !server.isCurrent(cache.storeGeneration)) continue;
+    if (!followed.has(cache))
+      cache.subscribe((changes) => {
+        const leaked = changes.find(({ entry }) => entry && isSummary(entry.bytes));
+        if (leaked) world.fail(new Error(`no summary is taken for a pod: ${host.name} reported ${leaked.key}`));
+      });
+    followed.add(cache);
     for (const [key, { log, object }] of audit.history.current('pods')) {
       if (log.revision > cache.revision) continue;
       const whole = cache.get(key);

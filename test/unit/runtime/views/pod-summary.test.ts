@@ -82,7 +82,7 @@ function storedPod(seed: number): Buffer {
     containerStatuses: spec.containers.map(statusOf),
     initContainerStatuses: [statusOf(sidecar)],
   };
-  return encodeCanonical({ ...pod, metadata, spec, status } as never, '[{"manager":"omitted"}]');
+  return encodeCanonical({ kind: 'Pod', apiVersion: 'v1', metadata, spec, status } as never, '[{"manager":"omitted"}]');
 }
 
 test('a view that reads summaries keeps the same of a summary as of its pod', (t) => {

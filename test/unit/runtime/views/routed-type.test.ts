@@ -1,6 +1,7 @@
 import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
-import { namespaceRoute, nodeRoute } from '../../../../runtime/views/pod-routes.js';
+import { routedSubject } from '../../../../bus/subjects.js';
+import { namespaceRoute, nodeRoute, SUMMARIES } from '../../../../runtime/views/pod-routes.js';
 import { RoutedType } from '../../../../runtime/views/routed-type.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
@@ -35,4 +36,25 @@ test('a host keeps its routes when the reload that would narrow them fails, and 
   isStoreAvailable = true;
   await clock.advance(10_000);
   t.is(pods.current, namespace);
+});
+
+test('a host ignores the summary of a pod that it needs whole, from a sender with its earlier routes', (t) => {
+  const bus = new MemoryBus();
+  const layout = { placesNamespaces: true, onChange: () => {} } as any;
+  const pods = new RoutedType({
+    bus,
+    clock: new ManualClock(),
+    layout,
+    host: 'host-1',
+    type: 'pods',
+    announce: () => {},
+    reload: async () => {},
+  });
+  pods.hold(SUMMARIES | namespaceRoute('shop'));
+  const received: string[] = [];
+  pods.follow((message: any) => void received.push(...message.entries.map(({ key }: any) => key)));
+  const bytes = Buffer.from('{"spec":{},"summary":true}');
+  const entries = ['shop/web', 'other/web'].map((key, i) => ({ kind: 'put', key, bytes, revision: i + 1 }));
+  bus.publish(routedSubject('host-1', 'pods'), { storeGeneration: 0, routes: String(SUMMARIES), entries, skipped: [] });
+  t.deepEqual(received, ['other/web']);
 });
