@@ -210,11 +210,13 @@ export class ActorHost implements ShardServer {
   }
 
   #scheduleSweep(): void {
-    this.#sweepTimer ??= this.dependencies.clock.after(ORPHAN_SWEEP_MS, async () => {
-      for (const shard of this.#shards.values()) await stopOrphans(shard).catch(() => {}); // The next sweep retries.
-      this.#sweepTimer = undefined;
-      if (this.#shards.size > 0) this.#scheduleSweep();
-    });
+    this.#sweepTimer ??= this.dependencies.clock.after(ORPHAN_SWEEP_MS, () => void this.#sweep());
+  }
+
+  async #sweep(): Promise<void> {
+    for (const shard of this.#shards.values()) await stopOrphans(shard).catch(() => {}); // The next sweep retries.
+    this.#sweepTimer = undefined;
+    if (this.#shards.size > 0) this.#scheduleSweep();
   }
 
   #shardOf(type: string, name: string): ActorShard | undefined {

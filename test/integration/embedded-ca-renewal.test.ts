@@ -14,7 +14,7 @@ const REQUESTS = 'certificatesigningrequests.certificates.k8s.io';
 test('an embedded cluster that outlives its first CA certificate publishes the next, and signs with it', async (t) => {
   const dataDirectory = newDataDirectory();
   t.teardown(() => rmSync(dataDirectory, { recursive: true, force: true }));
-  const { caches, controlPlane, settled, stop } = await startEmbeddedCluster({
+  const cluster = await startEmbeddedCluster({
     dataDirectory,
     apiHost: '127.0.0.1',
     apiPorts: [0],
@@ -25,7 +25,8 @@ test('an embedded cluster that outlives its first CA certificate publishes the n
     stallLimit: 'off',
     isEphemeral: true,
   });
-  t.teardown(stop);
+  const { caches, controlPlane, settled } = cluster;
+  t.teardown(() => cluster.stop());
   await settled;
   const now = (SystemClock.prototype.now = () => Date.now() + 11 * 365 * 86_400_000);
   const isValid = (pem: string | undefined) => pem !== undefined && validityOf(pem).notAfterMs > now();

@@ -26,8 +26,12 @@ async function passes(setup: string): Promise<boolean> {
   const [enter, ...args] = [...entering, process.execPath, fileAt('run-setup.js'), setup, ...amounts];
   const child = spawn(enter!, args, { env, stdio: 'inherit' });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => child.kill(signal));
-  const [code] = await once(child, 'exit').finally(stop);
-  return code === 0;
+  try {
+    const [code] = await once(child, 'exit');
+    return code === 0;
+  } finally {
+    await stop();
+  }
 }
 
 process.exitCode = (await Promise.all(setups.map(passes))).every(Boolean) ? 0 : 1;
