@@ -5,7 +5,7 @@
 import { StatusError } from '../../schemas/errors.js';
 import { splitKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
-import { summarize } from '../views/pod-summary.js';
+import { summarize } from '../../schemas/messages/pod-summary.js';
 import type { CacheEntry, ResourceCaches } from '../views/resource-cache.js';
 import {
   decideSetAside,

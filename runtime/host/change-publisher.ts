@@ -12,7 +12,7 @@ import type { ShardLayout } from '../shards/shard-layout.js';
 import type { ChangeFeeds } from '../views/change-feeds.js';
 import { fromMetadataEntry, hasMetadataFeed, toMetadataEntry } from '../views/metadata-feed.js';
 import { covers, isOnRoutes, ROUTED_TYPES, SUMMARIES } from '../views/pod-routes.js';
-import { encodeSummary } from '../views/pod-summary.js';
+import { encodeSummary } from '../../schemas/messages/pod-summary.js';
 import type { Committed } from '../views/type-cache.js';
 import type { CommitListener, PublishedCommit } from './group-commit.js';
 

@@ -26,7 +26,7 @@ import {
 } from './cache-entry.js';
 import type { ChangeEvent } from './change.js';
 import { DetachedEntry } from './detached-entry.js';
-import { isSummary } from './pod-summary.js';
+import { isSummary } from '../../schemas/messages/pod-summary.js';
 import { SummaryEntry } from './summary-entry.js';
 import type { CacheEntry } from './resource-cache.js';
 import { RecentStringMapInterner, StringMapInterner } from './string-map-interner.js';

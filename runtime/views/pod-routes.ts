@@ -5,7 +5,7 @@
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { namespaceShard, slotOf, slotsOf } from '../snapshots/slots.js';
 import type { Selectables } from '../snapshots/snapshot-store.js';
-import { encodeSummary } from './pod-summary.js';
+import { encodeSummary } from '../../schemas/messages/pod-summary.js';
 
 /** A set of routes as a bit mask: 64 for namespaces, one for each shard of node links, then `SUMMARIES`. */
 export type Routes = bigint;

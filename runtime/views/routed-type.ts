@@ -20,7 +20,7 @@ import {
   type Routes,
   SUMMARIES,
 } from './pod-routes.js';
-import { isSummary } from './pod-summary.js';
+import { isSummary } from '../../schemas/messages/pod-summary.js';
 
 export interface RoutedTypeDependencies {
   readonly bus: Pick<Bus, 'subscribe'>;

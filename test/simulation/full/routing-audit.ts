@@ -1,7 +1,7 @@
 /** Checks routed caches of pods and sharded controllers against the store. */
 import { CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
 import { controllerType, namespaceShard } from '../../../runtime/snapshots/slots.js';
-import { isSummary } from '../../../runtime/views/pod-summary.js';
+import { isSummary } from '../../../schemas/messages/pod-summary.js';
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { release } from '../../../schemas/release.js';

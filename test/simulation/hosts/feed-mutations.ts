@@ -60,8 +60,8 @@ export const feedMutations: readonly Mutation[] = [
   {
     name: 'a gap that other hosts do not fill in time stays open',
     module: feed,
-    find: 'else\n            this.#catchUpInBackground();',
-    replace: '',
+    find: 'this.#gapWait.giveUp(this.cache.revision + 1);',
+    replace: 'return;',
   },
   {
     name: 'an unrecorded generation is treated as intact',

@@ -1,5 +1,6 @@
 /** The agent's claims with its real plugin registry, records and gRPC, and a small driver. */
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -48,7 +49,8 @@ function aMachine(t: ExecutionContext) {
   const directory = mkdtempSync(join(tmpdir(), 'claims-'));
   const sockets = join(directory, 'registry');
   mkdirSync(sockets);
-  t.teardown(() => rmSync(directory, { recursive: true }));
+  // A stopped agent may still be writing a file.
+  t.teardown(() => rm(directory, { recursive: true, maxRetries: 5 }));
   const clock = new ManualClock();
   const machine = {
     directory,

@@ -7,7 +7,7 @@ import { lastingPodsView } from '../../../../actors/scheduler/policies/node-occu
 import { nominatedPodsView } from '../../../../actors/scheduler/queue/nominations.js';
 import { movablePodsView } from '../../../../actors/scheduler/rebalancing/movable-pods.js';
 import { digestOf } from '../../../../runtime/containment/incidents.js';
-import { encodeSummary, isSummary, summarize } from '../../../../runtime/views/pod-summary.js';
+import { encodeSummary, isSummary, summarize } from '../../../../schemas/messages/pod-summary.js';
 import { encodeCanonical, parseCanonical } from '../../../../schemas/meta/canonical.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 import { member, randomFamily } from '../../../model/cases/pod-cases.js';

@@ -3,8 +3,8 @@
  * probes and container states. It depends only on the stored pod, so the bus and the change log give the same one.
  * Hosts exchange summaries, so adding a field to them needs a new storage format.
  */
-import { encodeCanonical, parseCanonical } from '../../schemas/meta/canonical.js';
-import type { Container, KubeObject, Pod, Volume } from '../../schemas/meta/object.js';
+import { encodeCanonical, parseCanonical } from '../meta/canonical.js';
+import type { Container, KubeObject, Pod, Volume } from '../meta/object.js';
 
 type PodStatus = NonNullable<Pod['status']>;
 type ContainerStatus = NonNullable<PodStatus['containerStatuses']>[number];
