@@ -15,6 +15,8 @@ export interface Census {
 }
 
 const everyMs = 25;
+/** The types whose default count is that of the controllers, and at least 8. */
+const FOLLOW_CONTROLLERS = ['replicasets', 'deployments', 'statefulsets', 'jobs', 'endpoints', 'endpointslices'];
 
 export class ShardCensus {
   #claimKeys: string[] = [];
@@ -35,6 +37,8 @@ export class ShardCensus {
   /** Records the shard count of the controllers or of a core type. The claims of higher slots stay in Redis. */
   setCount(name: string, count: number): void {
     this.#counts.set(name === 'controllers' ? '//controller-' : `//${name}}`, count);
+    if (name === 'controllers')
+      for (const plural of FOLLOW_CONTROLLERS) this.#counts.set(`/${plural}}`, Math.max(8, count));
     this.#known.clear();
   }
 
