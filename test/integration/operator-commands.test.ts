@@ -55,7 +55,7 @@ real('actors lists each host with its shards, and shows an actor on any host', a
   t.regex(listed, /HOST +LEASE +UP +SHARDS +ACTORS/);
   t.regex(listed, /host-1 +held +\d+s +\d+/);
   t.regex(listed, /pods +64\/64 +host-1:\d+ host-2:\d+ +\d/);
-  t.regex(listed, /controller-replicaset-controller +8\/8 +host-1:4 host-2:4 /);
+  t.regex(listed, /controller-replicaset-controller +16\/16 +host-1:6 host-2:10 /);
   t.regex(listed, /controller-cronjob-controller +1\/1 +host-[12] /);
   t.regex(listed, /auctioneer\/main +host-[12] +\d+ +\d+ +0 +<none>/);
   t.false(listed.includes('without owner'), listed);
