@@ -5,7 +5,7 @@ const DEFAULT_LIMIT = '--max-old-space-size-percentage=50';
 const LIMIT_FLAG = /--max[-_]old[-_]space[-_]size/;
 
 /**
- * Starts this process anew without the default if the user has set a limit. The launchers cannot decide that alone,
+ * Restarts this process without the default if the user has set a limit. The launchers cannot decide that alone,
  * because services and child processes start with recorded flags. Call it before the compile cache is enabled, which
  * depends on V8's flags.
  */

@@ -19,7 +19,7 @@ export const SWEEP_INTERVAL_MS = 3_600_000;
 
 /** The objects that exist, and so keep their guards. */
 export interface GuardOwners {
-  /** Of namespaces and CRDs. */
+  /** The UIDs of namespaces and CRDs. */
   readonly uids: ReadonlySet<string>;
   readonly nodes: ReadonlySet<string>;
 }

@@ -58,7 +58,7 @@ test('one node cannot fill the queue', async (t) => {
   t.deepEqual([running.length, retrySeconds.length], [5, 296]);
 });
 
-test('requests that have waited too long are told to retry and never run, with one warning', async (t) => {
+test('requests that have waited too long get a 429 and never run, with one warning', async (t) => {
   const { clock, running, retrySeconds, warnings } = storm(names(100));
   await clock.advance(BUDGET_MS / 2);
   for (const work of running) work.resolve();
