@@ -11,7 +11,10 @@ export async function finishUpgrade(options: StoreOptions): Promise<string> {
   const access = storeAccess(options);
   const outcome = await withFormat(access, async (store) => {
     const before = await store.inUse();
-    if (before >= release.format) return `already uses storage format ${before}: there is nothing to finish`;
+    if (before >= release.format) {
+      await store.upgradeTo(before); // An earlier run may not have reached a replica.
+      return `already uses storage format ${before}: there is nothing to finish`;
+    }
     const machines = access.fleet?.controlMachines.map(({ name }) => name) ?? [];
     const problem = findUpgradeBlocker(release.format, await store.clients(), machines);
     if (problem !== undefined) throw new Error(`cannot finish the upgrade from storage format ${before}: ${problem}`);

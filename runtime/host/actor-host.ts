@@ -214,7 +214,10 @@ export class ActorHost implements ShardServer {
   }
 
   async #sweep(): Promise<void> {
-    for (const shard of this.#shards.values()) await stopOrphans(shard).catch(() => {}); // The next sweep retries.
+    for (const shard of this.#shards.values())
+      await stopOrphans(shard).catch(({ message }: Error) =>
+        this.dependencies.logger.warn({ type: shard.definition.type, error: message }, 'failed to stop unused actors'),
+      );
     this.#sweepTimer = undefined;
     if (this.#shards.size > 0) this.#scheduleSweep();
   }

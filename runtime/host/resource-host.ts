@@ -31,6 +31,7 @@ import type { ActorStates } from './actor-states.js';
 import { AskRecords, RejectedAsks } from './ask-records.js';
 import type { GroupCommit } from './group-commit.js';
 import { LiveResourceContext, MovedError, StaleStateError } from './live-resource-context.js';
+import { OwnershipChecks } from './ownership-checks.js';
 import type { ShardLayout } from '../shards/shard-layout.js';
 import { contain, type Contained } from '../containment/containment.js';
 
@@ -93,6 +94,7 @@ export interface ServedShard {
   readonly token: OwnerToken;
   readonly states: ActorStates;
   readonly records: AskRecords;
+  readonly ownership: OwnershipChecks;
   readonly mailboxes: Map<string, Mailbox>;
   subscription: Subscription | undefined;
   /** False once the shard is lost. It then accepts no requests and makes no commits. */
@@ -131,6 +133,9 @@ const reloadsMax = 3;
 
 /** One instance for all rejections, because a stack trace costs more than the rest of a rejection. */
 const busyError = new TooManyRequestsError('the control plane is busy, please try again later');
+
+/** A key that no object has, because no name may contain a percent sign. */
+const NO_OBJECT = '%';
 
 /** Deletes reduce the load, and a lost Lease makes its holder's successor add to it. */
 const isSheddable = ({ from, method, address }: Ask): boolean =>
@@ -173,6 +178,7 @@ export class ResourceHost {
       token,
       states,
       records,
+      ownership: new OwnershipChecks(),
       mailboxes: new Map(),
       subscription: undefined,
       isOwned: true,
@@ -257,16 +263,25 @@ export class ResourceHost {
   }
 
   #begin(shard: ServedShard, ask: Ask): Promise<unknown> {
-    if (this.#mustShed(ask)) {
-      if (ask.id) this.#rejected.record(ask.id, busyError);
-      return Promise.reject(busyError);
-    }
-    const answer = this.#enqueue(shard, ask);
+    const answer = this.#mustShed(ask) ? this.#shed(shard, ask, busyError) : this.#enqueue(shard, ask);
     if (ask.id) {
       shard.records.begin(ask.id, answer);
       answer.catch((error: unknown) => this.#rejected.record(ask.id, error));
     }
     return answer;
+  }
+
+  /** Rejects an ask without handling it. One without an id comes over a bus that has no other host. */
+  async #shed(shard: ServedShard, ask: Ask, rejection: StatusError): Promise<never> {
+    if (ask.id) await shard.ownership.confirm(() => this.#checkOwnership(shard, ask));
+    throw rejection;
+  }
+
+  async #checkOwnership(shard: ServedShard, ask: Ask): Promise<void> {
+    const probe = { ...ask, address: `${shard.states.type}/${NO_OBJECT}`, message: undefined };
+    await new LiveResourceContext(this.dependencies, shard, probe).check().catch((error: Error) => {
+      throw this.#toCallerError(shard, ask, error);
+    });
   }
 
   #mustShed(ask: Ask): boolean {
@@ -314,7 +329,9 @@ export class ResourceHost {
       mailbox.queue.length >= limits.messagesMax ||
       (ask.from === 'user' && mailbox.userMessages >= limits.userMessagesMax)
     )
-      return Promise.reject(
+      return this.#shed(
+        shard,
+        ask,
         new TooManyRequestsError(`too many requests are queued for ${ask.address}, please try again later`),
       );
     if (ask.from === 'user') mailbox.userMessages++;
@@ -334,7 +351,7 @@ export class ResourceHost {
     this.#pending++;
     if (ask.from === 'user') this.#pendingFromUsers++;
     try {
-      return await (isExpired ? Promise.reject(busyError) : this.#deliver(shard, ask));
+      return await (isExpired ? this.#shed(shard, ask, busyError) : this.#deliver(shard, ask));
     } finally {
       this.#pending--;
       if (ask.from === 'user') this.#pendingFromUsers--;

@@ -29,6 +29,8 @@ export interface ChangeFeedDependencies {
   readonly logger: Logger;
   /** Requests that a host bump the type's store generation. May be called any number of times. */
   readonly requestGenerationBump: (type: string) => void;
+  /** The highest store generation of the type that this process has seen in direct reads and earlier feeds. */
+  readonly generationFloor: (type: string) => number;
 }
 
 /** Runs between a cache's last read and its new load. Returns what undoes it if that load fails. */
@@ -142,6 +144,7 @@ export class ChangeFeed {
   async #freshAfter(read: Promise<Newest>): Promise<void> {
     const { raiseDue, storeGeneration, revision } = await read;
     if (raiseDue) throw this.#requestGenerationBump();
+    this.#acceptFloor();
     if (!this.#acceptGeneration(storeGeneration)) throw this.#staleStoreError();
     this.#knownRevision = Math.max(this.#knownRevision, revision);
     if (this.#hasRevision(revision)) return;
@@ -199,6 +202,10 @@ export class ChangeFeed {
       this.#buffer.clear();
     }
     return storeGeneration === this.#seenGeneration;
+  }
+
+  #acceptFloor(): void {
+    this.#acceptGeneration(this.dependencies.generationFloor(this.cache.type));
   }
 
   /** Applies the buffered changes that are next in order, and schedules a catch-up if any are missing. */
@@ -346,6 +353,7 @@ export class ChangeFeed {
 
   async #load(undo?: () => void): Promise<void> {
     this.#isLoading = true;
+    this.#acceptFloor();
     try {
       await this.cache.load(this.#seenGeneration);
     } catch (error) {

@@ -75,6 +75,7 @@ export class ChangeFeeds implements Freshness {
       turn,
       logger,
       requestGenerationBump: (type) => this.#requestGenerationBump(type),
+      generationFloor: (type) => this.directReads.seenGeneration(type),
     };
     this.directReads = new DirectReads({ ...this.#feedDependencies, store });
   }

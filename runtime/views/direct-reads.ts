@@ -22,8 +22,12 @@ export class DirectReads {
 
   constructor(private readonly dependencies: DirectReadsDependencies) {}
 
+  seenGeneration(type: string): number {
+    return this.#generations.get(type) ?? 0;
+  }
+
   noteGeneration(type: string, storeGeneration: number): void {
-    if (storeGeneration > (this.#generations.get(type) ?? 0)) this.#generations.set(type, storeGeneration);
+    if (storeGeneration > this.seenGeneration(type)) this.#generations.set(type, storeGeneration);
   }
 
   /** Reflects all commits from before the call. Throws ServiceUnavailableError. */
@@ -42,7 +46,7 @@ export class DirectReads {
   async #history(type: string): Promise<string> {
     const { runId, storeGeneration, raiseDue } = await this.dependencies.newest.of(type);
     if (raiseDue) this.dependencies.requestGenerationBump(type);
-    if (raiseDue || storeGeneration < (this.#generations.get(type) ?? 0))
+    if (raiseDue || storeGeneration < this.seenGeneration(type))
       throw new ServiceUnavailableError(`the store returned stale data for ${type}`);
     this.noteGeneration(type, storeGeneration);
     return `${runId}/${storeGeneration}`;

@@ -6,13 +6,13 @@ import { type LinkOptions, RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
 import { readShardCounts, shardCountsKey } from './shard-counts.js';
 
-/** KEYS[1]: the cluster's tag. ARGV: format. Never lowers the format. */
+/** KEYS[1]: the cluster's tag. ARGV: format. Never lowers the format. Always writes, so that WAIT covers it. */
 const BUMP_FORMAT = redisScript(
   'raise-format',
   'frees',
   `
 local cluster = KEYS[1] .. ':cluster'
-if tonumber(redis.call('HGET', cluster, 'format')) < tonumber(ARGV[1]) then redis.call('HSET', cluster, 'format', ARGV[1]) end
+redis.call('HSET', cluster, 'format', math.max(tonumber(redis.call('HGET', cluster, 'format')), tonumber(ARGV[1])))
 return 0
 `,
 );
@@ -70,7 +70,10 @@ export class ClusterFormat {
     await this.#awaitReplica();
   }
 
-  /** A failover must not undo a change that was reported as done. */
+  /**
+   * A failover must not undo a change that was reported as done.
+   * Where a replica is required and none is online, Redis refuses the write.
+   */
   async #awaitReplica(): Promise<void> {
     if (!/state=online/.test(String(await this.link.call('INFO', 'replication')))) return;
     if (Number(await this.link.call('WAIT', 1, REPLICA_WAIT_MS)) === 0)

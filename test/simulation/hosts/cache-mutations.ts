@@ -26,8 +26,14 @@ export const cacheMutations: readonly Mutation[] = [
   {
     name: 'caches on demand: a get without a cache trusts a replaced store',
     module: 'runtime/views/direct-reads.js',
-    find: 'if (raiseDue || storeGeneration < (this.#generations.get(type) ?? 0))',
+    find: 'if (raiseDue || storeGeneration < this.seenGeneration(type))',
     replace: 'if (false)',
+  },
+  {
+    name: 'caches on demand: a new cache trusts a store that its predecessor knew to be replaced',
+    module: 'runtime/views/change-feeds.js',
+    find: 'this.directReads.seenGeneration(type)',
+    replace: '0',
   },
   {
     name: 'caches on demand: a controller does not wait for its metadata caches',

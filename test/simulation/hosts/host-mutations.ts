@@ -155,7 +155,13 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'under overload, a duplicate of a shed ask is evaluated again',
     module: 'runtime/host/resource-host.js',
-    find: 'this.#rejected.record(ask.id, busyError);',
+    find: 'this.#rejected.record(ask.id, error)',
+    replace: 'error === busyError || this.#rejected.record(ask.id, error)',
+  },
+  {
+    name: 'under overload, a former owner sheds an ask that its successor commits',
+    module: 'runtime/host/resource-host.js',
+    find: 'await shard.ownership.confirm(() => this.#checkOwnership(shard, ask));',
     replace: ';',
   },
   {

@@ -196,6 +196,15 @@ test("a host that is behind sheds users' writes, but not deletes or the system's
   t.deepEqual(handled, ['delete', 'patch', 'replace']);
 });
 
+test('a former owner does not shed an ask, which its successor may commit', async (t) => {
+  const { ask, store } = await aHost(
+    async () => {},
+    () => 0,
+  );
+  await new OwnedShards(store, 'a').claimAll(['configmaps']);
+  await t.throwsAsync(ask('a', { from: 'user', id: '1' }), { message: /is not served by this host/ });
+});
+
 test('an ask whose budget expires in the mailbox is not handled', async (t) => {
   const handled: unknown[] = [];
   const first = Promise.withResolvers<void>();
