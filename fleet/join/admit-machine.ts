@@ -1,7 +1,7 @@
 /** Decides whether a machine may join, and stores its record. */
 import { isDeepStrictEqual } from 'node:util';
 import { isUserKey } from '../../bus/user-keys.js';
-import type { KeyedMutex } from '../../node-agent/keyed-mutex.js';
+import type { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import {

@@ -3,7 +3,7 @@
  * API operations.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { KeyedMutex } from '../../node-agent/keyed-mutex.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { admitMachine, JoinConflictError, JoinRejectedError } from './admit-machine.js';

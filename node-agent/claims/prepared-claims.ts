@@ -10,7 +10,7 @@ import {
   type PreparedClaim,
 } from '../../schemas/messages/prepared-claims.js';
 import type { Pod } from '../../schemas/meta/object.js';
-import { KeyedMutex } from '../keyed-mutex.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { ClaimHost, ClaimRecord, DriverRecord, PodRecord, PreparedDevice } from './claim-host.js';
 
 /** The devices that a container gets from one claim. */

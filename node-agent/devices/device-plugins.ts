@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
-import { KeyedMutex } from '../keyed-mutex.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { IResourceStatus } from '../../schemas/api/core-v1.js';
 import type { PluginKind } from '../volumes/csi/plugin-registry.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';

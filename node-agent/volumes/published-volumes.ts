@@ -9,7 +9,7 @@ import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
 import { joinKubeletDirectory } from './csi/kubelet-directory.js';
 import { createPodDirectory, publishVolume, removePodDirectory } from './csi/kubelet-pod-directories.js';
-import { KeyedMutex } from '../keyed-mutex.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import { isOfDriver } from './driver-volumes.js';
 import type { VolumeSources } from './pod-volumes.js';
 

@@ -9,7 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { TrashItem } from '../../schemas/messages/deleted-volumes.js';
 import type { NamespaceIdentity } from '../../schemas/messages/node-link.js';
-import { KeyedMutex } from '../keyed-mutex.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { LazyTrash } from './lazy-trash.js';
 import type { PodDirectories } from './pod-directories.js';

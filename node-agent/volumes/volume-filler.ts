@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { RuntimeError } from '../containers/container-runtime.js';
-import { KeyedMutex } from '../keyed-mutex.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { hasData, isLeftover } from './fill-volume.js';
 import { writersOf } from './fs-group.js';

@@ -151,6 +151,8 @@ export class ResourceHost {
   readonly #failures = new Map<string, ActorFailures>();
   #pending = 0;
   #pendingFromUsers = 0;
+  /** The number of rejections that wait for the store. */
+  #shedding = 0;
 
   constructor(private readonly dependencies: ResourceHostDependencies) {
     this.#rejected = new RejectedAsks(dependencies.recordsClock ?? dependencies.clock);
@@ -273,7 +275,14 @@ export class ResourceHost {
 
   /** Rejects an ask without handling it. One without an id comes over a bus that has no other host. */
   async #shed(shard: ServedShard, ask: Ask, rejection: StatusError): Promise<never> {
-    if (ask.id) await shard.ownership.confirm(() => this.#checkOwnership(shard, ask));
+    if (!ask.id) throw rejection;
+    if (this.#shedding >= limits.hostMessagesMax) throw new NoResponderError(`${ask.address}: its host is overloaded`);
+    this.#shedding++;
+    try {
+      await shard.ownership.confirm(() => this.#checkOwnership(shard, ask));
+    } finally {
+      this.#shedding--;
+    }
     throw rejection;
   }
 
@@ -351,7 +360,7 @@ export class ResourceHost {
     this.#pending++;
     if (ask.from === 'user') this.#pendingFromUsers++;
     try {
-      return await (isExpired ? this.#shed(shard, ask, busyError) : this.#deliver(shard, ask));
+      if (!isExpired) return await this.#deliver(shard, ask);
     } finally {
       this.#pending--;
       if (ask.from === 'user') this.#pendingFromUsers--;
@@ -359,6 +368,7 @@ export class ResourceHost {
       if (next) next();
       else this.#evict(shard, ask.address);
     }
+    return this.#shed(shard, ask, busyError);
   }
 
   #evict(shard: ServedShard, address: string): void {

@@ -382,6 +382,8 @@ export class ActorResourceClient extends ResourceClient {
     let id = askId;
     return new WritePipeline({
       rules: this.deps.rules,
+      clock: this.deps.clock,
+      retries: this.deps.retries,
       cluster: () => this.as(CLUSTER),
       current: async (type, key, isFresh) =>
         (isFresh ? undefined : this.#cacheOf(type)?.get(key)) ?? this.#asks.readSeen(type, key),

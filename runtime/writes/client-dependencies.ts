@@ -1,6 +1,7 @@
 /** The dependencies that all resource clients of a process share. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Clock } from '../process/clock.js';
+import type { KeyedMutex } from '../process/keyed-mutex.js';
 import type { Random } from '../process/random.js';
 import type { ResourceCache, ResourceCaches } from '../views/resource-cache.js';
 import type { Admission } from './admission.js';
@@ -20,6 +21,8 @@ export interface ClientDependencies {
   readonly mayRetransmit: boolean;
   readonly admission: Admission;
   readonly guards: CreationGuards;
+  /** By object: orders the retries of writes that others overtook during admission. */
+  readonly retries: KeyedMutex;
   /** Set if objects of one type are read and written in a version other than the storage version. */
   readonly version?: { readonly definition: KindDefinition; readonly cache: ResourceCache } | undefined;
 }

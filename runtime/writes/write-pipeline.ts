@@ -5,7 +5,13 @@
  * The write is conditional on the resourceVersion that the plugins saw. If the object has changed, all stages run
  * again.
  */
-import { type ErrorSubject, ConflictError, NotFoundError, StatusError } from '../../schemas/errors.js';
+import {
+  type ErrorSubject,
+  ConflictError,
+  NotFoundError,
+  StatusError,
+  TooManyRequestsError,
+} from '../../schemas/errors.js';
 import { scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { ask as limits } from '../../schemas/limits.js';
@@ -14,6 +20,8 @@ import { readManagedFields } from '../../schemas/meta/canonical.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import { type KubeObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import type { ObjectVersion } from '../host/resource-host.js';
+import type { Clock } from '../process/clock.js';
+import type { KeyedMutex } from '../process/keyed-mutex.js';
 import { hasOnlyMutatingPlugins, runMutatingStage, runValidatingStage, type MatchingPlugins } from './admission.js';
 import { type Holds, withHolds } from './holds.js';
 import type { AdmissionRequest } from './admission-plugin.js';
@@ -27,6 +35,8 @@ export type Removal =
 
 export interface PipelineDependencies {
   readonly rules: Rules;
+  readonly clock: Clock;
+  readonly retries: KeyedMutex;
   /** A client with the control plane's identity, for the plugins' reservations. */
   readonly cluster: () => ResourceClient;
   /** Reads from a cache or, with `isFresh`, makes a fenced read. */
@@ -63,7 +73,7 @@ export class WritePipeline {
     matchingPlugins: MatchingPlugins,
     change: Exclude<Change, { method: 'create' }>,
   ): Promise<Written> {
-    return this.#seen(write, change, async (current) => {
+    return this.#seen(write, matchingPlugins, change, async (current) => {
       const next =
         matchingPlugins.change.length > 0 ? await this.#mutate(write, matchingPlugins, change, current) : change;
       return this.#finish(write, matchingPlugins, next, current);
@@ -71,7 +81,7 @@ export class WritePipeline {
   }
 
   remove(write: WriteAttributes, matchingPlugins: MatchingPlugins, removal: Removal): Promise<Written> {
-    return this.#seen(write, removal, (current) =>
+    return this.#seen(write, matchingPlugins, removal, (current) =>
       withHolds(async (holds) => {
         const request = { ...write, oldObject: objectForPlugins(write, matchingPlugins, current, current) };
         // There is nothing to mutate but, as in Kubernetes, mutating plugins may deny a deletion.
@@ -87,24 +97,44 @@ export class WritePipeline {
   /** Retries after a 4xx error if the object has changed, because the error may not apply to the new version. */
   async #seen(
     write: WriteAttributes,
+    { hasExternal }: MatchingPlugins,
     { message }: Exclude<Change, { method: 'create' }> | Removal,
     attempt: (current: ObjectVersion) => Promise<Written>,
   ): Promise<Written> {
     const { definition, key } = write;
     let current = await this.deps.current(definition.type, key, false);
-    for (let tries = 1; ; tries++) {
+    const run = (): Promise<Written> =>
+      current ? attempt(current) : Promise.reject(new NotFoundError(aboutKey(definition, key)));
+    let result = run();
+    for (let tries = 1, isFinal = false; ; tries++) {
       try {
-        if (!current) throw new NotFoundError(aboutKey(definition, key));
-        return await attempt(current);
+        return await result;
       } catch (error) {
-        if (!(error instanceof StatusError) || error.code >= 500) throw error;
+        if (isFinal || !(error instanceof StatusError) || error.code >= 500) throw error;
         const isOvertaken = error.reason === 'Conflict' && !message.preconditions.resourceVersion;
         if (tries >= (isOvertaken ? limits.overtakenTriesMax : limits.conflictTriesMax)) throw error;
-        const newest = await this.deps.current(definition.type, key, true);
-        if (newest?.resourceVersion === current?.resourceVersion) throw error;
-        current = newest;
+        isFinal = true;
+        const retry = async (): Promise<Written> => {
+          const newest = await this.deps.current(definition.type, key, true);
+          if (newest?.resourceVersion === current?.resourceVersion) throw error;
+          [current, isFinal] = [newest, false];
+          return run();
+        };
+        // A webhook may be slow, and it or a plugin may write the same object, so neither waits for a turn.
+        const takesTurns = isOvertaken && !hasExternal && write.originator.class === 'user';
+        result = takesTurns ? this.#inTurn(write, retry) : retry();
       }
     }
+  }
+
+  /** Only one of several concurrent retries can succeed, so the attempts would grow with the square of the writers. */
+  #inTurn({ definition, key }: WriteAttributes, retry: () => Promise<Written>): Promise<Written> {
+    const { clock, retries } = this.deps;
+    const [address, untilMs] = [`${definition.type}/${key}`, clock.monotonic() + limits.overtakenWaitMaxMs];
+    return retries.run(address, () => {
+      if (clock.monotonic() <= untilMs) return retry();
+      throw new TooManyRequestsError(`too many requests are queued for ${address}, please try again later`);
+    });
   }
 
   /** The mutating stage of an update. Returns `change` itself, or a replace if a plugin mutated its result. */

@@ -21,6 +21,7 @@ import { BusDirectory } from '../../runtime/actor/bus-directory.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { Admission } from '../../runtime/writes/admission.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import { ActorResourceClient } from '../../runtime/writes/actor-resource-client.js';
 import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
 import { CreationGuards } from '../../runtime/writes/creation-guards.js';
@@ -165,6 +166,7 @@ function registerWriting(container: DependencyContainer, ports: WiringPorts, sha
       caches: container.resolve(TypeCaches),
       admission: container.resolve(Admission),
       guards: container.resolve(CreationGuards),
+      retries: new KeyedMutex(),
       rules: container.resolve(ResourceActor),
       clock,
       random,

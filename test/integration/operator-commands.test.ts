@@ -110,6 +110,11 @@ real('a custom type keeps its objects when its shard count changes, and bad coun
     t.regex((await shards('set', 'pods', '64', '--by', by)).stdout, new RegExp(`to 64 by ${by}\\.`));
     t.regex((await shards()).stdout, new RegExp(`\npods +64 +64 +${by}\n`));
   }
+  for (const by of ['name', 'namespace']) await shards('set', 'jobs.batch', '16', '--by', by);
+  t.notRegex((await shards('set', 'controllers', '32')).stdout, /Warning/, 'Jobs follow the controllers again');
+  await shards('set', 'controllers', '16');
+  t.regex((await shards('set', 'jobs.batch', '8')).stdout, /Warning: jobs.batch have fewer shards/);
+  await shards('set', 'jobs.batch', '16');
   await t.throwsAsync(shards('set', type, '3'), { message: /"3" is not a valid shard count/ });
   await t.throwsAsync(shards('set', 'widgets', '4'), { message: /the cluster has no type "widgets"/ });
 });

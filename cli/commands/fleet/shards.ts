@@ -52,21 +52,33 @@ export async function setShards(
     const { by = before.by } = options;
     if (by !== before.by && !NAMESPACE_TYPES.has(name))
       throw new Error(`${name} can only be divided by ${before.by}: omit --by`);
-    if (by === 'namespace' && by !== before.by && format < NAMESPACE_FORMAT)
+    const hasChoice = NAMESPACE_TYPES.has(name);
+    if (options.by && hasChoice && format < NAMESPACE_FORMAT)
       throw new Error(
-        `${name} are divided by name in storage format ${format}: run \`${commandLine('upgrade', ['finish'])}\` first`,
+        `${name} are always divided by name in storage format ${format}: omit --by, or run \`${commandLine('upgrade', ['finish'])}\` first`,
       );
+    const counts = new Map([[name, count]]);
+    if (options.by && hasChoice) counts.set(byNameFlag(name), by === 'name' ? 1 : 0);
+    const after = new ShardLayout({ format, counts: new Map([...(await store.shardCounts()), ...counts]) });
     // The default of a type that is divided by namespace follows the controllers' count. A stored 0 selects it.
-    const isDefault = NAMESPACE_TYPES.has(name) && by === before.by && count === before.default;
-    const counts = new Map([[name, isDefault ? 0 : count]]);
-    if (options.by && NAMESPACE_TYPES.has(name)) counts.set(byNameFlag(name), by === 'name' ? 1 : 0);
+    if (hasChoice && count === after.defaultSlotsOf(name)) counts.set(name, 0);
     await store.setShardCounts(counts);
     if (before.shards === count && by === before.by) return `The shard count of ${name} is already ${count}.\n`;
     const change =
       by === before.by ? `${before.shards} to ${count}` : `${before.shards} by ${before.by} to ${count} by ${by}`;
     const note = by === 'namespace' && format >= NAMESPACE_FORMAT ? PLACEMENT_NOTE : '';
-    return `Changed the shard count of ${name} from ${change}. The hosts apply it within a few seconds.\n${note}`;
+    return `Changed the shard count of ${name} from ${change}. The hosts apply it within a few seconds.\n${note}${describeMisplaced(after)}`;
   });
+}
+
+function describeMisplaced(layout: ShardLayout): string {
+  const { controllerShards } = layout;
+  const types = [...NAMESPACE_TYPES].filter(
+    (type) => layout.isByNamespace(type) && layout.slotsOf(type) < controllerShards,
+  );
+  return types.length > 0
+    ? `Warning: ${types.join(', ')} have fewer shards than \`controllers\`, which slows rollouts: set at least ${controllerShards}.\n`
+    : '';
 }
 
 async function readCounts(store: ClusterFormat): Promise<readonly ShardCount[]> {

@@ -21,7 +21,7 @@ import { capabilityOf, type CsiVolume, hasGrown, shouldApplyFsGroup, validateLif
 import { type MountRecord, MountRecords, removeEmpty } from './mount-records.js';
 import { type VolumeIdentity, volumeIdentityOf, StagedVolumes } from './staged-volumes.js';
 import { volumeContext } from './volume-context.js';
-import { KeyedMutex } from '../../keyed-mutex.js';
+import { KeyedMutex } from '../../../runtime/process/keyed-mutex.js';
 
 export interface CsiVolumesDependencies {
   /** The kubelet directory. */

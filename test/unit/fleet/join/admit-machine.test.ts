@@ -6,7 +6,7 @@ import type { Applicant, TokenRecord } from '../../../../schemas/fleet/token-rec
 import { createJoinToken, readTokens, type TokenOptions } from '../../../../fleet/join/join-tokens.js';
 import { hashOf } from '../../../../schemas/fleet/token-rules.js';
 import { FleetRecords } from '../../../../fleet/state/fleet-records.js';
-import { KeyedMutex } from '../../../../node-agent/keyed-mutex.js';
+import { KeyedMutex } from '../../../../runtime/process/keyed-mutex.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { type JoinToken, parseJoinToken } from '../../../../schemas/fleet/join-token.js';

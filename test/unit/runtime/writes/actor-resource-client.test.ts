@@ -35,6 +35,30 @@ test('generateName is tried eight times, then fails with a retryable AlreadyExis
   t.like(error?.details, { kind: 'configmaps', retryAfterSeconds: 1 });
 });
 
+test('concurrent patches of one object take at most two attempts each', async (t) => {
+  const { container } = await startStage();
+  let attempts = 0;
+  const client = container
+    .resolve(ActorResourceClient)
+    .as({ username: 'u', groups: ['system:masters'], class: 'user' })
+    .by((asks) => ({
+      ask: (parameters) => {
+        if (parameters.method === 'patch') attempts++;
+        return asks.ask(parameters);
+      },
+    }));
+  await client.create('configmaps', {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'a', namespace: 'default' },
+  });
+  const patch = (_: unknown, i: number) =>
+    client.patch('configmaps', 'default/a', { patchType: 'merge', target: '', patch: { data: { [`k${i}`]: '' } } });
+  await Promise.all(Array.from({ length: 100 }, patch));
+  t.is(Object.keys((await client.read('configmaps', 'default/a'))!.object['data']).length, 100);
+  t.true(attempts >= 100 && attempts <= 200, `${attempts} attempts`);
+});
+
 test('a status update omits the rest of the object, leaves it unchanged, and returns no body', async (t) => {
   const { controlPlane } = await startStage();
   const sent: unknown[] = [];
