@@ -30,7 +30,7 @@ import { GatewaySubscriptions } from './gateway-subscriptions.js';
 import { listeningEndpoints } from './listening-endpoints.js';
 import { RequestLog } from './requests/request-log.js';
 import { countRequests, requestMetrics } from './requests/request-metrics.js';
-import { ownCertificate, ownUser } from './own-identity.js';
+import { isRenewalDue, ownCertificate, ownUser } from './own-identity.js';
 import { ReadConfig } from './read-config.js';
 import { certificateExpiries, buildIngressProxyStatus } from './build-status.js';
 
@@ -41,6 +41,8 @@ const CHECK_INTERVAL_MS = 5_000;
 const PORTS = { http: 80, https: 443 } as const;
 const EMPTY: RoutingTable = { listeners: [], pools: {}, certificates: {} };
 
+export type ProxyDriver = Pick<HaproxyDriver, 'serve' | 'isRunning' | 'listenAddresses' | 'terminate' | 'stop'>;
+
 export class IngressProxyReconciler {
   readonly #feeds;
   readonly #slicesOf: SlicesByService;
@@ -48,7 +50,8 @@ export class IngressProxyReconciler {
   readonly #caBundles: ReadConfig<ConfigMap, ParsedCaBundle>;
   readonly #gateways: GatewaySubscriptions;
   readonly requests: RequestLog;
-  #driver: HaproxyDriver | undefined;
+  #driver: ProxyDriver | undefined;
+  #ownCertificate: string | undefined;
   #plan: RoutingPlan | undefined;
   /** Something other than endpoints may have changed since the plan was made. */
   #isPlanStale = true;
@@ -72,12 +75,14 @@ export class IngressProxyReconciler {
   #isStale = false;
   #stopped = false;
 
-  /** `report` publishes the state of the node's ingress proxy. */
+  /** `report` publishes the state of the node's ingress proxy. `driver` replaces HAProxy in the simulation. */
   constructor(
     private readonly deps: IngressProxyDependencies,
     private readonly agent: IngressProxyAgent,
     private readonly report: (ingressProxy: NodeIngressProxy | undefined) => void,
+    driver?: ProxyDriver,
   ) {
+    this.#driver = driver;
     const { feeds, ingressSecrets, ingressCaBundles } = agent;
     const planFeeds = {
       ingresses: feeds.subscribe(ingressFeed),
@@ -269,7 +274,7 @@ export class IngressProxyReconciler {
   /** An address that another process uses is skipped, and tried again later. */
   async #resolveNodeContext(
     table: RoutingTable,
-    driver: HaproxyDriver,
+    driver: ProxyDriver,
   ): Promise<ProxyNodeContext & { readonly taken: ReadonlySet<string> }> {
     const { directory, addresses, ports, clock, makeCertificate } = this.deps;
     const podsAddress = this.#podsAddress;
@@ -288,12 +293,13 @@ export class IngressProxyReconciler {
       if (!before.has(place))
         this.agent.recordEvent('Warning', 'EdgePortTaken', `The ingress proxy cannot listen on ${place}: ${why}`);
     this.#taken = taken;
+    this.#ownCertificate = await ownCertificate(directory, clock.now(), makeCertificate);
     return {
       addresses,
       podsAddress,
       ports,
       taken: new Set([...taken, ...takenFromPods].map(({ place }) => place)),
-      ownCertificate: await ownCertificate(directory, clock.now(), makeCertificate),
+      ownCertificate: this.#ownCertificate,
       user: ownUser(),
       settings: this.deps.settings,
       nameservers: getServers(),
@@ -339,6 +345,7 @@ export class IngressProxyReconciler {
 
   async #checkNow(): Promise<void> {
     if (await this.#isOutdated()) return this.#replan();
+    if (this.#ownCertificate && isRenewalDue(this.#ownCertificate, this.deps.clock.now())) return this.#wake();
     const isHealthy = this.#problem === undefined && this.#taken.length === 0;
     if (!isHealthy || (this.#table.listeners.length > 0 && !(await this.#driver?.isRunning()))) this.#wake();
     else if (!this.#round && !this.#debounceTimer) this.#checkLater();

@@ -6,12 +6,17 @@ import { DEFAULT_CERTIFICATE } from './haproxy/certificate-files.js';
 
 const RENEW_MS = 30 * 86_400_000;
 
+/** Whether the certificate is not yet valid or expires soon. */
+export function isRenewalDue(pem: string, nowMs: number): boolean {
+  const { validFromDate, validToDate } = new X509Certificate(pem);
+  return nowMs < validFromDate.getTime() || validToDate.getTime() <= nowMs + RENEW_MS;
+}
+
 /** Reuses the existing certificate while it is valid, because users may have told their browsers to trust it. */
 export async function ownCertificate(directory: string, nowMs: number, make: () => Promise<string>): Promise<string> {
   try {
     const persisted = readFileSync(path.join(directory, DEFAULT_CERTIFICATE), 'utf8');
-    const { validFromDate, validToDate } = new X509Certificate(persisted);
-    if (validFromDate.getTime() <= nowMs && validToDate.getTime() > nowMs + RENEW_MS) return persisted;
+    if (!isRenewalDue(persisted, nowMs)) return persisted;
   } catch {
     // There is no certificate yet.
   }
