@@ -21,6 +21,7 @@ interface Ports {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly fetchFacts?: typeof fetchFleetFacts;
 }
 
 /**
@@ -42,7 +43,7 @@ export async function nextControlPlaneChange(
 async function watch(
   place: string,
   directory: FleetDirectory,
-  { clock, random, logger }: Ports,
+  { clock, random, logger, fetchFacts = fetchFleetFacts }: Ports,
   signal: AbortSignal,
 ): Promise<void> {
   let tag: string | undefined;
@@ -52,7 +53,7 @@ async function watch(
     const startMs = clock.monotonic();
     const before = tag;
     try {
-      const facts = await fetchFleetFacts(place, directory.secret('ca'), {
+      const facts = await fetchFacts(place, directory.secret('ca'), {
         tag,
         timeoutMs: (tag === undefined ? 0 : FACTS_WAIT_MS) + SLOW_LINK_TIMEOUT_MS,
         signal,

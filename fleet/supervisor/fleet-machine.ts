@@ -54,6 +54,12 @@ const peerResponseMs = 1_000;
 const retryMs = 1_000;
 const watchSeconds = 300;
 
+/** What the simulation replaces, because it depends on the operating system. */
+interface MachinePorts {
+  readonly firewall?: HostFirewall;
+  readonly buildSpecs?: typeof buildProcessSpecs;
+}
+
 export class FleetMachine {
   #fleet: Fleet;
   #machines: readonly MachineRecord[];
@@ -77,10 +83,11 @@ export class FleetMachine {
     private readonly supervisor: Supervisor,
     private readonly runtime: string | undefined,
     private readonly context: ProcessContext,
+    private readonly ports: MachinePorts = {},
   ) {
     this.#storeUsers = new StoreUserSync(directory, context);
     this.#fleet = directory.read();
-    this.#firewall = new HostFirewall(controlPlaneOwner(this.#fleet), context);
+    this.#firewall = ports.firewall ?? new HostFirewall(controlPlaneOwner(this.#fleet), context);
     this.#machines = runsControlPlane(this.#fleet) ? directory.readMachines() : [];
   }
 
@@ -101,8 +108,7 @@ export class FleetMachine {
     }
     const settings = new SettingsFollower(directory, context, () => this.#reconcile(), this.#onOffer);
     await settings.start();
-    await this.#reconcile();
-    context.cleanups.push(runDaily(context.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
+    await this.startReconciling();
     void this.#watchClockAndAddress();
     this.#watchPodLease();
     this.#startClients();
@@ -136,6 +142,13 @@ export class FleetMachine {
     const stop = new AbortController();
     context.cleanups.push(() => stop.abort());
     if (!this.#fleet.nonVoting) void rollouts.run(stop.signal);
+  }
+
+  /** The part of `start` that reconciles now and then daily, which renews the certificates. */
+  async startReconciling(): Promise<void> {
+    const { clock, cleanups } = this.context;
+    await this.#reconcile();
+    cleanups.push(runDaily(clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
   }
 
   readonly #onOffer = (offer: UpgradeOffer | undefined): void => {
@@ -176,7 +189,7 @@ export class FleetMachine {
       const fleet = this.#fleet;
       this.#isDrained &&= fleet.nonVoting?.isLeaving === true;
       if (isControlPlane) await this.#updateFirewall();
-      const specs = buildProcessSpecs(this.directory, fleet, this.#machines, this.runtime);
+      const specs = (this.ports.buildSpecs ?? buildProcessSpecs)(this.directory, fleet, this.#machines, this.runtime);
       const address = externalAddressIn(specs);
       if (address !== this.#external.address) this.#external = { address, own: furtherOwnAddress(address) };
       await this.supervisor.run(specs);

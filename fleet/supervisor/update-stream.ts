@@ -36,6 +36,7 @@ export interface UpdateStreamDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly request?: typeof openRequest;
 }
 
 interface Attempt {
@@ -76,7 +77,7 @@ export async function followUpdates(deps: UpdateStreamDependencies, signal: Abor
 
 async function readStream(attempt: Attempt, deps: UpdateStreamDependencies, stop: AbortSignal): Promise<void> {
   const { address, isRare } = attempt;
-  const { directory, clock } = deps;
+  const { directory, clock, request = openRequest } = deps;
   const own = new AbortController();
   const abort = () => own.abort();
   stop.addEventListener('abort', abort);
@@ -84,7 +85,7 @@ async function readStream(attempt: Attempt, deps: UpdateStreamDependencies, stop
   const endMs = clock.monotonic() + withJitter(STREAM_MAX_MS, deps.random);
   try {
     const options = { trust: { keyOf: directory.secret('ca') }, proxy: directory.readProxy(), signal: own.signal };
-    const response = await openRequest(address, `/updates/${directory.read().machine}`, {
+    const response = await request(address, `/updates/${directory.read().machine}`, {
       ...options,
       headers: isRare ? { [RARE_KEEP_ALIVE.header]: '1' } : {},
       authorize: (socket) => createMachineProof(directory, socket),

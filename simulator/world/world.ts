@@ -49,6 +49,7 @@ export class World {
   #elapsedMs = 0;
   #order = 0;
   #steps = 0;
+  #pause: Promise<void> | undefined;
 
   constructor(readonly seed: number) {
     this.#chance = this.random('order of steps');
@@ -76,6 +77,15 @@ export class World {
   /** Sets all clocks forward. The timers that this makes due run late, so a periodic task runs only once. */
   jump(ms: number): void {
     this.#elapsedMs += ms;
+  }
+
+  /** Runs no step until `work` settles, so that real I/O takes no virtual time. `work` must not wait for a step. */
+  pauseFor<T>(work: Promise<T>): Promise<T> {
+    const pause: Promise<void> = Promise.allSettled([this.#pause, work]).then(() => {
+      if (this.#pause === pause) this.#pause = undefined;
+    });
+    this.#pause = pause;
+    return work;
   }
 
   random(label: string): SeededRandom {
@@ -130,12 +140,13 @@ export class World {
         resolve();
       };
       const step = () => {
-        if (isOver) return;
+        if (isOver || this.#pause) return;
         if (this.failure || isDone()) return over();
         if (this.#steps >= STEPS_MAX) this.broken('the simulation terminates', `${STEPS_MAX} steps were not enough`);
         if (!this.#step()) over();
       };
-      const loop = () => {
+      const loop = (): void => {
+        if (this.#pause) return void this.#pause.then(loop);
         for (let i = 0; i < STEPS_PER_LOOP && !isOver; i++) setImmediate(step);
         if (!isOver) setImmediate(loop);
       };
