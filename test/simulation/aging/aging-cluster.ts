@@ -1,8 +1,12 @@
 /** A single-process cluster with real certificates and tokens. Its store outlives its process. */
+import { mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { validityOf } from '../../../gateway/access/certificate-lifetime.js';
 import { Certificates, type ClusterCertificates } from '../../../gateway/access/certificates.js';
 import { CachedFrontProxy } from '../../../gateway/access/front-proxy.js';
 import { ServiceAccountTokens } from '../../../gateway/access/service-account-tokens.js';
 import { firstPemOf } from '../../../gateway/access/stored-ca.js';
+import { ProcessMetrics } from '../../../runtime/metrics/metrics-registry.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { MemoryStore } from '../../../runtime/snapshots/memory-store.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
@@ -11,6 +15,7 @@ import { podTokens } from '../../../server/auth/pod-tokens.js';
 import { publishCa } from '../../../server/auth/publish-ca.js';
 import { followCertificates } from '../../../server/auth/served-certificates.js';
 import { ControlPlane } from '../../../server/control-plane/control-plane.js';
+import type { ProcessContext } from '../../../server/process/process-ports.js';
 import { actorTypes, ClusterActors } from '../../../server/wiring/cluster-actors.js';
 import { ClusterControllers } from '../../../server/wiring/cluster-controllers.js';
 import { createContainer } from '../../../server/wiring/wiring.js';
@@ -22,6 +27,9 @@ import type { World } from '../../../simulator/world/world.js';
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
 export const SERVER_NAMES = { dnsNames: ['localhost'], addresses: [] };
+
+/** Checks the credentials that a component currently uses. */
+export type RenewalCheck = () => void | Promise<void>;
 
 class CountingStore extends MemoryStore {
   logReads = 0;
@@ -39,7 +47,10 @@ export class AgingCluster {
   commits = 0;
   #starts = 0;
 
-  constructor(readonly world: World) {
+  constructor(
+    readonly world: World,
+    private readonly directory: string,
+  ) {
     const { clock, turn } = world.life('disk');
     this.store = new CountingStore({ clock, turn, incarnation: 'disk', onDurable: () => void this.commits++ });
   }
@@ -60,6 +71,43 @@ export class AgingCluster {
   async pass(ms: number): Promise<void> {
     this.world.jump(ms);
     await sleep(this.world.nature.clock, 1_000);
+  }
+
+  /** The context of a further process, which never restarts. Its data directory is real. */
+  createContext(name: string): ProcessContext {
+    const life = this.world.life(name);
+    const dataDirectory = path.join(this.directory, name);
+    mkdirSync(dataDirectory);
+    const ports = { clock: life.clock, turn: life.turn, random: this.world.random(name), logger: loggerOf(life) };
+    const progress = { print: (line: string) => this.world.trace.add(`${name}: ${line}`) };
+    return {
+      ...ports,
+      progress,
+      metrics: new ProcessMetrics(),
+      dataDirectory,
+      cleanups: [],
+    } as unknown as ProcessContext;
+  }
+
+  portsYearsAgo(years: number) {
+    const [past, random] = [this.world.life('past'), this.world.random(`past ${years}`)];
+    past.clockOffsetMs = -years * 365 * DAY_MS;
+    return { clock: past.clock, random };
+  }
+
+  expectDaysLeft(daysMin: number, pems: Readonly<Record<string, string>>): void {
+    for (const [name, pem] of Object.entries(pems)) {
+      const days = Math.floor((validityOf(pem).notAfterMs - this.world.nowMs) / DAY_MS);
+      this.expect('certificates are renewed in time', days >= daysMin, `${name} has ${days} days left`);
+    }
+  }
+
+  /** The token must be valid, and outlast the next ten minutes. */
+  async expectFreshToken(name: string, token: string): Promise<void> {
+    const { exp }: { exp: number } = JSON.parse(Buffer.from(token.split('.')[1]!, 'base64url').toString());
+    const minutes = Math.floor((exp * 1_000 - this.world.nowMs) / 60_000);
+    this.expect('tokens are renewed in time', minutes >= 10, `${name} has ${minutes} minutes left`);
+    this.expect('renewed tokens are valid', await this.process.tokens.verify(token), `${name} is rejected`);
   }
 
   expect(invariant: string, holds: unknown, detail: string): void {

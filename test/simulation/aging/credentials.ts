@@ -1,11 +1,8 @@
-/** Issues certificates that become due during the run, and checks that they and a pod's token are renewed. */
+/** Issues certificates that become due during the run, and checks that they are renewed. */
 import { X509Certificate } from 'node:crypto';
 import { issueWebhookCertificate, type TlsData } from '../../../features/extensions/webhook-certificate.js';
-import { validityOf } from '../../../gateway/access/certificate-lifetime.js';
 import { Certificates } from '../../../gateway/access/certificates.js';
 import { isSignedByOneOf } from '../../../gateway/access/stored-ca.js';
-import type { VolumeSources } from '../../../node-agent/volumes/pod-volumes.js';
-import { TokenCache } from '../../../node-agent/volumes/token-cache.js';
 import {
   certificateAnnotationOf,
   EXTENSION_NAMESPACE as namespace,
@@ -13,29 +10,20 @@ import {
   tlsSecretNameOf,
 } from '../../../schemas/extension-names.js';
 import { minimalObjects } from '../../harness/minimal-objects.js';
-import { type AgingCluster, DAY_MS, SERVER_NAMES } from './aging-cluster.js';
+import { type AgingCluster, SERVER_NAMES } from './aging-cluster.js';
 import { create } from './churn.js';
 
 const WEBHOOKS = 'validatingwebhookconfigurations.admissionregistration.k8s.io';
 const RULE = 'rule';
 
 export class Credentials {
-  readonly #podTokens: TokenCache;
   #deployed!: TlsData;
 
-  constructor(private readonly cluster: AgingCluster) {
-    this.#podTokens = new TokenCache(cluster.world.nature.clock);
-  }
-
-  #portsYearsAgo(years: number) {
-    const [past, random] = [this.cluster.world.life('past'), this.cluster.world.random(`past ${years}`)];
-    past.clockOffsetMs = -years * 365 * DAY_MS;
-    return { clock: past.clock, random };
-  }
+  constructor(private readonly cluster: AgingCluster) {}
 
   /** Call before the cluster's first start. */
   async createCas(): Promise<void> {
-    const { clock, random } = this.#portsYearsAgo(4.5);
+    const { clock, random } = this.cluster.portsYearsAgo(4.5);
     const certificates = new Certificates(this.cluster.store, clock, random);
     await certificates.ensure(SERVER_NAMES);
     await certificates.frontProxy();
@@ -45,7 +33,7 @@ export class Credentials {
     const { cluster } = this;
     const data = (this.#deployed = issueWebhookCertificate(
       { dnsNames: [`${RULE}.${namespace}.svc`] },
-      this.#portsYearsAgo(8.5),
+      this.cluster.portsYearsAgo(8.5),
     ));
     const { selector, template } = minimalObjects['deployments.apps']!['spec'] as {
       selector: object;
@@ -72,8 +60,8 @@ export class Credentials {
     const [bundle] = (await caches.of('clustertrustbundles.certificates.k8s.io')).list();
     const dataOf = async (key: string) => (await this.#read('configmaps', key))['data'];
     const aggregation = await dataOf('kube-system/extension-apiserver-authentication');
-    this.#expectDaysLeft(100, { server: server.certificatePem, administrator: admin.certificatePem });
-    this.#expectDaysLeft(1_800, {
+    this.cluster.expectDaysLeft(100, { server: server.certificatePem, administrator: admin.certificatePem });
+    this.cluster.expectDaysLeft(1_800, {
       CA: ca.certificatePem,
       'front proxy': proxy.certificatePem,
       "pods' CA": (await dataOf('default/kube-root-ca.crt'))['ca.crt'],
@@ -82,12 +70,11 @@ export class Credentials {
       "aggregated servers' front proxy CA": aggregation['requestheader-client-ca-file'],
     });
     await this.#checkWebhook();
-    await this.#checkToken();
   }
 
   async #checkWebhook(): Promise<void> {
     const tls: TlsData = (await this.#read('secrets', `${namespace}/${tlsSecretNameOf(RULE)}`))['data'];
-    this.#expectDaysLeft(350, { webhook: atob(tls['tls.crt']) });
+    this.cluster.expectDaysLeft(350, { webhook: atob(tls['tls.crt']) });
     const trusted = atob((await this.#read(WEBHOOKS, qualifiedNameOf(RULE)))['webhooks'][0].clientConfig.caBundle);
     for (const data of [this.#deployed, tls]) {
       const served = new X509Certificate(atob(data['tls.crt']));
@@ -97,22 +84,6 @@ export class Credentials {
     const { annotations } = (await this.#read('deployments.apps', `${namespace}/${RULE}`))['spec'].template.metadata;
     const [found, wanted] = [JSON.stringify(annotations), JSON.stringify(certificateAnnotationOf(tls))];
     this.cluster.expect("a new certificate replaces the webhook's pods", found === wanted, found);
-  }
-
-  async #checkToken(): Promise<void> {
-    const { tokens } = this.cluster.process;
-    const { name, uid } = (await this.#read('serviceaccounts', 'default/default')).metadata;
-    const token: VolumeSources['token'] = async (_, expirationSeconds) =>
-      tokens.issue({ namespace: 'default', serviceAccount: { name, uid }, expirationSeconds });
-    const mounted = await this.#podTokens.token('pod/token', '', 3_600, { token } as VolumeSources);
-    this.cluster.expect('tokens are renewed in time', await tokens.verify(mounted), "a pod's token is invalid");
-  }
-
-  #expectDaysLeft(daysMin: number, pems: Readonly<Record<string, string>>): void {
-    for (const [name, pem] of Object.entries(pems)) {
-      const days = Math.floor((validityOf(pem).notAfterMs - this.cluster.world.nowMs) / DAY_MS);
-      this.cluster.expect('certificates are renewed in time', days >= daysMin, `${name} has ${days} days left`);
-    }
   }
 
   async #read(type: string, key: string) {
