@@ -60,10 +60,10 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'false',
   ],
   [
-    'a host does not store what it renews',
+    'a host does not store the renewed CA',
     'server/cluster/cluster-certificates',
-    'await records.putRecord(name, bytes)',
-    '',
+    'records.putRecord(',
+    "records[name.endsWith('/ca') ? 'putRecordIfAbsent' : 'putRecord'](",
   ],
   ['a gateway serves its first certificate', SERVED, 'server.renewCertificates(tlsOf(next))', ''],
   ['a kubeconfig keeps its first certificate', SERVED, 'served, next)', 'served, certificates)'],
