@@ -15,6 +15,8 @@ export const cache = {
    * survive garbage collections, which costs more than parsing them again.
    */
   parsedCreatedMax: 64,
+  /** How long a parsed object is kept at least, if there is room. It spans several heartbeats. */
+  parsedAgeMs: 30_000,
   /** Changes held in memory per type for resuming watches. Older changes are read from the store's log. */
   windowChangesMax: 10_000,
   windowBytesMax: 24 * 1024 * 1024,

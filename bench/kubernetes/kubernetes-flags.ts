@@ -1,7 +1,4 @@
-/**
- * Configures the Kubernetes components for a comparison: no rate limits, no authorization checks and no node
- * heartbeats.
- */
+/** Configures the Kubernetes components for a comparison: no rate limits and no node heartbeats. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { makeCertificates } from '../harness/certificate.js';
@@ -51,7 +48,7 @@ export function prepareDirectory(folder: string, port: number): Target {
 export const etcdUrlOf = ({ etcd }: Ports): string => `http://${HOST}:${etcd}`;
 
 /** The flags in which envtest differs from the comparison of throughput. */
-const NOT_IN_ENVTEST = /^--(service-cluster-ip-range|authorization-mode|disable-admission|enable-priority|max-)/;
+const NOT_IN_ENVTEST = /^--(service-cluster-ip-range|disable-admission|enable-priority|max-)/;
 
 /** The settings of controller-runtime 0.25's envtest. */
 export function envtestFlagsOf(folder: string, ports: Ports): Record<KubernetesBinary, readonly string[]> {
@@ -62,7 +59,6 @@ export function envtestFlagsOf(folder: string, ports: Ports): Record<KubernetesB
     'kube-apiserver': [
       ...flags['kube-apiserver'].filter((flag) => !NOT_IN_ENVTEST.test(flag)),
       '--service-cluster-ip-range=10.0.0.0/24',
-      '--authorization-mode=RBAC',
       '--disable-admission-plugins=ServiceAccount',
       '--allow-privileged=true',
     ],
@@ -101,7 +97,7 @@ export function flagsOf(folder: string, ports: Ports): Record<KubernetesBinary, 
       '--service-account-issuer=https://localhost',
       `--service-account-key-file=${file('server.key')}`,
       `--service-account-signing-key-file=${file('server.key')}`,
-      '--authorization-mode=AlwaysAllow',
+      '--authorization-mode=RBAC',
       '--disable-admission-plugins=TaintNodesByCondition',
       '--enable-priority-and-fairness=false',
       '--max-requests-inflight=0',

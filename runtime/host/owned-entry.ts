@@ -12,24 +12,9 @@ import {
   ownershipInfoOf,
 } from '../../schemas/meta/object.js';
 import { resourceVersionOf } from '../views/cache-entry.js';
+import type { ParsedRing } from '../views/parsed-ring.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import { fieldsOf } from '../views/type-cache.js';
-
-/** Limits how many entries keep their parsed object. The oldest is evicted first. */
-export class RecentlyParsed {
-  readonly #ring: (OwnedEntry | undefined)[];
-  #next = 0;
-
-  constructor(parsedMax: number) {
-    this.#ring = Array.from({ length: parsedMax });
-  }
-
-  remember(entry: OwnedEntry): void {
-    this.#ring[this.#next]?.dropParsed();
-    this.#ring[this.#next] = entry;
-    this.#next = (this.#next + 1) % this.#ring.length;
-  }
-}
 
 export interface OwnedState {
   readonly key: ObjectKey;
@@ -50,7 +35,7 @@ export class OwnedEntry implements CacheEntry {
   constructor(
     state: OwnedState,
     private readonly definition: KindDefinition,
-    private readonly parsed: RecentlyParsed,
+    private readonly parsed: ParsedRing,
     object?: KubeObject,
   ) {
     this.key = state.key;

@@ -6,14 +6,15 @@
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { SnapshotStore, StoredSnapshot } from '../snapshots/snapshot-store.js';
+import type { ParsedRing } from '../views/parsed-ring.js';
 import type { CacheEntry, ResourceCache } from '../views/resource-cache.js';
 import type { Committed } from '../views/type-cache.js';
 import type { ActorStates } from './actor-states.js';
-import { OwnedEntry, type OwnedState, type RecentlyParsed } from './owned-entry.js';
+import { OwnedEntry, type OwnedState } from './owned-entry.js';
 
 export interface OwnedStatesDependencies {
   readonly store: SnapshotStore;
-  readonly parsed: RecentlyParsed;
+  readonly parsed: ParsedRing;
   /** Returns this process's cache of the type, if there is one. Its entries are shared to avoid a second copy. */
   readonly view: (type: string) => ResourceCache | undefined;
 }

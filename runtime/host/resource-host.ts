@@ -134,9 +134,6 @@ const reloadsMax = 3;
 /** One instance for all rejections, because a stack trace costs more than the rest of a rejection. */
 const busyError = new TooManyRequestsError('the control plane is busy, please try again later');
 
-/** A key that no object has, because no name may contain a percent sign. */
-const NO_OBJECT = '%';
-
 /** Deletes reduce the load, and a lost Lease makes its holder's successor add to it. */
 const isSheddable = ({ from, method, address }: Ask): boolean =>
   from === 'user' &&
@@ -286,8 +283,9 @@ export class ResourceHost {
     throw rejection;
   }
 
+  /** Like a marker, the check has the empty key, so it conflicts with no object's write. */
   async #checkOwnership(shard: ServedShard, ask: Ask): Promise<void> {
-    const probe = { ...ask, address: `${shard.states.type}/${NO_OBJECT}`, message: undefined };
+    const probe = { ...ask, address: `${shard.states.type}/`, message: undefined };
     await new LiveResourceContext(this.dependencies, shard, probe).check().catch((error: Error) => {
       throw this.#toCallerError(shard, ask, error);
     });

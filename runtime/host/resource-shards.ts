@@ -4,14 +4,15 @@
  */
 import { cache as limits } from '../../schemas/limits.js';
 import type { KindCatalog } from '../kinds/kind-catalog.js';
+import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
 import type { ShardServer } from '../shards/shard-server.js';
 import type { Placement } from '../shards/placement.js';
 import { ALL_SLOTS, SHARDS_GUARD } from '../shards/resharding.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
+import { ParsedRing } from '../views/parsed-ring.js';
 import type { ResourceCache, ResourceCaches } from '../views/resource-cache.js';
-import { RecentlyParsed } from './owned-entry.js';
 import { loadShards, OwnedStates, type OwnedStatesDependencies } from './owned-states.js';
 import type { ResourceHost } from './resource-host.js';
 
@@ -19,6 +20,7 @@ export interface ResourceShardsDependencies {
   readonly store: SnapshotStore;
   readonly shards: OwnedShards;
   readonly host: ResourceHost;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly kinds: KindCatalog;
   readonly placement: Placement;
@@ -32,7 +34,7 @@ export class ResourceShards implements ShardServer {
   readonly #sharing = new WeakSet<ResourceCache>();
 
   constructor(private readonly dependencies: ResourceShardsDependencies) {
-    const parsed = new RecentlyParsed(limits.parsedObjectsMax);
+    const parsed = new ParsedRing(limits.parsedObjectsMax, dependencies.clock);
     this.#states = { store: dependencies.store, parsed, view: (type) => this.#view(type) };
     dependencies.kinds.onChange((type) => this.#updateDefinition(type));
   }

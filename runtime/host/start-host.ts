@@ -57,7 +57,16 @@ export interface RunningHost extends HostComponents {
 export async function startHost(dependencies: StartHostDependencies): Promise<RunningHost> {
   const { membership, shards, commits, resources, actors, controllers, placement } = dependencies;
   const { bus, store, clock, logger, kinds, caches, markers } = dependencies;
-  const resourceShards = new ResourceShards({ store, shards, host: resources, logger, kinds, caches, placement });
+  const resourceShards = new ResourceShards({
+    store,
+    shards,
+    host: resources,
+    clock,
+    logger,
+    kinds,
+    caches,
+    placement,
+  });
   const servers: readonly ShardServer[] = [resourceShards, actors, controllers];
   const claims = new ShardClaims({ store, bus, clock, logger, membership, shards, servers, placement });
   kinds.onChange(() => claims.requestRound());

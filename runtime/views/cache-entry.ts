@@ -15,12 +15,10 @@ import {
   ownershipInfoOf,
 } from '../../schemas/meta/object.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
+import type { Clock } from '../process/clock.js';
+import { type Parsed, ParsedRing } from './parsed-ring.js';
 import type { CacheEntry } from './resource-cache.js';
 import type { Slab, SlabArena } from './slab-arena.js';
-
-interface Parsed {
-  dropParsed(): void;
-}
 
 /**
  * Limits which entries keep their parsed object. New objects keep it only briefly, for immediate readers: if it lived
@@ -31,9 +29,9 @@ export class ParsedObjects {
   readonly #created: ParsedRing;
   readonly #used: ParsedRing;
 
-  constructor(usedMax: number, createdMax: number) {
-    this.#used = new ParsedRing(usedMax);
-    this.#created = new ParsedRing(createdMax);
+  constructor(usedMax: number, createdMax: number, clock: Clock) {
+    this.#used = new ParsedRing(usedMax, clock);
+    this.#created = new ParsedRing(createdMax, clock);
   }
 
   /** Tracks the entry of a new object, or the last state of a deleted one. */
@@ -43,22 +41,6 @@ export class ParsedObjects {
 
   trackUsed(entry: Parsed): void {
     this.#used.remember(entry);
-  }
-}
-
-/** A ring buffer that evicts the oldest parsed object first. */
-class ParsedRing {
-  readonly #ring: (Parsed | undefined)[];
-  #next = 0;
-
-  constructor(max: number) {
-    this.#ring = Array.from({ length: max });
-  }
-
-  remember(entry: Parsed): void {
-    this.#ring[this.#next]?.dropParsed();
-    this.#ring[this.#next] = entry;
-    this.#next = (this.#next + 1) % this.#ring.length;
   }
 }
 

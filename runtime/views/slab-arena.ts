@@ -4,12 +4,12 @@
  * references it, and `sparse` lists the slabs that are worth compacting.
  */
 const slabBytes = 4 * 1024 * 1024;
-/** Slabs start small and double in size, because most types have few objects. */
+/** Slabs start small and grow only with the live bytes, because most types have few objects, which may change often. */
 const firstSlabBytes = 16 * 1024;
-/** Slabs grow beyond this only with the live bytes, so that a few objects that change often do not retain megabytes. */
-const smallSlabBytes = 128 * 1024;
 /** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
 const sparseShare = 0.75;
+/** Each type has its own arena, and may waste this much. */
+const compactedBytesMin = 256 * 1024;
 /** The most bytes moved by one compaction, which keeps the pause short. */
 const movedBytesMax = 16 * 1024 * 1024;
 
@@ -49,7 +49,7 @@ export class SlabArena {
       total += slab.buffer.length;
       live += slab.live;
     }
-    if (total < 2 * slabBytes || live > total * sparseShare) return new Set();
+    if (total < compactedBytesMin || live > total * sparseShare) return new Set();
     const sparse = [...this.#full].filter((slab) => slab.live < slab.buffer.length * sparseShare);
     let moved = 0;
     return new Set(sparse.sort((a, b) => a.live - b.live).filter(({ live }) => (moved += live) <= movedBytesMax));
@@ -58,7 +58,7 @@ export class SlabArena {
   #next(length: number): void {
     if (this.#current.live > 0) this.#full.add(this.#current);
     const live = [...this.#full].reduce((sum, slab) => sum + slab.live, 0);
-    const grown = Math.min(slabBytes, this.#current.buffer.length * 2, Math.max(smallSlabBytes, 2 * live));
+    const grown = Math.min(slabBytes, this.#current.buffer.length * 2, 2 * live);
     this.#current = newSlab(Math.max(length, grown, firstSlabBytes));
   }
 }

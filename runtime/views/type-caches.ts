@@ -71,7 +71,7 @@ export class TypeCaches implements ResourceCaches {
     this.#cacheDependencies = {
       store: options.feeds?.routed ? options.feeds.store : store,
       clock,
-      parsed: new ParsedObjects(limits.parsedObjectsMax, limits.parsedCreatedMax),
+      parsed: new ParsedObjects(limits.parsedObjectsMax, limits.parsedCreatedMax, clock),
       pastLists: new PastLists(clock),
       freshness: options.feeds ?? new SoleWriterFreshness(),
       windowChangesMax: options.windowChangesMax ?? limits.windowChangesMax,

@@ -1,11 +1,12 @@
 import test from 'ava';
-import { RecentlyParsed } from '../../../../runtime/host/owned-entry.js';
+import { ParsedRing } from '../../../../runtime/views/parsed-ring.js';
 import { OwnedStates } from '../../../../runtime/host/owned-states.js';
 import type { SnapshotStore, StoredSnapshot } from '../../../../runtime/snapshots/snapshot-store.js';
 import type { CacheEntry, ResourceCache } from '../../../../runtime/views/resource-cache.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
 
 const object = (name: string, note: string) =>
   ({
@@ -26,7 +27,7 @@ function someStates(inStore: readonly StoredSnapshot[] = [], view?: Partial<Reso
   const get = async (_type: string, key: string) => inStore.find((snapshot) => snapshot.key === key);
   return new OwnedStates(kindByType('configmaps')!, {
     store: { get } as unknown as SnapshotStore,
-    parsed: new RecentlyParsed(2),
+    parsed: new ParsedRing(2, new ManualClock()),
     view: () => view as ResourceCache | undefined,
   });
 }

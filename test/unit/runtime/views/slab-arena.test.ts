@@ -29,5 +29,5 @@ test('slabs grow with their contents, and only a limited number of sparse slabs 
 test('the slabs of a few objects stay small, however often they change', (t) => {
   const arena = new SlabArena();
   for (let i = 0; i < 10_000; i++) arena.release(arena.reserve(2_000), 2_000);
-  t.is(arena.reserve(2_000).buffer.length, 128 * 1024);
+  t.is(arena.reserve(2_000).buffer.length, 16 * 1024);
 });
