@@ -9,6 +9,7 @@ import { hasPolicy, isAnyStrict, isPrivileged, isStricter, policyOf, textOf } fr
 import type { LevelVersion, Policy } from '../pod-security/policy-labels.js';
 import { hasTemplate, isSignificantPodUpdate, templateIn } from '../pod-security/pod-templates.js';
 import type { Clock } from '../../runtime/process/clock.js';
+import { namespaceRoute } from '../../runtime/views/pod-routes.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin, AdmissionRequest, WriteKind } from '../../runtime/writes/admission-plugin.js';
@@ -51,7 +52,9 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
       throw new InvalidError({ ...definition, name }, errors);
     if (exemptions.hasNamespace(name)) return void warnings.push(...exemptions.warningsFor(object!, policy));
     if (!before || !isStricter(policy.enforce, before.policy.enforce)) return;
-    const pods = (await caches.of('pods')).list(name).filter((pod) => !exemptions.isOfClass(pod.object));
+    const { cache, release } = caches.borrow('pods', namespaceRoute(name));
+    const existing = await cache.then((loaded) => loaded.list(name)).finally(release);
+    const pods = existing.filter((pod) => !exemptions.isOfClass(pod.object));
     const { violationsOf, reasonsOf } = await standards();
     const reasons = (pod: object) => reasonsOf(violationsOf(pod, policy.enforce));
     warnings.push(...(await existingPodWarnings({ name, level: textOf(policy.enforce) }, pods, reasons, clock)));
