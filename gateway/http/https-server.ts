@@ -62,6 +62,8 @@ const FIRST_REQUEST_GRACE_MS = 3_000;
 const POOL_DRAIN_MAX_MS = 10_000;
 /** The kernel's queue of connections that have not been accepted yet. */
 const BACKLOG = 1024;
+const SHORT_TURN_MS = 0.2;
+const SHORT_TURN_WAIT_MS = 1_000;
 const IDLE_CHECK_MS = 50;
 
 /** A one-line error for a failed `listen`. `code` is the system's error code. */
@@ -204,12 +206,17 @@ export class HttpsServer {
     this.#server.close();
   }
 
-  /** Closing the listener would reset the connections in its queue, and each event loop turn accepts only one. */
+  /**
+   * Closing the listener would reset the connections in its queue, and each event loop turn accepts only one. More
+   * arrive while a turn handles requests, so the last turn must also be a short one.
+   */
   async #acceptQueued(): Promise<void> {
     await nextTurn();
-    for (let turns = 0, before = -1; turns < BACKLOG && before !== this.#acceptedCount; turns++) {
-      before = this.#acceptedCount;
+    const untilMs = performance.now() + SHORT_TURN_WAIT_MS;
+    for (let turns = 0; turns < BACKLOG; turns++) {
+      const [before, beganMs] = [this.#acceptedCount, performance.now()];
       await nextTurn();
+      if (before === this.#acceptedCount && (performance.now() - beganMs < SHORT_TURN_MS || beganMs > untilMs)) return;
     }
   }
 
