@@ -8,6 +8,7 @@ import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import { slotsOf } from './slots.js';
 import { scanHash } from './redis/scan-hash.js';
+import { AskRetention } from './redis/ask-retention.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, HEAD_MARK, TRIM } from './redis/commit-script.js';
 import { LogShares } from './redis/log-shares.js';
 import { MemoryWatch } from './redis/memory-watch.js';
@@ -69,6 +70,7 @@ export class RedisStore implements SnapshotStore {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #limits: StoreLimits;
+  readonly #askRetention: AskRetention;
   readonly #links: RedisLinks;
   readonly #owners: OwnerReads;
   readonly #replicas: Replicas;
@@ -91,6 +93,7 @@ export class RedisStore implements SnapshotStore {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#limits = { ...STORE_LIMITS, ...options.limits };
+    this.#askRetention = new AskRetention(options.clock, this.#limits.asksAgeMaxMs);
     this.#links = new RedisLinks(opened, options.cluster);
     this.#owners = new OwnerReads(options.cluster, () => this.#links.reader(), options.added?.home);
     this.#replicas = new Replicas(options.durability, this.#links.main, options.clock, options.logger);
@@ -159,10 +162,16 @@ export class RedisStore implements SnapshotStore {
   }
 
   async #runCommit(type: StoreType, entries: readonly CommitEntry[]): Promise<CommitAnswer | readonly [1]> {
-    const { logEntriesMax, logAgeMaxMs, asksAgeMaxMs, settledAfterMs } = this.#limits;
+    const { logEntriesMax, logAgeMaxMs, settledAfterMs } = this.#limits;
     const { mixed, args } = encodeBatch(type, entries);
     const run = (script: RedisScript, tight: boolean) => {
-      const bounds = [logEntriesMax, this.#shares.bytesMax(), logAgeMaxMs, asksAgeMaxMs, settledAfterMs];
+      const bounds = [
+        logEntriesMax,
+        this.#shares.bytesMax(),
+        logAgeMaxMs,
+        this.#askRetention.argument(),
+        settledAfterMs,
+      ];
       return this.#write(script, this.#tag(type), [tight ? 1 : 0, ...bounds, mixed ? 1 : 0, ...args]);
     };
     if (this.#memory.isLow) return (await run(COMMIT_ABOVE_LIMIT, true)) as CommitAnswer;
@@ -326,7 +335,7 @@ export class RedisStore implements SnapshotStore {
     const found: AskRecord[] = [];
     const reader = await this.#links.reader();
     for (let after = ''; ; ) {
-      const bounds = [after, this.#limits.asksAgeMaxMs, ASK_BATCHES_PER_READ];
+      const bounds = [after, this.#askRetention.argument(), ASK_BATCHES_PER_READ];
       const batches = (await reader.read(READ_ASKS, this.#tag(type), bounds)) as [
         Buffer,
         [Buffer, Buffer, Buffer, Buffer],
@@ -416,10 +425,10 @@ export class RedisStore implements SnapshotStore {
    * hosts' writes count towards the total limit.
    */
   async #sweep(): Promise<void> {
-    const { logEntriesMax, logAgeMaxMs, asksAgeMaxMs } = this.#limits;
+    const { logEntriesMax, logAgeMaxMs } = this.#limits;
     const link = await this.#writer();
     for (const type of await this.types()) {
-      const bounds = [logEntriesMax, this.#shares.bytesMax(), logAgeMaxMs, asksAgeMaxMs];
+      const bounds = [logEntriesMax, this.#shares.bytesMax(), logAgeMaxMs, this.#askRetention.argument()];
       const [bytes] = await link.run(TRIM, this.#tag(type), [link.runId, ...bounds]);
       if ((bytes as number) >= 0) this.#shares.recordSize(type, bytes as number);
     }

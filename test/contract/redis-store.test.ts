@@ -1,4 +1,5 @@
 import test from 'ava';
+import { SystemClock } from '../../runtime/process/clock.js';
 import { RedisServer, whyNoRedis } from '../harness/redis-server.js';
 import { age, openRedis, openRedisStore } from './redis-stage.js';
 import { snapshotStoreContract } from './snapshot-store.js';
@@ -23,5 +24,27 @@ if (why === undefined) {
     await store.commit(TYPE, asks('f'));
     t.is(await recorded(), 1);
     t.is((await store.asks(TYPE, [0])).length, 3);
+  });
+
+  test('ask records outlive a forward step of the clocks, for their usual time', async (t) => {
+    const server = await RedisServer.start({ appendFsync: 'none' });
+    const [clock, real] = [new SystemClock(), new SystemClock()];
+    let [behindMs, passedMs] = [300_000, 0];
+    clock.now = () => real.now() - behindMs;
+    clock.monotonic = () => real.monotonic() + passedMs;
+    const store = await openRedisStore(server, { durability: { level: 'memory' }, clock });
+    t.teardown(() => store.close().then(() => server.end()));
+    const token = await owned(store, 'a~1');
+    const idsAfter = async (askId: string) => {
+      await store.commit(TYPE, [put(token, askId, 0, 'x', { askId })]);
+      return (await store.asks(TYPE, [0])).map((record) => record.askId).join('');
+    };
+    await idsAfter('a');
+    await age(server.control, behindMs);
+    t.is(await idsAfter('b'), 'ab', "only Redis' clock has stepped");
+    behindMs = 0;
+    t.is(await idsAfter('c'), 'abc', 'both have stepped');
+    passedMs = 61_000;
+    t.is(await idsAfter('d'), 'bcd');
   });
 } else test.skip(`RedisStore satisfies the contract (${why})`, () => {});

@@ -7,7 +7,7 @@
  * - 1: the run id
  * - 2: 1 if memory is low
  * - 3 to 5: the log's limits on entries, bytes and age (ms)
- * - 6: how long request ids are kept (ms)
+ * - 6: how long request ids are kept (ask-retention.ts)
  * - 7: the age (ms) above which an object's previous state is saved when it changes
  * - 8: 1 if a key is not in the slot that its hash gives
  * - 9: the batch's tokens and entries, as JSON
@@ -21,6 +21,7 @@
  * outcome is a revision (0 for a check), ['o'] not owner, ['g', guard index, value found or null] guard failed, ['c',
  * revision found] conflict, or ['f'] full.
  */
+import { ASKS_SINCE_FUNCTION } from './ask-retention.js';
 import { redisScript } from './redis-script.js';
 
 /**
@@ -80,6 +81,7 @@ end
 const BODY = `
 ${NOW_FUNCTION}
 ${TRIM_FUNCTION}
+${ASKS_SINCE_FUNCTION}
 local tag = KEYS[1]
 local known = redis.call('HMGET', tag .. ':meta', 'run', 'gen', 'rev', 'first', 'bytes', 'mixed')
 local batch = cjson.decode(ARGV[9])
@@ -195,7 +197,7 @@ if rev >= start then
   redis.call('XADD', tag .. ':batches', string.format('%.0f-0', start), 't', string.format('%.0f', at), 'b', added)
   if ARGV[10] ~= '' then
     redis.call('XADD', tag .. ':asks', '*', 'a', ARGV[10], 'r', table.concat(revisions, ','))
-    redis.call('XTRIM', tag .. ':asks', 'MINID', string.format('%.0f', at - tonumber(ARGV[6])))
+    redis.call('XTRIM', tag .. ':asks', 'MINID', asksSince(at, ARGV[6]))
   end
   first, bytes = trim(tag, first, rev, bytes + added, tonumber(ARGV[3]), tonumber(ARGV[4]), at - tonumber(ARGV[5]))
   redis.call('HSET', tag .. ':meta', 'rev', string.format('%.0f', rev), 'first', string.format('%.0f', first),
@@ -223,6 +225,7 @@ export const TRIM = redisScript(
   `
 ${NOW_FUNCTION}
 ${TRIM_FUNCTION}
+${ASKS_SINCE_FUNCTION}
 local tag = KEYS[1]
 local known = redis.call('HMGET', tag .. ':meta', 'run', 'rev', 'first', 'bytes')
 if known[1] ~= ARGV[1] then return -1 end
@@ -232,7 +235,7 @@ local first, bytes = trim(tag, tonumber(known[3]), tonumber(known[2]), tonumber(
 if first ~= tonumber(known[3]) then
   redis.call('HSET', tag .. ':meta', 'first', string.format('%.0f', first), 'bytes', string.format('%.0f', bytes))
 end
-redis.call('XTRIM', tag .. ':asks', 'MINID', string.format('%.0f', at - tonumber(ARGV[5])))
+redis.call('XTRIM', tag .. ':asks', 'MINID', asksSince(at, ARGV[5]))
 return bytes
 `,
 );

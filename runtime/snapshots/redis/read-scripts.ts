@@ -2,6 +2,7 @@
  * Scripts for reads that must be atomic or limited by size. They write nothing, so gateways can run them without write
  * permission.
  */
+import { ASKS_SINCE_FUNCTION } from './ask-retention.js';
 import { HEAD, LOG_HEADER, NOW_FUNCTION } from './commit-script.js';
 import { redisScript } from './redis-script.js';
 
@@ -129,7 +130,7 @@ return answer
 );
 
 /**
- * KEYS[1]: the type's tag. ARGV: the stream id after which to read or '', the maximum age (ms), the maximum number of
+ * KEYS[1]: the type's tag. ARGV: the stream id after which to read or '', the ids' retention, the maximum number of
  * batches. Returns stream entries.
  */
 export const READ_ASKS = redisScript(
@@ -137,7 +138,8 @@ export const READ_ASKS = redisScript(
   'reads',
   `${UNLESS_MOVED}
 ${NOW_FUNCTION}
-local since = ARGV[1] ~= '' and '(' .. ARGV[1] or string.format('%.0f', now() - tonumber(ARGV[2]))
+${ASKS_SINCE_FUNCTION}
+local since = ARGV[1] ~= '' and '(' .. ARGV[1] or asksSince(now(), ARGV[2])
 return redis.call('XRANGE', KEYS[1] .. ':asks', since, '+', 'COUNT', ARGV[3])
 `,
 );
