@@ -91,7 +91,7 @@ export const ask = {
   conflictTriesMax: 5,
   /** Attempts of a write without a resourceVersion that others overtake during admission. Its client expects no 409. */
   overtakenTriesMax: 100,
-  /** How long such a write may wait for its next attempt before it gets a 429. */
+  /** An overtaken write whose turn comes this long after its first failure gets a 429. */
   overtakenWaitMaxMs: 20_000,
   /** Attempts after generateName collisions, as in Kubernetes. */
   nameTriesMax: 8,

@@ -10,7 +10,7 @@ import type { LevelVersion, Policy } from '../pod-security/policy-labels.js';
 import { hasTemplate, isSignificantPodUpdate, templateIn } from '../pod-security/pod-templates.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { namespaceRoute } from '../../runtime/views/pod-routes.js';
-import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { CacheEntry, ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin, AdmissionRequest, WriteKind } from '../../runtime/writes/admission-plugin.js';
 import { watchPresence } from '../derived-value.js';
@@ -37,6 +37,13 @@ function hasPodTemplate(write: WriteKind): boolean {
   return hasTemplate(definition.type) && isWritten(write);
 }
 
+/** Does not make this process follow all pods for good. */
+async function listPods(caches: ResourceCaches, namespace: string): Promise<readonly CacheEntry[]> {
+  if (!caches.isRouted?.('pods')) return (await caches.forList('pods')).list(namespace);
+  const { cache, release } = caches.borrow('pods', namespaceRoute(namespace));
+  return cache.then((loaded) => loaded.list(namespace)).finally(release);
+}
+
 export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: PodSecuritySettings): AdmissionPlugin {
   const known = new ObjectLookup(caches);
   const labelled = watchPresence(caches, 'namespaces', hasPolicy);
@@ -52,9 +59,7 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
       throw new InvalidError({ ...definition, name }, errors);
     if (exemptions.hasNamespace(name)) return void warnings.push(...exemptions.warningsFor(object!, policy));
     if (!before || !isStricter(policy.enforce, before.policy.enforce)) return;
-    const { cache, release } = caches.borrow('pods', namespaceRoute(name));
-    const existing = await cache.then((loaded) => loaded.list(name)).finally(release);
-    const pods = existing.filter((pod) => !exemptions.isOfClass(pod.object));
+    const pods = (await listPods(caches, name)).filter((pod) => !exemptions.isOfClass(pod.object));
     const { violationsOf, reasonsOf } = await standards();
     const reasons = (pod: object) => reasonsOf(violationsOf(pod, policy.enforce));
     warnings.push(...(await existingPodWarnings({ name, level: textOf(policy.enforce) }, pods, reasons, clock)));

@@ -213,7 +213,7 @@ export class HttpsServer {
   async #acceptQueued(): Promise<void> {
     await nextTurn();
     const untilMs = performance.now() + SHORT_TURN_WAIT_MS;
-    for (let turns = 0; turns < BACKLOG; turns++) {
+    for (const countMax = this.#acceptedCount + BACKLOG; this.#acceptedCount < countMax; ) {
       const [before, beganMs] = [this.#acceptedCount, performance.now()];
       await nextTurn();
       if (before === this.#acceptedCount && (performance.now() - beganMs < SHORT_TURN_MS || beganMs > untilMs)) return;

@@ -273,7 +273,8 @@ export class ResourceHost {
   /** Rejects an ask without handling it. One without an id comes over a bus that has no other host. */
   async #shed(shard: ServedShard, ask: Ask, rejection: StatusError): Promise<never> {
     if (!ask.id) throw rejection;
-    if (this.#shedding >= limits.hostMessagesMax) throw new NoResponderError(`${ask.address}: its host is overloaded`);
+    // The caller retries, and assumes that another host may have committed the ask.
+    if (this.#shedding >= limits.hostMessagesMax) throw new MovedError(ask.address);
     this.#shedding++;
     try {
       await shard.ownership.confirm(() => this.#checkOwnership(shard, ask));
@@ -283,7 +284,7 @@ export class ResourceHost {
     throw rejection;
   }
 
-  /** Like a marker, the check has the empty key, so it conflicts with no object's write. */
+  /** No object has the empty key, so the check conflicts with no write. */
   async #checkOwnership(shard: ServedShard, ask: Ask): Promise<void> {
     const probe = { ...ask, address: `${shard.states.type}/`, message: undefined };
     await new LiveResourceContext(this.dependencies, shard, probe).check().catch((error: Error) => {

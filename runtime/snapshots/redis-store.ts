@@ -169,7 +169,7 @@ export class RedisStore implements SnapshotStore {
         logEntriesMax,
         this.#shares.bytesMax(),
         logAgeMaxMs,
-        this.#askRetention.argument(),
+        this.#askRetention.toScriptArgument(),
         settledAfterMs,
       ];
       return this.#write(script, this.#tag(type), [tight ? 1 : 0, ...bounds, mixed ? 1 : 0, ...args]);
@@ -335,7 +335,7 @@ export class RedisStore implements SnapshotStore {
     const found: AskRecord[] = [];
     const reader = await this.#links.reader();
     for (let after = ''; ; ) {
-      const bounds = [after, this.#askRetention.argument(), ASK_BATCHES_PER_READ];
+      const bounds = [after, this.#askRetention.toScriptArgument(), ASK_BATCHES_PER_READ];
       const batches = (await reader.read(READ_ASKS, this.#tag(type), bounds)) as [
         Buffer,
         [Buffer, Buffer, Buffer, Buffer],
@@ -428,7 +428,7 @@ export class RedisStore implements SnapshotStore {
     const { logEntriesMax, logAgeMaxMs } = this.#limits;
     const link = await this.#writer();
     for (const type of await this.types()) {
-      const bounds = [logEntriesMax, this.#shares.bytesMax(), logAgeMaxMs, this.#askRetention.argument()];
+      const bounds = [logEntriesMax, this.#shares.bytesMax(), logAgeMaxMs, this.#askRetention.toScriptArgument()];
       const [bytes] = await link.run(TRIM, this.#tag(type), [link.runId, ...bounds]);
       if ((bytes as number) >= 0) this.#shares.recordSize(type, bytes as number);
     }

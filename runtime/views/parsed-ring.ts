@@ -1,6 +1,7 @@
 /**
  * Limits which entries keep their parsed object, by count and by age. An entry in the ring retains its whole slab, even
- * after its object has changed or been deleted.
+ * after its object has changed or been deleted. Entries expire only while others are added, so an idle
+ * ring needs no timer.
  */
 import { cache as limits } from '../../schemas/limits.js';
 import type { Clock } from '../process/clock.js';

@@ -106,6 +106,7 @@ export class WritePipeline {
     const run = (): Promise<Written> =>
       current ? attempt(current) : Promise.reject(new NotFoundError(aboutKey(definition, key)));
     let result = run();
+    let untilMs: number | undefined;
     for (let tries = 1, isFinal = false; ; tries++) {
       try {
         return await result;
@@ -120,17 +121,18 @@ export class WritePipeline {
           [current, isFinal] = [newest, false];
           return run();
         };
-        // A webhook may be slow, and it or a plugin may write the same object, so neither waits for a turn.
+        // External plugins may be slow, and a plugin's own write to this object would deadlock in the queue.
         const takesTurns = isOvertaken && !hasExternal && write.originator.class === 'user';
-        result = takesTurns ? this.#inTurn(write, retry) : retry();
+        untilMs ??= this.deps.clock.monotonic() + limits.overtakenWaitMaxMs;
+        result = takesTurns ? this.#inTurn(write, untilMs, retry) : retry();
       }
     }
   }
 
-  /** Only one of several concurrent retries can succeed, so the attempts would grow with the square of the writers. */
-  #inTurn({ definition, key }: WriteAttributes, retry: () => Promise<Written>): Promise<Written> {
+  /** Serializes the retries of one object. Otherwise the attempts grow with the square of the number of writers. */
+  #inTurn({ definition, key }: WriteAttributes, untilMs: number, retry: () => Promise<Written>): Promise<Written> {
     const { clock, retries } = this.deps;
-    const [address, untilMs] = [`${definition.type}/${key}`, clock.monotonic() + limits.overtakenWaitMaxMs];
+    const address = `${definition.type}/${key}`;
     return retries.run(address, () => {
       if (clock.monotonic() <= untilMs) return retry();
       throw new TooManyRequestsError(`too many requests are queued for ${address}, please try again later`);
