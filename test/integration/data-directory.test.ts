@@ -1,6 +1,16 @@
 /** Obstacles at startup: a port in use, a corrupt or unrelated data directory, a cluster that is already running. */
 import { createHash } from 'node:crypto';
-import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -234,13 +244,16 @@ check(
     t.deepEqual(advice, ['--data', second.dataDirectory, '--purge']);
     await runTroupe(['down', ...advice]);
     t.false(existsSync(second.dataDirectory));
-    const before = contentOf(path.join(first.dataDirectory, 'store'));
+    // A running cluster changes the bytes of its store by itself, so compare the files' identities and an object.
+    const store = path.join(first.dataDirectory, 'store');
+    const files = () => readdirSync(store).map((name) => [name, statSync(path.join(store, name)).ino]);
+    const before = [files(), await first.kubectl.ok('create configmap kept -o jsonpath={.metadata.uid}')];
     const refused = await t.throwsAsync(runTroupe(['down', '--purge', '--data', first.dataDirectory]));
     t.regex(
       refused!.message,
       /the cluster in \S+ is running \(process \d+, https:\S+\): .*--yes; nothing was changed$/m,
     );
-    t.deepEqual(contentOf(path.join(first.dataDirectory, 'store')), before);
+    t.deepEqual([files(), await first.kubectl.ok('get configmap kept -o jsonpath={.metadata.uid}')], before);
     t.is(await first.kubectl.ok('get --raw /readyz'), 'ok');
   },
 );

@@ -99,6 +99,16 @@ test('an endless response does not keep a server from stopping', async (t) => {
 const REQUEST = 'GET /fast HTTP/1.1\r\nHost: api\r\n\r\n';
 const LAST_RESPONSE = /^HTTP\/1.1 200 .*Connection: close.*\/fast$/s;
 
+/** On a busy machine, a stopping server waits up to a second for a quiet moment to close its listener. */
+const listenerClosed = (port: number) =>
+  waitFor(() => {
+    const probe = connectTcp({ host: '127.0.0.1', port });
+    return once(probe, 'connect').then(
+      () => void probe.destroy(),
+      () => true,
+    );
+  });
+
 test('connections that have not sent a request when the server stops are still served once', async (t) => {
   const { server, port } = await aServer(t);
   const options = { host: '127.0.0.1', port, rejectUnauthorized: false };
@@ -107,6 +117,7 @@ test('connections that have not sent a request when the server stops are still s
   const session = connect(`https://127.0.0.1:${port}`, options);
   await Promise.all([once(plain, 'connect'), once(secure, 'secureConnect'), once(session, 'remoteSettings')]);
   const stopped = server.stop();
+  await listenerClosed(port);
   await pause(400);
   for (const socket of [secure, connectTls({ ...options, socket: plain })]) {
     socket.write(REQUEST);
@@ -123,6 +134,7 @@ test('a request that is on its way on a persistent connection when the server st
   socket.write(REQUEST);
   await once(socket, 'data');
   const stopped = server.stop(promptMs);
+  await listenerClosed(port);
   await pause(200);
   socket.write(REQUEST);
   const [response] = await Promise.all([text(socket), stopped]);
@@ -137,6 +149,7 @@ test('a client can use up its pool of persistent connections, although that take
     await once(socket, 'data');
   }
   const stopped = server.stop(2_000);
+  await listenerClosed(port);
   for (const socket of pool) {
     await pause(300);
     socket.write(REQUEST);
