@@ -6,13 +6,18 @@ import test from 'ava';
 const flags = readFileSync(new URL('../../../cli/node-flags', import.meta.url), 'utf8')
   .trim()
   .split(' ');
+const mutationHook = process.execArgv.filter((flag) => flag.includes('mutation-hook'));
 /** Three semi-spaces, which the reported limit includes. */
 const YOUNG_MIB = 96;
 const PRINT = `console.log(String(require('node:v8').getHeapStatistics().heap_size_limit / 2 ** 20 - ${YOUNG_MIB}))`;
 
 function limitOf(code: string, own: readonly string[] = [], options = ''): number {
   const program = `import('${import.meta.resolve('../../cli/heap-limit.js')}').then((module) => { module.respectExplicitHeapLimits(); ${code} })`;
-  return Number(execFileSync(process.execPath, [...flags, ...own, '-e', program], { env: { NODE_OPTIONS: options } }));
+  return Number(
+    execFileSync(process.execPath, [...mutationHook, ...flags, ...own, '-e', program], {
+      env: { NODE_OPTIONS: options },
+    }),
+  );
 }
 
 test('the heap may take half of the memory of the machine or its cgroup', (t) => {

@@ -1,4 +1,4 @@
-/** Lists all mutations, each with the kind of simulation that must detect it. */
+/** Lists all mutations, each with the kind of simulation or the test that must detect it. */
 import { fullMutations } from './full/full-mutations.js';
 import { cacheMutations } from './hosts/cache-mutations.js';
 import { feedMutations } from './hosts/feed-mutations.js';
@@ -23,10 +23,9 @@ import { mistakeMutations } from './mistakes/mistake-mutations.js';
 import { reconnectMutations } from './reconnects/reconnect-mutations.js';
 import { agingMutations } from './aging/aging-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
+import { type TestedMutation, testedMutations } from './tested-mutations.js';
 
-export interface JudgedMutation extends Mutation {
-  readonly by: SimulationKind;
-}
+export type JudgedMutation = (Mutation & { readonly by: SimulationKind }) | (TestedMutation & { readonly by: 'test' });
 
 export const allMutations: readonly JudgedMutation[] = [
   ...[...mutations, ...jobMutations, ...quotaMutations, ...scalerMutations].map((mutation) => ({
@@ -51,4 +50,5 @@ export const allMutations: readonly JudgedMutation[] = [
   ...reconnectMutations.map((mutation) => ({ ...mutation, by: 'reconnects' as const })),
   ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),
   ...stallMutations.map((mutation) => ({ ...mutation, by: 'stalls' as const })),
+  ...testedMutations.map((mutation) => ({ ...mutation, by: 'test' as const })),
 ];

@@ -43,8 +43,8 @@ for (const kind of sized({
   const mutation = candidates[(testSeed - 1) % candidates.length]!;
   test.serial(`the simulation detects a mutation: ${mutation.name}`, async (t) => {
     t.timeout(deadlineFor(600_000));
-    const { seed, what } = await runMutation(mutation, SEEDS_MAX);
-    t.true(seed !== undefined, what);
-    t.log(`seed ${seed}, ${what}`);
+    const { detectedBy, what } = await runMutation(mutation, SEEDS_MAX);
+    t.true(detectedBy !== undefined, what);
+    t.log(`${detectedBy}, ${what}`);
   });
 }

@@ -160,9 +160,9 @@ async function judgeMutations(): Promise<boolean> {
 
 async function judgeMutation(mutation: JudgedMutation): Promise<boolean> {
   const verdict = runMutation(mutation, values.seeds ?? MANY_SEEDS);
-  const { seed, what } = await verdict.catch((error: Error) => ({ seed: undefined, what: error.message }));
-  console.log(`${seed === undefined ? 'MISSED' : `seed ${seed}`.padEnd(8)}  ${mutation.name}\n          ${what}`);
-  return seed !== undefined;
+  const { detectedBy, what } = await verdict.catch((error: Error) => ({ detectedBy: undefined, what: error.message }));
+  console.log(`${(detectedBy ?? 'MISSED').padEnd(8)}  ${mutation.name}\n          ${what}`);
+  return detectedBy !== undefined;
 }
 
 function lineOf({ seed, commits, faults, steps, virtualMs, digest }: SeedReport, tookMs: number): string {

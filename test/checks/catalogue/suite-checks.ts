@@ -46,7 +46,7 @@ export const suiteChecks: readonly Check[] = [
   {
     name: 'mutations',
     about:
-      'Removes each safety rule in turn; the simulation must detect every removal. `--only TEXT` selects rules by name or path',
+      'Removes each safety rule in turn; a simulation or test must detect every removal. `--only TEXT` selects rules by name or path',
     run: ['test/simulation/simulate.ts', '--mutations'],
     covers: [
       'actors',

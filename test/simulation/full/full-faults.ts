@@ -1,5 +1,5 @@
 /** The faults of the full simulation: those of hosts, and processes that lose the bus temporarily or all at once. */
-import { changesSubject, routedSubject } from '../../../bus/subjects.js';
+import { changesSubject, hostsSubject, routedSubject } from '../../../bus/subjects.js';
 import type { BatchOutcome } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
@@ -51,6 +51,7 @@ export class FullFaults extends HostFaults implements LinkFaults {
   /** Maps a process to the delay of its messages and the time until which it applies. */
   readonly #slow = new Map<string, { readonly byMs: number; readonly untilMs: number }>();
   #newsLostUntilMs = 0;
+  #announcementsLostUntilMs = 0;
   #deceived = { host: '', untilMs: 0, podsLateMs: 0 };
 
   constructor(private readonly inWorld: World) {
@@ -78,6 +79,10 @@ export class FullFaults extends HostFaults implements LinkFaults {
   /** Drops messages published between hosts, as the server does for slow consumers. Asks still arrive. */
   loseNews(forMs: number): void {
     this.#newsLostUntilMs = this.inWorld.elapsedMs + forMs;
+  }
+
+  loseAnnouncements(forMs: number): void {
+    this.#announcementsLostUntilMs = this.inWorld.elapsedMs + forMs;
   }
 
   /** Drops the host's lease renewals and delays the pod changes that it receives. */
@@ -135,6 +140,7 @@ export class FullFaults extends HostFaults implements LinkFaults {
     const nowMs = this.inWorld.elapsedMs;
     if (this.isCut(sender, receiver)) return [];
     if (told && nowMs < this.#newsLostUntilMs && isHost(sender) && isHost(receiver)) return [];
+    if (told === hostsSubject && nowMs < this.#announcementsLostUntilMs) return [];
     const isAboutPods = told === changesSubject('pods') || told === routedSubject(receiver, 'pods');
     if (isAboutPods && this.losesRenewals(receiver)) return [this.#deceived.podsLateMs];
     const slow = this.#slow.get(sender);

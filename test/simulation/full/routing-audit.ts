@@ -2,14 +2,17 @@
 import { CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
 import { controllerType, namespaceShard } from '../../../runtime/snapshots/slots.js';
 import { isSummary } from '../../../schemas/messages/pod-summary.js';
+import { namespaceRoute, type Routes, SUMMARIES } from '../../../runtime/views/pod-routes.js';
 import type { ResourceCache } from '../../../runtime/views/resource-cache.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { release } from '../../../schemas/release.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { FullUser } from './full-user.js';
 import type { FullWorld } from './full-world.js';
 
 const REPLICA_SETS = controllerType('replicaset-controller');
 const RESHARD_MS = 3_000;
+const SETTLE_MS = 1_000;
 const followed = new WeakSet<ResourceCache>();
 
 /**
@@ -90,4 +93,23 @@ export async function reshardControllers(cluster: FullWorld, chance: SeededRando
     if (new Set(inUse).size > 1)
       cluster.world.broken('controllers run under one shard count', `counts in use: ${inUse.join(', ')}`);
   }
+}
+
+/** Every host starts to read a namespace's pods whole, while the others still send it their summaries. */
+export async function widenRoutes(cluster: FullWorld, user: FullUser): Promise<void> {
+  const borrowOnAllHosts = async (routes: Routes) => {
+    const loans = [...cluster.hosts.values()].map(({ caches }) => caches!.borrow('pods', routes));
+    return Promise.all(loans.map(async ({ cache, release }) => ({ cache: await cache, release })));
+  };
+  const summaries = await borrowOnAllHosts(SUMMARIES);
+  await cluster.sleep(SETTLE_MS);
+  cluster.faults.loseAnnouncements(SETTLE_MS);
+  const whole = await borrowOnAllHosts(namespaceRoute('default'));
+  const names = await user.burst(3);
+  await cluster.sleep(SETTLE_MS / 2);
+  for (const [key, { log }] of cluster.audit.history.current('pods'))
+    if (key.startsWith('default/') && whole.some(({ cache }) => log.revision <= cache.revision && !cache.get(key)))
+      cluster.world.broken('a reader has the pods on its routes whole', key);
+  for (const { release } of [...summaries, ...whole]) release();
+  await user.delete(names);
 }

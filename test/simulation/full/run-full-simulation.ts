@@ -12,7 +12,7 @@ import { FullWorld } from './full-world.js';
 import { rivalControllers } from './rival-controllers.js';
 import { byNameFlag, CONTROLLERS } from '../../../runtime/shards/shard-layout.js';
 import { release, SCALE_OUT_FORMAT } from '../../../schemas/release.js';
-import { checkPlacement, finishUpgrade, reshardControllers } from './routing-audit.js';
+import { checkPlacement, finishUpgrade, reshardControllers, widenRoutes } from './routing-audit.js';
 
 export interface FullSimulationReport {
   readonly seed: number;
@@ -119,6 +119,7 @@ class FullLifeRun {
     await rivalControllers(cluster, this.#users[0]!, this.#chance);
     await this.#users[0]!.makeRoom();
     await this.#calm();
+    await widenRoutes(cluster, this.#users[0]!);
     const { commits } = cluster.audit;
     const { total } = cluster.faults;
     if (commits < COMMITS_MIN || total < FAULTS_MIN)

@@ -1,0 +1,54 @@
+/**
+ * Mutations of rules that no simulation can see, because they concern CPU time, memory, V8 or a real Redis. A test file
+ * must detect each.
+ */
+import type { Mutation } from './mutations.js';
+
+export interface TestedMutation extends Mutation {
+  /** Relative to `test/`, without `.test.ts`. */
+  readonly test: string;
+}
+
+const GAP_WAIT = { module: 'runtime/views/gap-wait.js', test: 'unit/runtime/views/gap-wait' };
+const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit' };
+
+export const testedMutations: readonly TestedMutation[] = [
+  { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
+  { ...GAP_WAIT, name: 'the wait for gaps stays extended', find: 'nowMs + REMEMBER_MS', replace: 'Infinity' },
+  { ...GAP_WAIT, name: 'the wait for gaps has no limit', find: ', WAIT_MAX_MS)', replace: ')' },
+  {
+    ...HEAP_LIMIT,
+    name: "the user's heap limit is ignored",
+    find: 'if (LIMIT_FLAG',
+    replace: 'if (false && LIMIT_FLAG',
+  },
+  { ...HEAP_LIMIT, name: "a worker's heap limit is ignored", find: '--max-old-space-size=0', replace: '' },
+  {
+    name: "the scheduler's host gets as many namespaces as the others",
+    module: 'runtime/shards/placement.js',
+    test: 'unit/runtime/shards/placement',
+    find: 'count * SCHEDULER_COST',
+    replace: '0',
+  },
+  {
+    name: 'parsed objects never expire',
+    module: 'runtime/views/parsed-ring.js',
+    test: 'unit/runtime/views/parsed-ring',
+    find: 'this.#expireIfDue();',
+    replace: '',
+  },
+  {
+    name: 'overtaken writes all retry at once',
+    module: 'runtime/writes/write-pipeline.js',
+    test: 'unit/runtime/writes/actor-resource-client',
+    find: 'isOvertaken && !hasExternal',
+    replace: 'false',
+  },
+  {
+    name: 'a step of the clocks expires the IDs of committed asks',
+    module: 'runtime/snapshots/redis/ask-retention.js',
+    test: 'contract/redis-store',
+    find: '> STEP_MIN_MS',
+    replace: '> Infinity',
+  },
+];
