@@ -1,4 +1,4 @@
-/** Compares creates and gets of ConfigMaps with kube-apiserver and etcd. The servers take turns in each round. */
+/** Compares requests for ConfigMaps with kube-apiserver and etcd. The servers take turns in each round. */
 import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
 import { median } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
@@ -8,19 +8,23 @@ import { Subprocess } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
 import { KubernetesCluster, missingBinaries } from '../kubernetes/kubernetes-cluster.js';
+import { pathOf } from '../load/bodies.js';
 import type { SpreadResult, SpreadRun } from '../load/spread-creates.js';
 import type { VerbResult, VerbRun } from '../load/verb-load.js';
+import type { WatchMessage, WatchResult } from '../load/watch-load.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const CREATES_PER_ROUND = 5_000;
-const GETS_MS = 3_000;
-const verbs = ['Creates', 'Gets'] as const;
+const READS_MS = 3_000;
+const WATCHERS = 100;
+const verbs = ['Creates', 'Gets', 'Lists of 500', 'Lists by label', 'Watch events'] as const;
 type Verb = (typeof verbs)[number];
 
 class Side {
-  readonly #samples: Record<Verb, { perSecond: number; cpuMicros: number }[]> = { Creates: [], Gets: [] };
+  readonly #samples: Partial<Record<Verb, { perSecond: number; cpuMicros: number }[]>> = {};
   readonly #creates = Subprocess.start('load/spread-creates');
   readonly #verbs = Subprocess.start('load/verb-load');
+  readonly #watchers = Subprocess.start('load/watch-load');
 
   constructor(
     readonly name: string,
@@ -35,14 +39,35 @@ class Side {
 
   /** Leaves out the first round, which is a warm-up. */
   medianOf(verb: Verb, field: 'perSecond' | 'cpuMicros'): number {
-    return median(this.#samples[verb].slice(1).map((sample) => sample[field]));
+    return median(this.#samples[verb]!.slice(1).map((sample) => sample[field]));
   }
 
   async runRound(): Promise<void> {
     const creates: SpreadRun = { targets: [this.target], inFlight: 64, countMax: CREATES_PER_ROUND };
     await this.#measure('Creates', async () => (await this.#creates.ask<SpreadResult>(creates)).created);
     await this.#request({ verb: 'apply', measuredMs: 60_000, countMax: 256 }); // The objects that the gets read.
-    await this.#measure('Gets', () => this.#request({ verb: 'get', measuredMs: GETS_MS }));
+    await this.#measure('Gets', () => this.#request({ verb: 'get', measuredMs: READS_MS }));
+    const list = (query: string) =>
+      this.#request({ verb: 'list', path: `${pathOf.configmap}?${query}`, measuredMs: READS_MS });
+    await this.#measure('Lists of 500', () => list('limit=500'));
+    await this.#measure('Lists by label', () => list('labelSelector=app%3Dabsent'));
+    await this.#measureWatches();
+  }
+
+  /** The cost includes the updates that cause the events. */
+  async #measureWatches(): Promise<void> {
+    const tell = (message: WatchMessage) => this.#watchers.ask<WatchResult>(message);
+    const path = `${pathOf.configmap}?watch=1&sendInitialEvents=false&resourceVersionMatch=NotOlderThan`;
+    await tell({ do: 'open', target: this.target, protocol: 'h2', watchers: WATCHERS, path });
+    await this.#measure('Watch events', async () => {
+      const [{ deliveries }] = await Promise.all([
+        tell({ do: 'measure', measuredMs: READS_MS }),
+        this.#request({ verb: 'update', measuredMs: READS_MS }),
+      ]);
+      if (deliveries <= WATCHERS) throw new Error(`${this.name} delivered no watch events`);
+      return deliveries;
+    });
+    await tell({ do: 'close' });
   }
 
   async #request(run: Omit<VerbRun, 'target'>): Promise<number> {
@@ -56,11 +81,11 @@ class Side {
     const [cpuBefore, startedMs] = [cpu(), performance.now()];
     const count = await work();
     const seconds = (performance.now() - startedMs) / 1_000;
-    this.#samples[verb].push({ perSecond: count / seconds, cpuMicros: ((cpu() - cpuBefore) * 1_000) / count });
+    (this.#samples[verb] ??= []).push({ perSecond: count / seconds, cpuMicros: ((cpu() - cpuBefore) * 1_000) / count });
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#creates, this.#verbs, this.server].map((one) => one.stop()));
+    await Promise.all([this.#creates, this.#verbs, this.#watchers, this.server].map((one) => one.stop()));
   }
 }
 

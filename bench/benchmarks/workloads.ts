@@ -129,7 +129,7 @@ function besideKubernetes(name: string, ours: Spent, theirs: Spent | undefined):
     value: ms(ours.tookMs),
     limit: `${ms(theirs.tookMs)} (Kubernetes)`,
     ratio: theirs.tookMs / ours.tookMs,
-    note: `Kubernetes used ${ms(theirs.cpuMs)} of CPU, ${(theirs.cpuMs / ours.cpuMs).toFixed(1)} times as much`,
+    note: `${ms(ours.cpuMs)} of CPU; Kubernetes ${ms(theirs.cpuMs)}, ${(theirs.cpuMs / ours.cpuMs).toFixed(1)} times as much`,
   };
 }
 

@@ -10,6 +10,11 @@ const templateOf = (labels: Readonly<Record<string, string>>, version = '1') => 
   spec: { containers: [{ ...container, env: [{ name: 'VERSION', value: version }] }] },
 });
 
+export function pod(name: string, app: string): object {
+  const { metadata, spec } = templateOf({ app });
+  return { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name }, spec };
+}
+
 export function daemonSet(name: string, version: string) {
   const labels = { app: name };
   return {

@@ -1,10 +1,12 @@
 /** Tasks for the workload controllers of Troupe or Kubernetes. Each resolves when the status reports it done. */
+import { deployment, deployments } from '../benchmarks/rollout.js';
 import type { Target } from '../harness/target.js';
 import { H2Connection } from './h2-connection.js';
 import { ObjectCounter } from './object-counter.js';
 import { post, put } from './request.js';
-import { daemonSet, job, statefulSet } from './workload-objects.js';
+import { daemonSet, job, pod, statefulSet } from './workload-objects.js';
 
+const pods = '/api/v1/namespaces/default/pods';
 const jobs = '/apis/batch/v1/namespaces/default/jobs';
 const statefulSets = '/apis/apps/v1/namespaces/default/statefulsets';
 const daemonSets = '/apis/apps/v1/namespaces/default/daemonsets';
@@ -30,16 +32,36 @@ export const workloadsOf = ({ jobs: count, members, nodes }: Scale): readonly Wo
   },
   { name: `Time until a DaemonSet is ready on ${nodes} nodes`, run: (target) => runDaemonSet(target, nodes) },
   { name: 'Rolling update of that DaemonSet, 10 % at a time', run: (target) => rollOut(target, nodes) },
+  { name: `Time until a Deployment of ${nodes} pods is ready`, run: (target) => runDeployment(target, nodes) },
+  { name: `Time until ${nodes} pods are created and scheduled`, run: (target) => schedulePods(target, nodes) },
 ];
+
+async function createAll(count: number, create: (index: number) => Promise<unknown>): Promise<void> {
+  let next = 0;
+  const worker = async () => {
+    while (next < count) await create(next++);
+  };
+  await Promise.all(Array.from({ length: inFlight }, worker));
+}
 
 function runJobs(target: Target, count: number): Promise<void> {
   return watched(target, jobs, ['"type":"Complete"'], async (connection, complete) => {
-    let next = 0;
-    const worker = async () => {
-      while (next < count) await post(connection, jobs, job(`job-${next++}`));
-    };
-    await Promise.all(Array.from({ length: inFlight }, worker));
+    await createAll(count, (i) => post(connection, jobs, job(`job-${i}`)));
     await complete.until(count);
+  });
+}
+
+function schedulePods(target: Target, count: number): Promise<void> {
+  return watched(target, `${pods}?labelSelector=app%3Dbare`, ['"nodeName":"'], async (connection, bound) => {
+    await createAll(count, (i) => post(connection, pods, pod(`bare-${i}`, 'bare')));
+    await bound.until(count);
+  });
+}
+
+function runDeployment(target: Target, replicas: number): Promise<void> {
+  return watched(target, deployments, [`"readyReplicas":${replicas}`], async (connection, ready) => {
+    await post(connection, deployments, deployment('web', replicas));
+    await ready.until(1);
   });
 }
 
