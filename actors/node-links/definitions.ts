@@ -42,17 +42,19 @@ export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDe
   const feedsOf = ({ bus, clock }: ActorContext) =>
     (shared ??= new SharedFeeds(nodeFeeds, { caches, pods, sites, bus, clock }));
   let policies: PolicyFeeds | undefined;
-  const views = new LiveViews(caches);
-  const policiesOf = ({ bus, clock, random }: ActorContext, { siteFeeds }: SharedFeeds) =>
+  let liveViews: LiveViews | undefined;
+  const viewsOf = ({ clock, turn }: ActorContext): LiveViews => (liveViews ??= new LiveViews(caches, clock, { turn }));
+  const policiesOf = ({ bus, clock, random }: ActorContext, { siteFeeds }: SharedFeeds, views: LiveViews) =>
     (policies ??= new PolicyFeeds({ views, siteFeeds, bus, clock, random }));
   let admission: RegistrationAdmission | undefined;
   const admissionOf = ({ clock, turn }: ActorContext) =>
     (admission ??= new RegistrationAdmission(clock, turn, dependencies.logger));
   const feedPartsOf = (context: ActorContext) => {
     const feeds = feedsOf(context);
+    const views = viewsOf(context);
     return {
       feeds,
-      policies: policiesOf(context, feeds),
+      policies: policiesOf(context, feeds, views),
       proxySecrets: new IngressProxySecrets(views, sites, feeds.siteFeeds),
     };
   };

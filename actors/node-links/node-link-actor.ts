@@ -43,7 +43,7 @@ import { ProtectedLabels } from './protected-labels.js';
 import { grantPodLease } from './sites/grant-pod-lease.js';
 import { SiteLink, type SiteLinkDependencies } from './sites/site-link.js';
 import type { StorageReads } from './storage-reads.js';
-import type { RegistrationAdmission } from './registration-admission.js';
+import type { InTurn, RegistrationAdmission } from './registration-admission.js';
 import { ReportOrder } from './report-order.js';
 import { VolumeObjects } from './volume-objects.js';
 import { parseTime } from '../../schemas/meta/time.js';
@@ -162,28 +162,26 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
-    return this.#admit(format, budgetMs, async (beforeSnapshot) => {
+    return this.#admit(format, budgetMs, async (inTurn) => {
       await this.deps.sites.load(); // The Lease's duration depends on the site.
       await this.#labels.admit(node, async (admitted) => this.#node.register(await this.#site.labeled(admitted)));
       const settings = await this.#site.register(site);
       const cache = await this.deps.pods.cache();
       await cache.fresh();
-      await beforeSnapshot();
-      return { desired: this.#pods.snapshot(cache), ...settings };
+      return { desired: await inTurn(() => this.#pods.snapshot(cache)), ...settings };
     });
   }
 
   async resume(message: Message<'resume'>, budgetMs = Infinity): Promise<Reply<'resume'>> {
     const { storeGeneration, podsDigest, podDigests, format, site } = message;
-    return this.#admit(format, budgetMs, async (beforeSnapshot) => {
+    return this.#admit(format, budgetMs, async (inTurn) => {
       const cache = await this.deps.pods.cache();
       const [isRegistered] = await Promise.all([this.#node.isRegistered(), cache.fresh()]);
       // A new store generation may have lost what the agent registered.
       if (!isRegistered || cache.storeGeneration !== storeGeneration) return {};
       const wantStatus = await this.#node.resume();
       const update = { ...(await this.#site.repair(site)), ...(wantStatus ? { wantStatus } : {}) };
-      await beforeSnapshot();
-      const snapshot = this.#pods.snapshot(cache);
+      const snapshot = await inTurn(() => this.#pods.snapshot(cache));
       if (podDigests) return { difference: subtractPods(snapshot, podDigests), ...update };
       const { pods, ...position } = snapshot;
       return { desired: digestOfPods(pods) === podsDigest ? position : snapshot, ...update };
@@ -191,18 +189,14 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   /** A node that has to wait counts as alive, so that its pods are not evicted meanwhile. */
-  #admit<T>(
-    format: number | undefined,
-    budgetMs: number,
-    work: (beforeSnapshot: () => Promise<void>) => Promise<T>,
-  ): Promise<T> {
+  #admit<T>(format: number | undefined, budgetMs: number, work: (inTurn: InTurn) => Promise<T>): Promise<T> {
     const { name } = this.self;
     const problem = findAgentVersionSkew(format);
     if (problem !== undefined) throw new ForbiddenError(aboutObject('nodes', name), problem);
     this.deps.heartbeats.record(name);
-    return this.deps.admission.admit(name, budgetMs, (beforeSnapshot) => {
+    return this.deps.admission.admit(name, budgetMs, (inTurn) => {
       if (this.#stopped) throw new ServiceUnavailableError(`the node link of ${name} has moved to another host`);
-      return work(beforeSnapshot);
+      return work(inTurn);
     });
   }
 

@@ -27,7 +27,12 @@ const RETRY_SPACING_MS = 5;
 const RETRY_AFTER_MAX_MS = 12_000;
 /** Active requests wait for the same read. If they all continued in one turn, a slow host would appear to be hung. */
 const SNAPSHOTS_PER_TURN_MAX = 8;
+/** Even fewer snapshots can take that long, because their allocations drive the garbage collector. */
+const SNAPSHOTS_MS_PER_TURN_MAX = 500;
 const WARN_EVERY_MS = 30_000;
+
+/** Runs a request's costly step in a turn that has room for it. */
+export type InTurn = <T>(takeSnapshot: () => T) => Promise<T>;
 
 interface Waiter {
   readonly untilMs: number;
@@ -44,7 +49,7 @@ export class RegistrationAdmission {
   /** The monotonic time at which the most recently rejected agent should return. */
   #lastRetryMs = Number.NEGATIVE_INFINITY;
   #rejectedTotal = 0;
-  #snapshotsInTurn = 0;
+  #inThisTurn = { count: 0, ms: 0 };
   #nextTurn = Promise.resolve();
   readonly #warnings: RateLimitedWarnings;
 
@@ -58,27 +63,23 @@ export class RegistrationAdmission {
 
   /**
    * Runs `work` when its turn comes. Throws TooManyRequestsError, with the time to retry, if the queue is full or the
-   * wait too long. `work` awaits `beforeSnapshot` before its costly step, which throws the same if the
-   * budget has expired.
+   * wait too long. `inTurn` throws the same if the budget has expired.
    */
-  async admit<T>(
-    node: string,
-    budgetMs: number,
-    work: (beforeSnapshot: () => Promise<void>) => Promise<T>,
-  ): Promise<T> {
+  async admit<T>(node: string, budgetMs: number, work: (inTurn: InTurn) => Promise<T>): Promise<T> {
     if ((this.#countByNode.get(node) ?? 0) >= PER_NODE_MAX)
       throw new TooManyRequestsError(`failed to register node ${node}: its earlier registrations are still running`);
     if (this.#waiting.size >= WAITING_MAX) throw this.#reject(node);
     const deadlineMs = this.clock.monotonic() + budgetMs;
-    const beforeSnapshot = async () => {
-      await this.#takeTurn();
-      if (this.clock.monotonic() > deadlineMs) throw this.#reject(node);
-    };
+    const inTurn: InTurn = (takeSnapshot) =>
+      this.#takeTurn(() => {
+        if (this.clock.monotonic() > deadlineMs) throw this.#reject(node);
+        return takeSnapshot();
+      });
     this.#count(node, 1);
     try {
       if (this.#active < this.#activeLimit) this.#active++;
       else if (!(await this.#wait(Math.min(WAIT_MAX_MS, budgetMs / 2)))) throw this.#reject(node);
-      return await this.#run(() => work(beforeSnapshot));
+      return await this.#run(() => work(inTurn));
     } finally {
       this.#count(node, -1);
     }
@@ -122,12 +123,20 @@ export class RegistrationAdmission {
     }
   }
 
-  async #takeTurn(): Promise<void> {
-    while (this.#snapshotsInTurn >= SNAPSHOTS_PER_TURN_MAX) await this.#nextTurn;
-    if (this.#snapshotsInTurn++ > 0) return;
+  async #takeTurn<T>(step: () => T): Promise<T> {
+    while (this.#inThisTurn.count >= SNAPSHOTS_PER_TURN_MAX || this.#inThisTurn.ms >= SNAPSHOTS_MS_PER_TURN_MAX)
+      await this.#nextTurn;
+    if (this.#inThisTurn.count++ === 0) this.#resetAfterThisTurn();
+    const startedMs = this.clock.monotonic();
+    const result = step();
+    this.#inThisTurn.ms += this.clock.monotonic() - startedMs;
+    return result;
+  }
+
+  #resetAfterThisTurn(): void {
     this.#nextTurn = new Promise((resolve) =>
       this.turn.afterThisTurn(() => {
-        this.#snapshotsInTurn = 0;
+        this.#inThisTurn = { count: 0, ms: 0 };
         resolve();
       }),
     );

@@ -9,7 +9,7 @@ import type { ResourceCall } from '../resource-call.js';
 import { ChunkWriter } from '../respond.js';
 import { columnDefinitions, partialEntry, tableHead, tableRow } from '../table.js';
 import { includeObjectOf } from './list-options.js';
-import { type Sliced, Slicer } from './slicer.js';
+import { type Sliced, Slicer } from '../../runtime/process/slicer.js';
 
 /** A page of kubectl. A longer Table is built in slices, because every row parses its object. */
 const UNSLICED_ENTRIES_MAX = 500;

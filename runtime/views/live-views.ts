@@ -2,6 +2,8 @@
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import { skipItem } from '../process/skipped-items.js';
+import { type Sliced, Slicer } from '../process/slicer.js';
+import type { Turn } from '../process/turn.js';
 import type { ChangeEvent } from './change.js';
 import { InitialParseCache, type ObjectOf, ownObject } from './initial-parse-cache.js';
 import { hasMetadataFeed } from './metadata-feed.js';
@@ -14,6 +16,12 @@ import { viewWork } from '../containment/work.js';
 const catchUpMs = 60_000;
 /** How long an unused view stays open. A failed controller or actor restarts within this time and reuses its views. */
 const unusedMs = 10_000;
+/** Larger views are filled in slices. A host that filled them in one turn could lose its lease at every start. */
+const FILL_AT_ONCE_MAX = 2_048;
+/** Long, so that a view also fills soon on a busy host. */
+const FILL_SLICE_MS = 100;
+/** Views that fill together stay this close, so they share the cache's parsed objects. */
+const FILL_STEP_ENTRIES = 64;
 const NONE = {};
 const NO_VALUES: readonly string[] = [];
 
@@ -45,14 +53,16 @@ export interface ViewHandle {
 export class LiveViews extends Views {
   readonly #views = new Map<ViewSpec<unknown>, OpenView>();
   readonly #initialParses = new InitialParseCache();
+  readonly #slicer: Slicer | undefined;
 
-  /** `clock` is needed only to close views that were borrowed through `acquire`. */
+  /** `clock` is needed only to close views that were borrowed through `acquire` and, with `turn`, to fill large ones. */
   constructor(
     private readonly caches: ResourceCaches,
     private readonly clock?: Clock,
-    private readonly deps: Contained = {},
+    private readonly deps: Contained & { readonly turn?: Turn } = {},
   ) {
     super();
+    this.#slicer = clock && deps.turn && new Slicer(clock, deps.turn, FILL_SLICE_MS);
   }
 
   of<P>(spec: ViewSpec<P>): Promise<View<P>> {
@@ -113,7 +123,7 @@ export class LiveViews extends Views {
     const borrowed = this.#cachesFor(spec).borrow(spec.type, NO_ROUTES); // Its readers hold the routes.
     const view = borrowed.cache.then((cache) => {
       open.cache = cache;
-      return new LiveView(spec, cache, this.#initialParses.parserFor(cache), this.deps);
+      return new LiveView(spec, cache, this.deps).fill(this.#initialParses.parserFor(cache), this.#slicer);
     });
     const open: OpenView = {
       view,
@@ -155,19 +165,36 @@ class LiveView<P> implements View<P> {
   constructor(
     private readonly spec: ViewSpec<P>,
     private readonly cache: ResourceCache,
-    parse: ObjectOf,
     private readonly deps: Contained,
   ) {
     this.type = spec.type;
     this.#source = (spec.readsSummaries ? cache.withSummaries : undefined) ?? cache;
-    for (const entry of this.#source.list()) {
-      const item = this.#attribute(entry.key, () => this.#project(entry.key, entry, parse));
-      if (item !== undefined) this.#items.set(entry.key, item);
-    }
     this.#unsubscribe = this.#source.subscribe((changes) => {
       for (const change of changes)
         if (change.kind !== 'marker') this.#attribute(change.key, () => this.#apply(change));
     });
+  }
+
+  /** Adds the existing objects. Nothing may read the view until this has finished. */
+  fill(parse: ObjectOf, slicer: Slicer | undefined): this | Promise<this> {
+    const entries = this.#source.list();
+    if (slicer && entries.length > FILL_AT_ONCE_MAX) return slicer.run(this.#fillInSteps(entries, parse));
+    for (const entry of entries) this.#add(entry, parse);
+    return this;
+  }
+
+  *#fillInSteps(entries: readonly CacheEntry[], parse: ObjectOf): Sliced<this> {
+    for (const [i, entry] of entries.entries()) {
+      // Otherwise the subscription has applied a later state.
+      if (this.#source.get(entry.key) === entry) this.#add(entry, parse);
+      if (i % FILL_STEP_ENTRIES === 0) yield;
+    }
+    return this;
+  }
+
+  #add(entry: CacheEntry, parse: ObjectOf): void {
+    const item = this.#attribute(entry.key, () => this.#project(entry.key, entry, parse));
+    if (item !== undefined) this.#items.set(entry.key, item);
   }
 
   /** Stops updating the view. */

@@ -4,7 +4,7 @@
  */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { freshness as limits } from '../../schemas/limits.js';
-import type { Clock } from '../process/clock.js';
+import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
 import type { Newest, SnapshotStore, StoreType } from '../snapshots/snapshot-store.js';
 
@@ -16,6 +16,8 @@ interface Read {
   readonly shared: Map<StoreType, Promise<Newest>>;
 }
 
+/** After a stall of this process, a single timer would fire before the reply that has arrived is read. */
+const TIMEOUT_STEP_MS = 250;
 const NEVER_WRITTEN: Newest = { runId: '', storeGeneration: 0, revision: 0 };
 
 /** Throws ServiceUnavailableError if the type's own server is unavailable. */
@@ -79,7 +81,12 @@ export class NewestReader {
       if (this.#inFlight < limits.newestReadsMax) this.#sendCollected();
     };
     const fail = () => finish(() => reject(new ServiceUnavailableError('the store is not responding')));
-    const timer = this.clock.after(limits.storeTimeoutMs, fail);
+    const wait = (leftMs: number): Timer =>
+      this.clock.after(TIMEOUT_STEP_MS, () => {
+        if (leftMs > TIMEOUT_STEP_MS) timer = wait(leftMs - TIMEOUT_STEP_MS);
+        else fail();
+      });
+    let timer = wait(limits.storeTimeoutMs);
     this.store.newest(types).then((newest) => finish(() => resolve(newest)), fail);
   }
 }

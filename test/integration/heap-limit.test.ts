@@ -15,7 +15,7 @@ function limitOf(code: string, own: readonly string[] = [], options = ''): numbe
   const program = `import('${import.meta.resolve('../../cli/heap-limit.js')}').then((module) => { module.respectExplicitHeapLimits(); ${code} })`;
   return Number(
     execFileSync(process.execPath, [...mutationHook, ...flags, ...own, '-e', program], {
-      env: { NODE_OPTIONS: options },
+      env: { ...process.env, NODE_OPTIONS: options },
     }),
   );
 }

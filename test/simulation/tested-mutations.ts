@@ -10,6 +10,7 @@ export interface TestedMutation extends Mutation {
 }
 
 const GAP_WAIT = { module: 'runtime/views/gap-wait.js', test: 'unit/runtime/views/gap-wait' };
+const VIEWS = { module: 'runtime/views/live-views.js', test: 'unit/runtime/views/slow-process' };
 const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit' };
 
 export const testedMutations: readonly TestedMutation[] = [
@@ -29,6 +30,22 @@ export const testedMutations: readonly TestedMutation[] = [
     test: 'unit/runtime/shards/placement',
     find: 'count * SCHEDULER_COST',
     replace: '0',
+  },
+  { ...VIEWS, name: 'a large view is filled in one turn', find: '> FILL_AT_ONCE_MAX', replace: '> Infinity' },
+  { ...VIEWS, name: 'filling a view undoes a change', find: 'this.#source.get(entry.key) === entry', replace: 'true' },
+  {
+    name: "a process takes its own stall for the store's",
+    module: 'runtime/views/newest-reader.js',
+    test: VIEWS.test,
+    find: 'TIMEOUT_STEP_MS = 250',
+    replace: 'TIMEOUT_STEP_MS = 2_000',
+  },
+  {
+    name: 'slow snapshots share one turn',
+    module: 'actors/node-links/registration-admission.js',
+    test: 'unit/actors/node-links/registration-admission',
+    find: '>= SNAPSHOTS_MS_PER_TURN_MAX',
+    replace: '>= Infinity',
   },
   {
     name: 'parsed objects never expire',

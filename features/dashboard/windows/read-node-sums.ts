@@ -12,7 +12,7 @@ import { type LiveValue, serveLive } from './live-response.js';
 import { loadRowSource } from './read-window.js';
 import type { Row } from './row.js';
 import { type RowSource, rowViewsOf } from './row-views.js';
-import { isPausePoint, type Sliced } from '../../../gateway/lists/slicer.js';
+import { isPausePoint, type Sliced } from '../../../runtime/process/slicer.js';
 import { checkParameters } from './window-options.js';
 
 interface Access {

@@ -2,7 +2,7 @@
 import { HEALTHS } from '../../../schemas/windows/object-status.js';
 import type { StatusCount } from '../../../schemas/windows/window.js';
 import type { Row } from './row.js';
-import { isPausePoint, type Sliced } from '../../../gateway/lists/slicer.js';
+import { isPausePoint, type Sliced } from '../../../runtime/process/slicer.js';
 
 /** Custom resources can have any number of statuses. */
 const COUNTS_MAX = 50;

@@ -7,7 +7,7 @@ import type { Row } from './row.js';
 import { compileSearch, countAndFilter } from './row-filter.js';
 import type { RowIndex } from './row-index.js';
 import { filterInSlices, insertInSlices, sortByValue, sortInSlices } from './sliced-sort.js';
-import type { Sliced, Slicer } from '../../../gateway/lists/slicer.js';
+import type { Sliced, Slicer } from '../../../runtime/process/slicer.js';
 import { compareValues, type SortValue, sortValueFor } from './sort-value.js';
 
 export interface ViewQuery {

@@ -6,7 +6,7 @@ import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { GatewayDependencies } from '../../../gateway/resource-call.js';
 import { RowIndex } from './row-index.js';
 import { baseQueryOf, RowView, type ViewQuery } from './row-view.js';
-import { Slicer } from '../../../gateway/lists/slicer.js';
+import { Slicer } from '../../../runtime/process/slicer.js';
 
 /** Scrolling replaces a window with another one of the same view. */
 const VIEW_LINGER_MS = 10_000;

@@ -1,5 +1,5 @@
 /** Sorting and merging that can be paused. The built-in sort would block the thread for 150,000 rows. */
-import { isPausePoint, type Sliced } from '../../../gateway/lists/slicer.js';
+import { isPausePoint, type Sliced } from '../../../runtime/process/slicer.js';
 
 type Compare<T> = (a: T, b: T) => number;
 

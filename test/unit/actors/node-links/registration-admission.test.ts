@@ -77,15 +77,11 @@ test('an expired request does not run even if its timer is late', async (t) => {
 
 test('work whose budget has expired stops before its costly step', async (t) => {
   const clock = new ManualClock();
-  const admitted = new RegistrationAdmission(clock, new SystemTurn()).admit(
-    'node',
-    BUDGET_MS,
-    async (beforeSnapshot) => {
-      await t.notThrowsAsync(beforeSnapshot);
-      clock.jump(BUDGET_MS + 1);
-      await beforeSnapshot();
-    },
-  );
+  const admitted = new RegistrationAdmission(clock, new SystemTurn()).admit('node', BUDGET_MS, async (inTurn) => {
+    t.is(await inTurn(() => 'snapshot'), 'snapshot');
+    clock.jump(BUDGET_MS + 1);
+    await inTurn(() => t.fail());
+  });
   await t.throwsAsync(admitted, { instanceOf: TooManyRequestsError });
 });
 
@@ -107,8 +103,22 @@ test('active requests take eight snapshots per turn, so that the event loop keep
   const turns: (() => void)[] = [];
   const admission = new RegistrationAdmission(new ManualClock(), { afterThisTurn: (next) => turns.push(next) });
   let snapshots = 0;
-  for (const node of names(20)) void admission.admit(node, BUDGET_MS, (before) => before().then(() => snapshots++));
+  for (const node of names(20)) void admission.admit(node, BUDGET_MS, (inTurn) => inTurn(() => snapshots++));
   for (const expected of [8, 16, 20]) {
+    await settle();
+    t.is(snapshots, expected);
+    turns.shift()!();
+  }
+});
+
+test('a slow snapshot is the last one of its turn', async (t) => {
+  const clock = new ManualClock();
+  const turns: (() => void)[] = [];
+  const admission = new RegistrationAdmission(clock, { afterThisTurn: (next) => turns.push(next) });
+  let snapshots = 0;
+  clock.monotonic = () => snapshots * 1_000;
+  for (const node of names(3)) void admission.admit(node, BUDGET_MS, (inTurn) => inTurn(() => snapshots++));
+  for (const expected of [1, 2, 3]) {
     await settle();
     t.is(snapshots, expected);
     turns.shift()!();

@@ -16,6 +16,8 @@ test('parsed objects are dropped once each, by count and by age', async (t) => {
   remember('f');
   t.is(dropped, 'ab');
   await clock.advance(cache.parsedAgeMs);
-  remember('g', 'h', 'i');
+  remember('g');
+  t.is(dropped, 'abcde');
+  remember('h', 'i');
   t.is(dropped, 'abcde');
 });

@@ -3,7 +3,7 @@ import { Selection } from '../../../../../gateway/selection.js';
 import type { ViewQuery } from '../../../../../features/dashboard/windows/row-view.js';
 import { RowViews } from '../../../../../features/dashboard/windows/row-views.js';
 import { insertInSlices, sortByValue, sortInSlices } from '../../../../../features/dashboard/windows/sliced-sort.js';
-import type { Sliced } from '../../../../../gateway/lists/slicer.js';
+import type { Sliced } from '../../../../../runtime/process/slicer.js';
 import { WindowLines } from '../../../../../features/dashboard/windows/window-lines.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
