@@ -1,7 +1,7 @@
 /**
  * `npm run check -- slow-host` fills a cluster, confines its only host to a CPU quota, starts a rollout, and then breaks
  * every agent's connection. It fails unless all agents return and the rollout finishes, with the other pods untouched
- * and the host's lease kept.
+ * and the host's lease kept. Then the host is made to lose its lease, and must recover under the same quota.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -81,6 +81,21 @@ async function reconnectDuringRollout(deployments: SpreadDeployments): Promise<v
   say(`the rollout has finished; ${await describeTraffic()}`);
 }
 
+/** The host must load its shards and start its controllers again, while all agents keep asking for it. */
+async function recoverFromLostLease(deployments: SpreadDeployments): Promise<void> {
+  await deployments.update(1, 'app:3');
+  processes.hosts[0]!.signal('SIGSTOP');
+  await pause(OUTAGE_MS);
+  processes.hosts[0]!.signal('SIGCONT');
+  say('the host has lost its lease during another rollout');
+  await waitForNone('pods to start or stop', () => deployments.countUnfinished());
+}
+
+async function whileConfined(work: () => Promise<void>): Promise<void> {
+  const quota = CpuQuota.confine([processes.hosts[0]!.pid], cores);
+  await work().finally(() => quota.remove());
+}
+
 const processes = await ClusterProcesses.start({ hosts: 1, execArgv: process.execArgv });
 const load = Subprocess.start('load/reconnecting-agents');
 const command = (message: AgentsCommand) => load.ask<AgentCounts>(message);
@@ -90,11 +105,11 @@ try {
   const deployments = new SpreadDeployments(connection, agents);
   await fill(deployments);
   const [leasesLost, before] = [await countLostLeases(processes), await command({ kind: 'count' })];
-  const quota = CpuQuota.confine([processes.hosts[0]!.pid], cores);
-  await reconnectDuringRollout(deployments).finally(() => quota.remove());
+  await whileConfined(() => reconnectDuringRollout(deployments));
   const started = (await command({ kind: 'count' })).containersStarted - before.containersStarted;
   if (started !== agents * replaced) throw new Error(`${started} containers started instead of ${agents * replaced}`);
   if ((await countLostLeases(processes)) > leasesLost) throw new Error('the host lost its lease');
+  await whileConfined(() => recoverFromLostLease(deployments));
   say('ok');
 } catch (error) {
   say(`FAILED: ${(error as Error).message}\nThe end of the host's log:\n${processes.hosts[0]!.log()}`);

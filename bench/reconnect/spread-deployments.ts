@@ -30,8 +30,8 @@ export class SpreadDeployments {
     await post(this.connection, DEPLOYMENTS, this.#deployment(number, 'app:1'));
   }
 
-  async update(number: number): Promise<void> {
-    await put(this.connection, `${DEPLOYMENTS}/app-${number}`, this.#deployment(number, 'app:2'));
+  async update(number: number, image = 'app:2'): Promise<void> {
+    await put(this.connection, `${DEPLOYMENTS}/app-${number}`, this.#deployment(number, image));
   }
 
   /** Counts the pods that have yet to be created, to become available or to go away. */
