@@ -281,6 +281,11 @@ export const hosts = {
    * turn of an overloaded host can take several seconds.
    */
   stallMaxMs: 10_000,
+  /**
+   * Up to this much of a stall does not count if the event loop was waiting for a CPU. Under a small CPU quota, one
+   * garbage collection can take over ten seconds.
+   */
+  cpuWaitMaxMs: 20_000,
   /** A host whose messages wait for longer sheds load. After twice this time, callers start to resend their asks. */
   queueDelayMaxMs: 500,
   /**

@@ -16,6 +16,8 @@ export class NodeLinkActivator implements Actor {
   #subscription: Subscription | undefined;
   #unwatch: (() => void) | undefined;
   #unpublish: (() => void) | undefined;
+  /** Each wake is retried for its whole budget, so one per hello would keep a slow host from starting the links. */
+  readonly #waking = new Set<string>();
   #stopped = false;
 
   constructor(
@@ -53,10 +55,12 @@ export class NodeLinkActivator implements Actor {
 
   /** After a failure, the agent's next hello retries. */
   #wake(node: string): void {
-    if (this.#stopped) return;
-    this.self.directory
+    if (this.#stopped || this.#waking.has(node)) return;
+    this.#waking.add(node);
+    void this.self.directory
       .ref<NodeLinkProtocol>('node-link', node)
       .wake({})
-      .catch(() => undefined);
+      .catch(() => undefined)
+      .then(() => this.#waking.delete(node));
   }
 }

@@ -19,6 +19,7 @@ import type { Controller, ControllerContext } from './controller.js';
 import { ControllerEvents } from './controller-events.js';
 import { FreshViews } from './fresh-views.js';
 import { type NamespaceShard, NamespaceShardViews } from './namespace-shard.js';
+import type { ScanGate } from './scan-gate.js';
 import { WorkQueue } from './work-queue.js';
 import type { QueueMetrics } from '../metrics/queue-metrics.js';
 import { attribute, contain, type Contained, RECHECK_MS, SetAsideError } from '../containment/containment.js';
@@ -37,6 +38,7 @@ export interface ControllerDependencies extends Contained {
   readonly logger: Logger;
   /** The namespaces whose keys this instance reconciles. Absent if it reconciles all. */
   readonly shard?: NamespaceShard | undefined;
+  readonly scans?: ScanGate;
   readonly queueMetrics?: QueueMetrics | undefined;
 }
 
@@ -69,6 +71,7 @@ export class ControllerRunner {
     this.#views = new FreshViews(
       deps.shard ? new NamespaceShardViews(deps.views, deps.shard) : deps.views,
       (type) => this.#cachesOf(type).length > 0,
+      deps.scans,
     );
     this.#queue = new WorkQueue(
       deps.clock,

@@ -5,6 +5,7 @@
 import { type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import { type View, Views, type ViewSpec } from '../views/view.js';
 import { findUnreadable } from '../views/unreadable.js';
+import type { ScanGate } from './scan-gate.js';
 
 export class FreshViews extends Views {
   /** The resource types of the requested views. */
@@ -14,6 +15,7 @@ export class FreshViews extends Views {
   constructor(
     private readonly views: Views,
     private readonly isLoaded: (type: string) => boolean,
+    private readonly scans?: ScanGate,
   ) {
     super();
   }
@@ -24,6 +26,7 @@ export class FreshViews extends Views {
     this.#addType(spec.type);
     if (view.unreadable) this.#unreadable.set(spec, view.unreadable);
     await view.fresh();
+    await this.scans?.pass(view.size);
     return view;
   }
 

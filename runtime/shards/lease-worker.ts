@@ -1,4 +1,5 @@
 /** The entry point of a host's lease thread. See worker-lease-thread.ts. */
+import { readFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { SystemClock, sleep } from '../process/clock.js';
 import { silentLogger } from '../process/logger.js';
@@ -22,8 +23,20 @@ async function connect(): Promise<RedisHostLeases> {
   }
 }
 
+let cpuWaitMs = 0;
+
+/** Includes the time for which a cgroup throttled the main thread. It grows only on Linux. */
+function readCpuWaitMs(): number {
+  try {
+    cpuWaitMs = Number(readFileSync('/proc/self/schedstat', 'latin1').split(' ')[1]) / 1e6 || cpuWaitMs;
+  } catch {
+    // Then the whole stall counts.
+  }
+  return cpuWaitMs;
+}
+
 const connected = connect();
 parentPort!.on('message', ({ incarnation, memory }: LeaseWorkerMessage) => {
   const lease = new SharedLease(incarnation, memory);
-  void connected.then((leases) => renewWhileBusy(lease, leases, clock));
+  void connected.then((leases) => renewWhileBusy(lease, leases, clock, readCpuWaitMs));
 });

@@ -56,17 +56,24 @@ const OVERDUE_MS = limits.renewIntervalMs + limits.leaseCheckIntervalMs;
 
 /**
  * The work of the lease thread. It sends nothing while the main thread renews in time, and nothing once the main thread
- * is hung. Resolves after the lease is dropped.
+ * is hung. Resolves after the lease is dropped. `cpuWaitMs` returns how long the main thread has waited for a CPU in all.
  */
 export async function renewWhileBusy(
   lease: SharedLease,
   leases: Pick<HostLeases, 'renew'>,
   clock: Clock,
+  cpuWaitMs: () => number = () => 0,
 ): Promise<void> {
+  let stall: { readonly sinceMs: number; readonly cpuWaitMs: number } | undefined;
+  const countedStallMs = (nowMs: number, sinceMs: number): number => {
+    if (nowMs - sinceMs < OVERDUE_MS) return 0;
+    if (stall?.sinceMs !== sinceMs) stall = { sinceMs, cpuWaitMs: cpuWaitMs() };
+    return nowMs - sinceMs - Math.min(cpuWaitMs() - stall.cpuWaitMs, limits.cpuWaitMaxMs);
+  };
   while (!lease.isDropped) {
     const nowMs = clock.monotonic();
     const dueInMs = lease.renewedMs + OVERDUE_MS - nowMs;
-    const isHung = nowMs - lease.progressMs > limits.stallMaxMs;
+    const isHung = countedStallMs(nowMs, lease.progressMs) > limits.stallMaxMs;
     // The reply is not awaited, so that a slow store does not delay the next renewal. The main thread reports failures.
     if (dueInMs <= 0 && !isHung)
       leases.renew(lease.incarnation, limits.leaseTtlMs).then(

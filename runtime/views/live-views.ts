@@ -22,6 +22,8 @@ const FILL_AT_ONCE_MAX = 2_048;
 const FILL_SLICE_MS = 100;
 /** Views that fill together stay this close, so they share the cache's parsed objects. */
 const FILL_STEP_ENTRIES = 64;
+/** A view starts to fill where the others are, and wraps around. */
+const fillPositions = new WeakMap<ResourceCache, number>();
 const NONE = {};
 const NO_VALUES: readonly string[] = [];
 
@@ -184,10 +186,14 @@ class LiveView<P> implements View<P> {
   }
 
   *#fillInSteps(entries: readonly CacheEntry[], parse: ObjectOf): Sliced<this> {
-    for (const [i, entry] of entries.entries()) {
+    const from = fillPositions.get(this.cache) ?? 0;
+    for (let i = from; i < from + entries.length; i++) {
+      const entry = entries[i % entries.length]!;
       // Otherwise the subscription has applied a later state.
       if (this.#source.get(entry.key) === entry) this.#add(entry, parse);
-      if (i % FILL_STEP_ENTRIES === 0) yield;
+      if (i % FILL_STEP_ENTRIES !== 0) continue;
+      fillPositions.set(this.cache, i % entries.length);
+      yield;
     }
     return this;
   }

@@ -30,6 +30,8 @@ export interface RoutedTypeDependencies {
   readonly type: string;
   /** Tells the other hosts which routes to send. Undefined if this host needs no routed messages. */
   readonly announce: (routes: Routes | undefined) => void;
+  /** A host without peers soon needs all routes, and would reload the type several times on the way. */
+  readonly isOnlyHost?: () => boolean;
   /** Reloads the cache. */
   readonly reload: (prepare: PrepareReload) => Promise<void>;
 }
@@ -86,6 +88,7 @@ export class RoutedType {
     this.#handler = handler;
     this.#switchTo(this.#wanted());
     this.#complete = this.#current;
+    if (this.#needed() !== this.#current) this.#narrowLater();
     return {
       unsubscribe: () => {
         this.#handler = undefined;
@@ -105,6 +108,10 @@ export class RoutedType {
   }
 
   #wanted(): Routes {
+    return this.dependencies.isOnlyHost?.() ? ALL_ROUTES : this.#needed();
+  }
+
+  #needed(): Routes {
     const { layout, type } = this.dependencies;
     const held = normalize([...this.#holds.keys()].reduce((all, routes) => all | routes, NO_ROUTES));
     const canHostsSend = type === 'pods' && !covers(held, SUMMARIES) ? layout.isScaledOut : layout.placesNamespaces;
@@ -115,14 +122,16 @@ export class RoutedType {
     if (!this.#handler) return;
     this.#narrowTimer ??= this.dependencies.clock.after(UNUSED_MS, () => {
       this.#narrowTimer = undefined;
-      if (this.#wanted() !== this.#current) this.#reload().catch(() => {}); // It is retried.
+      if (this.#wanted() !== this.#current)
+        this.#reload().catch(() => {}); // It is retried.
+      else if (this.#needed() !== this.#current) this.#narrowLater();
     });
   }
 
   #reload(): Promise<void> {
     this.#reloading ??= this.#reloadNow().finally(() => {
       this.#reloading = undefined;
-      if (this.#wanted() !== this.#current) this.#narrowLater();
+      if (this.#needed() !== this.#current) this.#narrowLater();
     });
     return this.#reloading;
   }

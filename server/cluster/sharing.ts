@@ -83,6 +83,7 @@ function routedFeeds(ports: FeedPorts, layout: ShardLayout, membership: HostMemb
         membership.routes = { ...membership.routes, [type]: routes?.toString() };
         membership.announce();
       },
+      isOnlyHost: () => membership.recentHosts().join() === membership.host,
       reload: (prepare) => feeds.reload(type, prepare),
     });
   const feeds: ChangeFeeds = ChangeFeeds.withRoutes(ports, new Map(ROUTED_TYPES.map((type) => [type, route(type)])));

@@ -5,6 +5,7 @@ import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recor
 import type { RevisionsSeen } from '../../runtime/writes/object-asks.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import { ControllerRunner } from '../../runtime/reconcile/controller-runner.js';
+import { ScanGate } from '../../runtime/reconcile/scan-gate.js';
 import type { RunningController } from '../../runtime/host/controller-host.js';
 import { ScopedViews } from '../../runtime/views/scoped-views.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
@@ -18,6 +19,7 @@ import { queueMetricsOf } from '../../runtime/metrics/queue-metrics.js';
 
 @injectable()
 export class ControllerRunners {
+  #scans: ScanGate | undefined;
   constructor(
     @inject(PORTS) private readonly ports: WiringPorts,
     @inject(ComponentClients) private readonly clients: ComponentClients,
@@ -50,6 +52,7 @@ export class ControllerRunners {
     const clientFor = (name: string, seen?: RevisionsSeen) => clients.clientFor(name, seen);
     const queueMetrics = ports.metrics && queueMetricsOf(ports.metrics.controllers, controller.name);
     return new ControllerRunner(ports.tracing?.traceController(controller) ?? controller, {
+      scans: (this.#scans ??= new ScanGate(ports.clock, ports.turn)),
       ...ports,
       clientFor,
       caches,

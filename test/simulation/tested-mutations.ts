@@ -1,6 +1,6 @@
 /**
- * Mutations of rules that no simulation can see, because they concern CPU time, memory, V8 or a real Redis. A test file
- * must detect each.
+ * Mutations of rules that simulations seldom or never see, such as those about CPU time, memory, V8 or a real Redis. A
+ * test file must detect each.
  */
 import type { Mutation } from './mutations.js';
 
@@ -45,6 +45,34 @@ export const testedMutations: readonly TestedMutation[] = [
     module: 'actors/node-links/registration-admission.js',
     test: 'unit/actors/node-links/registration-admission',
     find: '>= SNAPSHOTS_MS_PER_TURN_MAX',
+    replace: '>= Infinity',
+  },
+  {
+    name: 'caches on demand: a new cache trusts a store that its predecessor knew to be replaced',
+    module: 'runtime/views/change-feeds.js',
+    test: 'unit/runtime/views/cache-release',
+    find: 'this.directReads.seenGeneration(type)',
+    replace: '0',
+  },
+  {
+    name: 'every hello starts another wake',
+    module: 'actors/node-links/node-link-activator.js',
+    test: 'unit/actors/node-links/node-link-activator',
+    find: 'this.#waking.has(node)',
+    replace: 'false',
+  },
+  {
+    name: 'a host that was the only one follows all routes for good',
+    module: 'runtime/views/routed-type.js',
+    test: 'unit/runtime/views/routed-type',
+    find: 'else if (this.#needed() !== this.#current)',
+    replace: 'else if (false)',
+  },
+  {
+    name: 'all controllers scan a large view in one turn',
+    module: 'runtime/reconcile/scan-gate.js',
+    test: VIEWS.test,
+    find: '>= SCANS_MS_PER_TURN',
     replace: '>= Infinity',
   },
   {

@@ -63,14 +63,18 @@ export class GarbageCollector implements Controller {
   /** Opens a view of every known type that has none yet. */
   async #openAll(): Promise<void> {
     const missing = this.kinds.stored.filter((kind) => isCollected(kind) && !this.#views.has(kind.type));
-    await Promise.all(missing.map(({ type }) => this.#open(type)));
+    const opening = missing.map(({ type }) => this.#open(type));
+    await Promise.allSettled(opening); // Without the views of their owners, all dependents would need a check.
+    for (const { type } of missing)
+      for (const [key, item] of this.#views.get(type)?.all() ?? [])
+        if (this.#needsCheck(item)) this.#enqueue(type, key);
+    await Promise.all(opening);
   }
 
   async #open(type: string): Promise<void> {
     const view = await this.#context.views.of(objectsView(type));
     if (this.#views.get(type) === view) return;
     this.#views.set(type, view);
-    for (const [key, item] of view.all()) if (this.#needsCheck(item)) this.#enqueue(type, key);
     view.onChange(({ before, after }) => this.#changed(type, before, after));
   }
 

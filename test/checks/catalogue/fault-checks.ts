@@ -132,12 +132,12 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'slow-host',
     about:
-      '300 `--agents` with 110 `--pods` each reconnect to a host with 0.1 `--cores` while 10 pods each are `--replaced`: the rollout finishes',
+      '300 `--agents` with 110 `--pods` each reconnect to a host with 0.1 `--cores` while 10 pods each are `--replaced`. The rollout finishes, and so does one in which the host loses its lease',
     run: ['bench/reconnect/check-slow-host.ts'],
     programs: CLUSTER_PROGRAMS,
     needs: ['root'],
     covers: ['actors/node-links', 'bus/nats', 'node-agent/node'],
-    minutes: 12,
+    minutes: 20,
     short: { minutes: 2, args: ['--agents', '30', '--pods', '20', '--replaced', '4'] },
   },
   {

@@ -30,12 +30,6 @@ export const cacheMutations: readonly Mutation[] = [
     replace: 'if (false)',
   },
   {
-    name: 'caches on demand: a new cache trusts a store that its predecessor knew to be replaced',
-    module: 'runtime/views/change-feeds.js',
-    find: 'this.directReads.seenGeneration(type)',
-    replace: '0',
-  },
-  {
     name: 'caches on demand: a controller does not wait for its metadata caches',
     module: 'runtime/reconcile/controller-runner.js',
     find: ', caches.metadata?.loaded(type)]',

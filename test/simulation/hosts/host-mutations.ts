@@ -147,6 +147,18 @@ export const hostMutations: readonly Mutation[] = [
     replace: '',
   },
   {
+    name: 'a host that waits for a CPU counts as hung',
+    module: 'runtime/shards/shared-lease.js',
+    find: 'limits.cpuWaitMaxMs',
+    replace: '0',
+  },
+  {
+    name: 'a hung host keeps its lease as long as it waits for a CPU',
+    module: 'runtime/shards/shared-lease.js',
+    find: 'limits.cpuWaitMaxMs',
+    replace: 'Infinity',
+  },
+  {
     name: 'under overload, a host whose probes are late withdraws',
     module: 'runtime/shards/bus-probe.js',
     find: 'receivedBytes !== this.#receivedBytes',

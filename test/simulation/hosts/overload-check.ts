@@ -5,6 +5,7 @@
 import { hosts as limits } from '../../../schemas/limits.js';
 import type { MemoryHostLeases } from '../../../runtime/shards/memory-host-leases.js';
 import { sleep } from '../../../runtime/process/clock.js';
+import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import type { World } from '../../../simulator/world/world.js';
 import type { HostFaults } from './host-faults.js';
 import type { HostUser } from './host-user.js';
@@ -13,6 +14,10 @@ import type { SimHost } from './sim-host.js';
 const BACKLOG_MS = 8_000;
 /** Covers a renewal that is in flight. */
 const MARGIN_MS = 50;
+
+/** The processes that spend `STARVED_SHARE` of each stall waiting for a CPU. */
+export const starved = new WeakSet<SimProcess>();
+export const STARVED_SHARE = 0.9;
 
 export interface OverloadStage {
   readonly world: World;
@@ -35,8 +40,10 @@ export async function checkOverload({ world, faults, leases, users }: OverloadSt
   await Promise.all(running);
   if (!host.running!.membership.isBehind) world.broken('a host notices that it is behind', life.name);
   faults.setBacklog(life, 0);
+  if (world.seed % 3 === 1) starved.add(life);
+  const stallMaxMs = limits.stallMaxMs + (starved.has(life) ? limits.cpuWaitMaxMs : 0);
   life.stall();
-  await wait(random.next() * (limits.stallMaxMs - limits.renewIntervalMs));
+  await wait(random.next() * (stallMaxMs - limits.renewIntervalMs));
   life.thaw();
   await wait(limits.leaseTtlMs);
   if (!leases.isAlive(incarnation)) world.broken('a busy host keeps its lease', incarnation);
@@ -46,7 +53,7 @@ export async function checkOverload({ world, faults, leases, users }: OverloadSt
   if (fault === 'hung') life.stall();
   else if (fault === 'frozen') life.freeze();
   else host.kill();
-  await wait((fault === 'hung' ? limits.stallMaxMs : 0) + limits.leaseTtlMs + MARGIN_MS);
+  await wait((fault === 'hung' ? stallMaxMs : 0) + limits.leaseTtlMs + MARGIN_MS);
   if (leases.isAlive(incarnation)) world.broken(`a ${fault} host loses its lease`, incarnation);
   life.thaw();
   host.start();

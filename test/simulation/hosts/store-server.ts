@@ -5,6 +5,7 @@
 import { MemoryHostLeases } from '../../../runtime/shards/memory-host-leases.js';
 import type { HostLeases } from '../../../runtime/shards/host-leases.js';
 import { type LeaseThread, renewWhileBusy } from '../../../runtime/shards/shared-lease.js';
+import { starved, STARVED_SHARE } from './overload-check.js';
 import { type MemoryBackup, MemoryStore } from '../../../runtime/snapshots/memory-store.js';
 import {
   type CommitEntry,
@@ -327,7 +328,9 @@ export class StoreServer {
   leaseThreadOf(life: SimProcess): LeaseThread {
     const thread = life.startThread('lease');
     const leases = this.leasesOf(thread);
-    return { watch: (lease) => void thread.clock.after(0, () => void renewWhileBusy(lease, leases, thread.clock)) };
+    const { clock } = thread;
+    const cpuWaitMs = () => (starved.has(life) ? clock.monotonic() * STARVED_SHARE : 0);
+    return { watch: (lease) => void clock.after(0, () => void renewWhileBusy(lease, leases, clock, cpuWaitMs)) };
   }
 
   leasesOf(life: SimProcess): HostLeases {

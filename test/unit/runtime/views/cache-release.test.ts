@@ -118,6 +118,21 @@ test('a read without a cache fails if the store is replaced during it, or has no
   await t.throwsAsync(reader.caches.readFromStore(TYPE, 'default/a'), { message: /stale data/ });
 });
 
+test('a new cache refuses a store that its predecessor knew to be replaced', async (t) => {
+  const { stage, writer, reader, churn, isFollowing } = await start();
+  const replaced = stage.store.backup();
+  await stage.restart('second');
+  await writer.claim();
+  await writer.put('c');
+  await reader.getWhile(LIST, 1_000);
+  await churn();
+  t.false(isFollowing());
+  await stage.restart('first', replaced, false);
+  const answer = reader.get(LIST);
+  for (let i = 0; i < 110; i++) await settle().then(() => stage.clock.advance(100));
+  t.is((await answer).status, 503);
+});
+
 test('a host stops following a type after its last view has closed, unless a component has pinned it', async (t) => {
   const stage = new FeedStage();
   await stage.writer();

@@ -58,3 +58,29 @@ test('a host ignores the summary of a pod that it needs whole, from a sender wit
   bus.publish(routedSubject('host-1', 'pods'), { storeGeneration: 0, routes: String(SUMMARIES), entries, skipped: [] });
   t.deepEqual(received, ['other/web']);
 });
+
+test('the only host loads all routes at once, and narrows them when it has a peer', async (t) => {
+  const clock = new ManualClock();
+  let [isOnlyHost, reloads] = [true, 0];
+  const routed = new RoutedType({
+    bus: { subscribe: () => ({ unsubscribe: () => {} }) },
+    clock,
+    layout: { onChange: () => {}, isScaledOut: true } as never,
+    host: 'a',
+    type: 'pods',
+    announce: () => {},
+    isOnlyHost: () => isOnlyHost,
+    reload: async (prepare) => {
+      reloads++;
+      prepare();
+    },
+  });
+  routed.follow(() => {});
+  routed.hold(1n);
+  await routed.load(1n);
+  await clock.advance(60_000);
+  t.is(reloads, 0);
+  isOnlyHost = false;
+  await clock.advance(60_000);
+  t.deepEqual([reloads, routed.current], [1, 1n]);
+});

@@ -2,6 +2,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
+import { FreshViews } from '../../../../runtime/reconcile/fresh-views.js';
+import { ScanGate } from '../../../../runtime/reconcile/scan-gate.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { NewestReader } from '../../../../runtime/views/newest-reader.js';
 import type { ChangeListener } from '../../../../runtime/views/resource-cache.js';
@@ -29,9 +31,12 @@ test('large views are filled over several turns, and contain the changes of that
   const clock = Object.assign(new ManualClock(), { monotonic: () => projected });
   const caches = pinnedCaches({ of: async () => cache, loaded: () => cache });
   const views = new LiveViews(caches, clock, { turn: new SystemTurn() });
-  const opening = [1, 2].map(() => views.of({ type: 'pods', project: (pod) => ++projected && pod['spec'] }));
+  const open = () => views.of({ type: 'pods', project: (pod) => ++projected && pod['spec'] });
+  const opening = [open(), open()];
   for (let i = 0; i < 3; i++) await nextTurn();
   t.true(projected > 100 && projected < 600, `${projected}`);
+  opening.push(open());
+  await nextTurn();
   for (const key of ['0', '2998']) change('modified', key);
   for (const key of ['1', '2999']) change('deleted', key);
   change('added', '3000');
@@ -53,4 +58,15 @@ test("a read of the store outlasts a stall of the process, but not the store's s
   await nextTurn();
   await clock.advance(freshness.storeTimeoutMs);
   await silent;
+});
+
+test('controllers that wait for the same large view scan it in different turns', async (t) => {
+  let scans = 0;
+  const gate = new ScanGate({ monotonic: () => scans * 100 }, new SystemTurn());
+  const shared = { of: async () => ({ size: 30_000, fresh: async () => {} }) } as never;
+  for (let i = 0; i < 5; i++)
+    void new FreshViews(shared, () => true, gate).of({ type: 'pods', project: String }).then(() => scans++);
+  const seen = new Set<number>();
+  for (let i = 0; i < 10; i++) seen.add(await nextTurn().then(() => scans));
+  t.deepEqual([...seen].filter(Boolean), [2, 4, 5]);
 });
