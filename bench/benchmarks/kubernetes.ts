@@ -1,4 +1,5 @@
 /** Compares requests for ConfigMaps with kube-apiserver and etcd. The servers take turns in each round. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
 import { median } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
@@ -17,6 +18,8 @@ const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const CREATES_PER_ROUND = 5_000;
 const READS_MS = 3_000;
 const WATCHERS = 100;
+const WATCH_BATCHES = 16;
+const BATCH = 32;
 const verbs = ['Creates', 'Gets', 'Lists of 500', 'Lists by label', 'Watch events'] as const;
 type Verb = (typeof verbs)[number];
 
@@ -54,18 +57,19 @@ class Side {
     await this.#measureWatches();
   }
 
-  /** The cost includes the updates that cause the events. */
+  /** The cost includes the creates that cause the events. */
   async #measureWatches(): Promise<void> {
     const tell = (message: WatchMessage) => this.#watchers.ask<WatchResult>(message);
     const path = `${pathOf.configmap}?watch=1&sendInitialEvents=false&resourceVersionMatch=NotOlderThan`;
     await tell({ do: 'open', target: this.target, protocol: 'h2', watchers: WATCHERS, path });
+    await pause(1_000); // Until the server has registered all watches.
     await this.#measure('Watch events', async () => {
-      const [{ deliveries }] = await Promise.all([
-        tell({ do: 'measure', measuredMs: READS_MS }),
-        this.#request({ verb: 'update', measuredMs: READS_MS }),
-      ]);
-      if (deliveries <= WATCHERS) throw new Error(`${this.name} delivered no watch events`);
-      return deliveries;
+      // In small batches, because both servers close a watch that falls behind.
+      for (let batch = 1; batch <= WATCH_BATCHES; batch++) {
+        await this.#creates.ask<SpreadResult>({ targets: [this.target], inFlight: BATCH, countMax: BATCH });
+        await tell({ do: 'receive', eventsEach: batch * BATCH });
+      }
+      return WATCH_BATCHES * BATCH * WATCHERS;
     });
     await tell({ do: 'close' });
   }

@@ -15,6 +15,7 @@ export type WatchMessage =
       readonly path: string;
     }
   | { readonly do: 'measure'; readonly measuredMs: number }
+  | { readonly do: 'receive'; readonly eventsEach: number }
   | { readonly do: 'close' };
 
 export interface WatchResult {
@@ -36,6 +37,7 @@ let ended = 0;
 answerParent(async (message: WatchMessage): Promise<WatchResult | number> => {
   if (message.do === 'open') return open(message);
   if (message.do === 'measure') return measure(message.measuredMs);
+  if (message.do === 'receive') return receive(message.eventsEach);
   for (const close of closes) close();
   counters = [];
   closes = [];
@@ -90,6 +92,14 @@ function openH1({ host, port, ca, cert, key }: Target, path: string, counter: Ev
       resolve();
     });
   });
+}
+
+/** Waits until every watcher has received this many events in all. */
+async function receive(eventsEach: number): Promise<number> {
+  for (const endMs = performance.now() + 60_000; counters.some(({ events }) => events < eventsEach); await pause(1))
+    if (ended > 0 || performance.now() > endMs)
+      throw new Error(`events are missing; the server closed ${ended} watches`);
+  return eventsEach;
 }
 
 async function measure(measuredMs: number): Promise<WatchResult> {

@@ -110,6 +110,8 @@ try {
   if (started !== agents * replaced) throw new Error(`${started} containers started instead of ${agents * replaced}`);
   if ((await countLostLeases(processes)) > leasesLost) throw new Error('the host lost its lease');
   await whileConfined(() => recoverFromLostLease(deployments));
+  const lost = (await countLostLeases(processes)) - leasesLost;
+  if (lost !== 1) throw new Error(`the host lost its lease ${lost} times instead of once`);
   say('ok');
 } catch (error) {
   say(`FAILED: ${(error as Error).message}\nThe end of the host's log:\n${processes.hosts[0]!.log()}`);

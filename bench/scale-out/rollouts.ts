@@ -63,6 +63,7 @@ async function measureTakeover(cluster: GrowingCluster, teams: Teams, variant: R
     name: `${DEPLOYMENTS} more pods in ${variant}, after the busiest of ${cluster.hosts.length} hosts is killed`,
     limit: `${await time()} (without a kill)`,
     value: await time(() => process.kill(busiest.pid, 'SIGKILL')),
+    note: `one sample, polled every ${POLL_MS} ms`,
   };
 }
 

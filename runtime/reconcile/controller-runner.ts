@@ -126,6 +126,7 @@ export class ControllerRunner {
   }
 
   #watch<P>(view: View<P>, keys: (item: P, key: ObjectKey) => Iterable<ObjectKey>): void {
+    if (this.#isStopped) return;
     const name = (item: P | undefined, key: ObjectKey, isDeleted = false) => {
       if (item !== undefined) this.#enqueue(keys(item, key), key, isDeleted);
     };
@@ -142,6 +143,7 @@ export class ControllerRunner {
   }
 
   #watchChanges<P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>): void {
+    if (this.#isStopped) return;
     const end = view.onChange((change) => this.#enqueue(keys(change), change.key, change.after === undefined));
     this.#cleanups.push(end);
   }

@@ -16,7 +16,7 @@ export class InitialParseCache {
   /** Weak references last at least until the end of the turn, and need no signal that the last view is initialized. */
   readonly #parsed = new WeakMap<ResourceCache, WeakRef<Map<CacheEntry, KubeObject>>>();
 
-  /** Returns a parsing function for one pass over the cache. Do not retain it. */
+  /** Returns a parsing function for one pass over the cache. Do not retain it afterwards. */
   parserFor(cache: ResourceCache): ObjectOf {
     const parsed = this.#parsed.get(cache)?.deref() ?? new Map<CacheEntry, KubeObject>();
     this.#parsed.set(cache, new WeakRef(parsed));

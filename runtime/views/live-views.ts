@@ -27,6 +27,11 @@ const fillPositions = new WeakMap<ResourceCache, number>();
 const NONE = {};
 const NO_VALUES: readonly string[] = [];
 
+interface ViewDependencies extends Contained {
+  readonly turn?: Turn;
+  readonly fillAtOnceMax?: number | undefined;
+}
+
 interface OpenView {
   readonly view: Promise<LiveView<unknown>>;
   /** The cache that feeds the view, once it is loaded. */
@@ -61,7 +66,7 @@ export class LiveViews extends Views {
   constructor(
     private readonly caches: ResourceCaches,
     private readonly clock?: Clock,
-    private readonly deps: Contained & { readonly turn?: Turn } = {},
+    private readonly deps: ViewDependencies = {},
   ) {
     super();
     this.#slicer = clock && deps.turn && new Slicer(clock, deps.turn, FILL_SLICE_MS);
@@ -167,7 +172,7 @@ class LiveView<P> implements View<P> {
   constructor(
     private readonly spec: ViewSpec<P>,
     private readonly cache: ResourceCache,
-    private readonly deps: Contained,
+    private readonly deps: ViewDependencies,
   ) {
     this.type = spec.type;
     this.#source = (spec.readsSummaries ? cache.withSummaries : undefined) ?? cache;
@@ -180,7 +185,8 @@ class LiveView<P> implements View<P> {
   /** Adds the existing objects. Nothing may read the view until this has finished. */
   fill(parse: ObjectOf, slicer: Slicer | undefined): this | Promise<this> {
     const entries = this.#source.list();
-    if (slicer && entries.length > FILL_AT_ONCE_MAX) return slicer.run(this.#fillInSteps(entries, parse));
+    const isLarge = entries.length > (this.deps.fillAtOnceMax ?? FILL_AT_ONCE_MAX);
+    if (slicer && isLarge && !this.spec.isUrgent) return slicer.run(this.#fillInSteps(entries, parse));
     for (const entry of entries) this.#add(entry, parse);
     return this;
   }

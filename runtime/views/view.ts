@@ -28,6 +28,8 @@ export interface ViewSpec<P> {
   readonly isInMetadataFeed?: boolean;
   /** True if the view's readers need only what the summary of a pod has (pod-summary.ts). */
   readonly readsSummaries?: boolean;
+  /** True if the view must open in one turn, even if its type is large. */
+  readonly isUrgent?: boolean;
   /** Index functions by name. Each returns the values under which an item is indexed. */
   readonly indexes?: Readonly<Record<string, (item: P) => readonly string[]>>;
 }

@@ -20,6 +20,7 @@ import { queueMetricsOf } from '../../runtime/metrics/queue-metrics.js';
 @injectable()
 export class ControllerRunners {
   #scans: ScanGate | undefined;
+
   constructor(
     @inject(PORTS) private readonly ports: WiringPorts,
     @inject(ComponentClients) private readonly clients: ComponentClients,

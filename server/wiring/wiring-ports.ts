@@ -59,6 +59,8 @@ export interface WiringPorts extends Contained {
   readonly simulatedFeatures?: readonly Feature[] | undefined;
   /** Replaces the connections to admission webhooks in the simulation. */
   readonly postToWebhook?: PostJson | undefined;
+  /** Lets the simulation fill small views as large ones are filled. */
+  readonly fillAtOnceMax?: number | undefined;
   /** Absent if audit logging is off. */
   readonly auditedClient?: AuditedClientOf | undefined;
 }

@@ -31,7 +31,7 @@ export const testedMutations: readonly TestedMutation[] = [
     find: 'count * SCHEDULER_COST',
     replace: '0',
   },
-  { ...VIEWS, name: 'a large view is filled in one turn', find: '> FILL_AT_ONCE_MAX', replace: '> Infinity' },
+  { ...VIEWS, name: 'a large view is filled in one turn', find: '?? FILL_AT_ONCE_MAX', replace: '?? Infinity' },
   { ...VIEWS, name: 'filling a view undoes a change', find: 'this.#source.get(entry.key) === entry', replace: 'true' },
   {
     name: "a process takes its own stall for the store's",
@@ -74,6 +74,13 @@ export const testedMutations: readonly TestedMutation[] = [
     test: VIEWS.test,
     find: '>= SCANS_MS_PER_TURN',
     replace: '>= Infinity',
+  },
+  {
+    name: 'an auctioneer awards pods before its recovery hold',
+    module: 'actors/scheduler/auction/recovery-hold.js',
+    test: 'unit/actors/scheduler/auction/recovery-hold',
+    find: '#isActive = true',
+    replace: '#isActive = false',
   },
   {
     name: 'parsed objects never expire',

@@ -52,8 +52,8 @@ export class GarbageCollector implements Controller {
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
-    await this.#openAll();
     this.#unsubscribe = this.kinds.onChange((type, before) => this.#redefined(type, before?.stored));
+    await this.#openAll();
   }
 
   stop(): void {
@@ -75,7 +75,10 @@ export class GarbageCollector implements Controller {
     const view = await this.#context.views.of(objectsView(type));
     if (this.#views.get(type) === view) return;
     this.#views.set(type, view);
-    view.onChange(({ before, after }) => this.#changed(type, before, after));
+    this.#context.watchChanges(view, ({ before, after }) => {
+      this.#changed(type, before, after);
+      return [];
+    });
   }
 
   #redefined(type: string, before: KindDefinition | undefined): void {

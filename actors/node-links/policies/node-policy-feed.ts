@@ -73,7 +73,7 @@ export class NodePolicyFeed {
 
   /** Announces the cluster's first policy. The node starts no new pods until their rules follow. */
   announce(): void {
-    if (this.#position.current === NOTHING)
+    if ((this.#position.current ?? this.reader) === NOTHING)
       this.publishChanges({ pods: new Map(), policies: new Map(), sets: new Map() });
   }
 

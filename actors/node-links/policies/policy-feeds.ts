@@ -42,13 +42,15 @@ export class PolicyFeeds {
 
   /** Handles the position that a node reported in its heartbeat. Rejects while the store is unavailable. */
   async handleHeartbeat(node: string, position: string): Promise<void> {
-    await this.#counted();
+    const count = await this.#counted();
     const known = this.#nodes.get(node);
     if (known) return known.handleHeartbeat(position);
     const { NodePolicyFeed: Feed } = await import('./node-policy-feed.js');
     if (this.#nodes.has(node)) return;
     const { bus, clock, random } = this.deps;
-    this.#nodes.set(node, new Feed(node, bus, clock, random.uuid(), position));
+    const feed = new Feed(node, bus, clock, random.uuid(), position);
+    this.#nodes.set(node, feed);
+    if (count.size > 0 && !this.#cluster) feed.announce();
     this.#wake();
   }
 

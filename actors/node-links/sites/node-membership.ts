@@ -19,7 +19,7 @@ export async function readMachineSite(client: ResourceClient, node: string): Pro
 export async function readMachineRecord(client: ResourceClient, node: string): Promise<MachineRecord | undefined> {
   const simulator = /^(.+)-\d+$/.exec(node)?.[1];
   const machines = simulator === undefined ? [node] : [node, simulator];
-  // In turn, or all machines named `shop-N` would queue for the one actor of `shop`.
+  // Sequentially, or all machines named `shop-N` would queue for the one actor of `shop`.
   for (const machine of machines) {
     const record = await readRecord(client, machine);
     if (record && nodesOf(record).includes(node)) return record;

@@ -34,7 +34,8 @@ const RECENT_MINUTES = 2;
 type Self = Pick<ActorContext, 'bus' | 'clock'>;
 
 export class RecoveryHold {
-  #isActive = false;
+  /** Also before `run`, because the auctioneer already sees pending pods while it opens its last views. */
+  #isActive = true;
   #takeBackUntilMs = Number.NEGATIVE_INFINITY;
   readonly #generationLoaded = Promise.withResolvers<void>();
   /** The store generation of pods when the auctioneer started. */
@@ -68,9 +69,8 @@ export class RecoveryHold {
   async run(nodes: Iterable<NodeFacts>, stopped: AbortSignal): Promise<void> {
     const { clock } = this.self;
     const { holdMs } = this.options;
-    if (holdMs === 0) return this.#generationLoaded.resolve();
-    this.#isActive = true;
     try {
+      if (holdMs === 0) return this.#generationLoaded.resolve();
       const storeGeneration = (this.#storeGeneration = await this.#podsGeneration(stopped));
       if (storeGeneration > 0) this.#takeBackUntilMs = clock.monotonic() + TAKE_BACK_WINDOW_MS;
       this.#generationLoaded.resolve();

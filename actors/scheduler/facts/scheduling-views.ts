@@ -95,6 +95,7 @@ export interface UnboundPod {
 /** All unbound pods, for any scheduler. After the store has lost commits, an agent may still be running one of them. */
 export const lostPodsView: ViewSpec<Pick<UnboundPod, 'uid' | 'request' | 'identity'>> = {
   type: 'pods',
+  isUrgent: true, // The recovery hold must not end while an agent's report waits for this view.
   readsSummaries: true,
   concerns: isUnbound,
   project: (object: KubeObject) => {

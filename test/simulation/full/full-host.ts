@@ -124,5 +124,6 @@ export function portsOf(life: SimProcess, bus: FaultyBus, server: StoreServer): 
     store,
     layout: server.layout?.followedBy(life, store),
     incarnation: name,
+    fillAtOnceMax: world.seed % 2 === 1 ? 0 : undefined,
   };
 }

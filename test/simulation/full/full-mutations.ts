@@ -11,8 +11,8 @@ export const fullMutations: readonly Mutation[] = [
   {
     name: 'scheduling does not pause after a generation bump',
     module: 'actors/scheduler/auction/recovery-hold.js',
-    find: 'this.#isActive = true;',
-    replace: '',
+    find: 'holdMs === 0',
+    replace: 'true',
   },
   {
     name: 'a pod whose binding was lost is not bound again to its node',

@@ -2,9 +2,11 @@
  * Tests how network policies reach agents, with real node-links and agents and a bus that can count and drop messages.
  */
 import test from 'ava';
+import { PolicyFeeds } from '../../../../actors/node-links/policies/policy-feeds.js';
 import { nodeDownSubject } from '../../../../bus/subjects.js';
 import type { FeedDifference, FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
 import { type PolicyItem, policyFeed } from '../../../../networking/policies/policy-feed.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
 import { startLinkStage } from './link-stage.js';
 
 const POLICIES = 'networkpolicies.networking.k8s.io';
@@ -61,6 +63,20 @@ test('a node is notified of the first policy before its rules are computed', asy
   await stage.apply('one', { podSelector: {} });
   await stage.until(() => stage.heard.items.size === 3);
   t.deepEqual(stage.seen(), ['on', `pod ${stage.pod('web')!.metadata.uid},in/default/one`]);
+});
+
+test('a node that moves to a host is notified of the first policy too, but keeps rules that it has', async (t) => {
+  const sent: unknown[] = [];
+  const feeds = new PolicyFeeds({
+    views: { of: async () => ({ size: 1, onChange: () => {} }) },
+    siteFeeds: { onPeersChange: () => {} },
+    bus: { publish: (to: string, { feed }: { feed: FeedSnapshot }) => sent.push([to, feed.items.map(([key]) => key)]) },
+    clock: new ManualClock(),
+    random: { uuid: () => 'new' },
+  } as never);
+  await feeds.handleHeartbeat('without-rules', 'none');
+  await feeds.handleHeartbeat('with-rules', 'old.1');
+  t.deepEqual(sent, [[nodeDownSubject('without-rules'), ['on']]]);
 });
 
 test('no items remain after two policies are deleted in quick succession', async (t) => {

@@ -27,6 +27,14 @@ function held(generation: number, agents: Record<string, number | undefined>) {
 
 const minuteNow = () => Math.floor((new ManualClock().now() - Date.UTC(2026, 0, 1)) / 60_000);
 
+test('nothing is awarded before the hold has run, even if it has no duration', async (t) => {
+  const ports = { bus: new MemoryBus(), clock: new ManualClock() };
+  const hold = new RecoveryHold(ports, { holdMs: 0, podsGeneration: async () => 0 });
+  t.true(hold.isActive);
+  await hold.run([], new AbortController().signal);
+  t.false(hold.isActive);
+});
+
 test('without a generation bump there is no hold, and no pods are taken back', async (t) => {
   const { clock, hold, isOver } = held(0, { a: undefined });
   await clock.advance(1);
