@@ -11,8 +11,8 @@ export const fullMutations: readonly Mutation[] = [
   {
     name: 'scheduling does not pause after a generation bump',
     module: 'actors/scheduler/auction/recovery-hold.js',
-    find: 'holdMs === 0',
-    replace: 'true',
+    find: 'return this.#isActive;',
+    replace: 'return false;',
   },
   {
     name: 'a pod whose binding was lost is not bound again to its node',

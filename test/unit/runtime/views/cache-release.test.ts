@@ -120,14 +120,15 @@ test('a read without a cache fails if the store is replaced during it, or has no
 
 test('a new cache refuses a store that its predecessor knew to be replaced', async (t) => {
   const { stage, writer, reader, churn, isFollowing } = await start();
-  const replaced = stage.store.backup();
+  const replaced = (await start()).stage.store;
   await stage.restart('second');
   await writer.claim();
   await writer.put('c');
   await reader.getWhile(LIST, 1_000);
   await churn();
   t.false(isFollowing());
-  await stage.restart('first', replaced, false);
+  for (const read of ['newest', 'load', 'readLog', 'generations'] as const)
+    Object.assign(stage.store, { [read]: replaced[read].bind(replaced) });
   const answer = reader.get(LIST);
   for (let i = 0; i < 110; i++) await settle().then(() => stage.clock.advance(100));
   t.is((await answer).status, 503);
