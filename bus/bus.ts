@@ -36,8 +36,18 @@ export type GatherReply =
   | { readonly kind: 'answer'; readonly answer: unknown }
   | { readonly kind: 'refusal'; readonly error: Error };
 
+/** An overloaded process creates thousands of these to retry its requests, and a stack trace costs more than a retry. */
+class StacklessError extends Error {
+  constructor(message?: string, options?: ErrorOptions) {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    super(message, options);
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
 /** No handler serves the address at the moment. Retry within the budget, with the same id. */
-export class NoResponderError extends Error {
+export class NoResponderError extends StacklessError {
   override readonly name: string = 'NoResponderError';
 }
 
@@ -57,7 +67,7 @@ export class AnswerLostError extends NoResponderError {
 }
 
 /** No reply arrived in time. The outcome is unknown. */
-export class AskTimeoutError extends Error {
+export class AskTimeoutError extends StacklessError {
   override readonly name = 'AskTimeoutError';
 }
 

@@ -66,17 +66,16 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
 }
 
 async function connectProcess(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
-  return new ServerConnection(await connectNats(options, options.random), options.clock, onProblem);
+  const { clock, random, pingIntervalMs = natsLimits.pingIntervalMs } = options;
+  return new ServerConnection(await connectNats(options, random), clock, onProblem, { pingIntervalMs });
 }
-
-/** The longest delay of a timer. The NATS client has no option that turns its pings off. */
-const NEVER_MS = 2 ** 31 - 1;
 
 /** An agent may be behind a slow or metered link, so it backs off and checks the connection's liveness itself. */
 async function connectAgent(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
   const { clock, random, reconnectPolicy = new ReconnectPolicy(clock, random) } = options;
-  const nats = await connectNats({ ...options, reconnectPolicy, pingIntervalMs: NEVER_MS }, random);
-  const connection = new ServerConnection(nats, clock, onProblem, options.pingIntervalMs ?? natsLimits.agentProbeMs);
+  const nats = await connectNats({ ...options, reconnectPolicy }, random);
+  const probeMs = options.pingIntervalMs ?? natsLimits.agentProbeMs;
+  const connection = new ServerConnection(nats, clock, onProblem, { probeMs });
   reconnectPolicy.setConnected(true);
   connection.onConnection((isConnected) => reconnectPolicy.setConnected(isConnected));
   return connection;

@@ -97,8 +97,9 @@ export class Selection {
     return this.#fields.length === 0 || matchesFields(this.#fields, fields ?? NO_FIELDS);
   }
 
+  /** The name is tested last, because reading it allocates. */
   matches(entry: CacheEntry): boolean {
-    return this.#matchesIdentity(entry.namespace, entry.name) && this.#matchesSelectables(entry.labels, entry.fields);
+    return this.#matchesSelectables(entry.labels, entry.fields) && this.#matchesIdentity(entry.namespace, entry.name);
   }
 
   /**

@@ -1,7 +1,7 @@
 /** `measure.js docker|containerd DIRECTORY`: runs in a machine's namespaces, and prints its Measurements as JSON. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Limiter } from '../../node-agent/containers/limiter.js';
+import { Limiter } from '../../runtime/process/limiter.js';
 import { noUpstream, runTroupe } from '../../test/harness/troupe-process.js';
 import { memoryOf } from '../harness/process-facts.js';
 import { TroupeServer } from '../harness/troupe-server.js';

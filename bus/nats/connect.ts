@@ -41,6 +41,9 @@ export interface ConnectOptions {
   readonly reconnectPolicy?: ReconnectPolicy | undefined;
 }
 
+/** The longest delay of a timer. The NATS client has no option that turns its pings off. */
+const NEVER_MS = 2 ** 31 - 1;
+
 /** NATS is unreachable or misconfigured. The message is one line that gives the cause and the fix. */
 export class BusUnusableError extends Error {
   override readonly name = 'BusUnusableError';
@@ -83,8 +86,7 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
     ...(isWebSocket && (await import('./websocket-options.js')).webSocketOptions(options.tls ?? {}, options.proxy)),
     noEcho: true,
     timeout: options.connectTimeoutMs ?? natsLimits.connectTimeoutMs,
-    pingInterval: options.pingIntervalMs ?? natsLimits.pingIntervalMs,
-    maxPingOut: 2,
+    pingInterval: NEVER_MS,
     maxReconnectAttempts: -1,
     reconnectDelayHandler: () => natsLimits.reconnectMs * (1 + random.next()),
     ...options.reconnectPolicy?.clientOptions(options.connectTimeoutMs),

@@ -7,7 +7,8 @@ import type { Msg, NatsConnection } from '@nats-io/nats-core';
 import { AskTimeoutError, type BusTraffic, NoResponderError, type Subscription } from '../bus.js';
 import type { BusClock } from '../ports.js';
 import { natsLimits } from './limits.js';
-import { Liveness } from './liveness.js';
+import { Liveness, type LivenessDependencies } from './liveness.js';
+import { Pinger } from './pinger.js';
 import { DeniedSubscriptions } from './denied-subscriptions.js';
 import { type RetryingSubscriptionDependencies, RetryingSubscription } from './retrying-subscription.js';
 import { SocketTraffic } from './socket-traffic.js';
@@ -38,15 +39,16 @@ export class ServerConnection {
   readonly #onGap = new Set<() => void>();
   readonly #onPublishDenied = new Set<(wire: string) => void>();
   readonly #liveness: Liveness | undefined;
+  readonly #monitor: Liveness | Pinger;
   readonly #denied: DeniedSubscriptions;
   readonly #subscriptionDependencies: RetryingSubscriptionDependencies;
 
-  /** With `probeMs`, this connection checks its own liveness, and the client's pings must be off. */
+  /** An agent's connection is probed on demand, and any other at an interval. */
   constructor(
     private readonly nats: NatsConnection,
     private readonly clock: BusClock,
     private readonly onProblem: ProblemListener,
-    probeMs?: number,
+    check: { readonly probeMs: number } | { readonly pingIntervalMs: number },
   ) {
     this.#payloadBytesMax = nats.info?.max_payload ?? natsLimits.payloadBytesMin;
     this.#traffic.follow(socketOf(nats));
@@ -56,8 +58,9 @@ export class ServerConnection {
       onAllowed: (wires) => this.#handleAllowed(wires),
     });
     this.#subscriptionDependencies = { nats, denied: this.#denied, onProblem };
-    this.#liveness = probeMs === undefined ? undefined : createLiveness(nats, clock, probeMs);
-    this.#liveness?.start();
+    if ('probeMs' in check) this.#monitor = this.#liveness = new Liveness({ clock, ...check, ...linkOf(nats) });
+    else this.#monitor = new Pinger(clock, check.pingIntervalMs, linkOf(nats));
+    this.#monitor.start();
     void this.#watchStatus();
   }
 
@@ -151,7 +154,7 @@ export class ServerConnection {
     if (this.#isClosed) return;
     if (this.isConnected) await this.roundTrip(natsLimits.drainMs).catch(() => undefined);
     this.#isClosed = true;
-    this.#liveness?.stop();
+    this.#monitor.stop();
     this.#denied.cancelRetry();
     await this.nats.close();
   }
@@ -185,7 +188,6 @@ export class ServerConnection {
     for await (const status of this.nats.status()) {
       if (status.type === 'disconnect') this.#setConnected(false);
       else if (status.type === 'reconnect') this.#setConnected(true);
-      else if (status.type === 'staleConnection') socketOf(this.nats)?.destroy();
       else if (status.type === 'error') this.#handleError(status.error);
       else if (status.type === 'ldm') this.onProblem(`NATS server ${status.server} is shutting down`);
     }
@@ -196,8 +198,8 @@ export class ServerConnection {
     if (this.#isConnected === isConnected) return;
     this.#isConnected = isConnected;
     this.#flushedBytes = this.#sentBytes;
-    if (this.isConnected) this.#liveness?.start();
-    else this.#liveness?.stop();
+    if (this.isConnected) this.#monitor.start();
+    else this.#monitor.stop();
     if (!this.#isClosed)
       this.onProblem(isConnected ? 'reconnected to NATS' : 'the connection to NATS was lost; reconnecting');
     for (const listener of this.#onConnection) listener(isConnected);
@@ -226,10 +228,8 @@ export function addListener<T>(listeners: Set<T>, listener: T): Subscription {
   return { unsubscribe: () => void listeners.delete(listener) };
 }
 
-function createLiveness(nats: NatsConnection, clock: BusClock, probeMs: number): Liveness {
-  return new Liveness({
-    clock,
-    probeMs,
+function linkOf(nats: NatsConnection): Omit<LivenessDependencies, 'clock' | 'probeMs'> {
+  return {
     receivedBytes: () => socketOf(nats)?.bytesRead ?? nats.stats().inBytes,
     ping: async () => nats.flush(),
     onDead: () => {
@@ -237,7 +237,7 @@ function createLiveness(nats: NatsConnection, clock: BusClock, probeMs: number):
       if (socket) socket.destroy();
       else nats.reconnect().catch(() => {}); // It rejects only if the connection is closed.
     },
-  });
+  };
 }
 
 /**

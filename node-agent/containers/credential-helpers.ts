@@ -4,7 +4,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { NodeLogins } from './container-runtime.js';
 import { runCredentialProgram } from './credential-program.js';
-import { Limiter } from './limiter.js';
+import { Limiter } from '../../runtime/process/limiter.js';
 import { dockerServerOf } from './registry-pattern.js';
 
 /** The fields of Docker's configuration that name helpers. */

@@ -4,7 +4,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { needsCgroupRemoval, removePodCgroup } from '../cgroups/pod-cgroup.js';
 import { RuntimeError, type RuntimeEvent, type Sandbox, type SandboxSpec } from '../containers/container-runtime.js';
 import { labels, type Owner, ownerLabels } from '../containers/identity.js';
-import { Limiter } from '../containers/limiter.js';
+import { Limiter } from '../../runtime/process/limiter.js';
 import { CALL_MS, type CriClient } from './cri-client.js';
 import type { LogFiles } from './log-files.js';
 import { SANDBOX_READY } from './messages.js';

@@ -83,6 +83,27 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: '#isActive = false',
   },
   {
+    name: 'binds in flight are not bounded',
+    module: 'actors/scheduler/bidding/bind-window.js',
+    test: 'unit/actors/scheduler/bind-window',
+    find: 'Limiter(IN_FLIGHT_MAX)',
+    replace: 'Limiter(Infinity)',
+  },
+  {
+    name: "one namespace's binds take all places",
+    module: 'actors/scheduler/bidding/bind-window.js',
+    test: 'unit/actors/scheduler/bind-window',
+    find: 'Limiter(PER_NAMESPACE_MAX)',
+    replace: 'Limiter(Infinity)',
+  },
+  {
+    name: 'a busy process drops its connection to NATS',
+    module: 'bus/nats/pinger.js',
+    test: 'unit/bus/nats/pinger',
+    find: 'receivedBytes() === before',
+    replace: 'true',
+  },
+  {
     name: 'parsed objects never expire',
     module: 'runtime/views/parsed-ring.js',
     test: 'unit/runtime/views/parsed-ring',

@@ -22,6 +22,7 @@ import type { View, ViewChange } from '../../../runtime/views/view.js';
 import { bindUntilKnown } from './binder.js';
 import { digestOf } from './digest.js';
 import { explainBid } from '../explaining/explain-bid.js';
+import { BindWindow } from './bind-window.js';
 import { Ledger } from './ledger.js';
 import { type NodeFacts, nodeFactsView } from '../facts/node-facts.js';
 import { findOffers } from './find-offers.js';
@@ -60,7 +61,10 @@ export class BidderActor implements Actor, BidderProtocol {
   #nominations!: Nominations;
   #victims!: VictimSearches;
 
-  constructor(private readonly self: ActorContext) {}
+  constructor(
+    private readonly self: ActorContext,
+    private readonly window = new BindWindow(),
+  ) {}
 
   async start(): Promise<void> {
     const { views } = this.self;
@@ -217,18 +221,19 @@ export class BidderActor implements Actor, BidderProtocol {
       if (failure) return Promise.resolve({ kind: 'refused', why: `${pod.node}: ${failure.reasons.join(', ')}` });
       this.#ledger.reserve(pod.uid, pod.node, request);
     }
-    const bind = this.#bind(pod, request, guard).finally(() => this.#binds.delete(pod.uid));
+    const window = areRunning ? undefined : this.window; // A lost bind must be restored before the recovery hold ends.
+    const bind = this.#bind(pod, request, guard, window).finally(() => this.#binds.delete(pod.uid));
     this.#binds.set(pod.uid, bind);
     return bind;
   }
 
-  async #bind(pod: AwardedPod, request: PodRequest, guard: Guard): Promise<AwardOutcome> {
+  async #bind(pod: AwardedPod, request: PodRequest, guard: Guard, window?: BindWindow): Promise<AwardOutcome> {
     const { key, uid, node, binding } = pod;
     const { client, clock, token } = this.self;
     const guards = [{ name: nodeGuard(node), value: token }, guard];
     const newId = () => `bind/${uid}/${node}/${token}/${++this.#bindRequests}`;
     const wanted = { key, uid, node, guards, binding };
-    const outcome = await bindUntilKnown(client, clock, wanted, newId, this.#stopped.signal);
+    const outcome = await bindUntilKnown(client, clock, wanted, newId, this.#stopped.signal, window);
     switch (outcome.kind) {
       case 'bound':
         if (!binding) this.#recordEvent(pod, request); // Another scheduler records its own events.

@@ -4,13 +4,14 @@
  */
 import { BackOff } from '../../../schemas/back-off.js';
 import { StatusError } from '../../../schemas/errors.js';
-import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
+import { type ObjectKey, type Pod, splitKey } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { AdmittedBinding } from '../../../schemas/messages/auction.js';
 import type { Bind, Guard, Written } from '../../../schemas/messages/resource.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { isRetryableRejection } from '../retryable-rejection.js';
+import type { BindWindow } from './bind-window.js';
 
 export interface Binding {
   readonly key: ObjectKey;
@@ -50,14 +51,19 @@ export async function bindUntilKnown(
   binding: Binding,
   newId: () => string,
   signal: AbortSignal,
+  window?: BindWindow,
 ): Promise<BindOutcome> {
   const { key, uid, node, guards, binding: given } = binding;
   const message: Bind = { uid, node, guards, ...(given && { ...given, isAdmitted: true }) };
   let askId = newId();
   const backoff = new BackOff(RETRY_DELAY_MIN_MS, RETRY_DELAY_MAX_MS);
+  const send = (): Promise<Written> => {
+    signal.throwIfAborted();
+    return client.bind(key, message, { askId, budgetMs: BUDGET_MS });
+  };
   for (;;) {
     try {
-      return bound(await client.bind(key, message, { askId, budgetMs: BUDGET_MS }));
+      return bound(await (window ? window.run(splitKey(key).namespace ?? '', send) : send()));
     } catch (error) {
       if (signal.aborted) throw error;
       const reason = error instanceof Error ? error.message : String(error);

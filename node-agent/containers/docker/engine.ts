@@ -8,7 +8,7 @@ import Docker from 'dockerode';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { RuntimeError } from '../container-runtime.js';
 import { type DockerAddress, dockerOptions } from '../docker-address.js';
-import { Limiter } from '../limiter.js';
+import { Limiter } from '../../../runtime/process/limiter.js';
 
 /** The newest API version that has been tested. An older engine's own version is used for it. */
 const API_VERSION_MAX = '1.47';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Limiter } from '../../../../node-agent/containers/limiter.js';
+import { Limiter } from '../../../../runtime/process/limiter.js';
 
 test('the limiter caps concurrency, runs urgent tasks first and frees the slot of a failed task', async (t) => {
   const limiter = new Limiter(1);
