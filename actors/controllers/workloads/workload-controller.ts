@@ -22,6 +22,7 @@ import { type Ownable, ownedBy, ownersOf } from './ownership.js';
 import { type PodObservation, PodControl } from './pod-control.js';
 import { type PodItem, podsView } from '../pod-view.js';
 import type { EventText } from './pod-event-messages.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Failure, Gather, Step, Workload } from './workload.js';
 
 const NOBODY: readonly ObjectKey[] = [];
@@ -42,6 +43,8 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
   readonly #selectorOf: (owner: O) => LabelSelector | undefined;
   /** Each owner's pod count at its last reconcile, if the workload debounces changes. */
   readonly #sizes = new Map<ObjectKey, number>();
+  /** Finding who could adopt a pod tests all owners in its namespace, and consecutive pods often have equal labels. */
+  #lastOrphan: { readonly pod: PodItem; readonly owners: readonly ObjectKey[] } | undefined;
 
   constructor(private readonly workload: Workload<O, M, P>) {
     this.#selectorOf = workload.selectorOf ?? (({ spec }) => spec?.selector);
@@ -61,9 +64,10 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     this.#control = new PodControl(events, eventMessages);
     this.#gather = await this.workload.open(context, this.#owners);
     for (const [key] of this.#owners.all()) context.enqueue(key);
-    context.watchChanges(this.#owners, ({ key, before, after }) =>
-      before && before.metadata.generation === after?.metadata.generation ? this.#debounce([key]) : [key],
-    );
+    context.watchChanges(this.#owners, ({ key, before, after }) => {
+      this.#lastOrphan = undefined;
+      return before && before.metadata.generation === after?.metadata.generation ? this.#debounce([key]) : [key];
+    });
     context.watch(this.#pods, (pod) => (pod.controller ? this.#debounce(this.#ownersOf(pod)) : NOBODY));
     context.watch(this.#allPods, (pod) => (pod.controller ? NOBODY : this.#debounce(this.#ownersOf(pod))));
     this.#logUntouched();
@@ -81,9 +85,12 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
   }
 
   #ownersOf(pod: PodItem): readonly ObjectKey[] {
-    const keys = ownersOf(this.#owners, pod, this.#selectorOf);
+    if (pod.controller) return ownersOf(this.#owners, pod, this.#selectorOf);
+    if (this.#lastOrphan?.pod.namespace !== pod.namespace || !deepEqual(this.#lastOrphan.pod.labels, pod.labels))
+      this.#lastOrphan = { pod, owners: ownersOf(this.#owners, pod, this.#selectorOf) };
+    const keys = this.#lastOrphan.owners;
     const { isMember } = this.workload;
-    return pod.controller || !isMember ? keys : keys.filter((key) => isMember(this.#owners.get(key)!, pod));
+    return isMember ? keys.filter((key) => isMember(this.#owners.get(key)!, pod)) : keys;
   }
 
   /** Logs the owners that an earlier release stored without running, because their pods appear unexpectedly. */

@@ -138,6 +138,20 @@ test('a matching orphan is adopted, one that stopped matching is released', asyn
   t.true(stage.client.calls.includes('patch pods default/orphan'));
 });
 
+test('an orphan wakes the owners that could adopt it now, whatever the previous orphan woke', async (t) => {
+  const { stage } = await start();
+  const wokenBy = (name: string, metadata = {}) => {
+    stage.queue.clear();
+    stage.later.clear();
+    stage.store.put('pods', aPod(name, { metadata }));
+    return [...stage.queue, ...stage.later].join();
+  };
+  t.is(wokenBy('a'), '');
+  stage.store.put('replicasets.apps', aReplicaSet(1));
+  const woken = [wokenBy('b'), wokenBy('c', { namespace: 'other' }), wokenBy('d'), wokenBy('e', { labels: {} })];
+  t.deepEqual(woken, ['default/web', '', 'default/web', '']);
+});
+
 test('scale-down deletes unassigned pods first, then unready ones, then those with a low deletion cost', async (t) => {
   const { stage, run } = await start();
   const controlled = {
