@@ -45,6 +45,7 @@ export interface NatsBusOptions extends Omit<ConnectOptions, 'name'> {
    * Receives a one-line report of each background problem: a lost connection, a malformed message, a denied subject.
    */
   readonly onProblem?: ((message: string) => void) | undefined;
+  readonly pingIntervalMs?: number | undefined;
 }
 
 export interface NatsBusStats {

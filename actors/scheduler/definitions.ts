@@ -9,7 +9,7 @@ import { noHold, type RecoveryHoldOptions } from './auction/recovery-hold.js';
 import { SchedulerMetrics } from './auction/scheduler-metrics.js';
 import type { MetricsRegistry } from '../../runtime/metrics/metrics-registry.js';
 
-/** By event loop, because simulated processes share these definitions. */
+/** One window per event loop, because simulated processes share these definitions. */
 const windows = new WeakMap<ActorContext['turn'], BindWindow>();
 
 function windowOf({ turn }: ActorContext): BindWindow {

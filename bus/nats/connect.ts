@@ -36,7 +36,6 @@ export interface ConnectOptions {
   /** The connection name that the server's monitoring shows. */
   readonly name: string;
   readonly connectTimeoutMs?: number | undefined;
-  readonly pingIntervalMs?: number | undefined;
   /** An agent's back-off. Without it, attempts follow each other quickly, for a fast failover. */
   readonly reconnectPolicy?: ReconnectPolicy | undefined;
 }

@@ -107,7 +107,7 @@ async function startProxy(t: ExecutionContext, port: number) {
 
 async function connectAs(t: ExecutionContext, url: string, options: Partial<ConnectOptions>) {
   const credentials = { kind: 'password', user: 'w1', password: 'pw' } as const;
-  const patience = { connectTimeoutMs: deadlineFor(), pingIntervalMs: deadlineFor() };
+  const patience = { connectTimeoutMs: deadlineFor() };
   const nats = await connectNats({ servers: [url], name: 'w1', credentials, ...patience, ...options }, random);
   t.teardown(() => nats.close());
   return nats;

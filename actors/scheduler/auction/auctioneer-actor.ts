@@ -374,11 +374,10 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   async #work(): Promise<void> {
-    if (this.#isBusy || this.#hold.isActive) return; // A run may have been scheduled before the hold began.
+    if (this.#isBusy) return;
     this.#isBusy = true;
     try {
       if (this.#policies.loading) await this.#policies.loading;
-      if (this.#hold.isActive) return;
       while (this.#pending.ready > 0 && !this.#stopped.signal.aborted) {
         let isStuck = true;
         // A stall is attributed to the first pod of a batch, so a second one must hit a batch of one.

@@ -34,7 +34,7 @@ const RECENT_MINUTES = 2;
 type Self = Pick<ActorContext, 'bus' | 'clock'>;
 
 export class RecoveryHold {
-  /** Also before `run`, because the auctioneer already sees pending pods while it opens its last views. */
+  /** The hold is active before `run`, because the auctioneer sees pending pods while it opens its last views. */
   #isActive = true;
   #takeBackUntilMs = Number.NEGATIVE_INFINITY;
   readonly #generationLoaded = Promise.withResolvers<void>();

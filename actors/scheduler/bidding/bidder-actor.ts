@@ -221,7 +221,8 @@ export class BidderActor implements Actor, BidderProtocol {
       if (failure) return Promise.resolve({ kind: 'refused', why: `${pod.node}: ${failure.reasons.join(', ')}` });
       this.#ledger.reserve(pod.uid, pod.node, request);
     }
-    const window = areRunning ? undefined : this.window; // A lost bind must be restored before the recovery hold ends.
+    // Both have deadlines: the end of the recovery hold, and the timeout of another scheduler's request.
+    const window = areRunning || pod.binding ? undefined : this.window;
     const bind = this.#bind(pod, request, guard, window).finally(() => this.#binds.delete(pod.uid));
     this.#binds.set(pod.uid, bind);
     return bind;

@@ -23,3 +23,14 @@ test("binds in flight are bounded, one namespace leaves room for another, and a 
   await all;
   t.deepEqual(sent, { 'a/pod': 256, 'b/pod': 1_000 });
 });
+
+test('a single bind gets the next free place, before the backlogs of other namespaces', async (t) => {
+  const window = new BindWindow();
+  const replies: (() => void)[] = [];
+  for (let i = 0; i < 2_000; i++) void window.run(`${i % 10}`, () => new Promise<void>((reply) => replies.push(reply)));
+  let isSent = false;
+  void window.run('kube-system', async () => (isSent = true));
+  replies[0]!();
+  await settle();
+  t.true(isSent);
+});
