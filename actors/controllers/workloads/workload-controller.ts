@@ -22,7 +22,6 @@ import { type Ownable, ownedBy, ownersOf } from './ownership.js';
 import { type PodObservation, PodControl } from './pod-control.js';
 import { type PodItem, podsView } from '../pod-view.js';
 import type { EventText } from './pod-event-messages.js';
-import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Failure, Gather, Step, Workload } from './workload.js';
 
 const NOBODY: readonly ObjectKey[] = [];
