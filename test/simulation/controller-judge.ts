@@ -93,7 +93,8 @@ function ofAutoscalers(caches: ResourceCaches, world: World): Judging {
 
 function ofOwners(kind: Judged, caches: ResourceCaches, world: World): Judging {
   const { type, dependents } = kind;
-  const all = (of: string) => caches.loaded(of)?.list() ?? [];
+  // The DaemonSet controller sees most pods only as summaries.
+  const all = (of: string) => (caches.loaded(of)?.withSummaries ?? caches.loaded(of))?.list() ?? [];
   return (key, client) => {
     const owner = caches.loaded(type)?.get(key)?.object;
     if (!owner) return client;
