@@ -22,7 +22,7 @@ export function evictionOrder<T extends UsingPod>(
   { resource, signal }: Pick<Shortage, 'resource' | 'signal'>,
   hasImageDisk: boolean,
 ): T[] {
-  const part: DiskPart = hasImageDisk ? (signal.startsWith('imagefs') ? 'images' : 'others') : 'all';
+  const part = diskPartOf(signal, hasImageDisk);
   const ranked = pods
     .filter(({ pod }) => !isCritical(pod))
     .map((one) => {
@@ -49,7 +49,10 @@ export function evictionOrder<T extends UsingPod>(
   return ranked.map(({ one }) => one);
 }
 
-function usedOf(use: PodFootprintUsage, resource: Shortage['resource'], part: DiskPart): number {
+export const diskPartOf = (signal: Shortage['signal'], hasImageDisk: boolean): DiskPart =>
+  hasImageDisk ? (signal.startsWith('imagefs') ? 'images' : 'others') : 'all';
+
+export function usedOf(use: PodFootprintUsage, resource: Shortage['resource'], part: DiskPart): number {
   if (resource === 'memory') return use.memoryBytes;
   if (resource === 'pids') return use.processes;
   if (resource === 'ephemeral-storage') return diskBytesOf(use, part);

@@ -1,12 +1,15 @@
 /**
  * Evicts pods that exceed their ephemeral storage limits, and pods on a node that is short of a resource. In a shortage
- * it first frees what nothing uses and then evicts one pod at a time.
+ * it first frees what nothing uses and then evicts one pod at a time. Offline, it pauses pods instead, and only where
+ * that helps.
  */
 import type { HousekeepingContext } from '../node/lazy-housekeeping.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { evictionMessage, evictionOrder } from './eviction-order.js';
 import type { ImageCleaner } from './image-cleaner.js';
 import type { MachineGauge } from './machine-gauge.js';
+import { PauseBenefit } from './pause-benefit.js';
+import { PausedPods } from './paused-pods.js';
 import { PodMeter } from './pod-meter.js';
 import { hasStorageLimit, findLimitViolation } from './storage-limits.js';
 import type { Shortage } from './thresholds.js';
@@ -23,44 +26,90 @@ export interface EvictorDependencies {
 
 /** The grace period for hard eviction thresholds, as in the kubelet. */
 const GRACE_SECONDS = 1;
+/** Short, because a node that is out of memory cannot wait. */
+const ANSWER_MS = 2_000;
 
 export class Evictor {
+  readonly #paused: PausedPods;
+  readonly #benefit = new PauseBenefit();
   #meter: Promise<PodMeter> | undefined;
 
-  constructor(private readonly deps: EvictorDependencies) {}
+  constructor(private readonly deps: EvictorDependencies) {
+    this.#paused = new PausedPods(deps.agent);
+  }
 
-  /** Evicts the pods that exceed their storage limits and returns them. */
-  async enforceStorageLimits(): Promise<PodWorker[]> {
+  /** Runs one pass, and returns the pods that it has begun to stop. */
+  async run(shortages: readonly Shortage[]): Promise<PodWorker[]> {
+    this.#benefit.retainOnly(shortages);
+    this.#paused.resumeNext(shortages);
+    const overLimit = await this.#enforceStorageLimits();
+    if (overLimit.length > 0 || shortages.length === 0) return overLimit;
+    const isOffline = !(await this.deps.agent.reachesControlPlane(ANSWER_MS));
+    const waiting = isOffline ? [] : this.#paused.evictWaiting(shortages);
+    if (waiting.length > 0) return waiting;
+    // Offline, a shortage can last because all pods are spared, and it must not hide the others.
+    for (const { signal } of isOffline ? shortages : shortages.slice(0, 1)) {
+      const shortage = (await this.deps.shortages()).find((current) => current.signal === signal);
+      const stopping = shortage ? await this.reclaim(shortage, isOffline) : [];
+      if (stopping.length > 0) return stopping;
+    }
+    return [];
+  }
+
+  /** Whether a pod that `run` has returned has released all that it will. */
+  hasReleased(actor: PodWorker): boolean {
+    return actor.isScratchRemoved || actor.closed || this.#paused.has(actor);
+  }
+
+  async #enforceStorageLimits(): Promise<PodWorker[]> {
+    const { agent, hasImageDisk } = this.deps;
     const evicted: PodWorker[] = [];
-    for (const actor of this.deps.agent.pods()) {
+    for (const actor of agent.pods()) {
       if (!actor.holdsResources || !hasStorageLimit(actor.pod)) continue;
       const use = await (await this.#getMeter()).useOf(actor, 'disk');
-      const message = use && findLimitViolation(actor.pod, use, this.deps.hasImageDisk());
+      const message = use && findLimitViolation(actor.pod, use, hasImageDisk());
       if (!message) continue;
-      actor.evict({ reason: 'Evicted', message }, GRACE_SECONDS);
+      const added = this.#benefit.withoutKept(actor, use);
+      const isNew = !actor.isPaused && findLimitViolation(actor.pod, added, hasImageDisk()) !== undefined;
+      if (isNew || actor.isPaused) this.#benefit.recordKept(actor, use);
+      if (!isNew && !(await agent.reachesControlPlane(ANSWER_MS))) continue;
+      const fail = () => actor.evict({ reason: 'Evicted', message }, GRACE_SECONDS);
+      void this.#paused.stop(actor, { message, graceSeconds: GRACE_SECONDS, fail, freesDisk: true });
       evicted.push(actor);
     }
     return evicted;
   }
 
-  /** Reclaims a resource and returns the pods that had to be evicted for it. */
-  async reclaim(shortage: Shortage): Promise<PodWorker[]> {
+  /** Reclaims a resource and returns the pods that had to be stopped for it. */
+  async reclaim(shortage: Shortage, isOffline = false): Promise<PodWorker[]> {
     const { agent, hasImageDisk } = this.deps;
-    const { resource } = shortage;
-    agent.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
+    const { resource, signal } = shortage;
+    // During a long outage, these Events would crowd all others out of the queue.
+    if (!isOffline) agent.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
     if ((await this.#reclaimUnused(shortage)) || (await this.#reclaimLogs(shortage))) return [];
     if (await this.#reclaimTrash(shortage)) return [];
     const meter = await this.#getMeter();
     const measured = resource === 'inodes' ? 'inodes' : resource === 'ephemeral-storage' ? 'disk' : 'memory';
     const using = [];
-    for (const actor of [...agent.pods()].filter((candidate) => candidate.holdsResources))
-      using.push({ actor, pod: actor.pod, use: await meter.useOf(actor, measured) });
+    for (const actor of [...agent.pods()].filter((candidate) => candidate.holdsResources)) {
+      const use = await meter.useOf(actor, measured);
+      const benefit = this.#benefit.assess(actor, use, shortage, hasImageDisk());
+      if (!isOffline || benefit !== 'none') using.push({ actor, pod: actor.pod, use, benefit });
+    }
     const [first] = evictionOrder(using, shortage, hasImageDisk());
     if (!first) return [];
     const message = evictionMessage(first, shortage);
-    agent.logger.warn({ pod: first.actor.key, resource }, 'evicting pod');
-    first.actor.evict({ reason: 'Evicted', message, isDisruption: true }, GRACE_SECONDS);
-    agent.workMetrics?.podEvicted(shortage.signal);
+    void this.#paused.stop(first.actor, {
+      message,
+      graceSeconds: GRACE_SECONDS,
+      awaits: first.benefit === 'whilePaused' ? signal : undefined,
+      freesDisk: measured !== 'memory',
+      fail: () => {
+        agent.logger.warn({ pod: first.actor.key, resource }, 'evicting pod');
+        first.actor.evict({ reason: 'Evicted', message, isDisruption: true }, GRACE_SECONDS);
+        agent.workMetrics?.podEvicted(signal);
+      },
+    });
     return [first.actor];
   }
 

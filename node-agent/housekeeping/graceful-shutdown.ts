@@ -1,12 +1,13 @@
 /**
  * Terminates a node's pods before the machine shuts down, critical pods last. Mirrors the kubelet's graceful node
- * shutdown and its messages.
+ * shutdown and its messages. Offline, the pods are paused instead, and run again after the boot.
  */
 import { sleep } from '../../runtime/process/clock.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { HousekeepingContext } from '../node/lazy-housekeeping.js';
 import { graceSecondsOf } from '../pod/pod-facts.js';
 import type { PodWorker } from '../pod/pod-worker.js';
+import { failOrPause } from './fail-or-pause.js';
 import type { ShutdownLock, ShutdownLocks } from './logind.js';
 
 export interface GracefulShutdownDependencies {
@@ -65,10 +66,11 @@ export class GracefulShutdown {
   }
 
   #setShuttingDown(isShuttingDown: boolean): void {
-    const { machine, event } = this.deps.agent;
+    const { machine, event, pods } = this.deps.agent;
     if (machine.isShuttingDown === isShuttingDown) return;
     machine.isShuttingDown = isShuttingDown;
     event('Normal', 'NodeShutdown', `Shutdown manager detected shutdown ${isShuttingDown ? 'event' : 'cancellation'}`);
+    if (!isShuttingDown) for (const actor of pods()) actor.resume();
   }
 
   /** Never rejects. Pods that do not stop in time are killed with the machine. */
@@ -89,9 +91,17 @@ export class GracefulShutdown {
   }
 
   async #terminate(actors: readonly PodWorker[], seconds: number): Promise<void> {
-    const { clock } = this.deps.agent;
-    for (const actor of actors) actor.terminate(TERMINATED, Math.min(graceSecondsOf(actor.pod), seconds));
+    const { agent } = this.deps;
+    const { clock } = agent;
+    const paused = new Set<PodWorker>();
+    for (const actor of actors) {
+      const graceSeconds = Math.min(graceSecondsOf(actor.pod), seconds);
+      const fail = () => actor.terminate(TERMINATED, graceSeconds);
+      const stop = { message: 'The node is shutting down.', graceSeconds, fail };
+      void failOrPause(agent, actor, stop).then((isPaused) => isPaused && paused.add(actor));
+    }
     const endMs = clock.monotonic() + seconds * 1_000;
-    while (actors.some(({ stopped }) => !stopped) && clock.monotonic() < endMs) await sleep(clock, POLL_MS);
+    const isStopping = (actor: PodWorker) => !actor.stopped && !paused.has(actor);
+    while (actors.some(isStopping) && clock.monotonic() < endMs) await sleep(clock, POLL_MS);
   }
 }

@@ -80,7 +80,7 @@ export class NodeHousekeeping implements Housekeeping {
     const { clock, logger } = this.agent;
     if (this.options.shutdownSeconds && !this.#shutdown) await this.#holdShutdown(this.options.shutdownSeconds);
     void this.#trash.sweep(); // Erasing a large volume must not delay an eviction for memory.
-    if (this.#isEvictionPending()) return EVICTING_INTERVAL_MS;
+    if (this.#evicting && this.#isEvictionPending(await this.#getEvictor())) return EVICTING_INTERVAL_MS;
     try {
       const evicted = await this.#check();
       if (evicted.length === 0) return INTERVAL_MS;
@@ -93,13 +93,12 @@ export class NodeHousekeeping implements Housekeeping {
   }
 
   async #check(): Promise<readonly PodWorker[]> {
-    const [shortage] = await this.#shortages();
+    const shortages = await this.#shortages();
     if (this.#hasImages) await (await this.#getImageManager()).collectGarbage();
     const hasLimits = [...this.agent.pods()].some(({ pod }) => hasStorageLimit(pod));
-    if (!hasLimits && !shortage) return [];
-    const evictor = await this.#getEvictor();
-    const evicted = await evictor.enforceStorageLimits();
-    return evicted.length > 0 || !shortage ? evicted : evictor.reclaim(shortage);
+    // An evictor that is loaded may have paused pods.
+    if (!hasLimits && shortages.length === 0 && !this.#evictor) return [];
+    return (await this.#getEvictor()).run(shortages);
   }
 
   /** Also updates the node's pressure conditions. */
@@ -116,10 +115,9 @@ export class NodeHousekeeping implements Housekeeping {
   }
 
   /** An evicted pod needs a moment to release its resources. */
-  #isEvictionPending(): boolean {
+  #isEvictionPending(evictor: Evictor): boolean {
     const { actors, untilMs } = this.#evicting ?? { actors: [], untilMs: 0 };
-    const isLeaving =
-      this.agent.clock.monotonic() < untilMs && actors.some((actor) => !actor.isScratchRemoved && !actor.closed);
+    const isLeaving = this.agent.clock.monotonic() < untilMs && actors.some((actor) => !evictor.hasReleased(actor));
     if (!isLeaving) this.#evicting = undefined;
     return isLeaving;
   }

@@ -43,6 +43,8 @@ export interface Observed {
 export type Observations = Partial<Readonly<Record<Signal, Observed>>>;
 
 export interface Shortage extends Meaning, Threshold {
+  /** The threshold in bytes, inodes or processes. */
+  readonly leastAmount: number;
   /** The text for the eviction message. */
   readonly text: string;
 }
@@ -87,7 +89,8 @@ export function shortagesOf(thresholds: readonly Threshold[], observations: Obse
     const wanted = least.endsWith('%') ? quantityOfBytes(leastOf(threshold, seen.capacity)) : canonicalQuantity(least);
     const isBytes = resource === 'memory' || resource === 'ephemeral-storage';
     const left = isBytes ? quantityOfBytes(seen.available) : quantityOfMilli(seen.available * 1_000);
-    return [{ ...threshold, ...SIGNALS[signal], text: `Threshold quantity: ${wanted}, available: ${left}. ` }];
+    const text = `Threshold quantity: ${wanted}, available: ${left}. `;
+    return [{ ...threshold, ...SIGNALS[signal], leastAmount: leastOf(threshold, seen.capacity), text }];
   });
   return shortages.sort((a, b) => Number(b.resource === 'memory') - Number(a.resource === 'memory'));
 }

@@ -23,6 +23,11 @@ export interface HousekeepingContext {
   readonly trash?: LazyTrash | undefined;
   /** See `UnclaimedVolumes.reconcile`. */
   readonly reconcileUnclaimed?: () => Promise<void> | undefined;
+  /** Whether the control plane answers a request now. A node notices a lost link only at its next heartbeat. */
+  readonly reachesControlPlane: (budgetMs: number) => Promise<boolean>;
+  /** Persists a pod's current status on the node. Never rejects. */
+  readonly saveStatus: (worker: PodWorker) => Promise<void>;
+  readonly podEvent: PodServices['event'];
   /** Records an Event about the node. */
   readonly event: (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 }

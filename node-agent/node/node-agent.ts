@@ -165,6 +165,7 @@ export class NodeAgent {
       reporter,
       saver,
       services,
+      isOffline: () => !this.#registration.isRegistered,
     }));
     const registration = (this.#registration = new Registration({
       ...deps,
@@ -206,6 +207,9 @@ export class NodeAgent {
       reconcileUnclaimed: () => deps.volumes.unclaimed?.reconcile(services.findNamespace),
       pods: () => pods.all(),
       event: events.recordNodeEvent.bind(events),
+      podEvent: this.recordPodEvent,
+      reachesControlPlane: async (budgetMs: number) => registration.isRegistered && link.isAnswering(budgetMs),
+      saveStatus: (worker: PodWorker) => pods.saveStatus(worker),
     };
     this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);
   }

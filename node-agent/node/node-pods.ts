@@ -38,6 +38,7 @@ export interface NodePodsDependencies {
   readonly reporter: StatusReporter;
   readonly saver: StateSaver;
   readonly lease: PodLease;
+  readonly isOffline: () => boolean;
   /**
    * The services passed to every pod worker. Their `changed` and `onRemoved` callbacks call the methods of this class.
    */
@@ -147,6 +148,14 @@ export class NodePods {
     this.deps.reporter.changed(actor);
   }
 
+  /** Persists a status that the control plane may not receive before a reboot. Never rejects. */
+  saveStatus(actor: PodWorker): Promise<void> {
+    const { desired, saver } = this.deps;
+    tryPod(actor.pod, () => desired.recordStatus(actor.uid, actor.status()));
+    saver.scheduleSave();
+    return saver.flush();
+  }
+
   /**
    * Called when nothing of the pod is left on the node. Notifies the control plane, unless the control plane removed
    * the pod itself.
@@ -218,7 +227,7 @@ export class NodePods {
     if (byLease === 'wait' && !isLeaving) return this.#waiting.add(uid);
     const found = adoption.take(uid);
     const isNew = !found && !isLeaving && byLease === 'run';
-    const refused = isNew ? findRejection(pod, machine) : undefined;
+    const refused = isNew ? findRejection(pod, machine, this.deps.isOffline()) : undefined;
     const unfit = refused ?? (isNew ? this.#ledger.findFitProblem(pod) : undefined);
     const hasRun = (pod.status?.containerStatuses?.length ?? 0) > 0;
     const mustWait =

@@ -20,9 +20,12 @@ export interface NodeAdmissionState {
   readonly isShuttingDown: boolean;
 }
 
-/** Returns why the pod is rejected, or undefined if it is admitted. */
-export function findRejection(pod: Pod, machine: NodeAdmissionState): PodVerdict | undefined {
-  if (machine.isShuttingDown)
+/**
+ * Returns why the pod is rejected, or undefined if it is admitted. An offline node rejects no pod for a temporary
+ * condition, because nothing would replace it.
+ */
+export function findRejection(pod: Pod, machine: NodeAdmissionState, isOffline = false): PodVerdict | undefined {
+  if (machine.isShuttingDown && !isOffline)
     return { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' };
   const excess = findExcess(pod);
   if (excess) return { reason: 'PodTooLarge', message: excess };
@@ -42,7 +45,8 @@ export function findRejection(pod: Pod, machine: NodeAdmissionState): PodVerdict
     };
   const sysctl = forbiddenSysctl(pod, machine);
   if (sysctl) return { reason: 'SysctlForbidden', message: `forbidden sysctl: ${sysctl}` };
-  if (machine.hasAppArmor || !needsAppArmor(pod)) return findPressureRejection(machine.pressures, pod);
+  if (machine.hasAppArmor || !needsAppArmor(pod))
+    return isOffline ? undefined : findPressureRejection(machine.pressures, pod);
   return { reason: 'AppArmor', message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host' };
 }
 

@@ -71,6 +71,14 @@ export class UpLink {
     }
   }
 
+  /** Sends a request that changes nothing and that every release knows. Never rejects. */
+  isAnswering(budgetMs: number): Promise<boolean> {
+    return this.ask('events', { events: [] }, budgetMs).then(
+      () => true,
+      () => false,
+    );
+  }
+
   hello(): void {
     this.bus.publish(nodeHelloSubject(this.nodeName), { kind: 'hello', node: this.nodeName } satisfies NodeHello);
   }

@@ -21,6 +21,7 @@ import { prepareImageVolumes } from './image-volumes.js';
 import { fieldOf, resourceFieldOf } from './pod-fields.js';
 import { type ContainerKind, isSidecar } from './pod-facts.js';
 import { optionsOf } from './pod-options.js';
+import { findPausedStatus } from './pod-pause.js';
 import type { PodServices } from './pod-services.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
@@ -56,7 +57,8 @@ export async function createContainer(services: PodServices, order: StartRequest
   const { pod, container, kind, attempt, sandbox } = order;
   const image = await ensureImage(services, pod, container, order.backOff, order.previous);
   await prepareImageVolumes(services, order);
-  const isNewInStack = !order.previous && kind !== 'ephemeral' && stackOf(pod) !== undefined;
+  const isNewInStack =
+    !order.previous && kind !== 'ephemeral' && stackOf(pod) !== undefined && !findPausedStatus(pod, container.name);
   try {
     if (isNewInStack) await waitForEarlierWriters(services, order, image);
     if (!order.wanted()) return undefined;

@@ -75,7 +75,7 @@ function isReady(
 ): boolean {
   if (kind === 'ephemeral') return false;
   if (kind === 'init' && !isSidecar(container)) return state.terminated?.exitCode === 0;
-  return state.running !== undefined && started && seen.probes.ready(container.name);
+  return state.running !== undefined && started && !seen.isPaused && seen.probes.ready(container.name);
 }
 
 /**

@@ -14,6 +14,7 @@ import { grantAccess, hashOf, secretsOf } from './image-access.js';
 import type { ConfigSource, PodServices } from './pod-services.js';
 import { pullWithAnyAuth } from './pull-attempts.js';
 import type { RestartBackOff } from './restart-back-off.js';
+import { findPausedStatus } from './pod-pause.js';
 import { StartError } from './start-error.js';
 
 /** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
@@ -65,11 +66,19 @@ export async function ensureImage(
   waitForBackoff(services, key, reference, backoff, event);
   const hint = present && policy === 'Always' ? LOCAL_IMAGE_HINT : '';
   // A pod that already ran this very image has proved that it may use it.
-  const cached = present && previous?.imageId === present.id && services.allowsCachedImages?.() ? present : undefined;
+  const cached =
+    present && hasRun(pod, container, previous, present) && services.allowsCachedImages?.() ? present : undefined;
   const { image, by } = await pull(services, pod, container, key, backoff, event, hint, cached);
   if (image !== cached) await services.recordPull(reference, image.id, present?.id, by);
   if (by !== undefined) await grantAccess(services, pod, reference, image);
   return image;
+}
+
+/** A pause may have removed the previous container, and after a reboot only its saved status is left. */
+function hasRun(pod: Pod, { name }: Container, previous: ContainerState | undefined, image: ImageInfo): boolean {
+  if (previous) return previous.imageId === image.id;
+  const imageID = findPausedStatus(pod, name)?.imageID;
+  return imageID !== undefined && [image.id, ...image.repoDigests].includes(imageID);
 }
 
 /** Whether `ensureImage` would have to contact the registry. */

@@ -107,7 +107,7 @@ export class PodContainers {
     const { volumePaths } = this.record;
     const wanted = () => {
       this.#pulling.delete(name);
-      return !this.#host.terminating && !this.#host.closed;
+      return !this.#host.terminating && !this.#host.closed && !this.record.isPaused;
     };
     const order: StartRequest = {
       pod: this.#host.pod,

@@ -35,6 +35,7 @@ export interface KillDecision {
   readonly graceSeconds?: number | undefined;
   /** Whether the container restarts regardless of its exit code. */
   readonly shouldRestart: boolean;
+  readonly isPause?: boolean;
 }
 
 /**
@@ -85,6 +86,8 @@ export interface ImagePullCondition {
 export interface PodObservation {
   readonly sandbox: Sandbox | undefined;
   readonly volumesReady: boolean;
+  /** See `PodPause`. */
+  readonly isPaused?: boolean;
   readonly containers: ReadonlyMap<string, ObservedContainer>;
   readonly waiting: ReadonlyMap<string, WaitingReason>;
   /** Kill decisions by container name. An entry for a container that has since been replaced has no effect. */
@@ -117,6 +120,12 @@ export function willRestart(
 ): boolean {
   const kill = seen.killDecisions.get(container.name);
   return (kill?.id === id && kill.shouldRestart) || restartsAfter(pod, container, kind, exitCode ?? 1);
+}
+
+/** Whether a container has finished its work. The exit code of one that a pause has stopped means nothing. */
+export function hasSucceeded(seen: PodObservation, { id, name, state, exitCode }: ContainerState): boolean {
+  const kill = seen.killDecisions.get(name);
+  return state === 'exited' && exitCode === 0 && !(kill?.isPause && kill.id === id);
 }
 
 export const isRunning = (observed: Pick<ObservedContainer, 'current'> | undefined): boolean =>

@@ -8,6 +8,7 @@ import { type ContainerKind, isSidecar, allContainerStatuses, findTerminatedStat
 import {
   willRestart,
   currentOf,
+  hasSucceeded,
   type KillDecision,
   isRunning,
   type ObservedContainer,
@@ -121,7 +122,7 @@ class Planner implements PodPlan {
 
   #hasCompleted({ name, restartPolicy = this.pod.spec.restartPolicy }: Container): boolean {
     const current = this.seen.containers.get(name)?.current;
-    return restartPolicy === 'OnFailure' && current?.state === 'exited' && current.exitCode === 0;
+    return restartPolicy === 'OnFailure' && current !== undefined && hasSucceeded(this.seen, current);
   }
 
   #ephemeral(): void {
@@ -165,7 +166,7 @@ class Planner implements PodPlan {
     if (!current || current.state === 'created') this.#start(container, 'init', observed);
     if (current?.state === 'running') this.#resize(container, current);
     if (current?.state !== 'exited') return 'pending';
-    if (current.exitCode === 0) return 'done';
+    if (hasSucceeded(this.seen, current)) return 'done';
     if (!this.#restartsAfter(container, 'init', current)) return 'failed';
     this.#restart(container, 'init', observed!);
     return 'pending';

@@ -16,6 +16,7 @@ import {
 export class PodRecord implements PodObservation {
   sandbox: Sandbox | undefined;
   volumesReady = false;
+  isPaused = false;
   volumePaths: ReadonlyMap<string, string> = new SparseMap();
   readonly containers = new Map<string, ObservedContainer>();
   readonly waiting = new SparseMap<string, WaitingReason>();

@@ -20,6 +20,7 @@ import { PodContainers } from './pod-containers.js';
 import { PodTermination } from './pod-termination.js';
 import { graceSecondsOf } from './pod-facts.js';
 import { PodInspection } from './pod-inspection.js';
+import { adoptPaused, canPause, PodPause } from './pod-pause.js';
 import { type PodAction, planPod } from './pod-plan.js';
 import { PodSandbox } from './pod-sandbox.js';
 import type { PodServices } from './pod-services.js';
@@ -46,6 +47,7 @@ export class PodWorker {
   #resizes: ResizeEvents | undefined;
   /** Created only on a node in a site. */
   #prePull: PrePull | undefined;
+  #pause: PodPause | undefined;
   #pod: Pod;
   /** The main containers have finished, so sidecars may stop too. */
   hasFinished = false;
@@ -135,6 +137,7 @@ export class PodWorker {
     if (found) {
       this.#sandbox.adopt(found.sandboxes);
       this.#containers.adopt(found.containers);
+      adoptPaused(this.#pod, this.#containers.record);
     }
     if (!found && this.#services.workMetrics) this.#admittedMs = this.#services.clock.monotonic();
     if (found && usesClaims(this.#pod)) void this.#services.claims.load().then(() => this.wake());
@@ -284,6 +287,7 @@ export class PodWorker {
     this.#prePull?.step();
     if (this.#status.rejection) this.#termination.cleanUpIfUnwanted();
     else if (this.terminating) this.#stepTermination();
+    else if (this.#pause) this.#pause.step();
     else this.#advance();
     this.#services.changed(this);
   }
@@ -357,6 +361,25 @@ export class PodWorker {
     else this.#fail(undefined, verdict, graceSeconds);
   }
 
+  /** Stops the containers until `resume`. Returns false, and does nothing, if the pod could not run again. */
+  pause(message: string, graceSeconds: number): boolean {
+    if (this.terminating || !canPause(this.#pod, this.#containers.record)) return false;
+    (this.#pause ??= new PodPause(this.#services, this, this.#containers, this.#tasks)).begin(message, graceSeconds);
+    this.wake();
+    return true;
+  }
+
+  /** Idempotent. A pod that has begun to terminate does not run again. */
+  resume(): void {
+    this.#pause?.end();
+    this.#pause = undefined;
+    this.wake();
+  }
+
+  get isPaused(): boolean {
+    return this.#pause !== undefined && !this.terminating;
+  }
+
   /** Evicts the pod to make room for a critical pod. */
   preempt(): void {
     const message = 'Preempted in order to admit critical pod';
@@ -370,9 +393,9 @@ export class PodWorker {
     return this.#termination.isScratchRemoved;
   }
 
-  /** Removes the containers, with their logs and writable layers, once the API has the pod's terminal status. */
+  /** Removes the containers, with their logs and writable layers, if the pod is paused or terminal in the API. */
   removeDeadContainers(): Promise<void> {
-    return this.#termination.removeDeadContainers();
+    return this.isPaused ? this.#pause!.removeContainers() : this.#termination.removeDeadContainers();
   }
 
   #fail(type: 'Normal' | 'Warning' | undefined, verdict: PodVerdict, graceSeconds: number): void {

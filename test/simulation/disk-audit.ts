@@ -11,6 +11,8 @@ import type { World } from '../../simulator/world/world.js';
 const LEAST = 0.15;
 
 export class DiskAudit {
+  /** The agent's last request went unanswered, so it spares the pods whose pause would free too little. */
+  isOffline = false;
   readonly #heard = new WeakSet<PodWorker>();
 
   constructor(
@@ -19,15 +21,15 @@ export class DiskAudit {
     private readonly onEvicted: (pod: string) => void,
   ) {}
 
-  /** Returns the same workers, with their `evict` calls intercepted. */
+  /** Returns the same workers, with their `pause` calls intercepted. Every eviction begins with one. */
   hear(actors: Iterable<PodWorker>): readonly PodWorker[] {
     const all = [...actors];
     for (const actor of all.filter((one) => !this.#heard.has(one))) {
       this.#heard.add(actor);
-      const evict = actor.evict.bind(actor);
-      actor.evict = (verdict, graceSeconds) => {
-        if (verdict.message.startsWith('The node was low on resource: ephemeral-storage')) this.#judge(actor.pod, all);
-        evict(verdict, graceSeconds);
+      const pause = actor.pause.bind(actor);
+      actor.pause = (message, graceSeconds) => {
+        if (message.startsWith('The node was low on resource: ephemeral-storage')) this.#judge(actor.pod, all);
+        return pause(message, graceSeconds);
       };
     }
     return all;
@@ -46,7 +48,7 @@ export class DiskAudit {
     const exceeds = (pod: Pod) => (uses.get(pod.metadata.uid) ?? 0) > requestOf(pod);
     // A pod that awaits a restart still has its directories, but a pod without a container may also have finished.
     const other = actors.find((one) => one.uid !== uid && this.disk.hasRunning(one.uid) && exceeds(one.pod));
-    if (other && !exceeds(evicted))
+    if (other && !exceeds(evicted) && !this.isOffline)
       this.world.broken(
         'pods that exceed their request are evicted first',
         `${name} is evicted for its ${uses.get(uid)} bytes, but ${other.pod.metadata.name} stays`,

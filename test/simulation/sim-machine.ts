@@ -164,9 +164,14 @@ export class SimMachine {
     const host = { usage: async () => usage, forwardPort: async () => {} };
     const { imageList } = this.disk;
     const pods = () => this.#evictions.hear(agent.pods());
+    const reachesControlPlane = async (budgetMs: number) => {
+      const isReached = await agent.reachesControlPlane(budgetMs);
+      this.#evictions.isOffline = !isReached;
+      return isReached;
+    };
     const upkeep = new NodeHousekeeping(
       { ...options, print, gauge, imageList, pressureTransitionMs: TOLD_MS },
-      { ...agent, host, pods },
+      { ...agent, host, pods, reachesControlPlane },
     );
     return {
       runOnce: () => upkeep.runOnce(),

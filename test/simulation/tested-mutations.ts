@@ -3,6 +3,7 @@
  * test file must detect each.
  */
 import type { Mutation } from './mutations.js';
+import { pauseMutations } from './pause-mutations.js';
 
 export interface TestedMutation extends Mutation {
   /** Relative to `test/`, without `.test.ts`. */
@@ -14,6 +15,7 @@ const VIEWS = { module: 'runtime/views/live-views.js', test: 'unit/runtime/views
 const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit' };
 
 export const testedMutations: readonly TestedMutation[] = [
+  ...pauseMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
   { ...GAP_WAIT, name: 'the wait for gaps stays extended', find: 'nowMs + REMEMBER_MS', replace: 'Infinity' },
   { ...GAP_WAIT, name: 'the wait for gaps has no limit', find: ', WAIT_MAX_MS)', replace: ')' },

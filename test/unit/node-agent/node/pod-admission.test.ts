@@ -66,3 +66,10 @@ test('a pod with too many containers, volumes or pull secrets is rejected, unles
     t.is(why({ [field]: named(max + 1) }, true, {}, { containerStatuses: named(1) }), undefined);
   }
 });
+
+test('an offline node rejects no pod for pressure or a shutdown', (t) => {
+  const pod = { metadata: {}, spec: { containers: [{ name: 'c' }] } } as unknown as Pod;
+  const machine = { hasAppArmor: true, unsafeSysctls: [], pressures: ['DiskPressure'], isShuttingDown: true } as const;
+  t.truthy(findRejection(pod, machine));
+  t.is(findRejection(pod, machine, true), undefined);
+});
