@@ -6,8 +6,14 @@ import path from 'node:path';
 /** Node writes the cache only at a normal exit, which a server may never reach, so it is flushed after startup. */
 const flushAfterMs = 5_000;
 
-export function useCompileCache(buildDirectory: string): void {
-  const directory = cacheDirectory(buildDirectory);
+/**
+ * These stay on small machines for months. The cache's buffers leave 3 MB of holes in the C library's heap, which is
+ * worth more there than a few tenths of a second at the start.
+ */
+const UNCACHED: readonly string[] = ['up', 'node', 'run'];
+
+export function useCompileCache(buildDirectory: string, command: string): void {
+  const directory = UNCACHED.includes(command) ? undefined : cacheDirectory(buildDirectory);
   if (directory === undefined) return;
   enableCompileCache(directory);
   setTimeout(flushCompileCache, flushAfterMs).unref();

@@ -1,39 +1,13 @@
 /** The `troupe` entry point. Each command's code is loaded only when that command runs. */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Argument, Command, Option } from 'commander';
+import { Command } from 'commander';
 import { setStartCommand } from '../client/start-command.js';
 import { setWarningOutput } from '../client/warnings.js';
 import { setGeneratedDirectory } from '../schemas/openapi/load.js';
-import { examples, commandLine } from '../server/process/command-line.js';
+import { commandLine } from '../server/process/command-line.js';
 import { troupeVersion } from '../server/process/version.js';
-import { parseDirectory } from '../server/flags/shared-flags.js';
-import { addAccess } from './commands/access/access-commands.js';
-import { addAddon } from './commands/addon/addon-command.js';
-import { addChaos } from './commands/chaos/chaos-commands.js';
-import { addDashboard } from './commands/dashboard/dashboard-command.js';
-import { addDoctor } from './commands/doctor/doctor-command.js';
-import { addIngressProxy } from './commands/edge/ingress-proxy-command.js';
-import { addExtension } from './commands/extension/extension-command.js';
-import { addFederation } from './commands/federation/federation-command.js';
-import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
-import { addFailoverManager } from './commands/fleet/failover-manager-command.js';
-import { addHelm } from './commands/helm/helm-command.js';
-import { addImage } from './commands/image/image-command.js';
-import { addLogs } from './commands/logs/logs-command.js';
-import { addNetwork } from './commands/network/network-command.js';
-import { addActors, addExplainPlacement } from './commands/operator-commands.js';
-import { addProblems } from './commands/problems/problems-command.js';
-import { addRoles, addUp } from './commands/process-commands.js';
-import { addMonitoring } from './commands/monitoring/monitoring-command.js';
-import { addSites } from './commands/sites/sites-command.js';
-import { addStack } from './commands/stack/stack-commands.js';
-import { addSupportBundle } from './commands/support-bundle/support-bundle-command.js';
-import { addTestCluster } from './commands/test-cluster/test-cluster-command.js';
-import { addTop } from './commands/top/top-command.js';
-import { addUsers } from './commands/users/user-commands.js';
-import { addVolume } from './commands/volume/volume-command.js';
-import { parseJsonFormat } from './flags/shared-flags.js';
+import { addUp } from './commands/process-commands.js';
 import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { respectExplicitHeapLimits } from './heap-limit.js';
@@ -49,7 +23,7 @@ await main(process.argv);
 async function main(argv: readonly string[]): Promise<void> {
   respectExplicitHeapLimits();
   for (const stream of [process.stdout, process.stderr]) ignoreBrokenPipe(stream);
-  useCompileCache(buildDirectory);
+  useCompileCache(buildDirectory, argv[2] ?? 'up');
   setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));
   setWarningOutput((line) => stderr.line(line));
@@ -78,7 +52,7 @@ async function run(program: Command, args: readonly string[]): Promise<void> {
 
 /** Throws for an unknown command, which commander would otherwise pass to `up` as an argument. */
 async function commandFor(word: string, next?: string): Promise<Command> {
-  const program = commandsFor(word);
+  const program = await commandsFor(word);
   const chosen = word.startsWith('-') ? 'up' : word;
   const names = program.commands.flatMap((command) => [command.name(), ...command.aliases()]);
   const taken = flagsTakenByNpm(
@@ -90,127 +64,12 @@ async function commandFor(word: string, next?: string): Promise<Command> {
   throw new Error((await import('./commands/completion/unknown-command.js')).describeUnknownCommand(word, names, next));
 }
 
-/** For `up`, the other commands are not defined: that would add 2% to the startup time. */
-function commandsFor(word: string): Command {
+async function commandsFor(word: string): Promise<Command> {
   const program = withHelpLayout(new Command('troupe'))
     .description('A container orchestrator that implements the Kubernetes API')
     .version(troupeVersion, '-v, --version', 'Print the version')
     .helpCommand(false);
   addUp(program);
-  if (word === 'up') return program;
-  if (word === 'test-cluster') {
-    // Flags after the first argument belong to the user's command.
-    addTestCluster(program.enablePositionalOptions()).passThroughOptions();
-    return program;
-  }
-  addDown(program);
-  addStatus(program);
-  addTestCluster(program);
-  addDoctor(program);
-  addSupportBundle(program);
-  addCerts(program);
-  addFleet(program);
-  addSites(program);
-  addFederation(program);
-  addMonitoring(program);
-  addDashboard(program);
-  addClient(program);
-  addStack(program);
-  // Otherwise `-v` would print the version in `stack rm -v` and in the command of `stack exec`.
-  if (word === 'stack') program.enablePositionalOptions();
-  addImage(program);
-  addVolume(program);
-  addHelm(program);
-  addAddon(program);
-  addExtension(program);
-  addLogs(program);
-  addProblems(program);
-  addTop(program);
-  addRoles(program);
-  addFailoverManager(program);
-  addPermissions(program);
-  addUsers(program);
-  addAccess(program);
-  addActors(program);
-  addExplainPlacement(program);
-  addNetwork(program);
-  addIngressProxy(program);
-  addChaos(program);
-  addAboutTroupe(program);
+  if (word !== 'up') (await import('./other-commands.js')).addOtherCommands(program, word);
   return program;
-}
-
-function addPermissions(program: Command): void {
-  program
-    .command('rights')
-    .alias('permissions')
-    .description('Generate or update the NATS and Redis credentials and ACLs of a manually installed cluster')
-    .requiredOption('--out <dir>', 'Output directory; use one per NATS and Redis pair, for all clusters on them')
-    .option('--cluster <name>', 'Cluster name', 'troupe')
-    .option('--hosts <list>', 'Comma-separated host names, or a count: 3 means host-1 to host-3')
-    .option('--gateways <list>', 'Comma-separated gateway names, or a count')
-    .option('--nodes <list>', 'Comma-separated node names, or a count; sim:50 is one agent with 50 simulated nodes')
-    .option('--site-nodes <list>', 'Comma-separated names of nodes in sites, which may not read the cluster-wide feeds')
-    .option(
-      '--operators <list>',
-      'Comma-separated names of operators, who may inspect hosts (the first run creates admin)',
-    )
-    .option('--remove <list>', 'Users to remove, e.g. host.host-3,node.a')
-    .option('--allow-chaos', 'Allow operators to inject faults')
-    .option('--no-allow-chaos', 'Revoke the permission to inject faults')
-    .addHelpText(
-      'after',
-      examples('rights', [
-        '--out /etc/troupe/rights --hosts 3 --gateways 2 --nodes a,b,c',
-        '--out /etc/troupe/rights --nodes d --remove node.a',
-      ]),
-    )
-    .action(async (options) => (await import('./commands/permissions/main.js')).runPermissionsCommand(options));
-}
-
-function addDown(program: Command): void {
-  program
-    .command('down')
-    .description('Stop a single-node cluster and remove its containers and network')
-    .option('--data-dir, --data <dir>', 'Data directory of the cluster', parseDirectory, './.troupe')
-    .option('--purge', "Also delete the cluster's data", false)
-    .addOption(
-      new Option('--keep-pods', 'Stop only Troupe; pods keep running and the next start adopts them').conflicts(
-        'purge',
-      ),
-    )
-    .option('--yes', 'With --purge, do not ask for confirmation', false)
-    .option('--dry-run', 'Change nothing; with --purge, name the claims whose data would be deleted')
-    .addHelpText('after', examples('down', ['', '--keep-pods', '--purge']))
-    .action(async (options) => (await import('../server/lifecycle/down.js')).down(options));
-}
-
-function addStatus(program: Command): void {
-  program
-    .command('status')
-    .description('List the clusters running on this machine')
-    .option('--data-dir, --data <dir>', 'Show only the cluster in this data directory')
-    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
-    .action(async (options) => (await import('./commands/status/main.js')).showStatus(options));
-}
-
-function addClient(program: Command): void {
-  program
-    .command('k')
-    .alias('kubectl')
-    .description('Built-in client with a subset of kubectl: get, apply, logs, exec and more')
-    .argument('[args...]');
-}
-
-function addAboutTroupe(program: Command): void {
-  program
-    .command('completion')
-    .description('Print a shell completion script')
-    .addArgument(new Argument('<shell>', 'Shell to generate the script for').choices(['bash', 'zsh', 'fish']))
-    .addHelpText('after', '\nExamples:\n  source <(troupe completion bash)\n  troupe completion fish | source\n')
-    .action(async (shell) => (await import('./commands/completion/main.js')).printCompletion(shell, program));
-  program
-    .command('version')
-    .description('Print the versions of Troupe, the Kubernetes API and Node.js')
-    .action(async () => (await import('../server/process/version.js')).printVersions());
 }
