@@ -54,6 +54,7 @@ import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
 import { WebhookCaller } from './webhooks/webhook-caller.js';
 import type { Contained } from '../runtime/containment/containment.js';
 import { unlessFederated } from './plugins/unless-federated.js';
+import { sparePods } from './plugins/spare-pods.js';
 
 export interface PluginDependencies extends Contained {
   readonly caches: ResourceCaches;
@@ -116,6 +117,7 @@ export function defaultPlugins(
     nodeDeclaredFeatureValidator(lookup),
     podResizeValidator(lookup),
     olderAgentCheck(lookup),
+    ...sparePods,
     deviceAdminAccess(lookup),
     claimStatusPermissions(authorizer),
     unlessFederated(lookup, unenforcedPolicyWarning(lookup)),

@@ -8,6 +8,7 @@ import { controllerOf } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { ViewSpec } from '../../runtime/views/view.js';
+import { networkLabelsOf } from '../../schemas/sites/spares.js';
 
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
 
@@ -19,6 +20,8 @@ export interface PodItem {
   readonly uid: string;
   readonly resourceVersion: string;
   readonly labels: Readonly<Record<string, string>> | undefined;
+  /** The labels by which Services select the pod. They differ from `labels` only for a spare. */
+  readonly serviceLabels?: Readonly<Record<string, string>> | undefined;
   readonly controller: OwnerReference | undefined;
   readonly phase: PodPhase;
   /** The node failed the pod before any container ran. */
@@ -88,6 +91,7 @@ function projectPod(object: KubeObject, key: ObjectKey): PodItem {
     uid: metadata.uid,
     resourceVersion: metadata.resourceVersion,
     labels: metadata.labels,
+    serviceLabels: networkLabelsOf(metadata),
     controller: controllerOf(pod),
     phase: (status?.phase as PodPhase | undefined) ?? 'Pending',
     refused: status?.phase === 'Failed' && !status.containerStatuses?.length,

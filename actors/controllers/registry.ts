@@ -80,6 +80,7 @@ import { VolumeBindingController } from './storage/volume-binding-controller.js'
 import { OutsideFederation } from './namespaces/outside-federation.js';
 import { podsHome } from '../../runtime/shards/ranking.js';
 import type { MemberBids } from '../../runtime/reconcile/member-bids.js';
+import { SiteHealingController } from './nodes/healing/site-healing-controller.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -161,7 +162,10 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
         new NodeLifecycleController(heartbeats, silence, nodeGraceMs, sites),
         new TaintEvictionController(silence),
         ...(sites && explainPlacement
-          ? [new SiteEvictionController({ heartbeats, sites, explainPlacement }, silence)]
+          ? [
+              new SiteEvictionController({ heartbeats, sites, explainPlacement }, silence),
+              new SiteHealingController(sites),
+            ]
           : []),
       ];
     }),

@@ -47,6 +47,7 @@ import type { InTurn, RegistrationAdmission } from './registration-admission.js'
 import { ReportOrder } from './report-order.js';
 import { VolumeObjects } from './volume-objects.js';
 import { parseTime } from '../../schemas/meta/time.js';
+import { HEALING_FEATURE } from '../../schemas/sites/spares.js';
 
 export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLinkDependencies {
   readonly heartbeats: Heartbeats;
@@ -88,7 +89,14 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     const order = new ReportOrder();
     this.#node = new NodeObject(self, deps.caches, deps.sites);
     this.#labels = new ProtectedLabels(self, deps);
-    this.#pods = new PodFeed(self, deps.pods, deps.configs, order, () => this.#node.declares(WITHHELD_PODS_FEATURE));
+    this.#pods = new PodFeed(
+      self,
+      deps.pods,
+      deps.configs,
+      order,
+      () => this.#node.declares(WITHHELD_PODS_FEATURE),
+      () => this.#node.declares(HEALING_FEATURE),
+    );
     this.#reports = new PodReports(self, deps.pods, order, deps.caches);
     this.#volumes = new VolumeObjects(self, deps, () => this.#pods.notify('Volumes'));
     this.#reads = new PodReads(self, deps, this.#pods.config, this.#volumes);
@@ -98,6 +106,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async start(abandoned: AbortSignal): Promise<void> {
     const machineSite = await this.#site.readMachineSite();
+    await this.deps.caches.of('nodes'); // The Node's features decide which pods its agent gets.
     await this.#pods.start(abandoned);
     this.#site.start(machineSite);
     this.#subscription = this.self.bus.serve(nodeUpSubject(this.self.name), async (ask) => {

@@ -7,6 +7,7 @@ import {
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
+import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../schemas/sites/neighbors.js';
 
 type Resources = NonNullable<Node['status']>['capacity'];
 
@@ -43,7 +44,7 @@ export function mergeNodeStatus(existing: Node, reported: Node['status']): Node[
     if (!before?.lastTransitionTime || before.status !== condition.status) return condition;
     return { ...condition, lastTransitionTime: before.lastTransitionTime };
   });
-  const types = new Set(own.map(({ type }) => type));
+  const types = new Set([...own.map(({ type }) => type), NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION]);
   const conditions = [...own, ...current.filter(({ type }) => !types.has(type))];
   return { ...status, ...reported, conditions, ...resourcesOf(existing.status, reported) } as Node['status'];
 }

@@ -13,7 +13,6 @@ export class NodeObject {
   /** The Node's revision when it was last read. */
   #seenRevision = -1;
   #leaseMs = Number.NEGATIVE_INFINITY;
-  #storedFeatures: readonly string[] | undefined;
 
   constructor(
     private readonly self: ActorContext,
@@ -36,9 +35,10 @@ export class NodeObject {
     return Boolean((cache.get(this.self.name)?.object as Node | undefined)?.status?.nodeInfo?.kubeletVersion);
   }
 
-  /** False until the agent has registered or sent a heartbeat to this link. */
+  /** Uses the stored Node until the agent has sent its status to this link. */
   declares(feature: string): boolean {
-    return (this.#status ? this.#status.declaredFeatures : this.#storedFeatures)?.includes(feature) ?? false;
+    const stored = () => this.caches.loaded('nodes')?.get(this.self.name)?.object as Node | undefined;
+    return (this.#status ?? stored()?.status)?.declaredFeatures?.includes(feature) ?? false;
   }
 
   /** Like a heartbeat without a status, but it checks the Node again, because the last check may have failed. */
@@ -52,7 +52,6 @@ export class NodeObject {
     const isLeaseDue = this.self.clock.monotonic() - this.#leaseMs >= leaseRenewMs;
     const node = await this.#cached(status !== undefined || isLeaseDue);
     if (!node) return false;
-    this.#storedFeatures = node.status?.declaredFeatures;
     const isInDoubt = needsStatusRefresh(node);
     if (status) await this.#commitStatus(node, status);
     else if (isInDoubt && this.#status) await this.#commitStatus(node, this.#status);

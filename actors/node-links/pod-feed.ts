@@ -20,6 +20,7 @@ import { ReferencedConfig } from './referenced-config.js';
 import type { NodeListener, PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
 import { oversizedPods } from './oversized-pods.js';
+import { isSpare } from '../../schemas/sites/spares.js';
 
 interface SentPod {
   readonly uid: string;
@@ -51,6 +52,8 @@ export class PodFeed {
     private readonly order: ReportOrder,
     /** An earlier agent would take a withheld pod for a deleted one, and remove it. */
     private readonly mayWithhold: () => boolean,
+    /** An earlier agent would start a spare at once. */
+    private readonly takesSpares: () => boolean,
   ) {
     this.#position = new FeedPosition(self.clock);
     this.configSerial = Math.floor(self.clock.now());
@@ -119,7 +122,7 @@ export class PodFeed {
   /** Returns a snapshot of the node's pods for the agent. Later changes are sent relative to it. */
   snapshot(cache: ResourceCache): DesiredPods {
     this.assertHeld();
-    const entries = this.pods.entries(cache, this.self.name);
+    const entries = this.pods.entries(cache, this.self.name).filter((pod) => !isSpare(pod) || this.takesSpares());
     const keys = new Set(entries.map(({ key }) => key));
     for (const key of this.#sent.keys()) if (!keys.has(key)) this.#forget(key);
     const mayWithhold = this.mayWithhold();
@@ -170,7 +173,7 @@ export class PodFeed {
     const pods = new Map<string, Pod>();
     const removed = new Map<string, { namespace: string; name: string; uid: string }>();
     for (const { kind, key, entry } of changes) {
-      if (!entry) continue;
+      if (!entry || (isSpare(entry) && !this.takesSpares())) continue;
       if (kind === 'deleted') {
         removed.set(entry.uid, { namespace: entry.namespace ?? '', name: entry.name, uid: entry.uid });
         pods.delete(key);

@@ -4,6 +4,7 @@ import { priorityClass } from '../../schemas/kinds/core/priority-class.js';
 import { type ObjectLookup, andThen } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { completePod, forbidPod, isNewPod } from './completed-pod.js';
+import { isSpare } from '../../schemas/sites/spares.js';
 
 export const priorityPlugin = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'Priority',
@@ -12,6 +13,7 @@ export const priorityPlugin = (known: ObjectLookup): AdmissionPlugin => ({
   change({ object, oldObject }) {
     if (!object) return undefined;
     if (oldObject) return withPriorityOf(oldObject, object);
+    if (isSpare(object.metadata)) return undefined; // It has its own priority, below every class.
     const name: string | undefined = object['spec']?.priorityClassName;
     // The lookup by name refreshes the cache if it lacks a newly created class.
     const named = name ? known.find(priorityClass.type, name) : undefined;

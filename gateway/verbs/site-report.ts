@@ -2,7 +2,7 @@
 import { NotFoundError } from '../../schemas/errors.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Node } from '../../schemas/meta/object.js';
-import { SITE_LABEL, SITE_TYPE } from '../../schemas/sites/site.js';
+import { SITE_LABEL, SITE_TYPE, type Site, siteSettings } from '../../schemas/sites/site.js';
 import type { SiteNodeReport, SiteReport } from '../../schemas/sites/site-report.js';
 import type { ApiResponse } from '../api-request.js';
 import { UnknownPathError } from '../http-errors.js';
@@ -18,7 +18,8 @@ export async function reportSite(call: ResourceCall): Promise<ApiResponse> {
   const name = keyOfCall(call);
   const [sites, nodes] = await Promise.all([caches.of(SITE_TYPE), caches.of('nodes')]);
   await Promise.all([sites.fresh(), nodes.fresh()]);
-  if (!sites.get(name)) throw new NotFoundError(aboutCall(call));
+  const site: Site | undefined = sites.get(name)?.object;
+  if (!site) throw new NotFoundError(aboutCall(call));
   const describe = async ({ metadata, status }: Node): Promise<SiteNodeReport> => ({
     name: metadata.name,
     ready: conditionOf(status?.conditions, 'Ready')?.status === 'True',
@@ -31,5 +32,6 @@ export async function reportSite(call: ResourceCall): Promise<ApiResponse> {
     const batch = members.slice(at, at + CONCURRENT_NODES_MAX);
     reports.push(...(await Promise.all(batch.map(({ object }) => describe(object as Node)))));
   }
-  return jsonResponse(200, { name, nodes: reports } satisfies SiteReport);
+  const survival = siteSettings(name, site.spec).healing && { nodeLoss: site.status?.nodeLoss ?? [] };
+  return jsonResponse(200, { name, nodes: reports, ...survival } satisfies SiteReport);
 }

@@ -6,6 +6,7 @@ import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { type LabelSelector, type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
+import { networkLabelsOf } from '../../schemas/sites/spares.js';
 
 /** The fields of a pod that policies need. */
 export interface PolicyPod {
@@ -35,7 +36,7 @@ export function policyPod({ metadata, spec, status }: Pod): PolicyPod | undefine
     uid: metadata.uid,
     namespace: metadata.namespace ?? '',
     node: spec.nodeName,
-    labels: metadata.labels ?? {},
+    labels: networkLabelsOf(metadata) ?? {},
     addresses: (status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []),
     ports: containers.flatMap(({ ports = [] }) =>
       ports.flatMap(({ name, protocol = 'TCP', containerPort }) =>

@@ -94,9 +94,30 @@ export function frontendsOf(
       ...balancers
         .filter(isFree)
         .map((address) => ({ ...outer('loadBalancer', address), ...sourcesFor(address, sourceRanges) })),
+      ...siteFrontends(service, port, slices, node),
       ...externalIPs.filter(isFree).map((address) => outer('externalIP', address)),
     ];
   });
+}
+
+/** The site's address does not follow a Service's pods, so a node without one forwards even under the policy Local. */
+function siteFrontends(
+  service: ServiceItem,
+  port: Port,
+  slices: readonly EndpointSliceItem[],
+  node: NodeNetworkContext,
+): Frontend[] {
+  if (!service.site) return [];
+  const { ip: address, isBalanced } = service.site;
+  const endpoints = chosen(slices, port, address, node);
+  const served = endpoints.local.length > 0 ? service : { ...service, externalPolicy: undefined };
+  const at = (kind: FrontendKind, number: number): Frontend =>
+    externalFrontend(served, { ...port, port: number }, { kind, address }, endpoints);
+  const isServed = isBalanced && !node.listening?.has(portText(port));
+  return [
+    ...(port.nodePort ? [at('nodePort', port.nodePort)] : []),
+    ...(isServed ? [{ ...at('loadBalancer', port.port), ...sourcesFor(address, service.sourceRanges) }] : []),
+  ];
 }
 
 /** `80/TCP`, as Kubernetes writes it. */

@@ -77,7 +77,7 @@ export class IngressProxyReconciler {
 
   /** `report` publishes the state of the node's ingress proxy. `driver` replaces HAProxy in the simulation. */
   constructor(
-    private readonly deps: IngressProxyDependencies,
+    private deps: IngressProxyDependencies,
     private readonly agent: IngressProxyAgent,
     private readonly report: (ingressProxy: NodeIngressProxy | undefined) => void,
     driver?: ProxyDriver,
@@ -116,6 +116,12 @@ export class IngressProxyReconciler {
   openToPods(address: string): void {
     if (this.#podsAddress === address) return;
     this.#podsAddress = address;
+    this.#wake();
+  }
+
+  /** Replaces the default listen addresses. */
+  listenOn(addresses: readonly string[]): void {
+    this.deps = { ...this.deps, addresses };
     this.#wake();
   }
 

@@ -16,6 +16,7 @@ import type { IngressProxyReconciler } from './ingress-proxy-reconciler.js';
 import type { ProxySettings } from './haproxy/proxy-settings.js';
 import type { LogDestination } from './requests/request-log.js';
 import type { ConfigSource } from './read-config.js';
+import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
 
 export interface IngressProxyDependencies {
   readonly node: string;
@@ -53,6 +54,7 @@ export class LazyIngressProxy {
   #follower: Promise<IngressProxyReconciler> | undefined;
   #opened: IngressProxyReconciler | undefined;
   #podsAddress: string | undefined;
+  #siteAddress: string | undefined;
   #condition: IngressProxyCondition | undefined;
 
   /** `isLeft` is true if HAProxy may still be running from an earlier start. */
@@ -99,6 +101,20 @@ export class LazyIngressProxy {
     this.#opened?.openToPods(address);
   }
 
+  /** Also serves on the site's address, while this node holds it. Idempotent. */
+  openToSite(address: string | undefined): void {
+    if (address === this.#siteAddress) return;
+    this.#siteAddress = address;
+    this.#opened?.listenOn(this.#addresses);
+  }
+
+  /** A wildcard includes the site's address, and a proxy on loopback is not meant for the network. */
+  get #addresses(): readonly string[] {
+    const { addresses } = this.deps;
+    const isFixed = addresses.some((one) => isWildcardHost(one) || one.startsWith('127.'));
+    return this.#siteAddress === undefined || isFixed ? addresses : [...addresses, this.#siteAddress];
+  }
+
   /** The address at which pods reach a hostname that is served here; undefined for other names. */
   readonly addressFor = (name: string): string | undefined => this.#opened?.addressFor(name);
 
@@ -132,7 +148,9 @@ export class LazyIngressProxy {
 
   async #open(agent: IngressProxyAgent): Promise<IngressProxyReconciler> {
     const { IngressProxyReconciler: Follower } = await import('./ingress-proxy-reconciler.js');
-    const follower = new Follower(this.deps, agent, (ingressProxy) => this.#setCondition(ingressProxy, agent));
+    const follower = new Follower({ ...this.deps, addresses: this.#addresses }, agent, (ingressProxy) =>
+      this.#setCondition(ingressProxy, agent),
+    );
     if (this.#podsAddress) follower.openToPods(this.#podsAddress);
     this.#opened = follower;
     agent.statusChanged(); // The heartbeat's response delivers the newly subscribed feeds.

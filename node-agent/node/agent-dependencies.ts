@@ -19,6 +19,7 @@ import type { PodServices } from '../pod/pod-services.js';
 import type { SiteStore } from './site-store.js';
 import type { HostAccess } from './node-streams.js';
 import type { AgentFeatures } from './agent-features.js';
+import type { LoadHealing } from './lazy-healing.js';
 
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;
@@ -75,5 +76,7 @@ export interface NodeAgentDependencies extends AgentFeatures {
   readonly host?: HostAccess;
   /** Loads the node's housekeeping. Absent for simulated nodes. */
   readonly loadHousekeeping?: LoadHousekeeping;
+  /** Absent if the node cannot take part in its site's healing. */
+  readonly loadHealing?: LoadHealing | undefined;
   readonly options?: NodeAgentOptions;
 }

@@ -5,12 +5,16 @@ import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import type { ReportDamage } from '../offline/checkpoint-file.js';
+import { isSpare } from '../../schemas/sites/spares.js';
 
 export interface AgentState {
   /** Returns undefined if nothing was saved or the saved state is unreadable. */
   load(): Promise<DesiredPods | undefined>;
   save(desired: DesiredPods): Promise<void>;
 }
+
+/** Spares are kept apart, because after a rollback an earlier agent would start them. */
+type SavedPods = DesiredPods & { readonly spares?: DesiredPods['pods'] | undefined };
 
 /** For simulated nodes, which share their process with the control plane. */
 export class MemoryAgentState implements AgentState {
@@ -40,7 +44,8 @@ export class FileAgentState implements AgentState {
 
   async load(): Promise<DesiredPods | undefined> {
     try {
-      return JSON.parse(await readFile(this.path, 'utf8')) as DesiredPods;
+      const { spares, ...desired } = JSON.parse(await readFile(this.path, 'utf8')) as SavedPods;
+      return spares ? { ...desired, pods: [...desired.pods, ...spares] } : desired;
     } catch (error) {
       const { code = 'invalid JSON' } = error as NodeJS.ErrnoException;
       if (code !== 'ENOENT') this.reportDamage?.(this.path, code);
@@ -65,6 +70,7 @@ export class FileAgentState implements AgentState {
 
   async #write(desired: DesiredPods): Promise<void> {
     ensureDirectory(dirname(this.path), 0o700);
-    await writeFileAtomic(this.path, JSON.stringify(desired), 0o600);
+    const { pods = [], spares } = Object.groupBy(desired.pods, (pod) => (isSpare(pod.metadata) ? 'spares' : 'pods'));
+    await writeFileAtomic(this.path, JSON.stringify({ ...desired, pods, spares } satisfies SavedPods), 0o600);
   }
 }

@@ -5,7 +5,7 @@ import type { Node } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, RuntimeInfo, UnenforcedLimit } from '../containers/container-runtime.js';
 import { allocatableOf, nodeObject, type NodeOptions, nodeStatus, sameStatus } from './node-status.js';
 import type { MachineFacts } from '../pod/pod-services.js';
-import { type Pressure, pressureEvents } from './pressure.js';
+import { type ConditionTuple, type Pressure, pressureEvents } from './pressure.js';
 
 type NodeStatus = NonNullable<Node['status']>;
 
@@ -34,6 +34,9 @@ export class Machine implements MachineFacts {
   /** The node is terminating its pods and admits no new ones. */
   isShuttingDown = false;
   isInSite = false;
+  canHeal = false;
+  /** About the node's neighbors and its site's address. */
+  siteConditions: readonly ConditionTuple[] | undefined;
 
   constructor(
     private readonly runtime: ContainerRuntime,
@@ -123,6 +126,10 @@ export class Machine implements MachineFacts {
     return this.#connected;
   }
 
+  get isRuntimeUp(): boolean {
+    return this.#down === undefined;
+  }
+
   /** Refreshes the runtime info. Throws RuntimeError. */
   async refreshInfo(): Promise<void> {
     this.#info = await this.runtime.info();
@@ -151,7 +158,8 @@ export class Machine implements MachineFacts {
       this.#down = RUNTIME_DOWN;
     }
     const down = this.isShuttingDown ? 'node is shutting down' : (this.#down ?? this.#info?.networkProblem);
-    const observed = { down, images, pressures: this.pressures, isInSite: this.isInSite };
+    const { pressures, isInSite, canHeal, siteConditions } = this;
+    const observed = { down, images, pressures, isInSite, canHeal, siteConditions };
     return nodeStatus(this.#info, this.options, observed, this.#sent, this.clock.now());
   }
 

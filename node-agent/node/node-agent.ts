@@ -46,6 +46,7 @@ import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { recordVolumeOwner } from '../pod/inherited-volumes.js';
 import type { AgentHistory, AgentLogs, AgentView } from './agent-features.js';
+import { LazyHealing } from './lazy-healing.js';
 
 export class NodeAgent {
   readonly #deps: NodeAgentDependencies;
@@ -62,8 +63,8 @@ export class NodeAgent {
   readonly claims: NodeClaims;
   readonly #config: ConfigCache;
   readonly #connectivity: Connectivity;
-  /** Undefined on simulated nodes. */
-  readonly #endpoints: LocalEndpoints | undefined;
+  readonly #endpoints: LocalEndpoints;
+  readonly #healing: LazyHealing | undefined;
   readonly #logs: AgentLogs | undefined;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
@@ -112,7 +113,12 @@ export class NodeAgent {
     }));
     this.ingressSecrets = config.forProxy('Secret');
     this.ingressCaBundles = config.forProxy('ConfigMap');
-    this.#endpoints = deps.feedCache && new LocalEndpoints({ nodeName, clock, feeds, pods: () => this.#pods.all() });
+    this.#endpoints = new LocalEndpoints({
+      nodeName,
+      clock,
+      feeds: deps.feedCache && feeds,
+      pods: () => this.#pods.all(),
+    });
     connectivity.onChange((isOffline) => this.#setOffline(isOffline));
     const desired = this.#desired;
     const machine = (this.#machine = new Machine(deps.runtime, this.#options, clock));
@@ -136,6 +142,19 @@ export class NodeAgent {
       namespaceUidOf: (worker) => namespaceUids.of(worker),
     };
     this.#logs = deps.createLogs?.(view);
+    this.#healing =
+      deps.loadHealing &&
+      new LazyHealing(deps.loadHealing, {
+        nodeName,
+        clock,
+        logger,
+        site,
+        feeds,
+        machine,
+        endpoints: this.#endpoints,
+        pods: view.pods,
+        isDesired: (uid) => desired.has(uid),
+      });
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
@@ -312,13 +331,13 @@ export class NodeAgent {
     for (const subscription of this.#subscriptions) subscription.unsubscribe();
     this.feeds.stop();
     this.#connectivity.stop();
-    this.#endpoints?.stop();
+    this.#endpoints.stop();
     this.#pods.stop();
     this.claims.stop();
     this.#shares.stop();
     this.#housekeeping?.stop();
     void this.#traces?.then((traces) => traces.stop());
-    await Promise.all([this.#saver.stop(), this.#history?.stop(), this.#logs?.stop()]);
+    await Promise.all([this.#saver.stop(), this.#history?.stop(), this.#logs?.stop(), this.#healing?.stop()]);
   }
 
   #recordVolumeOwner(pod: Pod): Promise<void> {
@@ -359,11 +378,12 @@ export class NodeAgent {
       changed: (actor) => {
         this.#shares.changed();
         this.#logs?.podChanged(actor);
-        this.#endpoints?.podChanged();
+        this.#endpoints.podChanged();
         this.#pods.changed(actor);
       },
       onRemoved: (actor) => {
         this.#logs?.podRemoved(actor);
+        this.#endpoints.podChanged();
         void this.#pods.onRemoved(actor);
       },
     };
@@ -401,7 +421,7 @@ export class NodeAgent {
   #setOffline(isOffline: boolean): void {
     const { feedCache, configCache, localApi } = this.#deps;
     this.feeds.setOffline(isOffline);
-    this.#endpoints?.setOffline(isOffline);
+    this.#endpoints.setOffline(isOffline);
     // What the node knows now may have to last, and a power failure often follows.
     if (isOffline) for (const cache of [feedCache, configCache, localApi]) void cache?.flush();
     // Renews expired tokens, and retries what needed the control plane.

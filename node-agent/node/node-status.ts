@@ -17,6 +17,7 @@ import { agentLimits } from '../agent-limits.js';
 import { type Pressure, pressureConditions, type ConditionTuple } from './pressure.js';
 import { WITHHELD_PODS_FEATURE } from '../../schemas/messages/node-link.js';
 import { KEEPS_VOLUMES_FEATURE } from '../../schemas/stacks/undeclared-volumes.js';
+import { HEALING_FEATURE } from '../../schemas/sites/spares.js';
 
 export interface NodeOptions {
   readonly labels?: Readonly<Record<string, string>>;
@@ -113,6 +114,8 @@ export interface NodeObservation {
   readonly images: readonly { readonly names: readonly string[]; readonly sizeBytes: number }[];
   readonly pressures?: readonly Pressure[];
   readonly isInSite?: boolean;
+  readonly canHeal?: boolean;
+  readonly siteConditions?: readonly ConditionTuple[] | undefined;
 }
 
 /** Pods that need one of these features are scheduled only to nodes that declare it (KEP-5328). */
@@ -125,7 +128,7 @@ const DECLARED_FEATURES = [
 export function nodeStatus(
   info: RuntimeInfo | undefined,
   options: NodeOptions,
-  { down, images, pressures = [], isInSite }: NodeObservation,
+  { down, images, pressures = [], isInSite, canHeal, siteConditions = [] }: NodeObservation,
   before: Node['status'] | undefined,
   nowMs: number,
 ): NonNullable<Node['status']> {
@@ -139,7 +142,7 @@ export function nodeStatus(
     conditions: conditionsOf(
       info,
       down,
-      pressures,
+      [...pressureConditions(pressures), ...siteConditions],
       options,
       (before?.conditions ?? []) as Condition[],
       nowMs,
@@ -152,6 +155,7 @@ export function nodeStatus(
       ...DECLARED_FEATURES,
       KEEPS_VOLUMES_FEATURE,
       WITHHELD_PODS_FEATURE,
+      ...(canHeal ? [HEALING_FEATURE] : []),
       ...(isInSite ? [PRE_PULL_FEATURE] : []),
     ].sort(),
     daemonEndpoints: { kubeletEndpoint: { Port: options.agentPort ?? 0 } },
@@ -199,7 +203,7 @@ function limitConditions(info: RuntimeInfo | undefined): ConditionTuple[] {
 function conditionsOf(
   info: RuntimeInfo | undefined,
   down: string | undefined,
-  pressures: readonly Pressure[],
+  observed: readonly ConditionTuple[],
   { network, ingressProxyCondition, dataPathCondition }: NodeOptions,
   before: readonly Condition[],
   nowMs: number,
@@ -211,7 +215,7 @@ function conditionsOf(
     ? ['Ready', 'False', 'KubeletNotReady', down]
     : ['Ready', 'True', 'KubeletReady', 'kubelet is posting ready status'];
   const wanted: ConditionTuple[] = [
-    ...pressureConditions(pressures),
+    ...observed,
     ...limitConditions(info),
     ...(networkStatus
       ? [

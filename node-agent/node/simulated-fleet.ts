@@ -16,6 +16,8 @@ import { NodeAgent } from './node-agent.js';
 import type { NodeOptions } from './node-status.js';
 import type { Contained } from '../../runtime/containment/containment.js';
 import type { AgentFeatures } from './agent-features.js';
+import type { SimulatedSiteNetwork } from '../healing/simulated-site-network.js';
+import type { LoadHealing } from './lazy-healing.js';
 
 type MachineOptions = Omit<SimulatedRuntimeOptions, 'clock' | 'random' | 'network'>;
 
@@ -63,6 +65,7 @@ export class SimulatedFleet {
   readonly #heartbeats: SharedHeartbeat;
   /** Simulated machines get a new ID at every start. */
   readonly #machineId: string;
+  #siteNetwork: SimulatedSiteNetwork | undefined;
 
   constructor(private readonly deps: SimulatedFleetDependencies) {
     this.#heartbeats = new SharedHeartbeat(deps.clock);
@@ -108,6 +111,11 @@ export class SimulatedFleet {
     await Promise.all([...this.machines.values()].map(({ agent }) => agent.stop()));
   }
 
+  readonly #loadHealing: LoadHealing = async (agent) => {
+    const { SimulatedSiteNetwork: Network } = await import('../healing/simulated-site-network.js');
+    return (this.#siteNetwork ??= new Network(this.deps.clock)).join(agent);
+  };
+
   #agentOf({ name, runtime, volumes, state, shape }: Omit<SimulatedMachine, 'agent'>): NodeAgent {
     const { bus, clock, random, turn, logger, options, loadHousekeeping } = this.deps;
     const index = this.machines.size + 1;
@@ -126,6 +134,7 @@ export class SimulatedFleet {
       dataStore: state,
       ...(loadHousekeeping && { loadHousekeeping }),
       createLogs: this.deps.createLogs,
+      loadHealing: this.#loadHealing,
       heartbeats: this.#heartbeats,
       resume: (pods) => runtime.resume(pods),
       options: {

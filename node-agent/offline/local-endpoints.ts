@@ -1,6 +1,6 @@
 /**
- * While the control plane is unreachable, nothing updates the EndpointSlices. The readiness of this node's own
- * endpoints then comes from its pods and their probes. Endpoints on other nodes keep their last known state.
+ * Corrects the EndpointSlices by what the node sees itself. Nothing updates them for a node that cannot reach the
+ * control plane, and the control plane needs minutes to notice that a node in a site has died.
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import {
@@ -13,79 +13,133 @@ import { conditionOf } from '../../schemas/meta/conditions.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { PodWorker } from '../pod/pod-worker.js';
+import type { NeighborReport, PodReport } from '../../schemas/sites/neighbors.js';
 
 /** After a reconnection, the control plane needs time to take the pods' statuses and update the EndpointSlices. */
 const CATCH_UP_MS = 30_000;
 /** Batches the changes of pods that start together. */
 const BATCH_MS = 20;
 
-type LocalPod = Pick<PodWorker, 'pod' | 'sandbox' | 'stopped' | 'status'>;
+type LocalPod = Pick<PodWorker, 'uid' | 'pod' | 'sandbox' | 'stopped' | 'status' | 'isPaused' | 'standby'>;
 
 export interface LocalEndpointsDependencies {
   readonly nodeName: string;
   readonly clock: Clock;
-  readonly feeds: Pick<FeedSubscriptions, 'subscribe'>;
+  /** Undefined on simulated nodes, which route nothing. */
+  readonly feeds: Pick<FeedSubscriptions, 'subscribe'> | undefined;
   pods(): Iterable<LocalPod>;
 }
 
+interface NodeView {
+  readonly node: string;
+  readonly isLost: boolean;
+  readonly report: Pick<NeighborReport, 'pods' | 'isDetached'> | undefined;
+}
+
+/** The pods of a node whose readiness overrides the feed. */
+type Correction = readonly [node: string, pods: readonly PodReport[] | 'lost'];
+
 export class LocalEndpoints {
-  /** Readiness by pod address. Undefined while the feed is used as it is. */
-  #readiness: ReadonlyMap<string, boolean> | undefined;
+  #isDetached = false;
+  #ownPods: readonly PodReport[] | undefined;
+  /** Undefined unless the node follows its neighbors. */
+  #neighbors: readonly NodeView[] | undefined;
+  #applied: readonly Correction[] = [];
   #batch: Timer | undefined;
   #catchUp: Timer | undefined;
 
   constructor(private readonly deps: LocalEndpointsDependencies) {}
 
+  get isRouted(): boolean {
+    return this.deps.feeds !== undefined;
+  }
+
+  /** The node is offline, or was until a moment ago. */
+  get isDetached(): boolean {
+    return this.#isDetached;
+  }
+
+  get ownPods(): readonly PodReport[] {
+    return (this.#ownPods ??= Array.from(this.deps.pods(), reportOf));
+  }
+
   setOffline(isOffline: boolean): void {
-    const { clock, feeds } = this.deps;
+    const set = (): void => {
+      this.#isDetached = isOffline;
+      this.#update();
+    };
     this.#catchUp?.cancel();
-    if (isOffline) return this.#update();
-    if (!this.#readiness) return;
-    this.#catchUp = clock.after(CATCH_UP_MS, () => {
-      this.stop();
-      feeds.subscribe(endpointSliceFeed).adjust(undefined);
-    });
+    if (isOffline && this.isRouted) set();
+    else if (this.#isDetached) this.#catchUp = this.deps.clock.after(CATCH_UP_MS, set);
+  }
+
+  setNeighbors(neighbors: readonly NodeView[]): void {
+    this.#neighbors = neighbors;
+    this.#update();
   }
 
   /** Call when a pod's status may have changed. */
   podChanged(): void {
-    if (this.#readiness) this.#batch ??= this.deps.clock.after(BATCH_MS, () => this.#update());
+    this.#ownPods = undefined;
+    if (this.#isDetached || this.#neighbors) this.#batch ??= this.deps.clock.after(BATCH_MS, () => this.#update());
   }
 
   stop(): void {
     this.#batch?.cancel();
     this.#catchUp?.cancel();
-    this.#batch = this.#readiness = undefined;
+    this.#isDetached = false;
+    this.#neighbors = undefined;
+  }
+
+  /** Between two online nodes the feed is the faster source. A spare may start before its node knows that it is offline. */
+  #corrections(): Correction[] {
+    const own = { node: this.deps.nodeName, isLost: false, report: { pods: this.ownPods, isDetached: false } };
+    return [own, ...(this.#neighbors ?? [])].flatMap(({ node, isLost, report }): Correction[] => {
+      if (isLost) return [[node, 'lost']];
+      const pods = report?.pods.filter(({ isSpare }) => isSpare || this.#isDetached || report.isDetached);
+      return pods?.length ? [[node, pods]] : [];
+    });
   }
 
   #update(): void {
-    const { feeds, nodeName } = this.deps;
+    const { feeds } = this.deps;
     this.#batch?.cancel();
     this.#batch = undefined;
-    const readiness = readinessByAddress(this.deps.pods());
-    if (this.#readiness && deepEqual([...readiness], [...this.#readiness])) return;
-    this.#readiness = readiness;
-    const services = feeds.subscribe(serviceFeed);
-    feeds.subscribe(endpointSliceFeed).adjust((slice): EndpointSliceItem => {
+    const corrections = feeds ? this.#corrections() : [];
+    if (!feeds || deepEqual(corrections, this.#applied)) return;
+    this.#applied = corrections;
+    const [services, slices] = [feeds.subscribe(serviceFeed), feeds.subscribe(endpointSliceFeed)];
+    if (corrections.length === 0) return slices.adjust(undefined);
+    const byNode = new Map(corrections);
+    slices.adjust((slice): EndpointSliceItem => {
       const isHeadless = services.items.get(slice.service)?.clusterIPs.length === 0;
-      const ends = slice.ends.map((end) =>
-        end.node === nodeName ? withReadiness(end, readiness.get(end.addresses[0] ?? ''), isHeadless) : end,
-      );
+      const ends = slice.ends.map((end) => corrected(end, byNode.get(end.node ?? ''), isHeadless));
       return ends.every((end, i) => end === slice.ends[i]) ? slice : { ...slice, ends };
     });
   }
 }
 
-/** Leaves out host-network pods, whose address does not identify them. */
-function readinessByAddress(pods: Iterable<LocalPod>): ReadonlyMap<string, boolean> {
-  const readiness = new Map<string, boolean>();
-  for (const worker of pods) {
-    if (worker.pod.spec.hostNetwork) continue;
-    const isReady = !worker.stopped && conditionOf(worker.status().conditions, 'Ready')?.status === 'True';
-    // A terminated pod's address may have been given to another pod.
-    for (const address of worker.sandbox?.ips ?? []) readiness.set(address, isReady || readiness.get(address) === true);
-  }
-  return readiness;
+function reportOf(worker: LocalPod): PodReport {
+  const { uid, pod, sandbox, stopped, standby } = worker;
+  const { conditions, podIPs = [] } = worker.status();
+  const isReady = !stopped && !standby?.isDraining && conditionOf(conditions, 'Ready')?.status === 'True';
+  const isDown = worker.isPaused || (stopped && !pod.metadata.deletionTimestamp);
+  return {
+    uid,
+    addresses: pod.spec.hostNetwork ? [] : sandbox?.ips.length ? sandbox.ips : podIPs.map(({ ip }) => ip),
+    state: isReady ? 'ready' : isDown ? 'down' : 'unready',
+    ...(standby && !stopped && { isSpare: true }),
+  };
+}
+
+function corrected(end: EndpointItem, pods: Correction[1] | undefined, isHeadless: boolean): EndpointItem {
+  // The peers of a StatefulSet's pod must still be able to resolve its name.
+  if (pods === 'lost') return isHeadless && end.hostname ? end : { ...end, ready: false, serving: undefined };
+  // A terminated pod's address may have been given to another pod.
+  const own = pods?.filter(({ addresses }) => addresses.includes(end.addresses[0] ?? ''));
+  if (!own?.length) return end;
+  const isReady = own.some(({ state }) => state === 'ready');
+  return withReadiness(end, isReady, isHeadless && !own.some(({ isSpare }) => isSpare));
 }
 
 /**
@@ -93,8 +147,8 @@ function readinessByAddress(pods: Iterable<LocalPod>): ReadonlyMap<string, boole
  * not serving. Headless Services often set it so that peers find each other before they are ready, so their endpoints
  * are never withdrawn.
  */
-function withReadiness(end: EndpointItem, isReady: boolean | undefined, isHeadless: boolean): EndpointItem {
+function withReadiness(end: EndpointItem, isReady: boolean, isHeadless: boolean): EndpointItem {
   const { ready, serving = ready, ...rest } = end;
-  if (isReady === undefined || isReady === serving || (ready && (isHeadless || !serving))) return end;
+  if (isReady === serving || (ready && (isHeadless || !serving))) return end;
   return { ...rest, ready: isReady && !end.terminating, ...(isReady && end.terminating && { serving: true }) };
 }

@@ -31,6 +31,7 @@ import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import { waitForEarlierWriters } from './earlier-writers.js';
 import { inheritVolumes, redirectReplicaMounts } from './inherited-volumes.js';
+import { isSpare } from '../../schemas/sites/spares.js';
 
 export interface StartRequest {
   readonly pod: Pod;
@@ -55,7 +56,14 @@ export interface StartRequest {
  */
 export async function createContainer(services: PodServices, order: StartRequest): Promise<string | undefined> {
   const { pod, container, kind, attempt, sandbox } = order;
-  const image = await ensureImage(services, pod, container, order.backOff, order.previous);
+  // A spare has pulled its images in advance, and must not wait for an unreachable registry to time out.
+  const isPulled =
+    container.imagePullPolicy === 'Always' &&
+    kind !== 'ephemeral' &&
+    isSpare(pod.metadata) &&
+    services.allowsCachedImages?.();
+  const wanted: Container = isPulled ? { ...container, imagePullPolicy: 'IfNotPresent' } : container;
+  const image = await ensureImage(services, pod, wanted, order.backOff, order.previous);
   await prepareImageVolumes(services, order);
   const isNewInStack =
     !order.previous && kind !== 'ephemeral' && stackOf(pod) !== undefined && !findPausedStatus(pod, container.name);
@@ -126,9 +134,9 @@ function asStartError(error: unknown, otherwise: string): Error {
   return new StartError(config ? 'CreateContainerConfigError' : otherwise, message, agentLimits.backOffMs / 2);
 }
 
-async function environmentFor(
+export async function environmentFor(
   services: PodServices,
-  { pod, container, sandbox }: StartRequest,
+  { pod, container, sandbox }: Pick<StartRequest, 'pod' | 'container' | 'sandbox'>,
 ): Promise<Map<string, string>> {
   const namespace = pod.metadata.namespace ?? '';
   const { hostIPs, allocatable } = services.machine;

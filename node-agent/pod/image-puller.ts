@@ -16,6 +16,7 @@ import { pullWithAnyAuth } from './pull-attempts.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { findPausedStatus } from './pod-pause.js';
 import { StartError } from './start-error.js';
+import { isSpare } from '../../schemas/sites/spares.js';
 
 /** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
 const ERR_IMAGE_PULL_MS = 2_000;
@@ -77,6 +78,7 @@ export async function ensureImage(
 /** A pause may have removed the previous container, and after a reboot only its saved status is left. */
 function hasRun(pod: Pod, { name }: Container, previous: ContainerState | undefined, image: ImageInfo): boolean {
   if (previous) return previous.imageId === image.id;
+  if (isSpare(pod.metadata)) return pod.spec.ephemeralContainers?.some((one) => one.name === name) !== true; // Its primary has.
   const imageID = findPausedStatus(pod, name)?.imageID;
   return imageID !== undefined && [image.id, ...image.repoDigests].includes(imageID);
 }

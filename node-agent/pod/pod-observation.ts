@@ -88,6 +88,8 @@ export interface PodObservation {
   readonly volumesReady: boolean;
   /** See `PodPause`. */
   readonly isPaused?: boolean;
+  /** See `PodStandby`. */
+  readonly spare?: { readonly status: 'True' | 'False'; readonly reason: string; readonly message: string } | undefined;
   readonly containers: ReadonlyMap<string, ObservedContainer>;
   readonly waiting: ReadonlyMap<string, WaitingReason>;
   /** Kill decisions by container name. An entry for a container that has since been replaced has no effect. */

@@ -17,6 +17,7 @@ export class PodRecord implements PodObservation {
   sandbox: Sandbox | undefined;
   volumesReady = false;
   isPaused = false;
+  spare: PodObservation['spare'];
   volumePaths: ReadonlyMap<string, string> = new SparseMap();
   readonly containers = new Map<string, ObservedContainer>();
   readonly waiting = new SparseMap<string, WaitingReason>();

@@ -12,6 +12,7 @@ import { hasStarted, type Phase, phaseOf } from './pod-phase.js';
 import { podResourceStatus } from './pod-resource-status.js';
 import { isRestartingAll, mayRestartAll } from './restart-rounds.js';
 import { resizeInProgress } from './resizing.js';
+import { SPARE_CONDITION } from '../../schemas/sites/spares.js';
 
 /** Why the node rejected or terminated a pod, such as `DeadlineExceeded` or `OutOfcpu`. */
 export interface PodVerdict {
@@ -77,6 +78,7 @@ export function podStatus(
     PodResizeInProgress: resizeInProgress(pod, seen),
     DisruptionTarget: verdict?.isDisruption && { reason: 'TerminationByKubelet', message: verdict.message },
     [PULLED_CONDITION]: seen.imagePull,
+    [SPARE_CONDITION]: seen.spare,
   };
   const observed = {
     sandboxReady,

@@ -30,6 +30,8 @@ import { ResizeEvents } from './resize-events.js';
 import { resizeInProgress } from './resizing.js';
 import { RECHECK_MS } from '../../runtime/containment/containment.js';
 import type { Work } from '../../runtime/containment/work.js';
+import { primaryOf, withPrimaryIdentity } from '../../schemas/sites/spares.js';
+import { PodStandby } from './pod-standby.js';
 
 export class PodWorker {
   readonly uid: string;
@@ -48,6 +50,8 @@ export class PodWorker {
   /** Created only on a node in a site. */
   #prePull: PrePull | undefined;
   #pause: PodPause | undefined;
+  /** Only a spare has one. */
+  standby: PodStandby | undefined;
   #pod: Pod;
   /** The main containers have finished, so sidecars may stop too. */
   hasFinished = false;
@@ -61,7 +65,7 @@ export class PodWorker {
   constructor(services: PodServices, pod: Pod) {
     this.uid = pod.metadata.uid;
     this.#services = services;
-    this.#pod = pod;
+    this.#pod = withPrimaryIdentity(pod);
     this.#work = { component: 'the node agent', key: this.key, types: ['pods'] };
     this.#tasks = new PodTasks({
       clock: services.clock,
@@ -139,7 +143,9 @@ export class PodWorker {
       this.#containers.adopt(found.containers);
       adoptPaused(this.#pod, this.#containers.record);
     }
-    if (!found && this.#services.workMetrics) this.#admittedMs = this.#services.clock.monotonic();
+    const primary = primaryOf(this.#pod.metadata);
+    this.standby = primary && new PodStandby(primary, this.#services, this, this.#containers, this.#tasks);
+    if (!found && !primary && this.#services.workMetrics) this.#admittedMs = this.#services.clock.monotonic();
     if (found && usesClaims(this.#pod)) void this.#services.claims.load().then(() => this.wake());
     if (found?.isOld) this.#inspection.all(found.containers);
     const { status } = this.#pod;
@@ -173,7 +179,8 @@ export class PodWorker {
    * Applies a newer version of the pod. If a resize does not fit, `pod` carries the previous resources and
    * `pendingResize` the reason.
    */
-  update(pod: Pod, pendingResize?: PodVerdict): void {
+  update(desired: Pod, pendingResize?: PodVerdict): void {
+    const pod = withPrimaryIdentity(desired);
     if (pod.metadata.generation !== this.#pod.metadata.generation) {
       this.#tasks.releaseAll(); // What failed may succeed with the new spec.
       this.#containers.resetBackoffIfCorrected(this.#pod, pod);
@@ -214,6 +221,7 @@ export class PodWorker {
 
   /** Called when a ConfigMap or Secret that the pod references has changed. */
   configChanged(): void {
+    this.standby?.configChanged();
     this.#tasks.releaseAll();
     this.#volumes.refresh();
     this.wake();
@@ -298,6 +306,9 @@ export class PodWorker {
     const plan = planPod(this.#pod, this.#containers.record, (name, exitedMs) =>
       this.#containers.backOff.waitAfter(name, exitedMs, nowMs),
     );
+    this.standby?.step();
+    if (this.standby?.isStarted === false)
+      return this.#run(plan.actions.filter(({ kind }) => kind === 'prepareVolumes' || kind === 'createSandbox'));
     if (plan.finished && this.#tasks.count === 0) {
       this.hasFinished = true;
       this.#termination.shorten(graceSecondsOf(this.#pod));
@@ -306,7 +317,11 @@ export class PodWorker {
     for (const [name, wait] of plan.backingOff) {
       if (!this.#tasks.isBusy(`container ${name}`)) this.#containers.reportBackoff(name, wait);
     }
-    for (const action of plan.actions) this.#tasks.tryRun(keyOfAction(action), () => this.#measure(action));
+    this.#run(plan.actions);
+  }
+
+  #run(actions: readonly PodAction[]): void {
+    for (const action of actions) this.#tasks.tryRun(keyOfAction(action), () => this.#measure(action));
   }
 
   #reportResize(): void {

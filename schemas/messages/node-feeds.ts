@@ -17,6 +17,7 @@ import { endpointSliceFeed, serviceFeed } from './service-feeds.js';
 import { serviceRangeFeed } from './service-range-feed.js';
 import { zoneFeed } from './zone-feed.js';
 import type { NodeFeed } from './node-link-feeds.js';
+import { neighborFeed } from '../sites/neighbors.js';
 
 /** Maps each RuntimeClass to its container runtime handler. */
 export const runtimeHandlers: NodeFeed<string> = {
@@ -33,6 +34,7 @@ export const nodeFeeds: readonly NodeFeed<unknown>[] = [
   aliasFeed,
   sharedNetworkFeed,
   zoneFeed,
+  neighborFeed,
   podRangesFeed,
   serviceRangeFeed,
   ingressFeed,

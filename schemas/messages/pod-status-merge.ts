@@ -4,6 +4,7 @@ import { deepEqual } from '../meta/deep-equal.js';
 import type { Condition, Pod, PodStatus } from '../meta/object.js';
 import { isTerminalPhase } from '../meta/pod-phase.js';
 import { PULLED_CONDITION } from '../sites/image-pulls.js';
+import { SPARE_CONDITION } from '../sites/spares.js';
 
 /**
  * Preserves the pod's claims, and the conditions set by the scheduler and for readiness gates. A terminal phase never
@@ -44,7 +45,7 @@ function conditionsOf(current: PodStatus, reported: PodStatus): PodStatus['condi
 }
 
 /** Conditions that the agent removes when they no longer apply. */
-const TRANSIENT_CONDITIONS = new Set(['PodResizePending', 'PodResizeInProgress', PULLED_CONDITION]);
+const TRANSIENT_CONDITIONS = new Set(['PodResizePending', 'PodResizeInProgress', PULLED_CONDITION, SPARE_CONDITION]);
 const AGENT_CONDITIONS = new Set([
   'PodReadyToStartContainers',
   'Initialized',

@@ -28,6 +28,8 @@ export interface ServiceItem {
    * Load balancer IPs that are a node's own address. That node serves them, and clients on other nodes connect to it.
    */
   readonly nodeIPs?: readonly string[];
+  /** Added by the agent: its site's address, and whether that serves the Service's ports besides its node ports. */
+  readonly site?: { readonly ip: string; readonly isBalanced: boolean };
   readonly sourceRanges?: readonly string[];
   /** The ClientIP session affinity timeout. */
   readonly affinitySeconds?: number;

@@ -11,6 +11,8 @@ export const problemReasons = {
   NodeNetworkUnavailable: ['KubeNodeNetworkUnavailable', 'critical'],
   DataPathBlocked: ['DataPathBlocked', 'critical'],
   IngressProxyDown: ['IngressProxyDown', 'critical'],
+  SiteAddressUnusable: ['SiteAddressUnusable', 'critical'],
+  SiteNeighborUnreachable: ['SiteNeighborUnreachable', 'warning'],
   ClusterUnreachable: ['ClusterUnreachable', 'critical'],
   ClusterHeld: ['ClusterHeld', 'warning'],
   LimitsNotEnforced: ['LimitsNotEnforced', 'warning'],

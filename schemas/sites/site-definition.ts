@@ -35,11 +35,42 @@ const disconnection = {
   },
 };
 
+const healing = {
+  description: "Lets the site's nodes take over from a dead one, also without the control plane.",
+  type: 'object',
+  properties: {
+    enabled: {
+      description: 'Whether stateless pods get spares, and a node holds the address.',
+      type: 'boolean',
+      default: true,
+    },
+    address: {
+      description:
+        "An unused IPv4 address in the nodes' network. One live node holds it, and serves Ingresses, LoadBalancer Services and node ports there.",
+      type: 'string',
+      maxLength: 15,
+      'x-kubernetes-validations': [
+        {
+          rule: 'isIP(self) && ip(self).family() == 4 && ip(self).isGlobalUnicast()',
+          message: "must be an IPv4 address in the nodes' network, without a prefix length",
+        },
+      ],
+    },
+  },
+};
+
 const spec = {
   type: 'object',
   default: {},
+  'x-kubernetes-validations': [
+    {
+      rule: "!has(self.healing) || !self.healing.enabled || self.disconnection.policy != 'Stop'",
+      message: 'healing may run a pod twice, which the policy Stop forbids: choose one of them',
+    },
+  ],
   properties: {
     disconnection,
+    healing,
     allowCachedImages: {
       description:
         'Whether a container with imagePullPolicy Always may restart from the image that it last ran while the registry is unreachable.',
@@ -63,7 +94,23 @@ const spec = {
   },
 };
 
-const status = { type: 'object' };
+const status = {
+  type: 'object',
+  properties: {
+    nodeLoss: {
+      description: 'With healing, whether the site would survive the loss of each node, and why not.',
+      type: 'array',
+      items: {
+        type: 'object',
+        properties: {
+          node: { type: 'string' },
+          survives: { type: 'boolean' },
+          reasons: { type: 'array', items: { type: 'string' } },
+        },
+      },
+    },
+  },
+};
 
 const columns: readonly PrinterColumn[] = [
   { name: 'Policy', type: 'string', jsonPath: '.spec.disconnection.policy' },

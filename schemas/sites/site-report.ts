@@ -1,4 +1,5 @@
 /** The response of the `sites/report` subresource, which is computed on request and never stored. */
+import type { NodeLoss } from './site.js';
 
 /** What an agent's NATS socket has carried since the agent started. */
 export interface NodeTraffic {
@@ -31,4 +32,6 @@ export interface SiteNodeReport extends Partial<LinkReport> {
 export interface SiteReport {
   readonly name: string;
   readonly nodes: readonly SiteNodeReport[];
+  /** From the Site's status. Absent while healing is off. */
+  readonly nodeLoss?: readonly NodeLoss[];
 }

@@ -25,9 +25,20 @@ export interface SiteSpec {
   readonly allowCachedImages?: boolean;
   /** Whether nodes cache what their pods read from the API, and answer with it while they are offline. */
   readonly offlineApi?: boolean;
+  readonly healing?: { readonly enabled?: boolean; readonly address?: string };
 }
 
-export type Site = KubeObject & { readonly spec?: SiteSpec };
+/** Whether a site with healing would keep its applications and its address without one of its nodes. */
+export interface NodeLoss {
+  readonly node: string;
+  readonly survives: boolean;
+  readonly reasons?: readonly string[];
+}
+
+export type Site = KubeObject & {
+  readonly spec?: SiteSpec;
+  readonly status?: { readonly nodeLoss?: readonly NodeLoss[] };
+};
 
 /** A site's spec with all defaults applied, as its agents receive it. */
 export interface SiteSettings {
@@ -37,6 +48,14 @@ export interface SiteSettings {
   readonly heartbeatSeconds: number;
   readonly allowCachedImages: boolean;
   readonly offlineApi: boolean;
+  /** Absent while healing is off. */
+  readonly healing?: { readonly address?: string };
+}
+
+/** Stop promises that no pod runs twice, so it wins even if the CRD's rule has been removed. */
+function healingOf({ healing, disconnection }: SiteSpec): Pick<SiteSettings, 'healing'> {
+  if (!healing || healing.enabled === false || disconnection?.policy === 'Stop') return {};
+  return { healing: healing.address ? { address: healing.address } : {} };
 }
 
 /** Without a spec, as for a Site that does not exist yet, all settings have their defaults. */
@@ -47,6 +66,7 @@ export const siteSettings = (name: string, spec: SiteSpec = {}): SiteSettings =>
   heartbeatSeconds: spec.heartbeatSeconds ?? 60,
   allowCachedImages: spec.allowCachedImages ?? true,
   offlineApi: spec.offlineApi ?? true,
+  ...healingOf(spec),
 });
 
 export const siteOfNode = ({ metadata }: Pick<Node, 'metadata'>): string | undefined =>

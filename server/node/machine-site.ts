@@ -8,7 +8,9 @@ import { machineIds } from './machine-facts.js';
 
 const SETTINGS_FILE = 'site.json';
 const LEASE_FILE = 'pod-lease.json';
-export const siteFiles = [SETTINGS_FILE, LEASE_FILE];
+export const NEIGHBOR_KEY_FILE = 'neighbor-key.json';
+export const HEALING_FILE = 'healing.json';
+export const siteFiles = [SETTINGS_FILE, LEASE_FILE, NEIGHBOR_KEY_FILE, HEALING_FILE];
 
 interface BootClock {
   readonly bootId: string | undefined;

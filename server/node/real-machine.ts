@@ -35,6 +35,7 @@ import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 import { loadNodeRuntime } from './runtimes/node-runtime.js';
 import { openNodeParts } from './open-node-parts.js';
+import { openHealing } from './machine-healing.js';
 
 /** A node's default pod CIDR has 256 addresses. */
 const RANGE_PODS_MAX = 250;
@@ -133,6 +134,16 @@ export async function startRealMachine(
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
   const testedDns = { address: dnsServer, isExternal: isDnsExternal };
   const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
+  // An external plug-in would not apply NetworkPolicies to spares, which lack their workloads' labels.
+  const healing =
+    network && deps.isMultiNode && !external
+      ? await openHealing(deps, {
+          address: addresses[0]!.address,
+          reportDamage: damage.report,
+          onNeighbors: (neighbors) => void firewall.update({ neighbors }),
+          onHeld: (ip) => ingressProxy.openToSite(ip),
+        })
+      : undefined;
   let undelivered: readonly string[] = [];
   const options: NodeAgentOptions = {
     ...agents,
@@ -155,6 +166,7 @@ export async function startRealMachine(
       ...inContainer?.annotations,
       ...network?.annotations,
       ...metrics.annotations,
+      ...healing?.annotations,
       ...policyAnnotation(network !== undefined && policies, arePoliciesExternal),
       [PLUGIN_ANNOTATION]: external ? 'external' : 'troupe',
     },
@@ -216,6 +228,7 @@ export async function startRealMachine(
       tunnel && ((id, stream) => tunnel.join(id, stream)),
     ),
     ...agentFeatures,
+    loadHealing: healing?.load,
     loadHousekeeping: createHousekeeping(deps, {
       thresholds,
       shutdownSeconds,

@@ -25,7 +25,7 @@ export class ApiClient {
   readonly #life: SimProcess;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: Pick<Cluster, 'world' | 'serving' | 'faults'>,
     name: string,
   ) {
     this.#life = cluster.world.life(`client ${name}`);

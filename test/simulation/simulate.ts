@@ -20,6 +20,7 @@ interface Options {
   readonly full?: true;
   readonly keepers?: true;
   readonly sites?: true;
+  readonly healing?: true;
   readonly stores?: true;
   readonly sinks?: true;
   readonly reconnects?: true;
@@ -59,6 +60,7 @@ const values = new Command('npm run simulate --')
   .option('--devices', 'Like --full, with pods that compete for devices through ResourceClaims')
   .option('--shares', 'Simulate fair shares, gang reservations and ScoringPolicies on three hosts')
   .option('--federation', 'Simulate a hub and its members under crashes, partitions and a restore from an old backup')
+  .option('--healing', 'Simulate a site with spares, whose nodes die, reboot and lose each other')
   .option('--copies', 'Simulate a Placement whose sites lose their links before and during rollouts')
   .option('--mistakes', 'Simulate an operator who relabels, mistypes, deletes and recreates, leaves and rejoins')
   .option('--lines <n>', 'Number of trace lines to print for a failed seed', wholeNumber, 40)
@@ -91,6 +93,7 @@ const kind: SimulationKind =
       'hosts',
       'keepers',
       'sites',
+      'healing',
       'stores',
       'sinks',
       'helm',

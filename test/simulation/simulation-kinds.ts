@@ -14,6 +14,7 @@ import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
 import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js';
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
+import { runHealingSimulation } from './healing/run-healing-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -33,6 +34,7 @@ export interface SeedReport {
  * - `full`: like `hosts`, with complete control planes, gateways and nodes.
  * - `keepers`: Redis failover on three control-plane nodes.
  * - `sites`: a single-process cluster with a site that loses its link.
+ * - `healing`: a site whose nodes take over from each other.
  * - `stores`: like `hosts`, with types that move between two store servers.
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
@@ -51,6 +53,7 @@ export type SimulationKind =
   | 'full'
   | 'keepers'
   | 'sites'
+  | 'healing'
   | 'stores'
   | 'sinks'
   | 'helm'
@@ -69,6 +72,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   full: runFullSimulation,
   keepers: runFailoverSimulation,
   sites: runSiteSimulation,
+  healing: runHealingSimulation,
   stores: (seed) => runHostSimulation(seed, true),
   sinks: runSinkSimulation,
   helm: runHelmSimulation,

@@ -3,6 +3,7 @@ import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type Amounts, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
 import type { Container, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
+import { isSpare } from '../../../schemas/sites/spares.js';
 
 type Requests = Readonly<Record<string, string | number>>;
 
@@ -70,6 +71,6 @@ const isPod = (object: { kind: string }): object is Pod => object.kind === 'Pod'
 /** Indexed by `label`. Opened only if an autoscaler exists. */
 export const meteredPodsView: ViewSpec<MeteredPod> = {
   type: 'pods',
-  project: (object, key) => (isPod(object) ? projectPod(object, key) : undefined),
+  project: (object, key) => (isPod(object) && !isSpare(object.metadata) ? projectPod(object, key) : undefined),
   indexes: { label: labelIndexKeys },
 };

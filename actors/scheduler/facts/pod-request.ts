@@ -7,6 +7,7 @@ import type { NodeTerm, PodRequest } from '../../../schemas/messages/auction.js'
 import { mountedDisks } from './mounted-disks.js';
 import { topologyConstraintsOf } from './topology-constraints.js';
 import { requiredFeatures } from './required-features.js';
+import { HEALING_FEATURE, isSpare } from '../../../schemas/sites/spares.js';
 
 export const DEFAULT_SCHEDULER = 'default-scheduler';
 
@@ -41,11 +42,14 @@ function imagesOf({ containers, initContainers = [] }: PodSpec): string[] {
   return [...initContainers, ...containers].flatMap(({ image }) => image ?? []);
 }
 
+const featuresOf = ({ metadata, spec }: Pod): readonly string[] =>
+  isSpare(metadata) ? [...requiredFeatures(spec), HEALING_FEATURE] : requiredFeatures(spec);
+
 function makeRequest(pod: Pod): RequestFields {
   const { spec } = pod;
   const { cpu = 0, memory = 0, ...others } = podRequests(spec);
   const scored = podRequests(spec, DEFAULT_SCORING_REQUESTS);
-  const [claims, disks, features] = [claimsOf(pod), mountedDisks(spec), requiredFeatures(spec)];
+  const [claims, disks, features] = [claimsOf(pod), mountedDisks(spec), featuresOf(pod)];
   return {
     profile: spec.schedulerName ?? DEFAULT_SCHEDULER,
     cpuMillis: cpu,
@@ -114,7 +118,7 @@ function intern(pod: Pod): PodRequest {
     ...(constraints.self ? [constraints] : []),
     ...claimsOf(pod),
     ...mountedDisks(spec),
-    ...requiredFeatures(spec),
+    ...featuresOf(pod),
   ]);
   let request = known.get(key);
   if (!request) {

@@ -2,6 +2,7 @@
 import type { KubeObject, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
+import { isSpare } from '../../../schemas/sites/spares.js';
 
 export interface MovablePod {
   readonly key: ObjectKey;
@@ -28,7 +29,7 @@ export const movablePodsView: ViewSpec<MovablePod> = {
     const owner = metadata.ownerReferences?.find(({ controller }) => controller);
     if (!owner || BOUND_TO_NODES.includes(owner.kind) || metadata.annotations?.[MIRROR] !== undefined) return undefined;
     const priority = spec.priority ?? 0;
-    if (priority >= CRITICAL) return undefined;
+    if (priority >= CRITICAL || isSpare(metadata)) return undefined;
     return { key, uid: metadata.uid, node: spec.nodeName, priority, owner: owner.uid };
   },
 };

@@ -7,7 +7,7 @@ import { parseJsonFormat } from '../../flags/shared-flags.js';
 export function addSites(program: Command): void {
   withCluster(program.command('sites'))
     .description('List sites with their nodes, last contact, traffic, versions and pending changes')
-    .argument('[site]', 'Show each node of this site')
+    .argument('[site]', 'Show each node of this site, and why the site would not survive its loss')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
       'after',

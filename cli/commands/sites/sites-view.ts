@@ -8,14 +8,34 @@ const HEAD = ['READY', 'LAST CONTACT', 'SENT', 'RECEIVED', 'VERSION', 'PENDING']
 const NONE = '<none>';
 const UNKNOWN = '<unknown>';
 
+const SURVIVAL = 'SURVIVES NODE LOSS';
+
 export function siteLines(sites: readonly SiteReport[], nowMs: number): string[] {
   if (sites.length === 0) return ['No sites found.'];
-  return columnsOf([['SITE', ...HEAD], ...sites.map(({ name, nodes }) => [name, ...cellsOf(nodes, nowMs)])]);
+  const rows = sites.map(({ name, nodes, nodeLoss }) => [name, ...cellsOf(nodes, nowMs), survivalText(nodeLoss)]);
+  const atRisk = sites.find(({ nodeLoss }) => nodeLoss?.some(({ survives }) => !survives));
+  const hint = atRisk ? ['', `To see why a site would not survive, name it: troupe sites ${atRisk.name}`] : [];
+  return [...columnsOf([['SITE', ...HEAD, SURVIVAL], ...rows]), ...hint];
 }
 
-export function nodeLines({ name, nodes }: SiteReport, nowMs: number): string[] {
+export function nodeLines({ name, nodes, nodeLoss }: SiteReport, nowMs: number): string[] {
   if (nodes.length === 0) return [`Site ${name} has no nodes.`];
-  return columnsOf([['NODE', ...HEAD], ...nodes.map((node) => [node.name, ...cellsOf([node], nowMs)])]);
+  const rows = nodes.map((one) => [
+    one.name,
+    ...cellsOf([one], nowMs),
+    survivalText(nodeLoss?.filter(({ node }) => node === one.name)),
+  ]);
+  const why = (nodeLoss ?? []).flatMap(({ node, reasons }) =>
+    reasons ? ['', `The site would not survive the loss of ${node}:`, ...reasons.map((reason) => `  ${reason}`)] : [],
+  );
+  return [...columnsOf([['NODE', ...HEAD, SURVIVAL], ...rows]), ...why];
+}
+
+function survivalText(nodeLoss: SiteReport['nodeLoss']): string {
+  if (!nodeLoss?.length) return nodeLoss ? UNKNOWN : '<healing off>';
+  const needed = nodeLoss.flatMap(({ node, survives }) => (survives ? [] : node));
+  if (needed.length === 0) return 'yes';
+  return needed.length === nodeLoss.length ? 'no' : `not of ${needed.join(',')}`;
 }
 
 function cellsOf(nodes: readonly SiteNodeReport[], nowMs: number): string[] {

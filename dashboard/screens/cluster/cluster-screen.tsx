@@ -13,6 +13,7 @@ import { type Column, Table } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
 import { FindingRows } from './finding-rows.js';
 import { MachinesCard } from './machines-card.js';
+import { SitesCard } from './sites-card.js';
 import './cluster.css';
 
 const MACHINES_MS = 15_000;
@@ -132,6 +133,7 @@ export function ClusterScreen(): ReactElement {
           />
         </Card>
       )}
+      <SitesCard />
       <MachinesCard machines={machines} />
     </Page>
   );

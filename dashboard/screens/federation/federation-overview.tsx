@@ -25,7 +25,7 @@ import {
   placementStatusText,
   reachableText,
 } from './federation-text.js';
-import { PagedCard } from './paged-card.js';
+import { PagedCard } from '../paged-card.js';
 import { type Member, useMembers, usePlacements } from './use-federation.js';
 
 const MEMBER_COLUMNS: readonly Column<Member>[] = [

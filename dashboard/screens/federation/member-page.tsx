@@ -18,7 +18,7 @@ import type { Column } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
 import { formatBytes } from '../charts/usage-series.js';
 import { BREADCRUMB, coresText, MemberStatus, Message } from './federation-text.js';
-import { PagedCard } from './paged-card.js';
+import { PagedCard } from '../paged-card.js';
 import { LIST_MAX, type Member, PROFILES, useMembers, WORKS } from './use-federation.js';
 
 type Row = WorkReport & { readonly name: string };

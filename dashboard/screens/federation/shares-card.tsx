@@ -12,7 +12,7 @@ import { Meter } from '../../ui/meter.js';
 import { Empty } from '../../ui/states.js';
 import type { Column } from '../../ui/table.js';
 import { MemberStatus, memberStatusText, Message, NameLink } from './federation-text.js';
-import { PagedCard } from './paged-card.js';
+import { PagedCard } from '../paged-card.js';
 import { ALLOCATIONS, type Member, useMembers } from './use-federation.js';
 
 /** Each lists all its members. */

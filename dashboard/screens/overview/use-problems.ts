@@ -12,6 +12,8 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   NodeNetworkUnavailable: 'Network unavailable',
   DataPathBlocked: 'Pod traffic blocked',
   IngressProxyDown: 'Ingress proxy down',
+  SiteAddressUnusable: 'Site address unusable',
+  SiteNeighborUnreachable: 'Neighbor unreachable',
   LimitsNotEnforced: 'Limits not enforced',
   OOMKilled: 'Out of memory',
   CrashLoop: 'Crash loop',

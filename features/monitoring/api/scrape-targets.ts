@@ -8,6 +8,7 @@ import { isJob, type Job, JOBS, NODE_JOBS_ANNOTATION } from '../../../schemas/mo
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import type { Query } from '../../../gateway/query.js';
 import { SCRAPE_ANNOTATION, wantsScraping } from './pod-endpoint.js';
+import { isDormantSpare } from '../../../schemas/sites/spares.js';
 
 export interface TargetGroup {
   readonly targets: readonly [string];
@@ -78,7 +79,7 @@ export async function listTargets(sources: TargetSources, query: Query): Promise
     if (!Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(SCRAPE_ANNOTATION)) continue;
     const object = entry.object as Pod;
     const { nodeName: node = '' } = object.spec;
-    if (wantsScraping(object) && names.has(node))
+    if (wantsScraping(object) && names.has(node) && !isDormantSpare(object))
       add('kubernetes-pods', key, `/metrics/pods/${key}`, { namespace, pod, node });
   }
   return groups;

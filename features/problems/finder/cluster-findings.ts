@@ -19,6 +19,7 @@ import {
   sinceOf,
   timeOr,
 } from './finding.js';
+import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../../schemas/sites/neighbors.js';
 
 /** A node that has just joined is not ready yet. */
 const JOIN_GRACE_MS = MINUTE;
@@ -56,6 +57,22 @@ const findBlockedDataPath = (node: KubeObject): Finding[] =>
 
 const nodeRules = [
   findBlockedDataPath,
+  byCondition(
+    NEIGHBORS_CONDITION,
+    'False',
+    'SiteNeighborUnreachable',
+    "The node cannot follow its site's other nodes",
+    "Check those machines, and the site's switches and firewalls.",
+    MINUTE,
+  ),
+  byCondition(
+    SITE_ADDRESS_CONDITION,
+    'False',
+    'SiteAddressUnusable',
+    "The site's address cannot be on this node",
+    "Check the Site's spec.healing.address.",
+    MINUTE,
+  ),
   byCondition(
     'DiskPressure',
     'True',

@@ -3,6 +3,7 @@ import { controllerOf, keyOf, type Pod } from '../../../schemas/meta/object.js';
 import { describeExit, findInContainer, logOf } from './container-findings.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 import { findJobFailure } from './workload-findings.js';
+import { isDormantSpare } from '../../../schemas/sites/spares.js';
 
 /** Volumes are provisioned, and preempted pods stop, within this time. */
 const PENDING_GRACE_MS = 15 * SECOND;
@@ -14,6 +15,7 @@ const EVICTION_SHOWN_MS = 15 * MINUTE;
 
 export function findInPod(pod: Pod): Finding[] {
   const { metadata, spec, status } = pod;
+  if (isDormantSpare(pod)) return []; // Its Site's status says whether it could take over.
   if (metadata.deletionTimestamp) return [findStuckDeletion(pod)];
   if (status?.phase === 'Succeeded') return [];
   if (status?.phase === 'Failed') return findFailure(pod);

@@ -29,6 +29,12 @@ const NONE: readonly Finding[] = [];
 
 const nodeOf = ({ fields }: CacheEntry): string => fields?.['spec.nodeName'] ?? '';
 
+/** In a site that is online, a lost node does not hide its pods: they are probably down, and may never be replaced. */
+function excludeOnlineSites(lostNodes: Set<string>, nodes: readonly CacheEntry[]): void {
+  const online = new Set(nodes.flatMap(({ name, labels }) => (lostNodes.has(name) ? [] : labels?.[SITE_LABEL] || [])));
+  for (const { name, labels } of nodes) if (online.has(labels?.[SITE_LABEL] ?? '')) lostNodes.delete(name);
+}
+
 export class ProblemFinder {
   readonly #findings = new WeakMap<CacheEntry, readonly Finding[]>();
   readonly #podsWithClaims = new WeakSet<CacheEntry>();
@@ -61,6 +67,7 @@ export class ProblemFinder {
         if (own[0]?.finding.reason === 'NodeNotReady') lostNodes.add(entry.name);
         reports.push(...own);
       }
+      if (rule.type === 'nodes') excludeOnlineSites(lostNodes, await scope.list('nodes'));
     }
     reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));

@@ -5,9 +5,14 @@ import { connect } from 'node:net';
 const TIMEOUT_MS = 4_000;
 
 /** A refused connection is an answer too, so the port need not be open. Never rejects. */
-export function peerAnswers(host: string, port: number, localAddress: string | undefined): Promise<boolean> {
+export function peerAnswers(
+  host: string,
+  port: number,
+  localAddress: string | undefined,
+  timeoutMs = TIMEOUT_MS,
+): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, localAddress, timeout: TIMEOUT_MS }).unref();
+    const socket = connect({ host, port, localAddress, timeout: timeoutMs }).unref();
     const end = (isAnswered: boolean): void => {
       socket.destroy();
       resolve(isAnswered);

@@ -5,6 +5,7 @@ import { coveringRanges } from '../covering-ranges.js';
 import { PROBE_PORT, VXLAN_PORT } from '../machines/peer-routes.js';
 import { WIREGUARD_PORT } from '../machines/wireguard-peers.js';
 import { ANYWHERE, type FirewallRule, familyOf } from './firewall-rule.js';
+import { NEIGHBOR_PORT } from '../../../schemas/sites/neighbors.js';
 
 export type Endpoint = Pick<Frontend, 'address' | 'port'>;
 export type ExposedFrontend = Pick<Frontend, 'address' | 'protocol' | 'port'>;
@@ -29,6 +30,8 @@ export interface NodeNeeds {
   readonly healthChecks?: readonly Endpoint[] | undefined;
   /** Where the gateway of multi-cluster Services listens. */
   readonly gateway?: readonly ExposedFrontend[] | undefined;
+  /** The addresses of the other nodes of this node's site. */
+  readonly neighbors?: readonly string[] | undefined;
   readonly isMultiNode?: boolean | undefined;
   /** Undefined until the control plane has listed the other nodes. */
   readonly peers?: PeerNeeds | undefined;
@@ -58,6 +61,15 @@ export function nodeRules(needs: NodeNeeds): readonly FirewallRule[] {
     ...ingress.flatMap(ingressRules),
     ...healthChecks.map((one) => tcpPort('health check', one)),
     ...gateway.map((one) => ({ ...tcpPort('multi-cluster Services', one), protocol: one.protocol })),
+    ...(needs.neighbors ?? []).map(
+      (source): FirewallRule => ({
+        kind: 'port',
+        purpose: 'site neighbors',
+        source,
+        protocol: 'TCP',
+        port: NEIGHBOR_PORT,
+      }),
+    ),
     ...serviceRules(needs, allPods),
     ...(needs.isMultiNode && peers?.pods.length !== 0 ? peerRules(pods, allPods, peers) : []),
   ];

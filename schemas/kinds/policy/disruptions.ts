@@ -8,6 +8,7 @@ import { compileSelector, type LabelSelector } from '../../meta/label-selector.j
 import type { Condition, Pod, PodDisruptionBudget } from '../../meta/object.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { formatTime } from '../../meta/time.js';
+import { isSpare } from '../../sites/spares.js';
 
 /** A budget's status. The counts are always present once the controller has processed the budget. */
 export interface BudgetStatus {
@@ -42,6 +43,7 @@ export function covers(
   namespace: string | undefined,
   labels: Readonly<Record<string, string>> | undefined,
 ): boolean {
+  if (isSpare({ labels })) return false; // An empty selector would find it.
   return metadata.namespace === namespace && compileSelector(spec?.selector as LabelSelector | undefined)(labels);
 }
 

@@ -7,6 +7,7 @@ import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { compareQuantities, sumQuantities } from '../../meta/quantity.js';
 import { parseTime } from '../../meta/time.js';
 import type { Amounts, Usage } from './usage.js';
+import { isSpare } from '../../sites/spares.js';
 
 type Which = 'requests' | 'limits';
 type Sum = Record<string, string>;
@@ -123,5 +124,7 @@ const stored: Amounts = { 'count/pods': '1' };
 export function usageOfPod(object: KubeObject): Usage {
   const pod = object as Pod;
   const { namespace = '', uid } = pod.metadata;
+  // Its primary is charged. A spare must not take the quota that a rollout needs.
+  if (isSpare(pod.metadata)) return { namespace, uid, stored: {}, live: {}, endMs: usageEndOf(pod), scopes: [] };
   return { namespace, uid, stored, live: amountsOf(pod), endMs: usageEndOf(pod), scopes: [scopesOf(pod)] };
 }

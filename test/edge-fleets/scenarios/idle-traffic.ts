@@ -12,14 +12,14 @@ import { create, runClient } from '../../operations/scenario.js';
 import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
 import { describeMemory } from '../machine-memory.js';
 
-const SECONDS = Number(process.env['TROUPE_IDLE_SECONDS'] ?? 3_600);
+export const SECONDS = Number(process.env['TROUPE_IDLE_SECONDS'] ?? 3_600);
 const MONTH_SECONDS = 30 * 24 * 3_600;
-const MONTH_MB_MAX = 50;
-const LINK = { kilobitsPerSecond: 64, roundTripMs: 600, loss: 0.02 };
-const NAMES = ['a', 'b', 'c', 'd', 'e'];
+export const MONTH_MB_MAX = 50;
+export const LINK = { kilobitsPerSecond: 64, roundTripMs: 600, loss: 0.02 };
+export const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const USERS: Readonly<Record<string, string>> = { 'tcp/14222': 'agent', 'tcp/16443': 'supervisor' };
 
-const perMonthMb = (bytes: number): number => (bytes * MONTH_SECONDS) / SECONDS / 1e6;
+export const perMonthMb = (bytes: number): number => (bytes * MONTH_SECONDS) / SECONDS / 1e6;
 
 const application = (name: string, image: string) => [
   {

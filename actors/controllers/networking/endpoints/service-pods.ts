@@ -46,8 +46,8 @@ export class ServicePods {
     return [];
   }
 
-  wakeServicesOf({ namespace, labels }: PodItem): void {
-    for (const service of servicesOf(this.services, namespace, labels)) this.wake(keyOfObject(service));
+  wakeServicesOf({ namespace, serviceLabels }: PodItem): void {
+    for (const service of servicesOf(this.services, namespace, serviceLabels)) this.wake(keyOfObject(service));
   }
 
   wakeServicesOn(node: string): void {
@@ -63,7 +63,7 @@ export class ServicePods {
     const { namespace = '' } = service.metadata;
     const pods: PodItem[] = [];
     for (const pod of this.pods.by('namespace', namespace))
-      if (pod.address && containsLabels(service.spec!.selector, pod.labels)) pods.push(pod);
+      if (pod.address && containsLabels(service.spec!.selector, pod.serviceLabels)) pods.push(pod);
     this.#sizes.set(keyOfObject(service), pods.length);
     return pods;
   }

@@ -13,6 +13,7 @@ import { isHeadless } from './service-view.js';
 import type { Endpoint } from './slice-view.js';
 import { portsKey, targetPorts } from './target-ports.js';
 import { isBalanced } from './zone-balance.js';
+import { isSpare } from '../../../../schemas/sites/spares.js';
 
 /** Returns a node's zone: '' if it has none, undefined if the node does not exist. */
 export type ZoneOf = (node: string) => string | undefined;
@@ -49,7 +50,7 @@ function hintsOf(service: Service, zone: string, nodeName: string): Endpoint['hi
 
 function endpointOf(service: Service, pod: PodItem, addresses: string[], zone: string): Endpoint {
   const { namespace, name, uid, nodeName, ready: serving, terminating } = pod;
-  const ready = service.spec?.publishNotReadyAddresses === true || (serving && !terminating);
+  const ready = (service.spec?.publishNotReadyAddresses === true && !isSpare(pod)) || (serving && !terminating);
   const hostname = hostnameIn(service, pod.address!);
   const hints = ready ? hintsOf(service, zone, nodeName) : undefined;
   return {

@@ -5,6 +5,7 @@ import { familiesOf, hostnameIn, ipsOf } from './service-slices.js';
 import { isHeadless } from './service-view.js';
 import { packSubsets, type Port, type AddressPort, type Subset } from './subsets.js';
 import { targetPorts } from './target-ports.js';
+import { isSpare } from '../../../../schemas/sites/spares.js';
 
 /** Returns the pod's IP of the Service's primary family. Endpoints hold only one family. */
 function ipOf(service: Service, pod: PodItem): string | undefined {
@@ -23,7 +24,7 @@ function* reachedIn(service: Service, pods: readonly PodItem[]): Iterable<Addres
   const isEverything = service.spec?.publishNotReadyAddresses === true;
   for (const pod of pods) {
     const ip = ipOf(service, pod);
-    if (ip === undefined) continue;
+    if (ip === undefined || (isSpare(pod) && !pod.ready)) continue;
     const { namespace, name, uid, nodeName } = pod;
     const hostname = hostnameIn(service, pod.address!);
     const targetRef = { kind: 'Pod', namespace, name, uid };

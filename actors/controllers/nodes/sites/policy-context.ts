@@ -14,7 +14,7 @@ export interface PolicyContext extends Pick<ControllerContext, 'clock' | 'events
 /** How often a node that is not ready is looked at, because neither silence nor free capacity causes a change. */
 export const RECHECK_MS = 15_000;
 
-export const podReference = ({ namespace, name, uid }: PodItem) => ({
+export const podReference = ({ namespace, name, uid }: Pick<PodItem, 'namespace' | 'name' | 'uid'>) => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { namespace, name, uid },

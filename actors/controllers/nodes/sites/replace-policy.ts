@@ -14,6 +14,8 @@ interface Outage {
   readonly ready: string | undefined;
   /** The monotonic time at which this controller first saw it. */
   readonly sinceMs: number;
+  /** The monotonic time at which another node of the site first came back. */
+  neighborReturnedMs?: number;
   /** When to try again each pod that no other node could run, by UID. */
   readonly retryMs: Map<string, number>;
 }
@@ -41,12 +43,19 @@ export class ReplacePolicy {
     this.#outages.delete(node);
   }
 
+  /** After an outage of a site's link, its nodes reconnect one by one. Only the first counts, as a node may flap. */
+  noticeReturn(site: string): void {
+    for (const [name, outage] of this.#outages)
+      if (this.context.nodes.get(name)?.site === site) outage.neighborReturnedMs ??= this.context.clock.monotonic();
+  }
+
   async reconcile(node: NodeItem, site: SiteSettings, client: ResourceClient): Promise<Outcome> {
     const { clock, pods } = this.context;
     const outage = this.#outageOf(node);
     const dueMs = Math.max(
       outage.sinceMs + site.afterSeconds * 1_000,
       this.deps.heartbeats.connectedSinceMs + RETURN_MS,
+      (outage.neighborReturnedMs ?? Number.NEGATIVE_INFINITY) + RETURN_MS,
     );
     if (clock.monotonic() < dueMs) return again(dueMs - clock.monotonic());
     if (!this.#isStillOut(node)) return again(RECHECK_MS);

@@ -15,12 +15,15 @@ const REPLACING: ReadonlyMap<string, string> = new Map([
 ]);
 const UNREACHABLE = { key: 'node.kubernetes.io/unreachable', effect: 'NoExecute' } as const;
 
-const ownerTypeOf = ({ controller }: PodItem) => REPLACING.get(`${controller?.apiVersion}/${controller?.kind}`);
+export const staysWhenUnreachable = (tolerations: PodItem['tolerations'] = []): boolean =>
+  tolerations.some((each) => tolerates(each, UNREACHABLE) && each.tolerationSeconds === undefined);
+
+export const ownerTypeOf = ({ controller }: Pick<PodItem, 'controller'>): string | undefined =>
+  REPLACING.get(`${controller?.apiVersion}/${controller?.kind}`);
 
 /** Whether the pod would get a replacement, and does not ask to stay on an unreachable node for good. */
 export function isCandidate(pod: PodItem): boolean {
-  const stays = pod.tolerations.some((each) => tolerates(each, UNREACHABLE) && each.tolerationSeconds === undefined);
-  return isActive(pod) && ownerTypeOf(pod) !== undefined && !stays;
+  return isActive(pod) && ownerTypeOf(pod) !== undefined && !staysWhenUnreachable(pod.tolerations);
 }
 
 /** Whether a replacement could start on one of `targets` while the candidate is still on `node`. */

@@ -49,6 +49,11 @@ export class SiteEvictionController implements Controller {
     this.#replace = new ReplacePolicy(this.#shared, this.deps);
     this.#stop = new StopPolicy(this.#shared);
     context.watch(nodes, ({ site }, key) => (site === undefined ? [] : [key]));
+    context.watchChanges(nodes, ({ before, after }) => {
+      const hasReturned = before?.conditions['Ready'] === 'Unknown' && after?.conditions['Ready'] !== 'Unknown';
+      if (hasReturned && after?.site !== undefined) this.#replace.noticeReturn(after.site);
+      return [];
+    });
     this.#unsubscribe = this.deps.sites.onChange((node) => context.enqueue(node));
   }
 

@@ -16,6 +16,7 @@ import { unfilteredFeeds } from './filings.js';
 import { selectGateways } from './site-gateways.js';
 import { selectIngresses } from './site-ingresses.js';
 import { groups, type NodeRow, type TableQuery } from './site-tables.js';
+import { neighborFeed } from '../../../../schemas/sites/neighbors.js';
 
 export interface SiteContent {
   /** The items of each feed, by its name. A feed that is missing here is empty. */
@@ -71,6 +72,7 @@ export function computeSiteContent(query: TableQuery, site: string, inUse: Itera
       [aliasFeed.name, query.pick(aliasFeed, services.keys())],
       [sharedNetworkFeed.name, query.pick(sharedNetworkFeed, namespaces)],
       [podRangesFeed.name, columnOf([...Array.from(nodes, markAsOwn), ...others], 'range')],
+      [neighborFeed.name, columnOf([...nodes], 'neighbor')],
       [zoneFeed.name, columnOf([...nodes], 'zone')],
       [ingressProxyNodeFeed.name, columnOf([...nodes], 'isProxy')],
       [ingressFeed.name, ingresses.items],

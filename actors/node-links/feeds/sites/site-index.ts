@@ -16,6 +16,7 @@ import { followType } from '../follow-type.js';
 import { tryItem } from '../../../../runtime/process/skipped-items.js';
 import { type Filing, filings, labelGroups } from './filings.js';
 import { groups, type NodeRow, SiteTables } from './site-tables.js';
+import { neighborFeed } from '../../../../schemas/sites/neighbors.js';
 
 /** The API and the cluster DNS, which every pod needs. */
 const ALWAYS_SHARED: ReadonlySet<string> = new Set(['default/kubernetes', 'kube-system/kube-dns']);
@@ -143,5 +144,6 @@ const nodeRow = (node: Node): NodeRow => ({
   addresses: (node.status?.addresses ?? []).map(({ address }) => address),
   range: podRangesFeed.project(node),
   zone: zoneFeed.project(node),
+  neighbor: neighborFeed.project(node),
   isProxy: ingressProxyNodeFeed.project(node),
 });

@@ -5,6 +5,7 @@ import type { PodRangeItem } from '../../../../schemas/messages/pod-ranges-feed.
 import type { EndpointSliceItem } from '../../../../schemas/messages/service-feeds.js';
 import type { Labels } from '../../../../schemas/meta/label-selector.js';
 import { type TableReader, TrackedTable } from './tracked-table.js';
+import type { NeighborItem } from '../../../../schemas/sites/neighbors.js';
 
 /** The names of the groups. */
 export const groups = {
@@ -36,6 +37,7 @@ export interface NodeRow {
   readonly addresses: readonly string[];
   readonly range: PodRangeItem | undefined;
   readonly zone: string | undefined;
+  readonly neighbor: NeighborItem | undefined;
   readonly isProxy: true | undefined;
 }
 

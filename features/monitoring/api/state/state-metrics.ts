@@ -10,6 +10,8 @@ import { federationStates } from './federation-state.js';
 import { podState } from './pod-state.js';
 import type { StateKind } from './state-family.js';
 import { workloadStates } from './workload-state.js';
+import { isDormantSpare, isSpare } from '../../../../schemas/sites/spares.js';
+import type { Pod } from '../../../../schemas/meta/object.js';
 
 const KINDS: readonly StateKind[] = [podState, ...workloadStates, ...clusterStates, ...federationStates];
 /** Requests are served between batches, each of which takes a few milliseconds. */
@@ -31,7 +33,11 @@ export class StateMetrics {
     for (const kind of KINDS.filter(({ type }) => catalog.byType(type))) {
       const cache = await caches.of(kind.type);
       await cache.fresh(); // Without the store, a scrape must fail instead of repeating old states.
-      parts.push(await this.#renderKind(kind, cache.list().slice()));
+      // Alert rules would take a dormant spare for a pod that cannot start.
+      const shown = cache
+        .list()
+        .filter((one) => !(kind.type === 'pods' && isSpare(one) && isDormantSpare(one.object as Pod)));
+      parts.push(await this.#renderKind(kind, shown));
     }
     return parts.flat();
   }

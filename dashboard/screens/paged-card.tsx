@@ -1,12 +1,12 @@
 import { type ReactElement, type ReactNode, useState } from 'react';
-import type { Live } from '../../data/live.js';
-import type { ObjectList } from '../../data/watched-list.js';
-import { useQueryParam } from '../../shell/url-state.js';
-import { Card } from '../../ui/card.js';
-import { SearchInput } from '../../ui/inputs.js';
-import { Pager } from '../../ui/pager.js';
-import { Empty, ErrorState, Loading } from '../../ui/states.js';
-import { type Column, Table } from '../../ui/table.js';
+import type { Live } from '../data/live.js';
+import type { ObjectList } from '../data/watched-list.js';
+import { useQueryParam } from '../shell/url-state.js';
+import { Card } from '../ui/card.js';
+import { SearchInput } from '../ui/inputs.js';
+import { Pager } from '../ui/pager.js';
+import { Empty, ErrorState, Loading } from '../ui/states.js';
+import { type Column, Table } from '../ui/table.js';
 
 interface PagedCardProps<Row> {
   /** What the rows are, in the plural. In lower case, it names the filter in the URL. */

@@ -1,0 +1,71 @@
+/** Judges whether a site would survive the loss of each of its nodes. Pure. */
+import { SITE_NODES_MAX } from '../../../../schemas/sites/neighbors.js';
+import type { NodeLoss, SiteSettings } from '../../../../schemas/sites/site.js';
+import { STANDBY } from '../../../../schemas/sites/spares.js';
+import { truncate } from '../../../../schemas/text/truncate.js';
+import type { HealingNode, HealingPod } from './healing-views.js';
+import { findRefusal, type SiteState } from './spare-plan.js';
+
+/** These two bound the size of a Site's status. */
+const REASONS_MAX = 10;
+const REASON_LENGTH_MAX = 400;
+
+export interface SurvivalInput extends SiteState {
+  readonly healing: NonNullable<SiteSettings['healing']>;
+  /** Why the last attempt to give a pod a spare has failed. */
+  failureOf(pod: HealingPod): string | undefined;
+}
+
+/** A site that is offline as a whole is judged by its last reports. */
+export function judgeSurvival(site: SurvivalInput): NodeLoss[] {
+  const all = [...site.nodes.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const isOffline = all.every(({ ready }) => ready === 'Unknown');
+  return all.slice(0, SITE_NODES_MAX + 1).map((lost) => {
+    const others = all.filter((node) => node !== lost && (isOffline || node.ready === 'True'));
+    const found = findObstacles(site, lost, others);
+    const reasons = found.slice(0, REASONS_MAX).map((reason) => truncate(reason, REASON_LENGTH_MAX));
+    if (found.length > REASONS_MAX) reasons.push(`and ${found.length - REASONS_MAX} more`);
+    return { node: lost.name, survives: found.length === 0, ...(found.length > 0 && { reasons }) };
+  });
+}
+
+function findObstacles(site: SurvivalInput, lost: HealingNode, others: readonly HealingNode[]): string[] {
+  if (site.nodes.size > SITE_NODES_MAX) return [`the site has more than ${SITE_NODES_MAX} nodes`];
+  if (others.length === 0) return ['the site has no other ready node'];
+  const unable = [lost, ...others].filter(({ canHeal }) => !canHeal);
+  if (unable.length > 0)
+    return unable.map(({ name }) => `node ${name} needs a newer agent, with Troupe's own pod network`);
+  const losesAddress = site.healing.address !== undefined && others.every(({ addressProblem }) => addressProblem);
+  return [
+    ...others.flatMap(({ name, neighborProblem }) => (neighborProblem ? `node ${name}: ${neighborProblem}` : [])),
+    ...(losesAddress ? others.map(({ name, addressProblem }) => `node ${name}: ${addressProblem}`) : []),
+    ...findLostWorkloads(site, lost.name, new Set(others.map(({ name }) => name))),
+  ];
+}
+
+/** A workload survives if it has a ready pod on another node, or a spare that can start there. */
+function findLostWorkloads(site: SurvivalInput, lost: string, others: ReadonlySet<string>): string[] {
+  const titleOf = (pod: HealingPod): string =>
+    site.views.workloadOf(pod)?.title ??
+    `${pod.controller?.kind ?? 'Pod'} ${pod.namespace}/${pod.controller?.name ?? pod.name}`;
+  const isCover = ({ node, wasReady, spare }: HealingPod): boolean =>
+    others.has(node) && (wasReady || (spare?.reason === STANDBY && spare.primary.node === lost));
+  const pods = [...site.pods.values(), ...site.spares].filter(
+    (pod) => !pod.isFinished && pod.controller?.kind !== 'Job',
+  );
+  return [...Map.groupBy(pods, titleOf)]
+    .flatMap(([title, own]) => {
+      const victim = own.find(({ node, spare }) => node === lost && (spare?.isStarted ?? true));
+      return victim && !own.some(isCover) ? `${title}: ${explain(victim, site, others)}` : [];
+    })
+    .sort();
+}
+
+function explain(pod: HealingPod, site: SurvivalInput, others: ReadonlySet<string>): string {
+  if (pod.spare) return 'only its spare is left';
+  const own = site.spares.find(({ spare }) => spare.primary.uid === pod.uid);
+  if (!own) return findRefusal(pod, site) ?? site.failureOf(pod) ?? 'it gets a spare once its pod is ready';
+  if (own.node !== '' && !others.has(own.node)) return `its spare is on node ${own.node}, which is not ready`;
+  const { message } = own.spare;
+  return `its spare is not ${own.node === '' ? 'scheduled' : 'ready to take over'}${message ? `: ${message}` : ' yet'}`;
+}

@@ -1,0 +1,72 @@
+/** Decides which spares a site needs. Pure. */
+import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
+import { NO_SPARE_ANNOTATION } from '../../../../schemas/sites/spares.js';
+import type { HealingNode, HealingPod, HealingViews, Spare } from './healing-views.js';
+
+export interface SiteState {
+  /** By name. */
+  readonly nodes: ReadonlyMap<string, HealingNode>;
+  /** The pods on these nodes by UID, without spares. */
+  readonly pods: ReadonlyMap<string, HealingPod>;
+  readonly spares: readonly Spare[];
+  readonly views: Pick<HealingViews, 'workloadOf' | 'podsOf'>;
+}
+
+export interface SparePlan {
+  /** The pods that lack a spare. */
+  readonly protect: readonly HealingPod[];
+  readonly remove: readonly Spare[];
+  /** The pods whose node neither the control plane nor a neighbor hears, and whose spare has taken over. */
+  readonly evict: readonly HealingPod[];
+}
+
+/** Returns why the pod gets no spare, as far as its metadata and its workload tell. */
+export function findRefusal(pod: HealingPod, { views, nodes }: SiteState): string | undefined {
+  if (pod.wantsNoSpare) return `it has the annotation ${NO_SPARE_ANNOTATION}`;
+  const workload = views.workloadOf(pod);
+  if (!workload) return 'only pods of Deployments, ReplicaSets and ReplicationControllers get spares';
+  return workload.refusal ?? (nodes.get(pod.node)?.canHeal ? undefined : `node ${pod.node} does not support healing`);
+}
+
+export function planSpares(site: SiteState): SparePlan {
+  const { nodes, pods } = site;
+  const isReady = (node: string): boolean => nodes.get(node)?.ready === 'True';
+  const hasRoom = (pod: HealingPod): boolean =>
+    isReady(pod.node) && [...nodes.values()].some(({ name, canHeal }) => canHeal && isReady(name) && name !== pod.node);
+  const [remove, evict]: [Spare[], HealingPod[]] = [[], []];
+  const covered = new Set<string>();
+  const standIns = new Map<string, number>();
+  for (const pod of site.spares.toSorted((a, b) => Number(b.spare.isStarted) - Number(a.spare.isStarted))) {
+    const { primary: recorded, isStarted, reason } = pod.spare;
+    const primary = pods.get(recorded.uid);
+    // The spare of a silent node may have been started without the control plane's knowledge.
+    const mayRun = pod.node !== '' && (isStarted || !isReady(recorded.node));
+    if (pod.isFinished || covered.has(recorded.uid) || (pod.node !== '' && !nodes.get(pod.node)?.canHeal)) {
+      remove.push(pod);
+    } else if (!primary) {
+      if (!(mayRun && standsIn(pod, site, standIns))) remove.push(pod);
+    } else {
+      const isOutdated = primary.generation !== recorded.generation || !deepEqual(primary.labels, recorded.labels);
+      const isStranded = pod.node !== '' && !isReady(pod.node) && hasRoom(primary);
+      const isWanted = findRefusal(primary, site) === undefined && !isStranded && (mayRun || !isOutdated);
+      if (isWanted) covered.add(primary.uid);
+      else remove.push(pod);
+      const isDead = reason === 'PrimaryNodeLost' && nodes.get(primary.node)?.ready === 'Unknown';
+      if (isWanted && isDead && pod.isReady && isReady(pod.node)) evict.push(primary);
+    }
+  }
+  // A pod that is not ready yet may never be, and its images should cross the link once before they do so twice.
+  const protect = [...pods.values()].filter(
+    (pod) => !covered.has(pod.uid) && pod.isReady && hasRoom(pod) && findRefusal(pod, site) === undefined,
+  );
+  return { protect, remove, evict };
+}
+
+/** Whether the workload lacks a ready pod for which no other spare stands in. `counts` has those spares by workload. */
+function standsIn(spare: Spare, { views }: SiteState, counts: Map<string, number>): boolean {
+  const workload = views.workloadOf(spare);
+  if (!workload || workload.refusal !== undefined) return false;
+  const others = counts.get(workload.uid) ?? 0;
+  counts.set(workload.uid, others + 1);
+  return views.podsOf(workload).filter((pod) => pod.isReady && !pod.spare).length + others < workload.replicas;
+}

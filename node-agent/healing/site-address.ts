@@ -1,0 +1,94 @@
+/**
+ * Keeps the site's address on one live node. A node keeps it for as long as it can, because a move ends connections.
+ * Nodes that cannot reach each other both hold it.
+ */
+import type { Clock } from '../../runtime/process/clock.js';
+import { type NeighborReport, SITE_ADDRESS_CONDITION } from '../../schemas/sites/neighbors.js';
+import type { ConditionTuple } from '../node/pressure.js';
+import type { Neighbor } from './neighbor.js';
+import type { AddressHolder } from './site-network.js';
+
+/** Outlasts a restart of the agent. */
+const LEASE_MS = 10_000;
+/** By then, a silent holder's lease has expired. */
+const TAKE_AFTER_MS = LEASE_MS + 2_000;
+
+export interface AddressSituation {
+  /** Undefined if this node is to hold none. */
+  readonly ip: string | undefined;
+  readonly neighbors: ReadonlyMap<string, Neighbor>;
+  /** Why this node must not hold the address, if so. */
+  readonly obstacle: string | undefined;
+}
+
+export const isHeard = ({ state, unreportedMs }: Neighbor): boolean =>
+  state !== 'unreached' && unreportedMs < TAKE_AFTER_MS;
+
+export class SiteAddress {
+  #ip: string | undefined;
+  #isHeld = false;
+  #problem: string | undefined;
+
+  constructor(
+    private readonly node: string,
+    private readonly holder: AddressHolder,
+    private readonly clock: Clock,
+  ) {}
+
+  get report(): NeighborReport['address'] {
+    return this.#ip === undefined || this.#problem ? undefined : { ip: this.#ip, isHeld: this.#isHeld };
+  }
+
+  get conditions(): ConditionTuple[] {
+    if (this.#ip === undefined) return [];
+    const address = `the site's address ${this.#ip}`;
+    if (this.#problem)
+      return [[SITE_ADDRESS_CONDITION, 'False', 'Unusable', `cannot hold ${address}: ${this.#problem}`]];
+    const [reason, verb] = this.#isHeld ? ['Held', 'holds'] : ['Standby', 'can take over'];
+    return [[SITE_ADDRESS_CONDITION, 'True', reason, `${verb} ${address}`]];
+  }
+
+  /** Call it several times per lease, and not concurrently. Never rejects. */
+  async update({ ip, neighbors, obstacle }: AddressSituation): Promise<void> {
+    try {
+      if (ip !== this.#ip) await this.#release();
+      this.#ip = ip;
+      if (ip === undefined) return;
+      const problem = obstacle ?? this.holder.findObstacle(ip);
+      if (problem) await this.#release();
+      this.#problem = problem ?? (await this.#keep(ip, neighbors));
+    } catch (error) {
+      this.#isHeld = false;
+      this.#problem = (error as Error).message;
+    }
+  }
+
+  /** Returns why the address cannot be taken, if so. */
+  async #keep(ip: string, neighbors: ReadonlyMap<string, Neighbor>): Promise<string | undefined> {
+    this.#isHeld = this.holder.isAssigned(ip);
+    const heard = [...neighbors].filter(([, neighbor]) => isHeard(neighbor));
+    const rivals = heard.flatMap(([name, { report }]) =>
+      // One that does not hear this node cannot give way to it.
+      report?.address?.ip === ip
+        ? { ...report.address, goesFirst: name < this.node || report.unheard.includes(this.node) }
+        : [],
+    );
+    if (this.#isHeld && rivals.some(({ isHeld, goesFirst }) => isHeld && goesFirst))
+      return void (await this.#release());
+    if (!this.#isHeld) {
+      const isUndecided = heard.some(([, { report }]) => !report);
+      if (isUndecided || rivals.some(({ isHeld, goesFirst }) => isHeld || goesFirst)) return undefined;
+      if (neighbors.size > 0 && [...neighbors.values()].every(({ state }) => state === 'unreached'))
+        return 'no neighbor has answered yet';
+      if (await this.holder.isInUse(ip)) return 'another machine uses it';
+    }
+    await this.holder.hold(ip, this.clock.monotonic() + LEASE_MS);
+    this.#isHeld = true;
+    return undefined;
+  }
+
+  async #release(): Promise<void> {
+    if (this.#isHeld) await this.holder.release(this.#ip!);
+    this.#isHeld = false;
+  }
+}

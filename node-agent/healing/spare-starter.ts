@@ -1,0 +1,64 @@
+/** Starts and stops this node's spares by what their primaries' nodes report. It needs no control plane. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { PodReport } from '../../schemas/sites/neighbors.js';
+import type { PodStandby } from '../pod/pod-standby.js';
+import type { PodWorker } from '../pod/pod-worker.js';
+import type { Neighbor } from './neighbor.js';
+
+/** Longer than the reboot of a small switch, or a replugged cable. */
+const START_AFTER_MS = 24_000;
+/** After a power cut, a site's machines boot at different speeds. */
+const BOOT_WAIT_MS = 120_000;
+/** Longer than an upgrade with its rollback. By then the machine may have rebooted, or lost its container runtime. */
+const AGENT_WAIT_MS = 600_000;
+const STOP_AFTER_MS = 60_000;
+/** Neighbors stop sending connections to the spare in this time. */
+const DRAIN_MS = 6_000;
+
+export class SpareStarter {
+  /** The last reported state of each spare's primary, and when it began. */
+  readonly #seen = new WeakMap<
+    PodStandby,
+    { readonly state: PodReport['state'] | undefined; readonly sinceMs: number }
+  >();
+
+  /** `started` has the UIDs of the started spares, which the caller saves for the next boot. */
+  constructor(
+    private readonly clock: Clock,
+    readonly started: Set<string>,
+  ) {}
+
+  update(pods: Iterable<PodWorker>, neighbors: ReadonlyMap<string, Neighbor>): void {
+    for (const { uid, standby, terminating } of pods) {
+      if (!standby || terminating) continue;
+      const neighbor = neighbors.get(standby.primary.node);
+      const [readyMs, downMs] = this.#observe(standby, neighbor);
+      const isNeeded = isGone(neighbor) || downMs >= START_AFTER_MS;
+      const wasStarted = standby.isStarted || this.started.has(uid);
+      if (isNeeded || (wasStarted && readyMs < STOP_AFTER_MS + DRAIN_MS)) {
+        this.started.add(uid);
+        standby.start(neighbor?.state === 'lost' ? 'PrimaryNodeLost' : 'PrimaryNotReady', readyMs >= STOP_AFTER_MS);
+      } else {
+        this.started.delete(uid);
+        standby.stop();
+      }
+    }
+  }
+
+  /** Returns for how long the primary has been ready, and for how long down. */
+  #observe(standby: PodStandby, neighbor: Neighbor | undefined): [readyMs: number, downMs: number] {
+    const nowMs = this.clock.monotonic();
+    const state = neighbor?.report?.pods.find(({ uid }) => uid === standby.primary.uid)?.state;
+    const before = this.#seen.get(standby);
+    const sinceMs = before && before.state === state ? before.sinceMs : nowMs;
+    this.#seen.set(standby, { state, sinceMs });
+    const isFresh = neighbor?.unreportedMs === 0;
+    return [isFresh && state === 'ready' ? nowMs - sinceMs : 0, state === 'down' ? nowMs - sinceMs : 0];
+  }
+}
+
+function isGone(neighbor: Neighbor | undefined): boolean {
+  if (!neighbor || neighbor.state === 'unreached') return false;
+  const waitMs = neighbor.wasSeen ? START_AFTER_MS : BOOT_WAIT_MS;
+  return neighbor.silentMs >= waitMs || neighbor.unreportedMs >= AGENT_WAIT_MS;
+}

@@ -1,0 +1,55 @@
+/** Loads `healing/` once the node's site has healing, or another node whose endpoints this one routes to. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { neighborFeed } from '../../schemas/sites/neighbors.js';
+import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
+import type { LocalEndpoints } from '../offline/local-endpoints.js';
+import type { PodWorker } from '../pod/pod-worker.js';
+import type { Machine } from './machine.js';
+import type { SiteMembership } from './site-membership.js';
+
+export interface HealingAgent {
+  readonly nodeName: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly site: SiteMembership;
+  readonly feeds: Pick<FeedSubscriptions, 'subscribe'>;
+  readonly machine: Machine;
+  readonly endpoints: LocalEndpoints;
+  pods(): Iterable<PodWorker>;
+  isDesired(uid: string): boolean;
+}
+
+export type LoadHealing = (agent: HealingAgent) => Promise<{ stop(): void }>;
+
+export class LazyHealing {
+  #healing: Promise<{ stop(): void } | void> | undefined;
+  #isStopped = false;
+
+  constructor(
+    private readonly load: LoadHealing,
+    private readonly agent: HealingAgent,
+  ) {
+    agent.machine.canHeal = true;
+    agent.site.onChange(this.#check);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    if (this.#healing) (await this.#healing)?.stop();
+  }
+
+  readonly #check = (): void => {
+    const { site, feeds, endpoints, logger } = this.agent;
+    if (!site.settings || this.#healing || this.#isStopped) return;
+    if (!site.settings.healing) {
+      const nodes = endpoints.isRouted ? feeds.subscribe(neighborFeed) : undefined;
+      nodes?.onChange(this.#check);
+      if (!nodes || nodes.items.size < 2) return;
+    }
+    this.#healing = this.load(this.agent).catch((error: Error) => {
+      this.#healing = undefined;
+      logger.error({ error: error.message }, "failed to start following the site's other nodes");
+    });
+  };
+}

@@ -1,0 +1,54 @@
+/** What the nodes of a site know of each other. docs/edge/healing.md has the rules. */
+import type { NodeFeed } from '../messages/node-link-feeds.js';
+import type { Node } from '../meta/object.js';
+import { siteOfNode } from './site.js';
+import { HEALING_FEATURE } from './spares.js';
+
+/** TCP. */
+export const NEIGHBOR_PORT = 6_786;
+/** Each node asks all others, so the traffic grows with the square of this. */
+export const SITE_NODES_MAX = 16;
+/** On a Node, the X25519 public key with which its agent authenticates to its neighbors. */
+export const NEIGHBOR_KEY_ANNOTATION = 'troupe.dev/neighbor-key';
+
+/** Node conditions. The agent removes them when they no longer apply. */
+export const NEIGHBORS_CONDITION = 'SiteNeighborsReachable';
+export const SITE_ADDRESS_CONDITION = 'SiteAddressReady';
+
+export interface NeighborItem {
+  readonly address: string;
+  /** Empty for a simulated node. */
+  readonly key: string;
+}
+
+/** A site receives only its own nodes. */
+export const neighborFeed: NodeFeed<NeighborItem> = {
+  name: 'neighbors',
+  type: 'nodes',
+  project(object) {
+    const { metadata, status } = object as Node;
+    if (!siteOfNode(object) || !status?.declaredFeatures?.includes(HEALING_FEATURE)) return undefined;
+    const address = status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+    return address ? { address, key: metadata.annotations?.[NEIGHBOR_KEY_ANNOTATION] ?? '' } : undefined;
+  },
+};
+
+export interface PodReport {
+  readonly uid: string;
+  /** Empty with `hostNetwork`, because the machine's address does not identify a pod. */
+  readonly addresses: readonly string[];
+  /** `down`: the node has paused the pod or given it up. */
+  readonly state: 'ready' | 'unready' | 'down';
+  readonly isSpare?: true;
+}
+
+/** A node's answer to its neighbor. Agents of different releases exchange it, so fields may only be added. */
+export interface NeighborReport {
+  readonly pods: readonly PodReport[];
+  /** The control plane's record of these pods may be outdated. */
+  readonly isDetached: boolean;
+  /** The neighbors that do not answer this node. */
+  readonly unheard: readonly string[];
+  /** Absent if the node cannot hold the site's address. */
+  readonly address?: { readonly ip: string; readonly isHeld: boolean } | undefined;
+}

@@ -1,0 +1,55 @@
+/** The mutations of the rules of healing. The healing simulation must detect each. */
+import type { Mutation } from '../mutations.js';
+
+const NEIGHBOR = 'node-agent/healing/neighbor.js';
+const STARTER = 'node-agent/healing/spare-starter.js';
+const ADDRESS = 'node-agent/healing/site-address.js';
+const ENDPOINTS = 'node-agent/offline/local-endpoints.js';
+const STANDBY = 'node-agent/pod/pod-standby.js';
+const CONTROLLER = 'actors/controllers/nodes/healing/';
+const PLAN = `${CONTROLLER}spare-plan.js`;
+
+const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
+  ['a machine without its agent is lost', NEIGHBOR, "answer === 'machine' &&", 'false &&'],
+  ['a rebooted machine counts as alive', NEIGHBOR, "&& this.state !== 'lost'", ''],
+  ['a neighbor that has never answered can be lost', NEIGHBOR, "this.state === 'alive' &&", ''],
+  ['a lost node keeps its endpoints', ENDPOINTS, 'if (isLost)', 'if (false)'],
+  ["the control plane overrules an offline neighbor's report", ENDPOINTS, '|| report.isDetached', ''],
+  ['a spare gets traffic only once its node is known to be offline', ENDPOINTS, 'isSpare || ', ''],
+  ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
+  ['a booting node does not wait for its neighbor', STARTER, 'BOOT_WAIT_MS = 120_000', 'BOOT_WAIT_MS = 24_000'],
+  ['a spare waits for a dead agent for ever', STARTER, 'AGENT_WAIT_MS = 600_000', 'AGENT_WAIT_MS = Infinity'],
+  ['a spare ignores a paused primary', STARTER, '|| downMs >= START_AFTER_MS', ''],
+  ['a reboot forgets the started spares', STARTER, '|| this.started.has(uid)', ''],
+  ['a spare never stops', STARTER, 'STOP_AFTER_MS = 60_000', 'STOP_AFTER_MS = Infinity'],
+  ['a spare stops before its primary is ready', STARTER, '(wasStarted &&', '(!neighbor?.report && wasStarted &&'],
+  ['a spare stops before it is drained', STARTER, 'DRAIN_MS = 6_000', 'DRAIN_MS = 0'],
+  ['a spare is not held back', 'node-agent/pod/pod-worker.js', 'this.standby?.isStarted === false', 'false'],
+  ['a spare does not read its configuration in advance', STANDBY, 'await environmentFor(', 'void ('],
+  ['a spare waits for the registry', 'node-agent/pod/container-starter.js', 'isPulled ?', 'false ?'],
+  ['the address stays with a dead node', ADDRESS, '&& unreportedMs < TAKE_AFTER_MS', ''],
+  ['two holders keep the address', ADDRESS, 'isHeld && goesFirst', 'false'],
+  ['a one-way cut leaves two holders', ADDRESS, '|| report.unheard.includes(this.node)', ''],
+  ['nodes behind a firewall all take the address', ADDRESS, 'neighbors.size > 0 &&', 'false &&'],
+  ['a pod with a volume gets a spare', `${CONTROLLER}spare-draft.js`, 'if (stateful)', 'if (false)'],
+  ["a spare may be on its primary's node", `${CONTROLLER}spare-draft.js`, 'values: [node]', "values: ['none']"],
+  ['a Recreate Deployment gets a spare', `${CONTROLLER}healing-views.js`, "=== 'Recreate'", "=== ''"],
+  ['the annotation against spares is ignored', PLAN, 'if (pod.wantsNoSpare)', 'if (false)'],
+  ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
+  ['a running spare goes before its successor is ready', PLAN, 'mayRun && standsIn(', 'false && standsIn('],
+  ['the spare of a silent node counts as dormant', PLAN, '|| !isReady(recorded.node)', ''],
+  ['a spare outlives its successor', PLAN, '+ others < workload.replicas', '>= 0'],
+  ["a dead node's pod is never replaced", PLAN, 'evict.push(primary)', ''],
+  ['the status ignores workloads without a spare', `${CONTROLLER}site-survival.js`, '!own.some(isCover)', 'false'],
+  ['an older agent is sent its spares', 'actors/node-links/pod-feed.js', '!isSpare(pod) ||', 'true ||'],
+  ['a spare is bound to an older agent', 'actors/scheduler/facts/pod-request.js', 'isSpare(metadata) ?', 'false ?'],
+  ['a dormant spare is published', 'actors/controllers/networking/endpoints/service-slices.js', '&& !isSpare(pod)', ''],
+  ['an offline node gives its pods up', 'node-agent/housekeeping/fail-or-pause.js', 'if (isReplaceable)', 'if (true)'],
+];
+
+export const healingMutations: readonly Mutation[] = rules.map(([name, module, find, replace]) => ({
+  name: `healing: ${name}`,
+  module,
+  find,
+  replace,
+}));
