@@ -14,6 +14,7 @@ import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import type { NeighborReport, PodReport } from '../../schemas/sites/neighbors.js';
+import { isInOwnSite, podRangesFeed } from '../../schemas/messages/pod-ranges-feed.js';
 
 /** After a reconnection, the control plane needs time to take the pods' statuses and update the EndpointSlices. */
 const CATCH_UP_MS = 30_000;
@@ -36,8 +37,8 @@ interface NodeView {
   readonly report: Pick<NeighborReport, 'pods' | 'isDetached'> | undefined;
 }
 
-/** The pods of a node whose readiness overrides the feed. */
-type Correction = readonly [node: string, pods: readonly PodReport[] | 'lost'];
+/** The pods of a node whose readiness overrides the feed, and whether the node has no others. */
+type Correction = readonly [node: string, pods: readonly PodReport[] | 'lost', isComplete?: boolean];
 
 export class LocalEndpoints {
   #isDetached = false;
@@ -96,8 +97,9 @@ export class LocalEndpoints {
     const own = { node: this.deps.nodeName, isLost: false, report: { pods: this.ownPods, isDetached: false } };
     return [own, ...(this.#neighbors ?? [])].flatMap(({ node, isLost, report }): Correction[] => {
       if (isLost) return [[node, 'lost']];
-      const pods = report?.pods.filter(({ isSpare }) => isSpare || this.#isDetached || report.isDetached);
-      return pods?.length ? [[node, pods]] : [];
+      if (report && (this.#isDetached || report.isDetached)) return [[node, report.pods, node !== own.node]];
+      const spares = report?.pods.filter(({ isSpare }) => isSpare);
+      return spares?.length ? [[node, spares]] : [];
     });
   }
 
@@ -110,10 +112,12 @@ export class LocalEndpoints {
     this.#applied = corrections;
     const [services, slices] = [feeds.subscribe(serviceFeed), feeds.subscribe(endpointSliceFeed)];
     if (corrections.length === 0) return slices.adjust(undefined);
-    const byNode = new Map(corrections);
+    const byNode = new Map(corrections.map((one) => [one[0], one]));
+    const isPodAddress = (address: string): boolean =>
+      isInOwnSite(feeds.subscribe(podRangesFeed).items.values(), address);
     slices.adjust((slice): EndpointSliceItem => {
       const isHeadless = services.items.get(slice.service)?.clusterIPs.length === 0;
-      const ends = slice.ends.map((end) => corrected(end, byNode.get(end.node ?? ''), isHeadless));
+      const ends = slice.ends.map((end) => corrected(end, byNode.get(end.node ?? ''), isHeadless, isPodAddress));
       return ends.every((end, i) => end === slice.ends[i]) ? slice : { ...slice, ends };
     });
   }
@@ -132,12 +136,19 @@ function reportOf(worker: LocalPod): PodReport {
   };
 }
 
-function corrected(end: EndpointItem, pods: Correction[1] | undefined, isHeadless: boolean): EndpointItem {
+function corrected(
+  end: EndpointItem,
+  correction: Correction | undefined,
+  isHeadless: boolean,
+  isPodAddress: (address: string) => boolean,
+): EndpointItem {
+  if (!correction) return end;
+  const [[, pods, isComplete], [address = '']] = [correction, end.addresses];
   // The peers of a StatefulSet's pod must still be able to resolve its name.
   if (pods === 'lost') return isHeadless && end.hostname ? end : { ...end, ready: false, serving: undefined };
   // A terminated pod's address may have been given to another pod.
-  const own = pods?.filter(({ addresses }) => addresses.includes(end.addresses[0] ?? ''));
-  if (!own?.length) return end;
+  const own = pods.filter(({ addresses }) => addresses.includes(address));
+  if (own.length === 0 && !(isComplete && isPodAddress(address))) return end;
   const isReady = own.some(({ state }) => state === 'ready');
   return withReadiness(end, isReady, isHeadless && !own.some(({ isSpare }) => isSpare));
 }

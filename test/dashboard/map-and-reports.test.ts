@@ -188,3 +188,16 @@ on('the map shows the fair shares once they are on, and an editor sees the share
   await editor.page.getByText(/^namespace shop: .* weight 3/).waitFor();
   t.is(await editor.page.getByText('Fair shares').count(), 0);
 });
+
+on('a site with healing shows which nodes it needs, and why', async (t, cluster) => {
+  const site = { apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: 'kiosk' }, spec: { healing: {} } };
+  const node = { metadata: { name: 'kiosk-1', labels: { 'troupe.dev/site': 'kiosk' } } };
+  await cluster.api('POST', '/apis/troupe.dev/v1/sites', JSON.stringify(site));
+  await cluster.api('POST', '/api/v1/nodes', JSON.stringify(node));
+  const tab = await cluster.admin();
+  await tab.go('/cluster');
+  const sites = tab.page.getByRole('region', { name: 'Sites' });
+  await sites.getByText('Needs kiosk-1').waitFor();
+  t.regex(await sites.innerText(), /the site has no other ready node/);
+  t.deepEqual(await tab.accessibilityViolations(), []);
+});

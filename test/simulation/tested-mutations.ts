@@ -4,6 +4,7 @@
  */
 import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
+import { testedHealingMutations } from './healing/healing-mutations.js';
 
 export interface TestedMutation extends Mutation {
   /** Relative to `test/`, without `.test.ts`. */
@@ -16,6 +17,7 @@ const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit'
 
 export const testedMutations: readonly TestedMutation[] = [
   ...pauseMutations,
+  ...testedHealingMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
   { ...GAP_WAIT, name: 'the wait for gaps stays extended', find: 'nowMs + REMEMBER_MS', replace: 'Infinity' },
   { ...GAP_WAIT, name: 'the wait for gaps has no limit', find: ', WAIT_MAX_MS)', replace: ')' },

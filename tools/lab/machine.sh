@@ -11,6 +11,8 @@ supply_power() {
   exec 9< "$LAB_FOLDER"
   flock -s 9
   until unshare --net --uts --mount sh "$0" plug_in 2>> "$LAB_FOLDER/log"; do
+    # Unclosed connections keep the network namespace for minutes, and its kernel would go on answering.
+    in_lab ip link delete "$LAB_NAME" 2> /dev/null || :
     remove_cgroups
     (echo off) || : # The reader may have exited.
     read -r _ || break

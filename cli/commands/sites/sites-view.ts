@@ -7,15 +7,14 @@ import { columnsOf } from '../../output/table.js';
 const HEAD = ['READY', 'LAST CONTACT', 'SENT', 'RECEIVED', 'VERSION', 'PENDING'];
 const NONE = '<none>';
 const UNKNOWN = '<unknown>';
-
-const SURVIVAL = 'SURVIVES NODE LOSS';
+const OFF = '<healing off>';
 
 export function siteLines(sites: readonly SiteReport[], nowMs: number): string[] {
   if (sites.length === 0) return ['No sites found.'];
   const rows = sites.map(({ name, nodes, nodeLoss }) => [name, ...cellsOf(nodes, nowMs), survivalText(nodeLoss)]);
   const atRisk = sites.find(({ nodeLoss }) => nodeLoss?.some(({ survives }) => !survives));
   const hint = atRisk ? ['', `To see why a site would not survive, name it: troupe sites ${atRisk.name}`] : [];
-  return [...columnsOf([['SITE', ...HEAD, SURVIVAL], ...rows]), ...hint];
+  return [...tableOf('SITE', rows), ...hint];
 }
 
 export function nodeLines({ name, nodes, nodeLoss }: SiteReport, nowMs: number): string[] {
@@ -28,11 +27,17 @@ export function nodeLines({ name, nodes, nodeLoss }: SiteReport, nowMs: number):
   const why = (nodeLoss ?? []).flatMap(({ node, reasons }) =>
     reasons ? ['', `The site would not survive the loss of ${node}:`, ...reasons.map((reason) => `  ${reason}`)] : [],
   );
-  return [...columnsOf([['NODE', ...HEAD, SURVIVAL], ...rows]), ...why];
+  return [...tableOf('NODE', rows), ...why];
+}
+
+/** The last column is shown only if a site has healing. */
+function tableOf(subject: string, rows: readonly string[][]): string[] {
+  const table = [[subject, ...HEAD, 'SURVIVES NODE LOSS'], ...rows];
+  return columnsOf(rows.every((row) => row.at(-1) === OFF) ? table.map((row) => row.slice(0, -1)) : table);
 }
 
 function survivalText(nodeLoss: SiteReport['nodeLoss']): string {
-  if (!nodeLoss?.length) return nodeLoss ? UNKNOWN : '<healing off>';
+  if (!nodeLoss?.length) return nodeLoss ? UNKNOWN : OFF;
   const needed = nodeLoss.flatMap(({ node, survives }) => (survives ? [] : node));
   if (needed.length === 0) return 'yes';
   return needed.length === nodeLoss.length ? 'no' : `not of ${needed.join(',')}`;

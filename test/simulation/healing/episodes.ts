@@ -116,7 +116,7 @@ async function powerCut(shop: Shop): Promise<void> {
   for (const one of shop.machines) one.powerOff();
   await shop.sleep(5_000);
   for (const one of shop.machines) if (one !== slow) one.startAgent();
-  await shop.sleep(shop.random.pick([0, 90_000]));
+  await shop.sleep(shop.random.pick([0, 90_000, 90_000]));
   // Its kernel answers before its agent does.
   slow.isOn = true;
   await shop.sleep(shop.random.pick([0, 10_000]));

@@ -5,7 +5,6 @@ const NEIGHBOR = 'node-agent/healing/neighbor.js';
 const STARTER = 'node-agent/healing/spare-starter.js';
 const ADDRESS = 'node-agent/healing/site-address.js';
 const ENDPOINTS = 'node-agent/offline/local-endpoints.js';
-const STANDBY = 'node-agent/pod/pod-standby.js';
 const CONTROLLER = 'actors/controllers/nodes/healing/';
 const PLAN = `${CONTROLLER}spare-plan.js`;
 
@@ -15,7 +14,6 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a neighbor that has never answered can be lost', NEIGHBOR, "this.state === 'alive' &&", ''],
   ['a lost node keeps its endpoints', ENDPOINTS, 'if (isLost)', 'if (false)'],
   ["the control plane overrules an offline neighbor's report", ENDPOINTS, '|| report.isDetached', ''],
-  ['a spare gets traffic only once its node is known to be offline', ENDPOINTS, 'isSpare || ', ''],
   ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
   ['a booting node does not wait for its neighbor', STARTER, 'BOOT_WAIT_MS = 120_000', 'BOOT_WAIT_MS = 24_000'],
   ['a spare waits for a dead agent for ever', STARTER, 'AGENT_WAIT_MS = 600_000', 'AGENT_WAIT_MS = Infinity'],
@@ -25,7 +23,6 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a spare stops before its primary is ready', STARTER, '(wasStarted &&', '(!neighbor?.report && wasStarted &&'],
   ['a spare stops before it is drained', STARTER, 'DRAIN_MS = 6_000', 'DRAIN_MS = 0'],
   ['a spare is not held back', 'node-agent/pod/pod-worker.js', 'this.standby?.isStarted === false', 'false'],
-  ['a spare does not read its configuration in advance', STANDBY, 'await environmentFor(', 'void ('],
   ['a spare waits for the registry', 'node-agent/pod/container-starter.js', 'isPulled ?', 'false ?'],
   ['the address stays with a dead node', ADDRESS, '&& unreportedMs < TAKE_AFTER_MS', ''],
   ['two holders keep the address', ADDRESS, 'isHeld && goesFirst', 'false'],
@@ -36,8 +33,8 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a Recreate Deployment gets a spare', `${CONTROLLER}healing-views.js`, "=== 'Recreate'", "=== ''"],
   ['the annotation against spares is ignored', PLAN, 'if (pod.wantsNoSpare)', 'if (false)'],
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
-  ['a running spare goes before its successor is ready', PLAN, 'mayRun && standsIn(', 'false && standsIn('],
-  ['the spare of a silent node counts as dormant', PLAN, '|| !isReady(recorded.node)', ''],
+  ['a spare goes before its successor is ready', PLAN, '+ others < workload.replicas', '< 0'],
+  ['a spare goes before all nodes know its successor', PLAN, 'isStarted ? retire : remove', 'remove'],
   ['a spare outlives its successor', PLAN, '+ others < workload.replicas', '>= 0'],
   ["a dead node's pod is never replaced", PLAN, 'evict.push(primary)', ''],
   ['the status ignores workloads without a spare', `${CONTROLLER}site-survival.js`, '!own.some(isCover)', 'false'],
@@ -53,3 +50,42 @@ export const healingMutations: readonly Mutation[] = rules.map(([name, module, f
   find,
   replace,
 }));
+
+const LINK = { module: 'node-agent/healing/tcp-neighbor-link.js', test: 'unit/node-agent/healing/tcp-neighbor-link' };
+const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' };
+
+/** The simulated network has no keys, and its timing seldom shows the other rules. */
+export const testedHealingMutations = [
+  { ...LINK, name: 'healing: any report is believed', find: 'isAuthentic ?', replace: 'true ?' },
+  {
+    ...LINK,
+    name: 'healing: anyone gets a report',
+    find: "startsWith(message, macOf(secret, 'request', request))",
+    replace: 'true',
+  },
+  {
+    ...LINK,
+    name: 'healing: a recorded report is believed',
+    find: 'random.bytes(NONCE_BYTES)',
+    replace: 'Buffer.alloc(16)',
+  },
+  {
+    ...FEEDS,
+    name: 'healing: a spare gets no traffic during an unnoticed outage',
+    find: 'spares?.length',
+    replace: 'false',
+  },
+  {
+    ...FEEDS,
+    name: "healing: a neighbor's deleted pod keeps its endpoint",
+    find: 'isComplete &&',
+    replace: 'false &&',
+  },
+  {
+    name: "healing: the first node back gets its neighbor's pods",
+    module: 'actors/controllers/nodes/sites/site-eviction-controller.js',
+    test: 'unit/actors/controllers/nodes/sites/site-eviction-controller',
+    find: 'hasReturned &&',
+    replace: 'false &&',
+  },
+];

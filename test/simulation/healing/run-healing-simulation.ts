@@ -2,6 +2,7 @@
 // Loaded in advance, because an import takes real time.
 import '../../../actors/controllers/nodes/healing/site-healer.js';
 import '../../../node-agent/housekeeping/evictor.js';
+import '../../../node-agent/housekeeping/image-manager.js';
 import { World } from '../../../simulator/world/world.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { episodes, openBehindFirewall } from './episodes.js';

@@ -16,6 +16,7 @@ import type { SimHub } from '../federation/sim-hub.js';
 import { SimDisk } from '../sim-disk.js';
 import { SiteMachine } from '../sites/site-machine.js';
 import { SimulatedUsage } from '../../../node-agent/kubelet-api/simulated-usage.js';
+import { podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
 
 const PULL_MS = 4_000;
 const PULL_TIMEOUT_MS = 30_000;
@@ -64,6 +65,10 @@ export class ShopMachine extends SiteMachine {
     });
   }
 
+  get podCIDR(): string {
+    return `10.65.${this.number}.0/24`;
+  }
+
   /** The endpoints to which this node sends a Service's connections. */
   routesOf(service: string) {
     const slices = [...(this.agent?.feeds.subscribe(endpointSliceFeed).items.values() ?? [])];
@@ -107,6 +112,7 @@ export class ShopMachine extends SiteMachine {
       options: { ...deps.options, addresses: [{ type: 'InternalIP', address: `192.168.1.${this.number}` }] },
     });
     this.agent.feeds.subscribe(serviceFeed);
+    this.agent.feeds.subscribe(podRangesFeed);
     this.agent.feeds.subscribe(endpointSliceFeed);
     return this.agent;
   }

@@ -92,8 +92,11 @@ export class Shop {
     await this.write('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
     const spec = { healing: { address: ADDRESS }, heartbeatSeconds: this.random.pick([10, 60]) };
     await this.write('POST', SITES, { apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: 'shop' }, spec });
-    for (const { name } of this.machines)
-      await this.write('PATCH', `/api/v1/nodes/${name}`, { metadata: { labels: { [SITE_LABEL]: 'shop' } } });
+    for (const { name, podCIDR } of this.machines)
+      await this.write('PATCH', `/api/v1/nodes/${name}`, {
+        metadata: { labels: { [SITE_LABEL]: 'shop' } },
+        spec: { podCIDR, podCIDRs: [podCIDR] },
+      });
     await this.write('POST', `${CORE}/configmaps`, { metadata: { name: 'prices' }, data: { TEA: '2' } });
     for (const app of ['till', 'web']) {
       const service = { selector: { app }, ports: [{ port: 80 }], publishNotReadyAddresses: app === 'web' };

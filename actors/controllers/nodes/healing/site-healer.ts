@@ -21,6 +21,8 @@ const BATCH_MS = 250;
 const RETRY_MS = 60_000;
 /** For a spare that waits for its successor, which may run outside the site. */
 const RECHECK_MS = 10_000;
+/** A node that has not reconnected yet knows the spare's address, but not its successor's. */
+const RETIRE_MS = 120_000;
 const EVICTED_REASON = 'DeletionBySiteHealing';
 
 /** By the UID of the pod that has no spare. */
@@ -29,6 +31,8 @@ type Failures = Map<string, { readonly message: string; readonly retryMs: number
 export class SiteHealer {
   /** By site. */
   readonly #failures = new Map<string, Failures>();
+  /** When each spare's successor was first seen ready. A change of the spare begins the wait again. */
+  readonly #retiring = new WeakMap<Spare, number>();
 
   private constructor(
     private readonly context: ControllerContext,
@@ -64,8 +68,11 @@ export class SiteHealer {
     const known = healing ? (this.#failures.get(name) ?? []) : [];
     const failures: Failures = new Map([...known].filter(([uid]) => state.pods.has(uid)));
     const isOn = healing !== undefined && state.nodes.size <= SITE_NODES_MAX;
-    const { protect, remove, evict } = isOn ? planSpares(state) : { protect: [], evict: [], remove: state.spares };
+    const { protect, evict, ...plan } = isOn
+      ? planSpares(state)
+      : { protect: [], evict: [], retire: [], remove: state.spares };
     const nowMs = this.context.clock.monotonic();
+    const remove = [...plan.remove, ...plan.retire.filter((spare) => this.#isRetired(spare, nowMs))];
     for (const { spare } of remove.filter(({ isFinished }) => isFinished))
       failures.set(spare.primary.uid, { message: `its spare has failed: ${spare.message}`, retryMs: nowMs + RETRY_MS });
     await inBatches(remove, ({ key, uid, node }) => {
@@ -82,6 +89,11 @@ export class SiteHealer {
     if (site) await writeStatus(client, site, healing && judgeSurvival({ ...state, healing, failureOf }));
     if (state.spares.some(({ spare }) => !state.pods.has(spare.primary.uid))) return again(RECHECK_MS);
     return protect.some(({ uid }) => Number.isFinite(failures.get(uid)?.retryMs)) ? again(RETRY_MS) : done;
+  }
+
+  #isRetired(spare: Spare, nowMs: number): boolean {
+    if (!this.#retiring.has(spare)) this.#retiring.set(spare, nowMs);
+    return !spare.isReady || nowMs - this.#retiring.get(spare)! >= RETIRE_MS;
   }
 
   #stateOf(site: string): SiteState {

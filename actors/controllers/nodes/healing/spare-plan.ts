@@ -1,7 +1,7 @@
 /** Decides which spares a site needs. Pure. */
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { NO_SPARE_ANNOTATION } from '../../../../schemas/sites/spares.js';
-import type { HealingNode, HealingPod, HealingViews, Spare } from './healing-views.js';
+import type { HealingNode, HealingPod, HealingViews, Spare, Workload } from './healing-views.js';
 
 export interface SiteState {
   /** By name. */
@@ -16,6 +16,8 @@ export interface SparePlan {
   /** The pods that lack a spare. */
   readonly protect: readonly HealingPod[];
   readonly remove: readonly Spare[];
+  /** The started spares whose successors are ready. */
+  readonly retire: readonly Spare[];
   /** The pods whose node neither the control plane nor a neighbor hears, and whose spare has taken over. */
   readonly evict: readonly HealingPod[];
 }
@@ -33,19 +35,21 @@ export function planSpares(site: SiteState): SparePlan {
   const isReady = (node: string): boolean => nodes.get(node)?.ready === 'True';
   const hasRoom = (pod: HealingPod): boolean =>
     isReady(pod.node) && [...nodes.values()].some(({ name, canHeal }) => canHeal && isReady(name) && name !== pod.node);
-  const [remove, evict]: [Spare[], HealingPod[]] = [[], []];
+  const [remove, retire, evict]: [Spare[], Spare[], HealingPod[]] = [[], [], []];
   const covered = new Set<string>();
   const standIns = new Map<string, number>();
   for (const pod of site.spares.toSorted((a, b) => Number(b.spare.isStarted) - Number(a.spare.isStarted))) {
     const { primary: recorded, isStarted, reason } = pod.spare;
     const primary = pods.get(recorded.uid);
-    // The spare of a silent node may have been started without the control plane's knowledge.
-    const mayRun = pod.node !== '' && (isStarted || !isReady(recorded.node));
     if (pod.isFinished || covered.has(recorded.uid) || (pod.node !== '' && !nodes.get(pod.node)?.canHeal)) {
       remove.push(pod);
     } else if (!primary) {
-      if (!(mayRun && standsIn(pod, site, standIns))) remove.push(pod);
+      // Even a dormant one stays, because an offline node may have started it since its last report.
+      const workload = site.views.workloadOf(pod);
+      if (pod.node === '' || !workload?.replicas || workload.refusal !== undefined) remove.push(pod);
+      else if (!takeVacancy(workload, site, standIns)) (isStarted ? retire : remove).push(pod);
     } else {
+      const mayRun = isStarted || !isReady(primary.node);
       const isOutdated = primary.generation !== recorded.generation || !deepEqual(primary.labels, recorded.labels);
       const isStranded = pod.node !== '' && !isReady(pod.node) && hasRoom(primary);
       const isWanted = findRefusal(primary, site) === undefined && !isStranded && (mayRun || !isOutdated);
@@ -59,13 +63,11 @@ export function planSpares(site: SiteState): SparePlan {
   const protect = [...pods.values()].filter(
     (pod) => !covered.has(pod.uid) && pod.isReady && hasRoom(pod) && findRefusal(pod, site) === undefined,
   );
-  return { protect, remove, evict };
+  return { protect, remove, retire, evict };
 }
 
-/** Whether the workload lacks a ready pod for which no other spare stands in. `counts` has those spares by workload. */
-function standsIn(spare: Spare, { views }: SiteState, counts: Map<string, number>): boolean {
-  const workload = views.workloadOf(spare);
-  if (!workload || workload.refusal !== undefined) return false;
+/** Returns whether the workload lacks more ready pods than `counts` has spares for it, and counts one more. */
+function takeVacancy(workload: Workload, { views }: SiteState, counts: Map<string, number>): boolean {
   const others = counts.get(workload.uid) ?? 0;
   counts.set(workload.uid, others + 1);
   return views.podsOf(workload).filter((pod) => pod.isReady && !pod.spare).length + others < workload.replicas;

@@ -16,6 +16,7 @@ import {
 } from '../../../../schemas/messages/service-feeds.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { temporaryCache } from './open-cache.js';
+import { podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
 
 const web: ServiceItem = { type: 'ClusterIP', clusterIPs: ['10.96.0.7'], ports: [] };
 
@@ -92,6 +93,7 @@ function withEndpoints(ends: readonly EndpointItem[], service = web) {
   const slices = feeds.subscribe(endpointSliceFeed);
   sendSnapshot(feeds.subscribe(serviceFeed), 'p1', { 'shop/web': service });
   sendSnapshot(slices, 'p1', { x: { service: 'shop/web', family: 'IPv4', ports: [], ends } });
+  sendSnapshot(feeds.subscribe(podRangesFeed), 'p1', { there: { range: '10.1.0.0/24', isInOwnSite: true } });
   const ready = new Set(['b']);
   const pods = ['a', 'b'].map((address) => ({
     pod: { spec: {} },
@@ -131,4 +133,25 @@ test('terminating endpoints stay unready, and published ones are not withdrawn',
   for (const { local } of [plain, headless]) local.setOffline(true);
   t.deepEqual([...plain.readiness(), ...headless.readiness()], [false, true, true, true]);
   t.true(plain.slices.items.get('x')!.ends[0]!.serving);
+});
+
+test("a neighbor's report counts for its spares, and for all its pods while either node is offline", (t) => {
+  const there = { node: 'there' };
+  const [spare, plain, gone, machine] = ['10.1.0.2', '10.1.0.3', '10.1.0.4', '192.168.1.2'];
+  const { local, readiness } = withEndpoints([
+    end(spare, false, there),
+    end(plain, false, there),
+    end(gone, true, there),
+    end(machine, true, there),
+  ]);
+  const pods = [
+    { uid: 's', addresses: [spare], state: 'ready', isSpare: true },
+    { uid: 'p', addresses: [plain], state: 'ready' },
+  ] as const;
+  local.setNeighbors([{ ...there, isLost: false, report: { pods, isDetached: false } }]);
+  t.deepEqual(readiness(), [true, false, true, true]);
+  local.setOffline(true);
+  t.deepEqual(readiness(), [true, true, false, true]);
+  local.setNeighbors([{ ...there, isLost: true, report: undefined }]);
+  t.deepEqual(readiness(), [false, false, false, false]);
 });

@@ -41,3 +41,23 @@ test('what a node link has not reported is shown as unknown, and a version canno
     ['till-3', '0/1', '<unknown>', '<unknown>', '<unknown>', 'x??2J?', 'feeds of 1 node unknown'],
   ]);
 });
+
+test('a site with healing names the nodes that it needs, and its own page says why', (t) => {
+  const nodeLoss = [
+    { node: 'till-1', survives: true },
+    { node: 'till-2', survives: false, reasons: ['no spare'] },
+  ];
+  const shop = { name: 'shop', nodes: [online, offline], nodeLoss };
+  const lastCells = (lines: readonly string[]) => cells(lines).map((row) => row.at(-1));
+  t.deepEqual(lastCells(siteLines([shop, { name: 'kiosk', nodes: [] }], NOW_MS)).slice(0, 2), [
+    'not of till-2',
+    '<healing off>',
+  ]);
+  t.deepEqual(lastCells(nodeLines(shop, NOW_MS)), [
+    'yes',
+    'no',
+    '',
+    'The site would not survive the loss of till-2:',
+    '  no spare',
+  ]);
+});

@@ -147,3 +147,12 @@ test('Stop revokes a pod first, and does not delete it if its agent returns mean
   t.true(await staysFor(1_000));
   t.plan(3);
 });
+
+test("under Replace, the first node that returns from an outage does not get its neighbor's pods at once", async (t) => {
+  const { stage, staysFor } = await silentSite('Replace');
+  stage.store.put('nodes', aNode('hub', 'Unknown', { labels: inSite }));
+  t.true(await staysFor(1_000));
+  stage.store.put('nodes', aNode('hub', 'True', { labels: inSite }));
+  t.true(await staysFor(0));
+  t.deepEqual([await staysFor(110), await staysFor(20)], [true, false]);
+});
