@@ -56,7 +56,7 @@ export class TcpNeighborLink implements NeighborLink {
 
   async listen(report: (asker: string) => NeighborReport | undefined): Promise<void> {
     if (this.#server?.listening) return;
-    const server = createServer({ allowHalfOpen: true }, (socket) => void this.#answer(socket, report)).unref();
+    const server = createServer({ allowHalfOpen: true }, (socket) => void this.#answer(socket, report));
     this.#server = server;
     server.maxConnections = CONNECTIONS_MAX;
     server.on('error', () => {}); // A connection that cannot be accepted counts as unanswered.
@@ -68,7 +68,7 @@ export class TcpNeighborLink implements NeighborLink {
     const peer = this.#peers.get(node);
     if (!peer) return 'machine';
     const request = Buffer.concat([random.bytes(NONCE_BYTES), Buffer.from(nodeName)]);
-    const socket = connect({ host: peer.address, port, localAddress }).unref();
+    const socket = connect({ host: peer.address, port, localAddress });
     let isAlive = false;
     const timer = clock.after(CONNECT_MS, () => void (isAlive || socket.destroy()));
     socket.on('connect', () => (isAlive = true));

@@ -35,6 +35,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
   ['a spare goes before its successor is ready', PLAN, '+ others < workload.replicas', '< 0'],
   ['a spare goes before all nodes know its successor', PLAN, 'isStarted ? retire : remove', 'remove'],
+  ['the spare of a node that is only offline is deleted', PLAN, '&& isMissed', ''],
   ['a spare outlives its successor', PLAN, '+ others < workload.replicas', '>= 0'],
   ["a dead node's pod is never replaced", PLAN, 'evict.push(primary)', ''],
   ['the status ignores workloads without a spare', `${CONTROLLER}site-survival.js`, '!own.some(isCover)', 'false'],

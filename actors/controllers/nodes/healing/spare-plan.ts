@@ -51,7 +51,9 @@ export function planSpares(site: SiteState): SparePlan {
     } else {
       const mayRun = isStarted || !isReady(primary.node);
       const isOutdated = primary.generation !== recorded.generation || !deepEqual(primary.labels, recorded.labels);
-      const isStranded = pod.node !== '' && !isReady(pod.node) && hasRoom(primary);
+      // The nodes of an offline site turn silent one by one, so a neighbor must miss the spare's node too.
+      const isMissed = nodes.get(primary.node)?.neighborProblem !== undefined;
+      const isStranded = pod.node !== '' && !isReady(pod.node) && isMissed && hasRoom(primary);
       const isWanted = findRefusal(primary, site) === undefined && !isStranded && (mayRun || !isOutdated);
       if (isWanted) covered.add(primary.uid);
       else remove.push(pod);

@@ -25,7 +25,7 @@ async function usesLocalImage(
   const previous = ranImage === '' ? undefined : { imageId: ranImage };
   return ensureImage(
     services as never,
-    { spec: {}, status } as never,
+    { metadata: {}, spec: {}, status } as never,
     container,
     new RestartBackOff(),
     previous as never,

@@ -20,6 +20,7 @@ test('a lost node hides its pods while its whole site is offline, but not beside
   const { controlPlane, clock, container } = await startStage();
   t.teardown(() => controlPlane.stop());
   await controlPlane.ensure([
+    { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: 'default', name: 'default' } },
     aNode('shop-1', 'True'),
     aNode('shop-2', 'Unknown'),
     aNode('kiosk-1', 'Unknown'),
