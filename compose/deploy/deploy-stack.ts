@@ -2,6 +2,7 @@
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { buildImages, type BuildOptions, pushImages, imageNodeOf } from './build-images.js';
+import { isDistributed } from './claim-support.js';
 import { convertStack } from './convert-stack.js';
 import type { LoadedProject } from '../project.js';
 import type { Docker } from './docker-command.js';
@@ -103,7 +104,7 @@ export async function deployStack(
   await markExternal(api, stack, plan, survey);
   using watched = new WatchedObjects(api);
   await watchStack(watched, stack, plan, survey);
-  const observer = new ServiceObserver(watched, loaded.project, docker);
+  const observer = new ServiceObserver(watched, loaded.project, docker, isDistributed(survey.namespace));
   const deadlineMs = performance.now() + options.timeoutMs;
   const result = await carryOut(stack, plan, { api, watched, observer, reporter, deadlineMs, detach: options.detach });
   return { plan, services: plan.services.map((service) => summarize(service, plan, result, watched)) };

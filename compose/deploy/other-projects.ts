@@ -9,7 +9,7 @@ import type { LoadedProject } from '../project.js';
 import type { ImageVolumes } from './image-volumes.js';
 import type { Plan } from './plan.js';
 import { ignoring, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
-import { belongsTo, hasCondition, serviceOf } from './stack-objects.js';
+import { belongsTo, isSiteCopy, hasCondition, serviceOf } from './stack-objects.js';
 import { directoryOf, templateOf } from './stamp-workloads.js';
 import { isUnchanged } from './plan-step.js';
 
@@ -53,7 +53,9 @@ export async function listOtherStacks(api: StackApi, stack: string): Promise<Kub
   const list = (scope: StackApi) =>
     scope.listAll(WORKLOAD_KINDS, { labelSelector: stackLabels.stack }).catch(ignoring(403));
   const all = (await list(api.in(undefined))) ?? (await list(api)) ?? [];
-  return all.filter((workload) => workload.metadata.namespace !== api.namespace || !belongsTo(stack, workload));
+  return all
+    .filter((workload) => !isSiteCopy(workload))
+    .filter((workload) => workload.metadata.namespace !== api.namespace || !belongsTo(stack, workload));
 }
 
 /** Throws if the argument was probably meant as in `docker compose up SERVICE`. */

@@ -74,8 +74,10 @@ export class Rollout {
 
   #warnOfVolumes(): void {
     const { observer, reporter } = this.context;
-    for (const [name, workload] of this.#applied)
-      for (const warning of observer.volumeWarningsOf(name, workload)) reporter.warn(warning);
+    for (const service of this.services) {
+      const workload = this.#applied.get(service.name);
+      if (workload) for (const warning of observer.volumeWarningsOf(service, workload)) reporter.warn(warning);
+    }
   }
 
   #inBackground(work: Promise<unknown>): void {
@@ -89,12 +91,13 @@ export class Rollout {
   }
 
   /** Like Compose, it starts an unchanged service that is down, instead of waiting for its back-off to expire. */
-  async #start({ name, steps, workloadStep }: ServicePlan): Promise<void> {
+  async #start(service: ServicePlan): Promise<void> {
+    const { name, steps, workloadStep } = service;
     const { api, observer, reporter } = this.context;
     await Promise.all(steps.map((step) => applyStep(this.context, step)));
     if (workloadStep.action === 'replace') reporter.progress(`${name}: replacing its ${workloadStep.object.kind}`);
     let workload = await applyStep(this.context, workloadStep);
-    const stuck = observer.takeStuckPods(name, workload);
+    const stuck = observer.takeStuckPods(service, workload);
     if (stuck.length > 0) {
       this.#restarted.add(name);
       if (workload.kind === 'Job') workload = await applyStep(this.context, { ...workloadStep, action: 'rerun' });

@@ -1,13 +1,19 @@
 /** Judges the services of a running deployment from the watched pods, ReplicaSets, Services and Events. */
+import { NAME_LABEL } from '../../schemas/federation/cluster-profile.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import type { Condition, Event, KubeObject, Pod } from '../../schemas/meta/object.js';
+import { type Condition, controllerOf, type Event, type KubeObject, type Pod } from '../../schemas/meta/object.js';
+import { PULLED_CONDITION } from '../../schemas/sites/image-pulls.js';
+import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { UNDECLARED_VOLUME } from '../../schemas/stacks/container-options.js';
 import type { Project, Service } from '../project.js';
+import { distributedState } from './distributed-state.js';
 import type { Docker } from './docker-command.js';
 import type { ServicePlan } from './plan.js';
+import { isUnchanged } from './plan-step.js';
 import { lasting, podState, type State, starting } from './pod-state.js';
 import { currentOwner, hasCondition, isCurrent, isTerminating, serviceOf, wantedPods } from './stack-objects.js';
-import type { WatchedObjects } from './watched-objects.js';
+import { templateOf } from './stamp-workloads.js';
+import { POLL_MS, type WatchedObjects } from './watched-objects.js';
 
 export interface ServiceState extends State {
   /** All its containers have started, whatever became of them. */
@@ -16,8 +22,18 @@ export interface ServiceState extends State {
 
 /** For a controller that retries, and for a load balancer's address. */
 const GRACE_MS = 5_000;
+/** A container that exits at once is ready for a moment, and a member's pods are only polled. */
+const SETTLE_MS = POLL_MS + 500;
+/** Bounds the work per change in a large fleet. A few pods are enough to explain a failure. */
+const JUDGED_PODS_MAX = 50;
 
 const restartsOf = (pod: Pod): number => pod.status?.containerStatuses?.[0]?.restartCount ?? 0;
+
+/** A Site's spare has the labels of the pod that it stands in for, but is no replica. */
+const isSpare = (pod: Pod): boolean => controllerOf(pod)?.kind === 'Site';
+
+const placeOf = ({ metadata, spec }: Pod): string | undefined =>
+  metadata.annotations?.[NAME_LABEL] ?? metadata.labels?.[SITE_LABEL] ?? spec.nodeName;
 
 function hasStarted({ status }: Pod): boolean {
   const { state, lastState } = status?.containerStatuses?.[0] ?? {};
@@ -35,6 +51,8 @@ export class ServiceObserver {
     private readonly watched: WatchedObjects,
     private readonly project: Project,
     private readonly docker: Docker,
+    /** The namespace is for sites or members. */
+    private readonly isDistributed: boolean,
   ) {
     const pods = watched.list<Pod>('Pod');
     this.#earlierRestarts = new Map(pods.map((pod) => [pod.metadata.uid, restartsOf(pod)]));
@@ -42,8 +60,9 @@ export class ServiceObserver {
   }
 
   /** Returns the pods that an earlier deployment left in a back-off, and ignores them from now on. */
-  takeStuckPods(name: string, workload: KubeObject): Pod[] {
-    const stuck = this.#podsOf(name, workload).current.filter(
+  takeStuckPods(service: ServicePlan, workload: KubeObject): Pod[] {
+    const { name } = service;
+    const stuck = this.#podsOf(service, workload).current.filter(
       (pod) => this.#earlierRestarts.has(pod.metadata.uid) && this.#podState(name, pod).isStuck,
     );
     for (const { metadata } of stuck) this.#ignored.add(metadata.uid);
@@ -55,21 +74,69 @@ export class ServiceObserver {
     const latest = this.watched.latest(applied);
     const isNewer = latest && (latest.metadata.generation ?? 0) >= (applied.metadata.generation ?? 0);
     const workload = isNewer ? latest : applied;
-    const pods = this.#podsOf(service.name, workload);
+    const pods = this.#podsOf(service, workload);
     const wanted = wantedPods(workload);
     const isStarted = hasCondition(workload, 'Complete') || pods.current.filter(hasStarted).length >= (wanted ?? 1);
     if (latest ? isTerminating(latest) : this.#ageMs(`${applied.metadata.uid} missing`) > GRACE_MS * 12)
       return { phase: 'failed', detail: 'was deleted during the deployment', isStarted };
     if (hasCondition(workload, 'Complete')) return { phase: 'completed', detail: 'completed', isStarted };
+    const pullFailure = this.#pullFailureOf(service, workload, [...pods.old, ...pods.current]);
+    if (pullFailure) return { ...pullFailure, isStarted: false };
+    if (this.isDistributed) return this.#distributedStateOf(service, workload, pods.current);
     const states = pods.current.map((pod) => this.#podState(service.name, pod));
     return { ...(this.#problemOf(workload, states) ?? this.#progressOf(service, workload, pods, states)), isStarted };
   }
 
   /** Returns what the nodes report about data that the service's pods do not keep. */
-  volumeWarningsOf(name: string, workload: KubeObject): string[] {
-    const { current } = this.#podsOf(name, this.watched.latest(workload) ?? workload);
+  volumeWarningsOf(service: ServicePlan, workload: KubeObject): string[] {
+    const { current } = this.#podsOf(service, this.watched.latest(workload) ?? workload);
     const events = current.flatMap((pod) => this.#eventsOf(pod)).filter(({ reason }) => reason === UNDECLARED_VOLUME);
-    return [...new Set(events.map(({ message }) => `${name}: ${message}`))];
+    return [...new Set(events.map(({ message }) => `${service.name}: ${message}`))];
+  }
+
+  /** The status decides when the service is ready. The pods explain a delay, and reveal a failure early. */
+  #distributedStateOf(service: ServicePlan, workload: KubeObject, pods: readonly Pod[]): ServiceState {
+    const { isUpdated, ...state } = distributedState(workload, service.mustComplete);
+    const isStarted = state.phase === 'ready' || (isUpdated && pods.length > 0 && pods.every(hasStarted));
+    const keyOf = (phase: string) => `${workload.metadata.uid} distributed ${phase}`;
+    for (const phase of ['ready', 'failed']) if (phase !== state.phase) this.#firstSeenMs.delete(keyOf(phase));
+    const ageMs = this.#ageMs(keyOf(state.phase));
+    const suspects = pods.filter((pod) => !hasCondition(pod, 'Ready') || restartsOf(pod) > 0).slice(0, JUDGED_PODS_MAX);
+    const states = suspects.map((pod) => {
+      const { detail, ...own } = this.#podState(service.name, pod);
+      // Its site may be going offline, or another member may win the replica.
+      return { ...own, phase: pod.spec.nodeName ? own.phase : 'starting', detail: `${detail} (in ${placeOf(pod)})` };
+    });
+    const problem = this.#problemOf(workload, states);
+    if (problem) return { ...problem, isStarted };
+    if (state.phase === 'failed') return { ...lasting(ageMs, GRACE_MS, state.detail), isStarted };
+    // The status has skipped any other pod that is not ready, because it is offline.
+    const pending = states.find(
+      ({ phase }, index) =>
+        phase === 'starting' && (state.phase !== 'ready' || hasCondition(suspects[index]!, 'Ready')),
+    );
+    if (pending) return { ...pending, isStarted };
+    if (state.phase === 'ready') {
+      const isSettled = ageMs >= SETTLE_MS || isUnchanged(service.workloadStep);
+      return { ...(isSettled ? (this.#balancerState(service) ?? state) : starting('starting')), isStarted };
+    }
+    // A Job has no condition Propagated.
+    const warning = this.#eventsOf(workload).findLast(({ type }) => type === 'Warning')?.message;
+    return { ...(workload.kind === 'Job' && warning ? starting(warning) : state), isStarted };
+  }
+
+  /** In a site, the old pod stays until its node has the new image, so no new pod would show that the pull fails. */
+  #pullFailureOf({ workloadStep }: ServicePlan, workload: KubeObject, pods: readonly Pod[]): State | undefined {
+    const { image = '' } = templateOf(workload).spec!.containers[0]!;
+    for (const pod of pods) {
+      const { reason, message = '' } = conditionOf(pod.status?.conditions, PULLED_CONDITION) ?? {};
+      if (reason !== 'PullFailed' || !message.includes(`"${image}"`) || !hasCondition(pod, 'Ready')) continue;
+      const detail = `cannot pull ${image}: ${message} (in ${placeOf(pod)})`;
+      // The failure of an earlier deployment remains until the node tries again.
+      const graceMs = isUnchanged(workloadStep) ? Infinity : GRACE_MS;
+      return lasting(this.#ageMs(`${pod.metadata.uid} pull`), graceMs, detail);
+    }
+    return undefined;
   }
 
   #problemOf(workload: KubeObject, states: readonly State[]): State | undefined {
@@ -123,14 +190,26 @@ export class ServiceObserver {
     return ageMs < GRACE_MS ? starting('waiting for a load balancer address') : undefined;
   }
 
-  #podsOf(name: string, workload: KubeObject): { owner: KubeObject | undefined; current: Pod[]; old: Pod[] } {
+  #podsOf(service: ServicePlan, workload: KubeObject): { owner: KubeObject | undefined; current: Pod[]; old: Pod[] } {
     const owner = currentOwner(workload, this.watched.list('ReplicaSet'));
     const all = this.watched
       .list<Pod>('Pod')
-      .filter((pod) => serviceOf(pod) === name && !this.#ignored.has(pod.metadata.uid));
-    const current = all.filter((pod) => isCurrent(pod, owner) && !isTerminating(pod));
+      .filter((pod) => serviceOf(pod) === service.name && !this.#ignored.has(pod.metadata.uid) && !isSpare(pod));
+    const isWanted = this.isDistributed
+      ? this.#compileDistributedTest(service, workload)
+      : (pod: Pod) => isCurrent(pod, owner);
+    const current = all.filter((pod) => isWanted(pod) && !isTerminating(pod));
     const isActive = ({ status }: Pod) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed';
     return { owner, current, old: all.filter((pod) => !current.includes(pod) && isActive(pod)) };
+  }
+
+  /**
+   * The pods of copies do not show their version. Earlier pods count only if the workload is unchanged and not ready,
+   * because an offline location keeps the last state of its pods.
+   */
+  #compileDistributedTest({ workloadStep }: ServicePlan, workload: KubeObject): (pod: Pod) => boolean {
+    const isDown = !hasCondition(workload, 'Complete') && distributedState(workload, false).phase !== 'ready';
+    return ({ metadata }) => (isDown && isUnchanged(workloadStep)) || !this.#earlierRestarts.has(metadata.uid);
   }
 
   #podState(name: string, pod: Pod): State {

@@ -1,4 +1,5 @@
 /** Tells which objects belong to a stack, to one of its services, or to the current version of a workload. Pure. */
+import { COPY_OF_ANNOTATION } from '../../schemas/federation/site-copies.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { controllerOf, type KubeObject, type Pod } from '../../schemas/meta/object.js';
 import { stackAnnotations, stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
@@ -22,6 +23,10 @@ export function isDeployedBy(stack: string, object: KubeObject): boolean {
 
 export const isExternal = ({ metadata }: KubeObject): boolean =>
   metadata.annotations?.[stackAnnotations.external] !== undefined;
+
+/** A site's copy has the labels of its original, but is no service or volume of its own. */
+export const isSiteCopy = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.[COPY_OF_ANNOTATION] !== undefined;
 
 export const isWorkload = ({ kind }: Described): boolean => WORKLOAD_KINDS.includes(kind as Kind);
 

@@ -5,7 +5,7 @@ import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { describeExit } from './pod-state.js';
 import { CLAIM, hasCode, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
-import { hasCondition, isTerminating, selectorOf, serviceOf, wantedPods } from './stack-objects.js';
+import { hasCondition, isSiteCopy, isTerminating, selectorOf, serviceOf, wantedPods } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 
 export interface StackSummary {
@@ -42,7 +42,10 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
     return read(api.in(api.client.namespace));
   });
   const stackOf = ({ metadata }: KubeObject) => metadata.labels![stackLabels.stack]!;
-  const groups = Map.groupBy(objects, (object) => `${stackOf(object)} ${object.metadata.namespace}`);
+  const groups = Map.groupBy(
+    objects.filter((object) => !isSiteCopy(object)),
+    (object) => `${stackOf(object)} ${object.metadata.namespace}`,
+  );
   return [...groups.keys()].toSorted().map((key) => {
     const members = groups.get(key)!;
     const workloads = members.filter(({ kind }) => kind !== CLAIM);
@@ -70,7 +73,7 @@ export async function listContainers(api: StackApi, stack: string): Promise<Cont
   const { Pod: pods = [], Service: services = [], ...workloads } = Object.groupBy(objects, ({ kind }) => kind);
   const withoutPods = Object.values(workloads)
     .flatMap((group = []) => group)
-    .filter((workload) => !pods.some((pod) => serviceOf(pod) === serviceOf(workload)));
+    .filter((workload) => !isSiteCopy(workload) && !pods.some((pod) => serviceOf(pod) === serviceOf(workload)));
   return [...(pods as Pod[]).map((pod) => summarizePod(pod, services)), ...withoutPods.map(summarizeWorkload)].sort(
     (a, b) => (orderOf(a) < orderOf(b) ? -1 : 1),
   );

@@ -1,8 +1,12 @@
 /** A copy of some of the cluster's objects that watches keep current, across restarts of the server. */
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Call } from '../../client/cluster-client.js';
-import { followInCommand } from '../../client/follow-in-command.js';
+import { followInCommand, OUTAGE_MS_MAX } from '../../client/follow-in-command.js';
 import { type KubeObject, keyOfObject } from '../../schemas/meta/object.js';
-import type { Kind, ObjectList, StackApi } from './stack-api.js';
+import { hasCode, type Kind, type ObjectList, type StackApi } from './stack-api.js';
+
+/** Each list of a federated namespace's pods is a request to every member. */
+export const POLL_MS = 1_000;
 
 export class WatchedObjects implements Disposable {
   readonly #byKind = new Map<string, Map<string, KubeObject>>();
@@ -23,10 +27,26 @@ export class WatchedObjects implements Disposable {
       onVersion: () => this.wake(),
     };
     const collection = this.api.collectionOf(kind, query);
-    followInCommand(this.api.client.requests, collection, follower, this.#closed.signal).catch((error: Error) => {
-      this.#failure ??= error;
-      this.wake();
-    });
+    followInCommand(this.api.client.requests, collection, follower, this.#closed.signal)
+      .catch((error: Error) => (hasCode(error, 405) ? this.#poll(kind, query) : Promise.reject(error)))
+      .catch((error: Error) => {
+        this.#failure ??= error;
+        this.wake();
+      });
+  }
+
+  /** A hub cannot watch the pods of its members. Rejects when closed, or after a long outage. */
+  async #poll(kind: Kind, query: Call['query']): Promise<never> {
+    for (let listedAtMs = performance.now(); ; this.wake()) {
+      await pause(POLL_MS, undefined, { signal: this.#closed.signal });
+      try {
+        const { items } = await this.api.list(kind, query);
+        this.#byKind.set(kind, new Map(items.map((item) => [keyOfObject(item), item])));
+        listedAtMs = performance.now();
+      } catch (error) {
+        if (hasCode(error, 401, 403) || performance.now() - listedAtMs > OUTAGE_MS_MAX) throw error;
+      }
+    }
   }
 
   list<T extends KubeObject = KubeObject>(kind: Kind): T[] {
