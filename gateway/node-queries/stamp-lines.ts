@@ -9,6 +9,7 @@ export function stamp(node: string, items: readonly NodeSearchItem[]): (FoundLin
       const texts =
         item.kind === 'Line' ? [item.time, item.text] : item.kind === 'Gap' ? [item.since, item.until] : [0];
       if (texts.some((text) => typeof text !== 'string')) throw new Error('the node sent a malformed line');
-      return { ...item, node };
+      const { cluster: _, ...own } = item;
+      return { ...own, node };
     });
 }

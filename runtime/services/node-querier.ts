@@ -17,6 +17,11 @@ export interface NodeQuery<Item> {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** One JSON document per line. */
+export interface QueryReply extends Pick<BusStream, 'close' | 'closed'> {
+  readonly frames: AsyncIterable<{ readonly data: Uint8Array }>;
+}
+
 /** Each open stream may buffer a send window and an unfinished line. */
 const CONCURRENT_NODES_MAX = 128;
 /** A line of 1 MiB grows sixfold if JSON must escape all of it. */
@@ -57,17 +62,21 @@ export class NodeQuerier {
     const aborted = Promise.withResolvers<NodeFailure>();
     const onAbort = () => aborted.resolve(late);
     signal?.addEventListener('abort', onAbort);
-    const open: NodeQueryOpen = { kind: 'query', name: query.name, request: query.request(node) };
-    const opening = this.bus.openStream(nodeStreamSubject(node), open);
+    const opening = this.open(node, query);
     const answered = opening.then((stream) => receiveAll(node, stream, query));
     const failure = await Promise.race([answered.catch((error: Error) => failureOf(node, error)), aborted.promise]);
     signal?.removeEventListener('abort', onAbort);
     opening.then((stream) => stream.close()).catch(() => {});
     return failure;
   }
+
+  protected open<Item>(node: string, query: NodeQuery<Item>): Promise<QueryReply> {
+    const open: NodeQueryOpen = { kind: 'query', name: query.name, request: query.request(node) };
+    return this.bus.openStream(nodeStreamSubject(node), open);
+  }
 }
 
-async function receiveAll<Item>(node: string, stream: BusStream, query: NodeQuery<Item>): Promise<undefined> {
+async function receiveAll<Item>(node: string, stream: QueryReply, query: NodeQuery<Item>): Promise<undefined> {
   let pieces: Uint8Array[] = [];
   let bytes = 0;
   for await (const { data } of stream.frames) {
@@ -80,7 +89,7 @@ async function receiveAll<Item>(node: string, stream: BusStream, query: NodeQuer
       [pieces, bytes] = [[], 0];
       await query.receive(
         node,
-        lines.map((line) => JSON.parse(line) as Item),
+        lines.filter(Boolean).map((line) => JSON.parse(line) as Item),
       );
     }
     pieces.push(data.subarray(end + 1));

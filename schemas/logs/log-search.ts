@@ -38,6 +38,8 @@ export type LogQuery = LogSelection & {
 interface Origin {
   /** Set by the gateway. */
   readonly node: string;
+  /** The member, in a federated namespace of a hub. */
+  readonly cluster?: string | undefined;
   readonly namespace: string;
   readonly pod: string;
   readonly podUid: string;

@@ -44,6 +44,8 @@ export function compileScope({ namespace: only, grants }: PodScope): (pod: Scope
 
 /** A node whose data is missing from a response, wholly or in part. */
 export interface NodeFailure {
+  /** At a hub, the member that has failed. `node` is then its name too. */
+  readonly cluster?: string;
   readonly node: string;
   readonly reason: 'Unreachable' | 'Timeout' | 'Unsupported' | 'Error';
   readonly message: string;

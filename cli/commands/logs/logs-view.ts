@@ -9,6 +9,7 @@ function originOf(item: FoundLine | FoundGap, { allNamespaces, events, system }:
   if (system || events) return `${item.node} ${item.container}`;
   const pod =
     item.pod === '' ? 'deleted pods' : `${item.pod} ${item.container}${item.attempt > 0 ? `#${item.attempt}` : ''}`;
+  if (item.cluster) return `${item.cluster} ${pod}`;
   return allNamespaces ? `${item.namespace}/${pod}` : pod;
 }
 
@@ -38,6 +39,7 @@ export function failureLines(failures: readonly NodeFailure[]): string[] {
   return [...Map.groupBy(failures, ({ message }) => message)].map(([message, group]) => {
     const names = group.slice(0, NODES_NAMED_MAX).map(({ node }) => node);
     const more = group.length > names.length ? ` and ${group.length - names.length} more (-o json lists all)` : '';
-    return `No complete reply from ${group.length === 1 ? 'node' : 'nodes'} ${names.join(', ')}${more}: ${message}`;
+    const noun = group[0]!.cluster ? 'member' : 'node';
+    return `No complete reply from ${noun}${group.length === 1 ? '' : 's'} ${names.join(', ')}${more}: ${message}`;
   });
 }

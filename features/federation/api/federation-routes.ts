@@ -10,7 +10,7 @@ import type { GatewayDependencies, ResourceCall } from '../../../gateway/resourc
 import type { Action } from '../../../gateway/verbs/verb-of.js';
 import type { User } from '../../../gateway/access/user.js';
 import type { Hub } from './hub.js';
-import type { FederationPort } from '../../../gateway/federation-port.js';
+import type { FederationPort, NamespaceMembers } from '../../../gateway/federation-port.js';
 
 export interface HubDependencies
   extends Pick<GatewayDependencies, 'catalog' | 'caches' | 'client' | 'clock' | 'random' | 'turn' | 'logger'> {
@@ -57,6 +57,11 @@ export class FederationRoutes implements FederationPort {
       run: async (call) => (await load())?.run(call, own) ?? own.run(call),
       upgrade: own.upgrade && (async (...args) => (await load())?.upgrade(own, ...args) ?? own.upgrade!(...args)),
     };
+  }
+
+  async membersOf(namespace: string, user: User): Promise<NamespaceMembers | undefined> {
+    if (!this.#isHub() || !isFederated((await this.deps.caches.of('namespaces')).get(namespace))) return undefined;
+    return (await import('./namespace-members.js')).namespaceMembers(namespace, user, this.deps);
   }
 
   stop(): void {

@@ -49,7 +49,7 @@ function targetOf({ path, query }: ResourceCall, name: string | undefined, selec
   return `${collection}${name === undefined ? '' : `/${encodeURIComponent(name)}`}?${parameters.join('&')}`;
 }
 
-async function membersOf(namespace: string, { caches, catalog }: HubDependencies): Promise<string[]> {
+export async function membersOf(namespace: string, { caches, catalog }: HubDependencies): Promise<string[]> {
   if (!catalog.byType(WORK_TYPE)) return [];
   const [profiles, works] = await Promise.all([caches.of(CLUSTER_PROFILE_TYPE), caches.forList(WORK_TYPE)]);
   const work = workNameOf('namespaces', namespace);

@@ -5,7 +5,9 @@ import { logTimeOf } from '../../../schemas/logs/log-run.js';
 import type { FoundGap, FoundLine, LogQuery, NodeSearchItem } from '../../../schemas/logs/log-search.js';
 import { compileLabelSelector } from '../../../schemas/meta/label-selector.js';
 import { type Search } from './search-past.js';
-import { stamp } from '../../../gateway/node-queries/stamp-lines.js';
+import { stamp as stampNode } from '../../../gateway/node-queries/stamp-lines.js';
+import { copyNameOf } from '../../../schemas/federation/site-copies.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
 
 /** Each followed node keeps a stream open. */
 const NODES_MAX = 500;
@@ -58,7 +60,7 @@ export class LogFollower {
 
   /** Never rejects. */
   async #follow(node: string, start: string): Promise<void> {
-    const { querier, query, write } = this.search;
+    const { querier, query, write, stamp = stampNode } = this.search;
     const signal = AbortSignal.any([this.search.signal]);
     const first = query.since !== undefined && query.since > start ? query.since : start;
     /** The time of the last line that was sent, by run. */
@@ -93,6 +95,9 @@ export class LogFollower {
   }
 }
 
+const mayBelongTo = (owner: string, controller: string, site: string | undefined): boolean =>
+  controller.startsWith(owner) || (site !== undefined && controller.startsWith(copyNameOf(owner, site)));
+
 /** May accept too many pods: nodes apply the exact selector. */
 function compilePodTest({ scope, pods, owner, labelSelector = '' }: LogQuery): (entry: CacheEntry) => boolean {
   const hasLabels = compileLabelSelector(labelSelector);
@@ -101,6 +106,8 @@ function compilePodTest({ scope, pods, owner, labelSelector = '' }: LogQuery): (
     (scope.namespace ?? namespace) === namespace &&
     (granted?.has(namespace) ?? true) &&
     (pods?.includes(name) ?? true) &&
-    (!owner || ties.ownerReferences?.some((reference) => reference.name.startsWith(owner.name)) === true) &&
+    (!owner ||
+      ties.ownerReferences?.some((reference) => mayBelongTo(owner.name, reference.name, labels?.[SITE_LABEL])) ===
+        true) &&
     hasLabels(labels);
 }

@@ -1,11 +1,12 @@
 /** DELETE /troupe/v1/logs: deletes archived logs on all nodes, for example after a secret was logged. */
 import { BadRequestError } from '../../../schemas/errors.js';
-import type { PurgeCount, PurgeResult, RunSelector } from '../../../schemas/logs/log-search.js';
+import type { PurgeResult, RunSelector } from '../../../schemas/logs/log-search.js';
 import type { ApiResponse } from '../../../gateway/api-request.js';
 import { authorizeWhole } from '../../../gateway/node-queries/pod-scope.js';
 import { nodesOf, type QueryCall, querierOf } from '../../../gateway/node-queries/query-call.js';
 import { jsonResponse } from '../../../gateway/respond.js';
 import { selectorOf, timeoutMsOf } from './search-options.js';
+import { describeFailures, findMembers, MemberQuerier } from './member-querier.js';
 
 export async function purgeLogs(call: QueryCall): Promise<ApiResponse> {
   const { request, query } = call;
@@ -20,15 +21,18 @@ export async function purgeLogs(call: QueryCall): Promise<ApiResponse> {
     query.all(name).includes(''),
   );
   if (empty) throw new BadRequestError(`invalid parameter ${empty}: must not be empty`);
-  const nodes = await nodesOf(call);
+  const members = await findMembers(call);
+  const nodes = members?.names ?? (await nodesOf(call));
   const count = { runs: 0, lines: 0 };
-  const receive = (_node: string, items: readonly PurgeCount[]) => {
-    for (const { runs, lines } of items) {
+  const receive = (_node: string, items: readonly Partial<PurgeResult>[]) => {
+    for (const { runs, lines, failures: ofMember } of items) {
       count.runs += Number(runs) || 0;
       count.lines += Number(lines) || 0;
+      if (ofMember?.length) throw new Error(describeFailures(ofMember));
     }
   };
   const purge = { name: 'purge-logs', request: (): RunSelector => ({ ...selector, scope: { namespace } }), receive };
-  const failures = await querierOf(call).queryAll(nodes, purge, timeoutMsOf(query));
+  const querier = members ? new MemberQuerier(call, members) : querierOf(call);
+  const failures = await querier.queryAll(nodes, purge, timeoutMsOf(query));
   return jsonResponse(200, { ...count, nodes: nodes.length, failures } satisfies PurgeResult);
 }

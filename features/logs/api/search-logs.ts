@@ -10,6 +10,8 @@ import { LogFollower } from './follow-logs.js';
 import { searchOptionsOf } from './search-options.js';
 import { searchPast } from './search-past.js';
 import { SearchSlots } from '../../../gateway/node-queries/search-slots.js';
+import { findMembers } from './member-querier.js';
+import { memberSearch } from './member-search.js';
 
 /** A search of the past may hold tens of megabytes, and following holds only streams. */
 const createSlots = () => ({ searching: new SearchSlots(32, 8), following: new SearchSlots(256, 32) });
@@ -27,8 +29,9 @@ export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
   const scope = await authorize(call);
   const { selection, tail, follow, timeoutMs } = searchOptionsOf(request.target, call.query, deps.clock.now());
   const query: LogQuery = { ...selection, scope, tail, timeoutMs, follow: follow ? 'history' : undefined };
-  const [querier, nodes] = [querierOf(call), await nodesOf(call)];
-  const pods = follow && query.source === 'container' ? await deps.caches.of('pods') : undefined;
+  const members = await findMembers(call);
+  const [querier, nodes] = [querierOf(call), members?.names ?? (await nodesOf(call))];
+  const pods = follow && !members && query.source === 'container' ? await deps.caches.of('pods') : undefined;
   const slots = slotsByGateway.get(deps) ?? createSlots();
   slotsByGateway.set(deps, slots);
   const kinds = follow ? [slots.searching, slots.following] : [slots.searching];
@@ -44,7 +47,8 @@ export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
       closed.signal.addEventListener('abort', free);
       return free;
     };
-    const search = { querier, query, signal: closed.signal, write: writerOf(sink, closed.signal) };
+    const own = { querier, query, signal: closed.signal, write: writerOf(sink, closed.signal) };
+    const search = members ? memberSearch(call, members, own) : own;
     const follower = new LogFollower(search, deps.clock);
     const keepAlive = () => {
       if (closed.signal.aborted) return;

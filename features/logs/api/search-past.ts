@@ -4,11 +4,13 @@ import { searchLimits } from '../../../schemas/logs/log-search.js';
 import { NewestLines } from '../../../schemas/logs/newest-lines.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
 import type { NodeQuerier } from '../../../runtime/services/node-querier.js';
-import { stamp } from '../../../gateway/node-queries/stamp-lines.js';
+import { stamp as stampNode } from '../../../gateway/node-queries/stamp-lines.js';
 
 export interface Search {
   readonly querier: NodeQuerier;
   readonly query: LogQuery;
+  /** Replaces the check of replies if members take the place of nodes. */
+  readonly stamp?: typeof stampNode;
   readonly signal?: AbortSignal;
   /** Resolves when the client can take more. */
   readonly write: (items: readonly SearchItem[]) => Promise<void>;
@@ -18,7 +20,7 @@ const ITEMS_PER_WRITE = 200;
 
 /** Writes the results and the summary. Returns the time up to which each node that answered has searched. */
 export async function searchPast(search: Search, nodes: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const { querier, query, signal, write } = search;
+  const { querier, query, signal, write, stamp = stampNode } = search;
   const newest = query.tail === undefined ? undefined : new NewestLines<FoundLine>(query.tail);
   const gaps: FoundGap[] = [];
   const ends = new Map<string, string>();

@@ -1,9 +1,18 @@
 /** Selects runs, and describes their records as search results. Pure. */
-import type { LogGap, LogRecord, LogRun } from '../../../schemas/logs/log-run.js';
+import type { LogGap, LogOwner, LogRecord, LogRun } from '../../../schemas/logs/log-run.js';
 import type { LineFilter, NodeSearchItem, RunSelector } from '../../../schemas/logs/log-search.js';
 import { compileScope } from '../../../schemas/messages/node-queries.js';
 import { compileLabelSelector } from '../../../schemas/meta/label-selector.js';
 import { parseEvent } from './line-scanner.js';
+import { copyNameOf } from '../../../schemas/federation/site-copies.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
+
+/** In a namespace for sites, a workload's pods belong to its copies. */
+function isOwnedBy({ owners = [], labels }: LogRun, owner: LogOwner): boolean {
+  const site = labels?.[SITE_LABEL];
+  const names = site ? [owner.name, copyNameOf(owner.name, site)] : [owner.name];
+  return owners.some(({ kind, name }) => kind === owner.kind && names.includes(name));
+}
 
 export function compileRunSelector(selector: RunSelector): (run: LogRun) => boolean {
   const { source, pods, podUid, owner, container, attempt } = selector;
@@ -20,7 +29,7 @@ export function compileRunSelector(selector: RunSelector): (run: LogRun) => bool
       (podUid === undefined || run.podUid === podUid) &&
       (container === undefined || run.container === container) &&
       (attempt === undefined || run.attempt === attempt) &&
-      (!owner || run.owners?.some(({ kind, name }) => kind === owner.kind && name === owner.name) === true) &&
+      (!owner || isOwnedBy(run, owner)) &&
       hasLabels(run.labels)
     );
   };
