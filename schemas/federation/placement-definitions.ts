@@ -1,5 +1,6 @@
 /** The CRDs of Placements and Allocations, which are installed on first use. */
 import type { CustomResourceDefinition, PrinterColumn } from '../custom/definition.js';
+import { withSchemaRevision } from '../custom/schema-revision.js';
 
 const string = { type: 'string' };
 const integer = { type: 'integer', format: 'int64' };
@@ -67,9 +68,10 @@ const placementSpec = {
     'Selects workloads by their labels. Defaults to all. If several Placements match, the oldest wins.',
   ),
   replicas: {
-    description: 'Duplicate runs all replicas in each member. Divide auctions them among the members.',
+    description:
+      'Duplicate runs all replicas in each member. Divide auctions them among the members. Both run a StatefulSet, Job or CronJob in one member. DuplicateAll runs these in each member too.',
     type: 'string',
-    enum: ['Duplicate', 'Divide'],
+    enum: ['Duplicate', 'DuplicateAll', 'Divide'],
     default: 'Duplicate',
   },
   spread: { description: 'Divides replicas evenly among groups of members.', ...object(spread, ['by']) },
@@ -170,4 +172,4 @@ const allocation = definitionOf(
   { spec: object(allocationSpec, ['type', 'uid', 'placement', 'mode', 'clusters']), status: anyObject },
 );
 
-export const placementDefinitions: readonly CustomResourceDefinition[] = [placement, allocation];
+export const placementDefinitions: readonly CustomResourceDefinition[] = [withSchemaRevision(1, placement), allocation];

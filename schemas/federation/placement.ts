@@ -43,7 +43,7 @@ export interface PlacementSpec {
   /** Replaces `clusters` in a namespace for sites. */
   readonly sites?: LabelSelector;
   readonly workloads?: LabelSelector;
-  readonly replicas: 'Duplicate' | 'Divide';
+  readonly replicas: 'Duplicate' | 'DuplicateAll' | 'Divide';
   readonly spread?: Spread;
   readonly overrides?: readonly Override[];
   readonly rollout?: RolloutPolicy;

@@ -6,7 +6,7 @@ import { CLUSTER_PROFILE_TYPE, MULTICLUSTER_GROUP } from './cluster-profile.js';
 import { HUB_ONLY_ANNOTATION, isReleased } from './federated-namespace.js';
 import { REPLICAS_PATH, WORK_TYPE } from './work.js';
 
-/** `divisible` workloads have interchangeable replicas. `whole` ones must never run in two members. */
+/** `divisible` workloads have interchangeable replicas. `whole` ones run in one member, except under DuplicateAll. */
 export type WorkloadClass = 'divisible' | 'whole' | 'daemon';
 
 const WORKLOADS = new Map<string, WorkloadClass>([

@@ -20,6 +20,7 @@ import {
 } from './object-plan.js';
 import { desiredOf, type Source } from './objects/sources.js';
 import { problemWithCause } from './problems.js';
+import { reportDuplicatedBatch } from './report-duplicated-batch.js';
 import { customWorkloadStatusOf } from './status/custom-workload-status.js';
 import { progressDeadlineMs } from './status/deployment-conditions.js';
 import { type Progress, progressOf } from './status/member-progress.js';
@@ -103,6 +104,10 @@ export async function reportWorkload(
 ): Promise<ObjectResult> {
   const { type, kind, object } = state.source;
   const { views, memory, client, stage } = context;
+  if (type.endsWith('.batch') && assignment.mode === 'Duplicate' && assignment.members.length > 0) {
+    const { problems, progress } = await reportDuplicatedBatch(state, assignment.members, client);
+    return { problems: [...context.problems, ...problems], progress, stage, recheckMs: memory.recheckMs };
+  }
   const report = reportOf(state, assignment, context);
   const active = assignment.members.flatMap(({ name, isActive }) => (isActive && state.works.get(name)) || []);
   const status = kind.custom

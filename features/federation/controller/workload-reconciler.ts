@@ -14,6 +14,7 @@ import { mayRun, placeWhole } from './allocation/place-whole.js';
 import { ReplicaDivision } from './allocation/replica-division.js';
 import { Reservations } from './allocation/reservations.js';
 import { storedShares } from './allocation/shares.js';
+import { duplicateProblems } from './allocation/whole-duplicates.js';
 import { WorkloadMemory } from './allocation/workload-memory.js';
 import type { Decision, WorkloadState } from './allocation/workload-state.js';
 import type { FederationPorts } from './federation-controller.js';
@@ -62,7 +63,7 @@ export class WorkloadReconciler {
     this.#memories.set(source.id, memory);
     memory.recheckMs = Infinity;
     const [allocation, [placement]] = [allocationOf(views, source), scope.placements];
-    const mode = placement ? modeOf(source, placement) : (allocation?.spec.mode ?? 'Duplicate');
+    const mode = placement ? modeOf(state, placement, allocation) : (allocation?.spec.mode ?? 'Duplicate');
     const shares = startingShares(allocation, mode, works);
     reservations.settle(state, shares);
     const report = { views, memory, clock, client };
@@ -76,7 +77,8 @@ export class WorkloadReconciler {
       const members = Array.from(works.keys(), (name) => views.member(name)!);
       return reportWorkload(state, { mode, shares, members, isAutoscaled: false }, { ...report, problems: [] });
     }
-    const policy = mode === 'Whole' ? undefined : placement.spec.rollout;
+    const isJob = source.type === 'jobs.batch';
+    const policy = mode === 'Whole' || isJob ? undefined : placement.spec.rollout;
     const approved = policy && this.#approvedOf(state, allocation);
     if (approved) memory.recheckAfter(await admitOverrides(approved, state, client, clock.monotonic()));
     const manifestFor = (member: Member) => {
@@ -122,7 +124,8 @@ export class WorkloadReconciler {
     const targets = targetsOf(state, assignment, step && { approved: approved!, step });
     if (mode === 'Whole') for (const name of targets.keys()) if (!mayRun(workload, name)) targets.delete(name);
     reservations.hold(state, decision.shares, targets);
-    const isKept = awaitsReplacement(workload, assignment);
+    // A deselected member keeps its Job, which would otherwise run again when the member is selected again.
+    const isKept = (isJob && mode === 'Duplicate') || awaitsReplacement(workload, assignment);
     const leaving = mode === 'Duplicate' ? [...works.keys()].filter((name) => !targets.has(name)) : [];
     const held = this.#hold(workload, leaving, isKept);
     await inBatches(
@@ -156,7 +159,8 @@ export class WorkloadReconciler {
 
   async #decide(state: WorkloadState, mode: Assignment['mode'], allocation: Allocation | undefined): Promise<Decision> {
     const { source, shares, selected } = state;
-    if (mode === 'Duplicate' || selected.size === 0) return { shares, problems: [] };
+    if (mode === 'Duplicate') return { shares, problems: duplicateProblems(state) };
+    if (selected.size === 0) return { shares, problems: [] };
     if (mode === 'Divide') return new ReplicaDivision(state, desiredOf(source)).decide();
     const { storeGenerationOf } = this.deps;
     const isFromEarlierGeneration = generationOf(source, allocation) < (await storeGenerationOf(source.type));

@@ -30,6 +30,8 @@ export class FederationAudit {
   isOverruled = false;
   /** The members that an operator has ever deselected, and the kinds that a change of the Placement recalls. */
   readonly mayLoseObjects = new Set<string>();
+  /** The names of the StatefulSets and Jobs that a user has asked to run in each member. */
+  readonly duplicated = new Set<string>();
   /** False if the story's namespace is an ordinary one, or one for sites. */
   isForMembers = true;
   readonly #members: SimMember[] = [];
@@ -83,17 +85,18 @@ export class FederationAudit {
   }
 
   #checkJob({ name }: SimMember, job: KubeObject): void {
-    const earlier = this.#jobs.get(idOf(job));
+    const id = this.duplicated.has(job.metadata.name) ? `${name}/${idOf(job)}` : idOf(job);
+    const earlier = this.#jobs.get(id);
     if (earlier && !this.isOverruled && !this.#fenced.has(earlier) && !this.#fenced.has(name))
       this.#broken('no Job starts again without a fence', `${idOf(job)} in ${earlier}, then in ${name}`);
-    if (!earlier || !this.#fenced.has(name)) this.#jobs.set(idOf(job), name);
+    if (!earlier || !this.#fenced.has(name)) this.#jobs.set(id, name);
   }
 
   #checkPod(member: SimMember, { metadata }: KubeObject): void {
     const { kind, name } = metadata.ownerReferences![0]!;
     if ((kind !== 'Job' && kind !== 'StatefulSet') || this.#fenced.has(member.name)) return;
     const other = this.#members.find((one) => one !== member && !this.#fenced.has(one.name) && one.running(name) > 0);
-    if (other)
+    if (other && !this.duplicated.has(name))
       this.#broken(
         'no Job or StatefulSet runs in two members without a fence',
         `${name} in ${member.name} and ${other.name}`,

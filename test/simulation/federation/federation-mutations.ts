@@ -5,6 +5,7 @@ const HUB = 'features/federation/controller/';
 const DIVISION = `${HUB}allocation/replica-division.js`;
 const TIMERS = `${HUB}allocation/failover-timers.js`;
 const WHOLE = `${HUB}allocation/place-whole.js`;
+const DUPLICATES = `${HUB}allocation/whole-duplicates.js`;
 const STAGES = `${HUB}rollout-stages.js`;
 const WORKLOADS = `${HUB}workload-reconciler.js`;
 const SERVICE_LINK = 'features/federation/links/services/';
@@ -130,6 +131,11 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'false',
   ],
   ['a CronJob leaves while its Job runs', WHOLE, '!works.get(owner)?.object?.status?.[', 'true || [].at?.['],
+  ['DuplicateAll repeats an earlier Job', DUPLICATES, 'wasPlaced ? hasDuplicates', 'false ? hasDuplicates'],
+  ['the end of DuplicateAll stops StatefulSets', DUPLICATES, 'works.size > 1', 'false'],
+  ['duplicates spread after DuplicateAll', DUPLICATES, 'state.works.has(name)', 'true'],
+  ['a member that DuplicateAll selects again repeats its Job', WORKLOADS, 'isJob &&', 'false &&'],
+  ['an absent member misses a hook under DuplicateAll', `${HUB}report-duplicated-batch.js`, 'awaitsAll ||', ''],
   ['failover does not pause', TIMERS, 'this.#silentSinceMs.size > this.#unfenced.size / 2', 'false'],
   ["failover's timers run during a pause", TIMERS, 'wasPaused && !this.isPaused', 'false'],
   ['failover is unbounded', TIMERS, 'placement.spec.failover.maxClusters', 'Infinity'],

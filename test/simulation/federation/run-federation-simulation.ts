@@ -8,6 +8,7 @@ import type { SeedReport } from '../simulation-kinds.js';
 import { World } from '../../../simulator/world/world.js';
 import { admissionCases } from './admission-cases.js';
 import { changeCases } from './change-cases.js';
+import { duplicateCases } from './duplicate-cases.js';
 import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
 import { restoreCases } from './restore-cases.js';
@@ -24,6 +25,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...changeCases,
   ...serviceCases,
   ...admissionCases,
+  ...duplicateCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */

@@ -13,10 +13,12 @@ import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { controllerRef, keyOf } from '../../../../schemas/meta/object.js';
 import { unlessGone } from '../../../../actors/controllers/write-errors.js';
 import type { HubViews } from '../hub-views.js';
+import type { ObjectState } from '../object-plan.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
 import { sharedClaimsOf } from '../objects/workload-pods.js';
 import { REPLICAS_PER_STEP, type Shares } from './shares.js';
+import { isDuplicatedWhole } from './whole-duplicates.js';
 
 const keyOfAllocation = ({ namespace, kind, name }: Source) => keyOf(namespace, allocationNameOf(kind.kind, name));
 
@@ -26,9 +28,14 @@ export function allocationOf(views: HubViews, source: Source): Allocation | unde
 }
 
 /** Replicas that share a claim are not divided, because each member would give them another volume. */
-export function modeOf({ kind, manifest }: Source, { spec }: Placement): AllocationSpec['mode'] {
+export function modeOf(
+  state: ObjectState,
+  placement: Placement,
+  allocation: Allocation | undefined,
+): AllocationSpec['mode'] {
+  const [{ kind, manifest }, { spec }] = [state.source, placement];
   const workloadClass = workloadClassOfKind(kind);
-  if (workloadClass === 'whole') return 'Whole';
+  if (workloadClass === 'whole') return isDuplicatedWhole(state, placement, allocation) ? 'Duplicate' : 'Whole';
   if (workloadClass === 'daemon' || spec.replicas !== 'Divide') return 'Duplicate';
   return sharedClaimsOf(kind, manifest).length > 0 ? 'Whole' : 'Divide';
 }

@@ -5,6 +5,7 @@ import { isMemberScaled } from '../objects/sources.js';
 import { progressOf } from '../status/member-progress.js';
 import { type Shares, sizeOf } from './shares.js';
 import type { Decision, WorkloadState } from './workload-state.js';
+import { duplicateMembersOf } from './whole-duplicates.js';
 
 export interface Assignment {
   readonly mode: AllocationSpec['mode'];
@@ -23,7 +24,9 @@ export function assignmentOf(state: WorkloadState, mode: Assignment['mode'], { s
   const isEmptied = (name: string) => mode === 'Divide' && selected.get(name)?.isFenced === false;
   const holders = [...shares.keys()].filter((name) => sizeOf(shares.get(name)) > 0);
   const names =
-    mode === 'Duplicate' ? selected.keys() : new Set([...holders, ...[...works.keys()].filter(isEmptied)].sort());
+    mode === 'Duplicate'
+      ? duplicateMembersOf(state)
+      : new Set([...holders, ...[...works.keys()].filter(isEmptied)].sort());
   return { mode, shares, members: [...names].flatMap((name) => views.member(name) ?? []), isAutoscaled };
 }
 

@@ -1,0 +1,63 @@
+/** Writes the status of a Job or CronJob that runs in several members. */
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import type { PlacementProblem } from '../../../schemas/federation/placement.js';
+import type { Job, KubeObject } from '../../../schemas/meta/object.js';
+import { isJsonObject } from '../../../schemas/patch/json-value.js';
+import type { Member } from './members.js';
+import { deliveryProblems, type ObjectResult, type ObjectState, retryNoteOf } from './object-plan.js';
+import { listNames, problemOf } from './problems.js';
+import { cronJobStatusOf, jobStatusOf } from './sites/batch-status.js';
+import { conditionIn, countOf } from './status/member-progress.js';
+import { writeStatus } from './status/write-status.js';
+
+/** Such a Job must not finish before an unreachable member has run it, because that member would never get it. */
+const isDeletedWhenFinished = ({ metadata: { annotations = {} }, spec }: KubeObject): boolean =>
+  spec.ttlSecondsAfterFinished !== undefined ||
+  annotations['helm.sh/hook-delete-policy']?.includes('hook-succeeded') === true ||
+  annotations['argocd.argoproj.io/hook-delete-policy']?.includes('HookSucceeded') === true;
+
+/** A member's status is untrusted. */
+function checkedStatus(status: Readonly<Record<string, unknown>> = {}): Record<string, unknown> {
+  const counts = ['active', 'ready', 'succeeded', 'failed'].map((field) => [field, countOf(status[field])]);
+  return { ...status, ...Object.fromEntries(counts), conditions: [status['conditions']].flat().filter(isJsonObject) };
+}
+
+export async function reportDuplicatedBatch(
+  state: ObjectState,
+  members: readonly Member[],
+  client: ResourceClient,
+): Promise<ObjectResult> {
+  const [{ type, kind, object }, { works }] = [state.source, state];
+  const isJob = type === 'jobs.batch';
+  const statusIn = ({ name }: Member) => works.get(name)?.object?.status;
+  const has = (member: Member, result: string) => conditionIn(statusIn(member), result)?.status === 'True';
+  const isFinished = (member: Member) => has(member, 'Complete') || has(member, 'Failed');
+  const awaitsAll = isJob && isDeletedWhenFinished(object);
+  const counted = members.filter(
+    (member) => member.isActive || (!member.isFenced && (awaitsAll || isFinished(member))),
+  );
+  const statuses = counted.map((member) => checkedStatus(statusIn(member)));
+  const status = isJob ? jobStatusOf(object as Job, statuses) : cronJobStatusOf(object, statuses);
+  const namesOf = (holds: (member: Member) => boolean) => counted.filter(holds).map(({ name }) => name);
+  const problems: PlacementProblem[] = [
+    ...deliveryProblems(
+      state,
+      counted.filter((member) => !isFinished(member)),
+    ),
+    ...problemOf(
+      'JobFailed',
+      namesOf((member) => has(member, 'Failed')),
+      (names) => `the Job failed in ${names}`,
+    ),
+    ...problemOf(
+      'WaitingForMembers',
+      namesOf((member) => !member.isActive && !isFinished(member)),
+      (names) => `the Job is deleted when it finishes, so it waits for ${names}; deselect or fence a member to skip it`,
+    ),
+    ...(await writeStatus(client, kind, object, { ...object, status })),
+  ];
+  if (counted.length === 0) return { problems, progress: 'no member is reachable' };
+  const behind = namesOf((member) => !isFinished(member) && !works.get(member.name)?.isApplied);
+  const note = retryNoteOf(behind.flatMap((name) => works.get(name) ?? []));
+  return { problems, progress: behind.length > 0 ? `waiting for ${listNames(behind)}${note}` : undefined };
+}
