@@ -68,6 +68,7 @@ import { replicaSetWorkload } from './workloads/replica-set-workload.js';
 import { replicationControllerWorkload } from './workloads/replication-controller-workload.js';
 import { ReservationController } from './networking/reservation-controller.js';
 import { ServiceCidrController } from './networking/service-cidr-controller.js';
+import { SiteReservationController } from './nodes/sites/site-reservation-controller.js';
 import { SiteEvictionController, type SiteEvictionDependencies } from './nodes/sites/site-eviction-controller.js';
 import { SilentNodes } from './nodes/silent-nodes.js';
 import { ClaimProtectionController, VolumeProtectionController } from './storage/storage-protection-controller.js';
@@ -159,6 +160,7 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
       const silence = new SilentNodes();
       return [
         new NodeLifecycleController(heartbeats, silence, nodeGraceMs, sites),
+        ...(sites ? [new SiteReservationController(sites)] : []),
         new TaintEvictionController(silence),
         ...(sites && explainPlacement
           ? [new SiteEvictionController({ heartbeats, sites, explainPlacement }, silence)]

@@ -1,5 +1,6 @@
 /** The CRD of Sites, which is installed on first use. */
 import type { CustomResourceDefinition, PrinterColumn } from '../custom/definition.js';
+import { withSchemaRevision } from '../custom/schema-revision.js';
 import { SITE_TYPE, siteSettings } from './site.js';
 
 const defaults = siteSettings('');
@@ -46,6 +47,11 @@ const spec = {
       type: 'boolean',
       default: defaults.allowCachedImages,
     },
+    reserved: {
+      description:
+        'Whether the nodes get only new pods that select the site or the node, or tolerate the taint troupe.dev/reserved-site.',
+      type: 'boolean',
+    },
     offlineApi: {
       description:
         'Whether nodes cache what their pods read from the API, including Secrets, and answer with it while they are offline.',
@@ -71,7 +77,7 @@ const columns: readonly PrinterColumn[] = [
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
 ];
 
-export const siteDefinition: CustomResourceDefinition = {
+const definition: CustomResourceDefinition = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
   metadata: { name: SITE_TYPE, uid: '', resourceVersion: '', creationTimestamp: '' },
@@ -104,3 +110,5 @@ export const siteDefinition: CustomResourceDefinition = {
     ],
   },
 };
+
+export const siteDefinition = withSchemaRevision(1, definition);

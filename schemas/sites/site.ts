@@ -20,6 +20,8 @@ export type DisconnectionPolicy = 'Keep' | 'Replace' | 'Stop';
 
 export interface SiteSpec {
   readonly disconnection?: { readonly policy?: DisconnectionPolicy; readonly afterSeconds?: number };
+  /** Whether the nodes get only the pods that select the site. */
+  readonly reserved?: boolean;
   readonly heartbeatSeconds?: number;
   /** Whether a container may restart from a local image while its registry is unreachable, despite `Always`. */
   readonly allowCachedImages?: boolean;
@@ -32,6 +34,7 @@ export type Site = KubeObject & { readonly spec?: SiteSpec };
 /** A site's spec with all defaults applied, as its agents receive it. */
 export interface SiteSettings {
   readonly name: string;
+  readonly reserved?: true;
   readonly policy: DisconnectionPolicy;
   readonly afterSeconds: number;
   readonly heartbeatSeconds: number;
@@ -42,6 +45,7 @@ export interface SiteSettings {
 /** Without a spec, as for a Site that does not exist yet, all settings have their defaults. */
 export const siteSettings = (name: string, spec: SiteSpec = {}): SiteSettings => ({
   name,
+  ...(spec.reserved && { reserved: true }),
   policy: spec.disconnection?.policy ?? 'Keep',
   afterSeconds: spec.disconnection?.afterSeconds ?? 300,
   heartbeatSeconds: spec.heartbeatSeconds ?? 60,

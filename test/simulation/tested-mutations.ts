@@ -104,6 +104,20 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: 'true',
   },
   {
+    name: 'a node joins a reserved site without its taint',
+    module: 'actors/node-links/sites/site-link.js',
+    test: 'unit/schemas/site-reservation',
+    find: 'await this.deps.sites.freshSite(site)',
+    replace: 'undefined',
+  },
+  {
+    name: 'any node affinity opens a reserved site',
+    module: 'schemas/sites/reservation.js',
+    test: 'unit/schemas/site-reservation',
+    find: 'terms.every(namesNodes)',
+    replace: 'true',
+  },
+  {
     name: 'parsed objects never expire',
     module: 'runtime/views/parsed-ring.js',
     test: 'unit/runtime/views/parsed-ring',

@@ -6,6 +6,7 @@ import { matchesTerm } from '../../../schemas/meta/node-terms.js';
 import type { PodTemplateSpec } from '../../../schemas/meta/object.js';
 import { isTolerated } from '../../../schemas/meta/tolerations.js';
 import type { NodeItem } from '../node-view.js';
+import { effectiveTolerations } from '../../../schemas/sites/reservation.js';
 
 export interface Placement {
   /** A new pod may be created for the node. */
@@ -15,13 +16,15 @@ export interface Placement {
 }
 
 export function placementOf({ spec }: PodTemplateSpec, node: NodeItem): Placement {
-  const { nodeName, nodeSelector = {}, affinity, tolerations = [] } = spec ?? {};
+  const { nodeName, nodeSelector = {}, affinity } = spec ?? {};
   const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const isWanted =
     (!nodeName || nodeName === node.name) &&
     Object.entries(nodeSelector).every(([label, value]) => node.labels[label] === value) &&
     (!terms || terms.some((term) => matchesTerm(term, node)));
-  const against = node.taints.filter((taint) => !isTolerated(taint, tolerations)).map(({ effect }) => effect);
+  const against = node.taints
+    .filter((taint) => !isTolerated(taint, effectiveTolerations(spec)))
+    .map(({ effect }) => effect);
   const stays = isWanted && !against.includes('NoExecute');
   return { stays, starts: stays && !against.includes('NoSchedule') };
 }

@@ -62,6 +62,12 @@ export class NodeSites {
     return this.get(node);
   }
 
+  /** The committed settings of a Site, if it exists. It need not have a node yet. Throws ServiceUnavailableError. */
+  async freshSite(name: string): Promise<SiteSettings | undefined> {
+    await (await this.#loadSites())?.fresh();
+    return this.#settings.get(name);
+  }
+
   /** Keeps the node in `site` whatever its label. With undefined, the label applies again. */
   pin(node: string, site: string | undefined): void {
     const before = this.siteOf(node);

@@ -4,6 +4,7 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { Node } from '../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION } from '../../../schemas/sites/pod-lease.js';
+import { withReservation } from '../../../schemas/sites/reservation.js';
 import { type SiteUpdate, settingsDigest } from '../../../schemas/sites/site-update.js';
 import { SITE_LABEL, siteOfNode } from '../../../schemas/sites/site.js';
 import { recordPodLease } from './grant-pod-lease.js';
@@ -49,7 +50,9 @@ export class SiteLink {
 
   /** Returns the Node to register in place of the one that the agent sent. */
   async labeled(registered: Node): Promise<Node> {
-    return withSite(registered, await this.#pinMachineSite());
+    const site = await this.#pinMachineSite();
+    // A new node needs its taint from the start, or pending pods and DaemonSets would be there before it.
+    return withReservation(withSite(registered, site), site ? await this.deps.sites.freshSite(site) : undefined);
   }
 
   /** Returns the reply to a registration. `digest` identifies the agent's settings, if it has any. */

@@ -7,6 +7,7 @@ import type { NodeTerm, PodRequest } from '../../../schemas/messages/auction.js'
 import { mountedDisks } from './mounted-disks.js';
 import { topologyConstraintsOf } from './topology-constraints.js';
 import { requiredFeatures } from './required-features.js';
+import { effectiveTolerations } from '../../../schemas/sites/reservation.js';
 
 export const DEFAULT_SCHEDULER = 'default-scheduler';
 
@@ -54,7 +55,8 @@ function makeRequest(pod: Pod): RequestFields {
     scoredCpuMillis: scored['cpu'] ?? 0,
     scoredMemoryBytes: scored['memory'] ?? 0,
     ...nodeRules(spec),
-    tolerations: spec.tolerations ?? [],
+    // Bound and pending pods share a request, so it must not depend on the node.
+    tolerations: effectiveTolerations({ ...spec, nodeName: undefined }),
     hostPorts: hostPortsOf(spec),
     images: imagesOf(spec),
     ...(features.length > 0 ? { features } : {}),

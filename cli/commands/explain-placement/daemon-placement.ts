@@ -6,6 +6,7 @@ import { type NodeItem, nodesView } from '../../../actors/controllers/node-view.
 import type { Hurdle, Obstacle } from '../../../schemas/messages/placement.js';
 import { labelHurdles, pinnedToNodeHurdle, taintHurdles } from '../../../schemas/meta/node-hurdles.js';
 import { controllerOf, type DaemonSet, keyOfObject, type Node, type Pod } from '../../../schemas/meta/object.js';
+import { effectiveTolerations } from '../../../schemas/sites/reservation.js';
 
 export interface DaemonPlacement {
   readonly daemonSet: string;
@@ -51,11 +52,11 @@ function waitOf(pod: Pod) {
 }
 
 function blockersOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem): Hurdle[] {
-  const { nodeName, nodeSelector, affinity, tolerations = [] } = spec ?? {};
+  const { nodeName, nodeSelector, affinity } = spec ?? {};
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return [
     ...(nodeName && nodeName !== node.name ? [pinnedToNodeHurdle(nodeName)] : []),
-    ...taintHurdles(node.taints, tolerations),
+    ...taintHurdles(node.taints, effectiveTolerations(spec)),
     ...labelHurdles({ nodeSelector, requiredTerms: required?.nodeSelectorTerms }, node),
   ];
 }
