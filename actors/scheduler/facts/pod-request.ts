@@ -8,6 +8,7 @@ import { mountedDisks } from './mounted-disks.js';
 import { topologyConstraintsOf } from './topology-constraints.js';
 import { requiredFeatures } from './required-features.js';
 import { HEALING_FEATURE, isSpare } from '../../../schemas/sites/spares.js';
+import { effectiveTolerations } from '../../../schemas/sites/reservation.js';
 
 export const DEFAULT_SCHEDULER = 'default-scheduler';
 
@@ -58,7 +59,8 @@ function makeRequest(pod: Pod): RequestFields {
     scoredCpuMillis: scored['cpu'] ?? 0,
     scoredMemoryBytes: scored['memory'] ?? 0,
     ...nodeRules(spec),
-    tolerations: spec.tolerations ?? [],
+    // Bound and pending pods share a request, so it must not depend on the node.
+    tolerations: effectiveTolerations({ ...spec, nodeName: undefined }),
     hostPorts: hostPortsOf(spec),
     images: imagesOf(spec),
     ...(features.length > 0 ? { features } : {}),
