@@ -37,6 +37,7 @@ import type { PodsByNode } from './pods-by-node.js';
 import type { NodeSites } from './sites/node-sites.js';
 import type { TokenIssuer } from './token-issuer.js';
 import type { VolumeObjects } from './volume-objects.js';
+import { asDeletedObject, retainedNameOf } from '../../schemas/federation/retained-objects.js';
 
 type Message<M extends keyof NodeUpProtocol> = Parameters<NodeUpProtocol[M]>[0];
 
@@ -64,14 +65,14 @@ export class PodReads {
 
   async configMap(message: ConfigRead): Promise<ConfigAnswer<ConfigMap>> {
     const isForProxy = await this.#authorize('ConfigMap', message);
-    const configMap = await this.#read<ConfigMap>('configmaps', keyOf(message.namespace, message.name));
+    const configMap = await this.#readConfig<ConfigMap>('configmaps', message, isForProxy);
     return configMap && unlessKnown(isForProxy ? proxyCaBundleOf(configMap) : configMap, message);
   }
 
   async secret(message: ConfigRead): Promise<ConfigAnswer<Secret>> {
     if (message.reader === 'pull') return this.#pullSecret(message);
     const isForProxy = await this.#authorize('Secret', message);
-    const secret = await this.#read<Secret>('secrets', keyOf(message.namespace, message.name));
+    const secret = await this.#readConfig<Secret>('secrets', message, isForProxy);
     return secret && unlessKnown(isForProxy ? proxySecretFields(secret) : secret, message);
   }
 
@@ -88,7 +89,7 @@ export class PodReads {
       (entry) => entry.namespace === namespace && imageRequestOf(entry.object)?.secrets.includes(name),
     );
     if (!isRequested) this.#checkMentioned('Secret', namespace, name);
-    const secret = await this.#read<Secret>('secrets', keyOf(namespace, name));
+    const secret = await this.#readConfig<Secret>('secrets', { namespace, name }, false);
     if (!secret) return undefined;
     const { uid, resourceVersion, creationTimestamp } = secret.metadata;
     const data = Object.fromEntries(Object.entries(secret.data ?? {}).filter(([key]) => PULL_SECRET_KEYS.has(key)));
@@ -151,6 +152,17 @@ export class PodReads {
       nodeName: this.self.name,
       ...(this.deps.sites.get(this.self.name) && { isForSite: true }),
     });
+  }
+
+  /** Pods also get a deleted object that is retained for their version. */
+  async #readConfig<T extends KubeObject>(
+    type: string,
+    { namespace, name }: Pick<ConfigRead, 'namespace' | 'name'>,
+    isForProxy: boolean,
+  ): Promise<T | undefined> {
+    const object = await this.#read<T>(type, keyOf(namespace, name));
+    if (object || isForProxy) return object;
+    return asDeletedObject(await this.#read<T>(type, keyOf(namespace, retainedNameOf(name))));
   }
 
   async #read<T extends KubeObject>(type: string, key: ObjectKey): Promise<T | undefined> {

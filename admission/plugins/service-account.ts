@@ -21,6 +21,7 @@ import { type ObjectLookup, andThen } from '../../runtime/writes/object-lookup.j
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { completePod, forbidPod, isNewPod } from './completed-pod.js';
 import { enforcesMountableSecrets, checkEphemeralContainerSecrets, checkPodSecrets } from './mountable-secrets.js';
+import { retainedFrom, retainedNameOf } from '../../schemas/federation/retained-objects.js';
 
 const TOKEN_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';
 const TOKEN_VOLUME_PREFIX = 'kube-api-access-';
@@ -51,14 +52,20 @@ export const serviceAccountPlugin = (known: ObjectLookup, clock: Clock, random: 
 
 /**
  * Waits briefly for the default account: it is created just after its namespace, and clients often create a pod at
- * once.
+ * once. A deleted account counts while it is retained for the sites that a rollout has not reached.
  */
 function accountOf(pod: KubeObject, known: ObjectLookup, clock: Clock): ReturnType<ObjectLookup['find']> {
   const name: string = pod['spec']?.serviceAccountName || DEFAULT_SERVICE_ACCOUNT;
   const key = keyOf(pod.metadata.namespace, name);
-  return name === DEFAULT_SERVICE_ACCOUNT
-    ? known.findOrWait(serviceAccount.type, key, clock, limits.defaultAccountMs)
-    : known.find(serviceAccount.type, key);
+  if (name === DEFAULT_SERVICE_ACCOUNT)
+    return known.findOrWait(serviceAccount.type, key, clock, limits.defaultAccountMs);
+  const found = known.find(serviceAccount.type, key);
+  if (!(found instanceof Promise)) return found;
+  return found.then(async (account) => {
+    if (account) return account;
+    const retained = await known.find(serviceAccount.type, keyOf(pod.metadata.namespace, retainedNameOf(name)));
+    return retainedFrom(retained?.object) && retained;
+  });
 }
 
 /**

@@ -16,6 +16,7 @@ import { SitePlacementController } from './controller/sites/site-placement-contr
 import { memberLinkDefinition } from './links/member-link-definition.js';
 import { builtInAgent } from './membership/built-in-agent.js';
 import { MemberAgentController } from './membership/member-agent-controller.js';
+import { rolloutRetention } from './admission/rollout-retention.js';
 
 export const federationFeature = (): Feature => ({
   name: 'federation',
@@ -25,6 +26,7 @@ export const federationFeature = (): Feature => ({
       federatedNamespaces(authorizer),
       federatedPods(lookup),
       federatedDeletion(lookup, kinds),
+      rolloutRetention(lookup, kinds),
       placementMetadata(lookup),
       allocationWriters(authorizer),
       placementRules({ lookup, kinds, authorizer }),

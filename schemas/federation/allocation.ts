@@ -24,6 +24,8 @@ export interface Share {
 export interface ApprovedVersion {
   readonly manifest: Manifest;
   readonly overrides: readonly Override[];
+  /** For sites: `overrides` also record which sites use their own copies of ConfigMaps and Secrets. */
+  readonly hasConfigMarks?: boolean;
 }
 
 /** A member in which a revision has failed. It halts the rollout until the member reports otherwise. */

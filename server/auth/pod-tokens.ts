@@ -9,17 +9,21 @@ import { nodeClaim } from '../../gateway/access/node-claim.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import { keyOf } from '../../schemas/meta/object.js';
+import { retainedFrom, retainedNameOf } from '../../schemas/federation/retained-objects.js';
 
 type IssueRequest = Parameters<TokenIssuer['issue']>[0] | Parameters<SecretTokens['issue']>[0];
 
 export function podTokens(tokens: ServiceAccountTokens, caches: ResourceCaches): TokenIssuer & SecretTokens {
   return {
     async issue({ namespace, serviceAccount, ...rest }: IssueRequest) {
-      const entry = (await caches.of('serviceaccounts')).get(keyOf(namespace, serviceAccount));
+      const accounts = await caches.of('serviceaccounts');
+      // It lets the pod start, without the permissions of the deleted account.
+      const retained = 'pod' in rest ? accounts.get(keyOf(namespace, retainedNameOf(serviceAccount))) : undefined;
+      const entry = accounts.get(keyOf(namespace, serviceAccount)) ?? (retainedFrom(retained?.object) && retained);
       if (!entry) throw new NotFoundError({ group: '', resource: 'serviceaccounts', name: serviceAccount });
       const node = 'nodeName' in rest ? await nodeClaim(rest.nodeName, caches) : undefined;
       const isLegacy = 'secret' in rest;
-      const identity = { name: serviceAccount, uid: entry.uid };
+      const identity = { name: entry.name, uid: entry.uid };
       return tokens.issue({ namespace, serviceAccount: identity, node, isLegacy, ...rest });
     },
   };

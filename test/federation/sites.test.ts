@@ -133,6 +133,25 @@ test('a site that is offline keeps its pods, is skipped by a rollout, and catche
   await untilPlaced('web', ['a web:2', 'b web:2', 'c web:2', 'c web:2']);
 });
 
+test('a site that a failed rollout has not reached starts pods with a deleted ConfigMap and ServiceAccount', async (t) => {
+  const needed = ['ConfigMap', 'ServiceAccount'].map((kind) => ({ apiVersion: 'v1', kind, metadata: { name: 'old' } }));
+  const envFrom = [{ configMapRef: { name: 'old' } }];
+  await kubectl.apply(...needed, workload('Deployment', 'till', { serviceAccountName: 'old' }, { envFrom }));
+  await kubectl.ok('rollout status deployment/till');
+  await kubectl.apply(workload('Deployment', 'till', { serviceAccountName: 'default' }, { image: 'missing' }));
+  t.regex(await kubectl.fails('delete cm old --dry-run=server --warnings-as-errors'), /retained as old\.retained/);
+  const retained = () => kubectl.ok('get cm,sa -l troupe.dev/retained -o name');
+  t.is(await retained(), '');
+  await kubectl.ok('delete cm/old sa/old');
+  await kubectl.ok('delete pods -l app=till,troupe.dev/site=c');
+  await until(
+    () => placed('till', ({ status }) => status?.phase),
+    (pods) => pods.includes('c Running'),
+  );
+  await kubectl.ok('delete deployment/till');
+  await until(retained, (names) => names === '');
+});
+
 test('a copy that is changed or deleted is restored, and a site that is deselected keeps only its claim and its finished Job', async (t) => {
   await Promise.all([kubectl.ok('scale deployment/web--a --replicas 3'), kubectl.ok('delete deployment/web--b')]);
   await kubectl.apply(

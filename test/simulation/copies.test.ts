@@ -6,7 +6,7 @@ declareSimulationTests(test, {
   kind: 'copies',
   first: 1,
   count: sized({ short: 2, long: 50 }),
-  promise: 'skip offline sites, leave their pods alone, and let them catch up',
+  promise: 'skip offline sites, leave their pods alone, keep what they need, and let them catch up',
   expected: ['link cut before a rollout', 'link cut in a rollout', 'control plane crash'],
   timesMin: 1,
 });

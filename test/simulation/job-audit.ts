@@ -142,6 +142,8 @@ class JobBooks {
 
 export class JobAudit {
   readonly #books = new Map<string, JobBooks>();
+  /** The UIDs of the Jobs that run as copies in sites. Their counts are sums, and each copy is checked. */
+  readonly #originals = new Set<string>();
 
   constructor(private readonly broken: Broken) {}
 
@@ -152,6 +154,9 @@ export class JobAudit {
   }
 
   #job(job: Job, isGone: boolean, atMs: number): void {
+    const owner = controllerOf(job);
+    if (owner?.kind === 'Job') this.#originals.add(owner.uid);
+    if (this.#originals.has(job.metadata.uid)) return;
     let books = this.#books.get(job.metadata.uid);
     if (!books) this.#books.set(job.metadata.uid, (books = new JobBooks(job, this.broken)));
     if (isGone) books.isGone = true;

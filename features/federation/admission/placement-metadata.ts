@@ -22,12 +22,13 @@ import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { forbidden, invalid, notSupported } from '../../../schemas/meta/field-errors.js';
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 import { SHARED_LABEL, SITE_LABEL } from '../../../schemas/sites/site.js';
+import { RETAINED_FROM_ANNOTATION } from '../../../schemas/federation/retained-objects.js';
 
 const BOOLEANS = ['true', 'false'];
 const HUB_SWITCHES = [HUB_ONLY_ANNOTATION, ADOPT_ANNOTATION, MEMBER_SCALED_ANNOTATION];
 const SWITCHES = [SHARED_LABEL, FENCED_ANNOTATION, RELEASE_ANNOTATION, ...HUB_SWITCHES];
 const LABELS = [SITE_LABEL, SHARED_LABEL, NAME_LABEL];
-const NAMES = [SITE_LABEL, NAME_LABEL, COPY_OF_ANNOTATION, ...SWITCHES];
+const NAMES = [SITE_LABEL, NAME_LABEL, COPY_OF_ANNOTATION, RETAINED_FROM_ANNOTATION, ...SWITCHES];
 const FIELDS = ['labels', 'annotations'] as const;
 
 interface Change {
@@ -64,6 +65,7 @@ function findValueError({ definition: { type }, object }: AdmissionRequest, chan
   const { field, name, path, value } = change;
   if (value === undefined) return undefined;
   if (isMisplaced(change)) return forbidden(path, `must be ${field === 'labels' ? 'an annotation' : 'a label'}`);
+  if (name === RETAINED_FROM_ANNOTATION) return forbidden(path, 'is set only by the control plane');
   if (SWITCHES.includes(name) && !BOOLEANS.includes(value)) return notSupported(path, value, BOOLEANS);
   if (name === SITE_LABEL && /[A-Z_]/.test(value))
     return invalid(path, value, 'must be the name of a Site, which has no capitals or underscores');

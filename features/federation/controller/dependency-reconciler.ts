@@ -1,4 +1,4 @@
-/** Sends an object other than a workload to all selected members. */
+/** Sends an object other than a workload to all selected members, and to those whose workloads still need it. */
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { allocationNameOf } from '../../../schemas/federation/allocation.js';
@@ -52,13 +52,13 @@ export class DependencyReconciler {
       workWritesOf(state, targets, (work) => !scaling?.isAtHub && this.#isKept(state, work)),
       (write) => write(client),
     );
-    const members = Array.from(targets.keys(), (name) => scope.members.get(name)!);
+    const members = Array.from(targets.keys(), (name) => scope.recipients.get(name)!);
     const active = members.filter(({ isActive }) => isActive).map(({ name }) => name);
     const behind = active.filter((name) => {
       const work = works.get(name);
       return !work?.isApplied || work.revision !== targets.get(name)!.rendered?.revision;
     });
-    const reported = active.flatMap((name) => works.get(name) ?? []);
+    const reported = active.flatMap((name) => (scope.members.has(name) && works.get(name)) || []);
     // An autoscaler reports a failure in a member that its target has left.
     const counted = scaling?.members.size ? reported.filter(({ member }) => scaling.members.has(member)) : reported;
     const status = objectStatusOf(source, counted, behind.length === 0);
@@ -98,10 +98,14 @@ export class DependencyReconciler {
     const isAutoscaled =
       isMemberScaled(source) || this.views.has('autoscalers', 'target', `${source.kind.kind}/${source.key}`);
     const targets = new Map<string, Target>();
-    for (const [name, member] of scope.members) {
+    for (const [name, member] of scope.recipients) {
       if (!isSent(name)) continue;
       const [rendered, work] = [renderFor(renderer, member), works.get(name)];
-      targets.set(name, { rendered, memberOwnsReplicas: isAutoscaled || wasAutoscaled(work, rendered?.replicas) });
+      targets.set(name, {
+        rendered,
+        labels: scope.overrides.length > 0 ? member.labels : undefined,
+        memberOwnsReplicas: isAutoscaled || wasAutoscaled(work, rendered?.replicas),
+      });
     }
     return targets;
   }

@@ -20,6 +20,7 @@ import { type Member, membersView, selectionOf } from './members.js';
 import { worksView } from './objects/work-view.js';
 import { Selection } from './selection.js';
 import { assertReadable } from '../../../runtime/views/unreadable.js';
+import { referencesIn } from './retention/references.js';
 
 export const AUTOSCALER_TYPE = 'horizontalpodautoscalers.autoscaling';
 
@@ -51,7 +52,7 @@ const placements: ViewSpec<Placement> = {
   },
 };
 
-/** `member` and `failedOver` are indexed by `namespace/placement/member`. */
+/** `member` and `failedOver` are indexed by `namespace/placement/member`, and `holder` by `namespace/member`. */
 const allocations: ViewSpec<Allocation> = {
   type: ALLOCATION_TYPE,
   project: (object) => (object['spec'] ? (object as Allocation) : undefined),
@@ -62,6 +63,8 @@ const allocations: ViewSpec<Allocation> = {
             .filter((one) => one.replicas > 0)
             .map(({ name }) => `${metadata.namespace}/${spec.placement}/${name}`)
         : [],
+    holder: ({ metadata, spec }) => spec.clusters.map(({ name }) => `${metadata.namespace}/${name}`),
+    references: ({ metadata, spec }) => referencesIn(metadata.namespace, spec.approved),
     failedOver: ({ metadata, spec }) =>
       spec.clusters
         .filter((one) => one.failedOver)
@@ -140,6 +143,16 @@ export class HubViews {
 
   has(name: ViewName, index: string, value: string): boolean {
     return this.view(name)?.by(index, value).next().done === false;
+  }
+
+  /** The views of what has been delivered. Each has the index `references`. */
+  referrers(): (View<unknown> | undefined)[] {
+    return [this.view('works')];
+  }
+
+  /** Whether something that has been delivered names this ConfigMap, Secret or ServiceAccount. */
+  isReferenced(id: string): boolean {
+    return this.referrers().some((view) => view?.by('references', id).next().done === false);
   }
 
   member(name: string): Member | undefined {

@@ -33,6 +33,7 @@ import { writeStatus } from './status/write-status.js';
 import { Triggers } from './triggers.js';
 import { removalCauseOf, reportWithdrawn } from './withdrawal.js';
 import { WorkloadReconciler } from './workload-reconciler.js';
+import { isRetained, releaseRetained, RETENTION_CHECK_MS, takeOverRetained } from './retention/release-retained.js';
 
 export class Hub {
   readonly #views: HubViews;
@@ -105,20 +106,29 @@ export class Hub {
     const scope = scopeOf(source, this.#views, this.deps.kinds.stored);
     if (source.isWithdrawn) {
       await this.#retire(id, allWorks, client, source);
+      if (isRetained(type, source.object)) return releaseRetained(type, source.object, this.#views, client);
       await reportWithdrawn({ source, scope, allWorks }, { views: this.#views, clock: this.context.clock, client });
       return done;
     }
+    // Only awaited if necessary, because the views may change meanwhile.
+    const hasEarlier = allWorks.some((work) => work.sourceUid !== source.object.metadata.uid && !work.isTombstone);
+    if (hasEarlier && (await takeOverRetained(source, allWorks, client))) return again(0);
     const own = allWorks.filter((work) => work.sourceUid === source.object.metadata.uid && !work.isTombstone);
     const works = new Map(own.map((work) => [work.member, work]));
     const state: ObjectState = { source, scope, renderer: this.#rendererOf(source, scope), works, allWorks };
     this.#sizes.set(id, allWorks.length);
     this.#running.add(id);
     try {
-      const retryMs = await admitOverrides(state.renderer, state, client, this.context.clock.monotonic());
+      const placed = { ...state, scope: { members: scope.recipients } };
+      const retryMs = await admitOverrides(state.renderer, placed, client, this.context.clock.monotonic());
       const reconciler = workloadClassOfKind(source.kind) ? this.#workloads : this.#dependencies;
       const result = await reconciler.reconcile(state, client);
       this.#reporter.report(state, result);
-      const recheckMs = Math.min(result.recheckMs ?? Infinity, retryMs);
+      const recheckMs = Math.min(
+        result.recheckMs ?? Infinity,
+        retryMs,
+        source.isRetained ? RETENTION_CHECK_MS : Infinity,
+      );
       return recheckMs < Infinity ? again(recheckMs) : done;
     } catch (error) {
       if (isNamespaceTerminating(error)) return again(1_000);

@@ -8,6 +8,7 @@ import type { HubViews } from './hub-views.js';
 import type { Member } from './members.js';
 import type { Source } from './objects/sources.js';
 import { sortedByName } from './selection.js';
+import { deselectedMembersOf, holderLabelOf } from './deselected-members.js';
 
 export interface Scope {
   /** Oldest first. A workload has at most one. */
@@ -16,6 +17,8 @@ export interface Scope {
   readonly overruled: readonly Placement[];
   /** In the order of their names. */
   readonly members: ReadonlyMap<string, Member>;
+  /** `members`, and the deselected members whose workloads still need the object. */
+  readonly recipients: ReadonlyMap<string, Member>;
   readonly overrides: readonly Override[];
 }
 
@@ -45,16 +48,24 @@ export function scopeOf(source: Source, views: HubViews, kinds: readonly KindDef
   const selections = placements.map((placement) => views.selectedBy(placement));
   const members =
     selections.length === 1 ? selections[0]! : sortedByName(new Map(selections.flatMap((one) => [...one])));
-  const overrides = placements.flatMap(({ spec }) =>
-    (spec.overrides ?? [])
+  const deselected = placements.length > 0 ? [...deselectedMembersOf(source, members, views)] : [];
+  const recipients = deselected.length > 0 ? new Map([...members, ...deselected]) : members;
+  const selectorsOf = ({ metadata, spec }: Placement) => [
+    spec.clusters,
+    ...(deselected.length > 0 ? [{ matchLabels: { [holderLabelOf(metadata.name)]: '' } }] : []),
+  ];
+  const overrides = placements.flatMap((placement) =>
+    (placement.spec.overrides ?? [])
       .filter((override) => targetsObject(override, kinds, source))
-      .map((override) => (placements.length > 1 ? limitedTo(spec.clusters, override) : override)),
+      .flatMap((override) =>
+        placements.length > 1 ? selectorsOf(placement).map((one) => limitedTo(one, override)) : [override],
+      ),
   );
-  return { placements, overruled, members, overrides };
+  return { placements, overruled, members, recipients, overrides };
 }
 
 /** An override must not reach the members that only another Placement selects. */
-function limitedTo(selector: LabelSelector = {}, override: Override): Override {
+export function limitedTo(selector: LabelSelector = {}, override: Override): Override {
   const labels = Object.entries(selector.matchLabels ?? {}).map(([key, value]) => ({
     key,
     operator: 'In',

@@ -15,6 +15,7 @@ federation-controller
   create,delete,patch,update multicluster.x-k8s.io:works
   create,delete,patch,update troupe.dev:allocations
   create,delete,patch,update apps:replicasets
+  delete :configmaps,secrets,serviceaccounts
   update apps:daemonsets/finalizers,deployments/finalizers,replicasets/finalizers,statefulsets/finalizers
   record events
 folder-provisioner
@@ -53,6 +54,7 @@ member-link
 site-placement-controller
   read :namespaces,nodes
   read troupe.dev:allocations,placements,sites
+  delete,get,list,watch :serviceaccounts
   patch,update troupe.dev:placements/status
   create,delete,patch,update troupe.dev:allocations
   create,delete,get,list,patch,update,watch :configmaps,persistentvolumeclaims,replicationcontrollers,secrets

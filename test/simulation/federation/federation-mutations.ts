@@ -3,6 +3,7 @@ import type { Mutation } from '../mutations.js';
 
 const HUB = 'features/federation/controller/';
 const DIVISION = `${HUB}allocation/replica-division.js`;
+const DESELECTED = `${HUB}deselected-members.js`;
 const TIMERS = `${HUB}allocation/failover-timers.js`;
 const WHOLE = `${HUB}allocation/place-whole.js`;
 const STAGES = `${HUB}rollout-stages.js`;
@@ -23,6 +24,16 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'features/federation/member-agent/work-applier.js',
     'this.#watches.forget(name);',
     'this.#watches.forget(name); for (const one of JSON.parse(this.#states.get(name).saved?.text ?? "{}").spec?.workload.manifests ?? []) await this.deps.api.delete(one);',
+  ],
+  ['dependencies of the old version are deleted', `${HUB}objects/sources.js`, 'if (object)', 'if (false)'],
+  ['dependencies of the old version are replaced by a rollback', `${HUB}hub.js`, 'if (hasEarlier &&', 'if (false &&'],
+  ['dependencies of a deselected member go stale', DESELECTED, '!workloads.some(isLeft)', 'true'],
+  ['dependencies of a deselected member lose their overrides', DESELECTED, 'own.get(name)?.labels ??', ''],
+  [
+    'dependencies of a forbidden member are updated',
+    DESELECTED,
+    'compileLabelSelector(permitted)',
+    "compileLabelSelector('')",
   ],
   ['an override skips admission', `${HUB}objects/renderer.js`, 'this.verdicts.get(variant)?.error', 'undefined'],
   ['an approved version skips admission', WORKLOADS, 'admitOverrides(approved,', 'admitOverrides(renderer,'],

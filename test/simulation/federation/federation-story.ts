@@ -32,6 +32,8 @@ export const KINDS = {
   Job: ['batch/v1', 'jobs.batch'],
   CronJob: ['batch/v1', 'cronjobs.batch'],
   ConfigMap: ['v1', 'configmaps'],
+  Secret: ['v1', 'secrets'],
+  ServiceAccount: ['v1', 'serviceaccounts'],
   Service: ['v1', 'services'],
   PersistentVolumeClaim: ['v1', 'persistentvolumeclaims'],
   HorizontalPodAutoscaler: ['autoscaling/v2', 'horizontalpodautoscalers.autoscaling'],

@@ -2,6 +2,7 @@
 // The product imports these on first use, which would take real time in the middle of a run.
 import '../../../actors/controllers/autoscaling/divided-metrics.js';
 import '../../../features/federation/controller/hub.js';
+import '../../../features/federation/controller/retention/retain-object.js';
 import '../../../features/federation/links/member-link.js';
 import '../../../schemas/federation/validate-placement.js';
 import type { SeedReport } from '../simulation-kinds.js';
@@ -15,6 +16,7 @@ import { ruleCases } from './rule-cases.js';
 import { serviceCases } from './service-cases.js';
 import { type Case, trapCases } from './trap-cases.js';
 import { workloadCases } from './workload-cases.js';
+import { dependencyCases } from './dependency-cases.js';
 
 export const scriptedCases: readonly (readonly [string, Case])[] = Object.entries({
   ...trapCases,
@@ -24,6 +26,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...changeCases,
   ...serviceCases,
   ...admissionCases,
+  ...dependencyCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */

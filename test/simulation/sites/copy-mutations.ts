@@ -3,6 +3,9 @@ import type { Mutation } from '../mutations.js';
 
 const SITES = 'features/federation/controller/sites/';
 const WORKLOAD = `${SITES}copy-workload.js`;
+const QUEUE = `${SITES}deferred-queue.js`;
+const RETAIN = 'features/federation/controller/retention/retain-object.js';
+const RELEASE = 'features/federation/controller/retention/release-retained.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['an offline site holds up a rollout', `${SITES}site-views.js`, '!site ||', '!site || false &&'],
@@ -21,6 +24,18 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'spec.template.spec.nodeSelector',
   ],
   ['an original runs too', 'actors/controllers/namespaces/outside-federation.js', 'this.#originals.get(key)', 'false'],
+  ['the first override ignores stages', `${SITES}copy-plan.js`, '!isMarked(', 'false && !isMarked('],
+  ['the old version loses its configuration', RETAIN, '.some(hasMovedOn)', '.some(() => false)'],
+  ['the old version loses its account', 'admission/plugins/service-account.js', '&& retained;', '&& undefined;'],
+  ['a Secret of the current version is retained', RETAIN, '!names(originalId, [workload, patches])', 'true'],
+  ['what cannot be retained is deleted', RETAIN, 'throw new ForbiddenError', 'new ForbiddenError'],
+  ['an offline site loses its configuration', RELEASE, '|| views.isReferenced(idOf(type, key))', ''],
+  ['a retention outlasts a rollback', RELEASE, 'const isRecreated =', 'const isRecreated = false &&'],
+  ['an absent site misses a Job', `${SITES}defer-job.js`, 'behind.length === 0', 'true'],
+  ['a deferred Job loses its configuration', RETAIN, 'if (copy.deferral)', 'if (false)'],
+  ['deferred Jobs run at once', `${SITES}defer-job.js`, 'suspend: true', 'suspend: false'],
+  ['a release overtakes its hook', QUEUE, 'queue.some(blocks)', 'false'],
+  ['a release follows a failed hook', QUEUE, 'isBlocking && hasFailed(copy)', 'isBlocking && false'],
 ];
 
 export const copyMutations: readonly Mutation[] = rules.map(([name, module, find, replace]) => ({

@@ -36,6 +36,7 @@ test("the features' admission plugins run at their released positions", async (t
     'FederatedNamespaces',
     'FederatedPods',
     'FederatedDeletion',
+    'RolloutRetention',
     'PlacementMetadata',
     'AllocationWriters',
     'PlacementRules',

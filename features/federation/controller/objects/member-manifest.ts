@@ -24,7 +24,7 @@ const without = <T extends object>(record: T | undefined, names: readonly string
 const unlessEmpty = <T extends object>(name: string, record: T) =>
   Object.keys(record).length > 0 ? { [name]: record } : {};
 
-export function memberManifestOf(type: string, stored: StoredObject): Manifest {
+export function memberManifestOf(type: string, stored: Pick<StoredObject, 'object' | 'bytes'>): Manifest {
   const { object } = stored;
   const { name, namespace, labels, annotations } = object.metadata;
   const isGeneratedKept = type === 'jobs.batch' && object['spec'].manualSelector === true;

@@ -14,6 +14,7 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { memberManifestOf } from './member-manifest.js';
 import { addressOf, type ObjectAddress } from './object-id.js';
 import { replicasIn } from './work-view.js';
+import { readRetained } from '../retention/release-retained.js';
 
 export interface Source extends ObjectAddress {
   readonly id: string;
@@ -23,6 +24,8 @@ export interface Source extends ObjectAddress {
   readonly manifest: Manifest;
   /** It is not one to send. */
   readonly isWithdrawn?: boolean;
+  /** It is deleted, and is sent for as long as an earlier version of a workload needs it. */
+  readonly isRetained?: boolean;
 }
 
 /** The replicas that a workload specifies at the hub. A custom resource may leave them to its operator's default. */
@@ -49,7 +52,7 @@ export class Sources {
     try {
       return (source = await reading);
     } finally {
-      if (!source || source.isWithdrawn) this.#cached.delete(id);
+      if (!source || source.isWithdrawn || source.isRetained) this.#cached.delete(id);
     }
   }
 
@@ -62,6 +65,12 @@ export class Sources {
       throw new ServiceUnavailableError(`${type} is not served yet`);
     }
     const stored = await client.read(type, key);
+    const object =
+      !stored || stored.object.metadata.deletionTimestamp ? await readRetained(address, client) : undefined;
+    if (object) {
+      const manifest = memberManifestOf(type, { object, bytes: new Uint8Array() });
+      return { ...address, id, kind, object, manifest, isRetained: true };
+    }
     if (!stored) return undefined;
     if (type === 'namespaces' && !isFederated(stored.object.metadata)) return undefined;
     const isWithdrawn = !isPropagatedObject(type, stored.object);

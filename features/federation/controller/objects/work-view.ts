@@ -12,11 +12,14 @@ import {
   WORK_TYPE,
 } from '../../../../schemas/federation/work.js';
 import { valueAtPath } from '../../../../schemas/kinds/custom-scale.js';
+import type { Labels } from '../../../../schemas/meta/label-selector.js';
 import { type ObjectKey, splitKey } from '../../../../schemas/meta/object.js';
 import { idOf } from './object-id.js';
+import { referencesIn } from '../retention/references.js';
 
 /** `spec.source` of a Work. `revision` is a hash of the manifest without its replicas. */
-export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> & Pick<WorkItem, 'countPaths'>;
+export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> &
+  Pick<WorkItem, 'countPaths' | 'labels'>;
 
 export interface WorkItem {
   readonly key: ObjectKey;
@@ -29,6 +32,10 @@ export interface WorkItem {
   readonly isWorkload: boolean;
   /** For a custom workload, the result of `countPathsOf`. */
   readonly countPaths?: readonly string[] | undefined;
+  /** The member's labels when an object with overrides was rendered for it. Absent for workloads. */
+  readonly labels?: Labels | undefined;
+  /** The IDs of the objects that a workload or a ServiceAccount needs. */
+  readonly references?: readonly string[] | undefined;
   readonly revision: string;
   readonly replicas: number | undefined;
   readonly memberOwnsReplicas: boolean;
@@ -72,14 +79,20 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
   const current = (type: string) =>
     status?.observedGeneration === metadata.generation ? conditionOf(work, type) : undefined;
   const [applied, isTombstone] = [current('Applied'), spec.tombstone !== undefined];
+  const { namespace = '' } = splitKey(source.key);
+  const isWorkload = (workloadClassOf(source.type) ?? source.countPaths) !== undefined;
+  const isOver = isTombstone || status?.object?.status?.['completionTime'] !== undefined;
+  const hasReferences = !isOver && (isWorkload || source.type === 'serviceaccounts');
   return {
     key,
     uid: metadata.uid,
     member,
     id: idOf(source.type, source.key),
-    namespace: splitKey(source.key).namespace ?? '',
+    namespace,
     sourceUid: source.uid,
-    isWorkload: (workloadClassOf(source.type) ?? source.countPaths) !== undefined,
+    isWorkload,
+    labels: source.labels,
+    references: hasReferences ? referencesIn(namespace, spec.workload) : undefined,
     countPaths: source.countPaths,
     revision: source.revision,
     replicas: replicasIn(spec.workload?.manifests?.[0], spec.replicasPath),
@@ -105,6 +118,7 @@ export const worksView: ViewSpec<WorkItem> = {
   indexes: {
     source: ({ id }) => [id],
     member: ({ member }) => [member],
+    references: ({ references = [] }) => references,
     workloads: ({ member, namespace, isWorkload, isOperated }) =>
       isWorkload || isOperated ? [`${member}/${namespace}`] : [],
     dependencies: ({ member, namespace, isWorkload }) => (isWorkload ? [] : [`${member}/${namespace}`]),

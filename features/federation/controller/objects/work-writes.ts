@@ -28,6 +28,7 @@ export interface Target {
   readonly replicas?: number | undefined;
   readonly memberOwnsReplicas: boolean;
   readonly isSingleton?: boolean;
+  readonly labels?: WorkItem['labels'];
 }
 
 export type WorkWrite = (client: ResourceClient) => Promise<unknown>;
@@ -40,9 +41,16 @@ function isShared(id: string): boolean {
 
 function specOf({ id, type, key, kind, object }: Source, rendered: Rendered, target: Target): WorkSpec {
   const { manifest, revision } = rendered;
-  const { replicas, memberOwnsReplicas } = target;
+  const { replicas, memberOwnsReplicas, labels } = target;
   const [replicasPath, countPaths] = [replicasPathOf(kind), countPathsOf(kind)];
-  const source: WorkSource = { type, key, uid: object.metadata.uid, revision, ...(countPaths && { countPaths }) };
+  const source: WorkSource = {
+    type,
+    key,
+    uid: object.metadata.uid,
+    revision,
+    ...(countPaths && { countPaths }),
+    ...(labels && { labels: { ...labels } }),
+  };
   const isAdopting = isShared(id) || manifest.metadata.annotations?.[ADOPT_ANNOTATION] === 'true';
   return {
     workload: { manifests: [replicas === undefined ? manifest : withValueAtPath(manifest, replicasPath, replicas)] },
@@ -62,7 +70,7 @@ function createWork({ type, key }: Source, member: string, spec: WorkSpec): Work
 }
 
 /** Conditional on the UID only, because the member link writes the status at any time. */
-const patchWork =
+export const patchWork =
   ({ key, uid }: WorkItem, values: Readonly<Record<string, unknown>>): WorkWrite =>
   (client) => {
     const patch = Object.entries(values).map(([path, value]) => ({ op: 'add', path, value }));

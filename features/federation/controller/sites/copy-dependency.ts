@@ -1,7 +1,7 @@
 /** Copies a claim or an autoscaler for each selected site, and a ConfigMap or Secret for the sites that override it. */
 import { HUB_ONLY_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import { CLAIM_TYPE, CONFIG_TYPES } from '../../../../schemas/federation/site-copies.js';
+import { CLAIM_TYPE, CONFIG_TYPES, copyNameOf } from '../../../../schemas/federation/site-copies.js';
 import { matchesSelector } from '../../../../schemas/meta/label-selector.js';
 import { keyOf } from '../../../../schemas/meta/object.js';
 import { AUTOSCALER_TYPE } from '../hub-views.js';
@@ -12,6 +12,7 @@ import { objectStatusOf } from '../status/object-status.js';
 import { writeStatus } from '../status/write-status.js';
 import { asWorks, type CopyState, writeCopies } from './copy-plan.js';
 import type { Copy } from './copy-view.js';
+import { idOf } from '../objects/object-id.js';
 
 const KEEP_DATA = 'to keep the data, delete it again with --cascade=orphan, and then apply it';
 const RUN_ONCE = `if that is intended, annotate the autoscaler with ${HUB_ONLY_ANNOTATION}=true`;
@@ -27,7 +28,9 @@ export async function copyDependency(state: CopyState, client: ResourceClient): 
   // A copy that has lost its override is still updated, because running pods may use it.
   const needsCopy = ({ name, labels }: Member) =>
     CONFIG_TYPES.includes(source.type)
-      ? copies.has(name) || scope.overrides.some(({ clusters = {} }) => matchesSelector(clusters, labels))
+      ? copies.has(name) ||
+        views.isReferenced(idOf(source.type, keyOf(source.namespace, copyNameOf(source.name, name)))) ||
+        scope.overrides.some(({ clusters = {} }) => matchesSelector(clusters, labels))
       : (scaled?.has(name) ?? true);
   const members = [...scope.members.values()].filter(needsCopy);
   const targets = members.map((member) => ({

@@ -1,7 +1,7 @@
 /** What the reconciles of all copied types share: the copies in the form of Works, and the writes that follow. */
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { targetsObject } from '../../../../schemas/federation/apply-override.js';
-import { CLAIM_TYPE } from '../../../../schemas/federation/site-copies.js';
+import { CLAIM_TYPE, copyNameOf } from '../../../../schemas/federation/site-copies.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { matchesSelector } from '../../../../schemas/meta/label-selector.js';
@@ -11,6 +11,8 @@ import { inBatches } from '../../../../actors/controllers/in-batches.js';
 import { unlessGone } from '../../../../actors/controllers/write-errors.js';
 import type { Member } from '../members.js';
 import type { ObjectState } from '../object-plan.js';
+import { idOf } from '../objects/object-id.js';
+import type { Rendered } from '../objects/renderer.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
 import type { RemovalPace } from '../removal-pace.js';
@@ -19,6 +21,7 @@ import type { Copy } from './copy-view.js';
 import { type CopyTarget, type CopyWriter, deleteCopy, stopCopy } from './copy-writer.js';
 import { type HasCopy, podSpecOf } from './site-copy.js';
 import type { SiteViews } from './site-views.js';
+import { isMarked } from './config-marks.js';
 
 export interface CopyState extends Pick<ObjectState, 'source' | 'scope' | 'renderer'> {
   /** By site. */
@@ -70,11 +73,18 @@ export function asWorks(state: CopyState, adjust: (work: WorkItem) => WorkItem =
 }
 
 /** An object that does not exist yet is expected to be an original, so that no pod starts with the wrong one. */
-export function hasCopyIn({ source, views, kinds }: CopyState, { name: site, labels }: Member): HasCopy {
+export function hasCopyIn(
+  { source, views, kinds }: CopyState,
+  { name: site, labels }: Member,
+  version: Rendered | undefined,
+): HasCopy {
   return (type, name) => {
     if (views.copied.get(type)!.get(keyOf(source.namespace, name))?.isShared) return false;
+    if (type === CLAIM_TYPE) return true;
+    if (!isMarked(version?.manifest, type, name)) return false;
+    // The override may have been removed since, and then only the sites that use their copies have any.
     return (
-      type === CLAIM_TYPE ||
+      views.isReferenced(idOf(type, keyOf(source.namespace, copyNameOf(name, site)))) ||
       views
         .by('placements', 'namespace', source.namespace!)
         .filter((placement) => views.selectedBy(placement).has(site))

@@ -15,6 +15,7 @@ import { controllerOf, type Job, keyOf, type KubeObject, type ObjectKey } from '
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
+import { referencesIn } from '../retention/references.js';
 
 /** The revision from which a copy was made. */
 export const REVISION_ANNOTATION = 'troupe.dev/copy-revision';
@@ -25,6 +26,20 @@ export const SELECTOR_ANNOTATION = 'troupe.dev/selected-by';
 /** While the site owns the replicas of a copy, the number that its original specifies. */
 export const SCALED_FROM_ANNOTATION = 'troupe.dev/scaled-from';
 
+/** They mark a Job's copy that outlives its original. The annotation is a `Deferral` as JSON. */
+export const DEFERRED_LABEL = 'troupe.dev/deferred';
+export const DEFERRED_ANNOTATION = 'troupe.dev/deferred-from';
+
+export interface Deferral {
+  /** The original's UID and creation time. */
+  readonly uid: string;
+  readonly creationTimestamp: string;
+  /** Orders the Jobs that were created in the same second. */
+  readonly atMs: number;
+  /** The site gets no new versions of its workloads until the Job has succeeded. */
+  readonly isBlocking: boolean;
+}
+
 export interface Copy {
   readonly key: ObjectKey;
   readonly uid: string;
@@ -32,6 +47,7 @@ export interface Copy {
   readonly originalKey: ObjectKey;
   /** Undefined if the original was deleted without its dependents. */
   readonly originalUid: string | undefined;
+  readonly deferral: Deferral | undefined;
   readonly revision: string;
   readonly approvedRevision: string | undefined;
   readonly selector: string;
@@ -53,6 +69,8 @@ export interface CopiedTypeItem {
   /** All sites use the object itself. That is not so for an original that is being deleted. */
   readonly isShared: boolean;
   readonly copy: Copy | undefined;
+  /** For a site's workload that may still start pods, the IDs of the objects that they need. */
+  readonly references: readonly string[] | undefined;
 }
 
 export const withoutOwners = (object: KubeObject): KubeObject => ({
@@ -85,6 +103,25 @@ export function fingerprintOf(type: string, object: Manifest): string {
   return createHash('sha256').update(text).digest('base64').slice(0, 22);
 }
 
+function deferralOf({ kind, metadata }: KubeObject): Deferral | undefined {
+  const text = kind === 'Job' ? metadata.annotations?.[DEFERRED_ANNOTATION] : undefined;
+  try {
+    const deferral = text === undefined ? undefined : (JSON.parse(text) as Deferral);
+    return typeof deferral?.creationTimestamp === 'string' ? deferral : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function referencesOf(type: string, object: KubeObject): string[] | undefined {
+  const { metadata, spec } = object;
+  if (metadata.labels?.[SITE_LABEL] === undefined || !spec) return undefined;
+  const isReplaced = controllerOf(object)?.kind === 'Deployment' && type === 'replicasets.apps' && spec.replicas === 0;
+  return isReplaced || (type === 'jobs.batch' && finishOf(object as Job))
+    ? undefined
+    : referencesIn(metadata.namespace, spec);
+}
+
 export function copyOf(type: string, object: KubeObject): Copy | undefined {
   const { name, namespace, uid, generation, labels, annotations, deletionTimestamp } = object.metadata;
   const [site, original, owner] = [labels?.[SITE_LABEL], annotations?.[COPY_OF_ANNOTATION], controllerOf(object)];
@@ -93,12 +130,14 @@ export function copyOf(type: string, object: KubeObject): Copy | undefined {
   // An object that a user has cloned from a copy has its annotations, but another name.
   if (name !== copyNameOf(original, site)) return undefined;
   const [scaledFrom, hasClaims] = [annotations![SCALED_FROM_ANNOTATION], hasClaimTemplates(object)];
+  const deferral = deferralOf(object);
   return {
     key: keyOf(namespace, name),
     uid,
     site,
     originalKey: keyOf(namespace, original),
-    originalUid: owner?.uid,
+    originalUid: owner?.uid ?? deferral?.uid,
+    deferral,
     revision: annotations![REVISION_ANNOTATION] ?? '',
     approvedRevision: annotations![APPROVED_ANNOTATION],
     selector: annotations![SELECTOR_ANNOTATION] ?? '',
@@ -123,10 +162,13 @@ export function copiedTypeView(type: string): ViewSpec<CopiedTypeItem> {
       isOriginal: isOriginal(type, object),
       isShared: !hasCopies(type, object),
       copy: copyOf(type, object),
+      references: referencesOf(type, object),
     }),
     indexes: {
       originals: (item) => (item.isShared ? [] : [item.namespace]),
       copies: ({ copy }) => (copy ? [copy.originalKey] : []),
+      references: ({ references = [] }) => references,
+      deferred: ({ namespace, copy }) => (copy?.deferral ? [namespace, keyOf(namespace, copy.site)] : []),
       site: ({ namespace, copy }) => (copy && !copy.isAtRest ? [keyOf(namespace, copy.site)] : []),
     },
   };

@@ -21,6 +21,9 @@ import { rolloutStepOf, targetsOf } from '../workload-targets.js';
 import { cronJobStatusOf, jobStatusOf } from './batch-status.js';
 import { asWorks, type CopyState, hasCopyIn, isDeselected, isRemovable, writeCopies } from './copy-plan.js';
 import type { CopyTarget } from './copy-writer.js';
+import { withConfigMarks, withoutMarks } from './config-marks.js';
+import { deferJob } from './defer-job.js';
+import { outsideQueues } from './deferred-queue.js';
 
 const approvedRenderers = new WeakMap<object, Renderer>();
 
@@ -64,13 +67,15 @@ export async function copyWorkload(state: CopyState, client: ResourceClient, clo
     .filter(({ isActive }) => isActive)
     .map((member) => copyTargetOf(state, member, wanted.get(member.name)!, latest));
   const { removed, problems } = removalsOf(state, memory);
-  memory.recheckAfter(await writeCopies(state, targets, removed, client));
+  const due = outsideQueues(state, targets);
+  problems.push(...due.waiting);
+  memory.recheckAfter(await writeCopies(state, due.targets, removed, client));
   const after = describe();
   // A rejection changes no view, but may halt the rollout.
   if (after.allWorks.some(({ member, rejection }) => rejection !== before.works.get(member)?.rejection))
     memory.recheckAfter(0);
   if (source.type.endsWith('.batch')) {
-    const result = await reportBatch(after, client);
+    const result = await reportBatch(after, client, (job) => deferJob(state, job, client, clock.now()));
     return { ...result, problems: [...problems, ...result.problems], recheckMs: memory.recheckMs };
   }
   const report = {
@@ -110,9 +115,11 @@ function isExcused({ source, views }: CopyState, work: WorkItem, memory: Workloa
 }
 
 /** The first version is approved at once, because no site has an earlier one to keep. */
-function approvedOf({ source, renderer }: CopyState, spec: AllocationSpec | undefined): Renderer {
+function approvedOf(state: CopyState, spec: AllocationSpec | undefined): Renderer {
+  const { source, renderer } = state;
   if (!spec?.approved) return renderer;
-  const approved = approvedRenderers.get(spec.approved) ?? new Renderer(source.kind, spec.approved);
+  const approved =
+    approvedRenderers.get(spec.approved) ?? new Renderer(source.kind, withConfigMarks(spec.approved, state));
   approvedRenderers.set(spec.approved, approved);
   return approved;
 }
@@ -120,25 +127,32 @@ function approvedOf({ source, renderer }: CopyState, spec: AllocationSpec | unde
 function copyTargetOf(state: CopyState, member: Member, target: Target, latest: Renderer | undefined): CopyTarget {
   const [copy, approved] = [state.copies.get(member.name), latest && renderFor(latest, member)];
   // Only a site that has an abandoned version keeps it until its turn. One that has missed an approval catches up.
-  const isAbandoned = copy && copy.revision !== approved?.revision && copy.approvedRevision === approved?.revision;
+  const revisions = [approved?.revision, latest && renderFor(withoutMarks(latest), member)?.revision];
+  const isAbandoned = copy && !revisions.includes(copy.revision) && revisions.includes(copy.approvedRevision);
   const caughtUp = approved && copy?.revision.endsWith(RETAINING) ? retaining(approved) : approved;
+  const rendered = target.rendered ?? (isAbandoned ? undefined : caughtUp);
   return {
     site: member.name,
-    rendered: target.rendered ?? (isAbandoned ? undefined : caughtUp),
+    rendered,
     replicas: (target.memberOwnsReplicas && copy?.object.replicas) || target.replicas,
     scaledFrom: target.memberOwnsReplicas ? (target.replicas ?? copy?.scaledFrom) : undefined,
     approvedRevision: approved?.revision,
     selector: selectorText(state.scope.placements[0]!.spec.sites!),
-    hasCopy: hasCopyIn(state, member),
+    hasCopy: hasCopyIn(state, member, rendered),
   };
 }
 
-async function reportBatch(state: ObjectState, client: ResourceClient): Promise<ObjectResult> {
+async function reportBatch(
+  state: ObjectState,
+  client: ResourceClient,
+  defer: (job: Job) => Promise<void>,
+): Promise<ObjectResult> {
   const { source, scope, works } = state;
   const { type, kind, object } = source;
   const online = [...scope.members.values()].filter(({ isActive }) => isActive);
   const statuses = online.map(({ name }) => works.get(name)?.object?.status ?? {});
   const status = type === 'jobs.batch' ? jobStatusOf(object as Job, statuses) : cronJobStatusOf(object, statuses);
+  if (type === 'jobs.batch') await defer({ ...object, status } as Job);
   const invalid = await writeStatus(client, kind, object, { ...object, status });
   return { problems: [...deliveryProblems(state, online), ...invalid], progress: undefined };
 }

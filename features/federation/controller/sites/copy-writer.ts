@@ -105,7 +105,11 @@ export class CopyWriter {
   }
 }
 
-function wantedCopyOf({ type, object }: Source, target: CopyTarget, { manifest, revision }: Rendered): KubeObject {
+export function wantedCopyOf(
+  { type, object }: Source,
+  target: CopyTarget,
+  { manifest, revision }: Rendered,
+): KubeObject {
   const { site, replicas, approvedRevision, selector, hasCopy } = target;
   const error = findCopyError(object, manifest, site);
   if (error) throw new StatusError(422, 'Invalid', error);

@@ -7,6 +7,7 @@ import { cloneJson } from '../../../../schemas/meta/clone.js';
 import type { KubeObject, ObjectMeta, PodSpec } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { AUTOSCALER_TYPE } from '../hub-views.js';
+import { isMark } from './config-marks.js';
 
 /** Whether the site's pods use their own copy of a ConfigMap, Secret or claim. */
 export type HasCopy = (type: string, name: string) => boolean;
@@ -82,7 +83,8 @@ export function siteCopyOf(type: string, manifest: Manifest, site: string, hasCo
   const { name, annotations } = copy.metadata;
   label(copy, site);
   copy.metadata.name = copyNameOf(name, site);
-  copy.metadata.annotations = { ...annotations, [COPY_OF_ANNOTATION]: name };
+  const unmarked = Object.entries(annotations ?? {}).filter(([annotation]) => !isMark(annotation));
+  copy.metadata.annotations = { ...Object.fromEntries(unmarked), [COPY_OF_ANNOTATION]: name };
   if (type === AUTOSCALER_TYPE) copy['spec'].scaleTargetRef.name = copyNameOf(copy['spec'].scaleTargetRef.name, site);
   else if (copy['spec'] && type !== CLAIM_TYPE) pinWorkload(type, copy, site, hasCopy);
   return copy;

@@ -26,6 +26,9 @@ import { copyWorkload } from './copy-workload.js';
 import { CopyWriter } from './copy-writer.js';
 import { SiteTriggers } from './site-triggers.js';
 import { SiteViews } from './site-views.js';
+import { advanceQueue, QUEUE_TYPE } from './deferred-queue.js';
+import { withConfigMarks } from './config-marks.js';
+import { isRetained, releaseRetained } from '../retention/release-retained.js';
 
 export class SitePlacer {
   readonly #views: SiteViews;
@@ -70,7 +73,11 @@ export class SitePlacer {
     }
     this.#views.assertComplete(address.namespace);
     if (type === PLACEMENT_TYPE) return this.#reportPlacement(key, client);
+    if (type === QUEUE_TYPE) return advanceQueue(address, this.#views, client).then(() => done);
     const stored = await client.read(type, key);
+    if (stored && isRetained(type, stored.object) && this.#views.isForSites(address.namespace))
+      return releaseRetained(type, stored.object, this.#views, client);
+    if (!this.#views.copied.has(type)) return done;
     // A deleted claim remains while its copies are in use, which is reported.
     const isPlaced = type === CLAIM_TYPE ? hasCopies : isOriginal;
     if (!stored || !isPlaced(type, stored.object) || !this.#views.isForSites(address.namespace))
@@ -93,7 +100,8 @@ export class SitePlacer {
   #stateOf(source: Source): CopyState {
     const [views, kinds, { id, type, key, namespace, kind, manifest }] = [this.#views, this.kinds.stored, source];
     const scope = withinNodeSelector(scopeOf(source, views, kinds), manifest);
-    const [known, version] = [this.#originals.get(id), { manifest, overrides: scope.overrides }];
+    const known = this.#originals.get(id);
+    const version = withConfigMarks({ manifest, overrides: scope.overrides }, { source, views, kinds });
     const renderer = known && deepEqual(known.renderer.version, version) ? known.renderer : new Renderer(kind, version);
     const writer = known?.writer ?? new CopyWriter(this.context.clock);
     const pace = known?.pace ?? new RemovalPace(this.context.clock);

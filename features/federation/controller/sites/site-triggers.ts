@@ -10,8 +10,9 @@ import { batchingDelayMs } from '../../../../actors/controllers/batching-delay.j
 import { AUTOSCALER_TYPE, type ItemOf, type ViewName } from '../hub-views.js';
 import { idOf } from '../objects/object-id.js';
 import type { PlacementReports } from '../status/placement-reports.js';
-import type { CopiedTypeItem } from './copy-view.js';
+import type { CopiedTypeItem, Copy } from './copy-view.js';
 import type { SiteViews } from './site-views.js';
+import { QUEUE_TYPE } from './deferred-queue.js';
 
 /** Batches the changes of a Placement's objects. */
 const BATCH_MS = 100;
@@ -63,6 +64,7 @@ export class SiteTriggers {
     if (!this.#hasOpened) {
       for (const [type, view] of views.copied)
         context.watchChanges(view, (one) => (this.#objectChanged(type, one), []));
+      for (const view of views.retained) context.watch(view, (_, key) => [idOf(view.type, key)]);
       context.watchChanges(views.nodes, ({ before, after }) => {
         if (deepEqual(before, after)) return [];
         if (before?.isReady === false && after?.isReady) views.returnedAtMs.set(after.site, context.clock.now());
@@ -88,12 +90,18 @@ export class SiteTriggers {
         if (isReselected) this.reports.expect(namespace, idOf(type, key));
         this.context.enqueue(idOf(type, key));
       }
+    this.#enqueueQueues(namespace, this.views.deferredIn(namespace));
     this.enqueuePlacements(namespace);
   }
 
   /** Whether the reports of the namespace's objects are outdated, and not marked as such yet. */
   isDue(namespace: string): boolean {
     return this.#due.has(namespace);
+  }
+
+  #enqueueQueues(namespace: string, copies: readonly Copy[]): void {
+    for (const { site, deferral } of copies)
+      if (deferral) this.context.enqueue(idOf(QUEUE_TYPE, keyOf(namespace, site)));
   }
 
   #follow<N extends ViewName>(name: N): void {
@@ -140,6 +148,9 @@ export class SiteTriggers {
     const { namespace, copy = before?.copy } = (after ?? before)!;
     if (!views.isForSites(namespace)) return;
     if (before?.isShared === false || after?.isShared === false) context.enqueue(idOf(type, key));
+    if (type === 'jobs.batch') this.#enqueueQueues(namespace, copy ? [copy] : views.copiesOf(type, key));
+    // The site's workloads may be waiting for it.
+    if (copy?.deferral && (!after || copy.isAtRest)) this.#enqueueBatched(idOf('namespaces', namespace));
     if (copy) {
       this.#enqueueBatched(idOf(type, copy.originalKey));
       const hasStopped = !after || (copy.isAtRest && !before?.copy?.isAtRest);

@@ -12,6 +12,8 @@ import { type Autoscaler, AUTOSCALER_TYPE, HubViews, memberSpecs } from '../hub-
 import type { Member } from '../members.js';
 import { type CopiedTypeItem, copiedTypeView, type Copy, isOriginal, withoutOwners } from './copy-view.js';
 import { assertReadable } from '../../../../runtime/views/unreadable.js';
+import { RETAINED_TYPES, retainedFrom } from '../../../../schemas/federation/retained-objects.js';
+import { referencesIn } from '../retention/references.js';
 
 interface SiteNode {
   readonly site: string;
@@ -55,11 +57,22 @@ const autoscalers: ViewSpec<Autoscaler> = {
     isOriginal(AUTOSCALER_TYPE, object) ? memberSpecs.autoscalers.project(withoutOwners(object), key) : undefined,
 };
 
+/** An item lists the pull Secrets of a retained ServiceAccount. */
+const retainedSpecs = RETAINED_TYPES.map(
+  (type): ViewSpec<readonly string[]> => ({
+    type,
+    project: (object) =>
+      retainedFrom(object) && referencesIn(object.metadata.namespace, { imagePullSecrets: object['imagePullSecrets'] }),
+    indexes: { references: (ids) => ids },
+  }),
+);
+
 const { namespaces, replicaSets, allocations } = memberSpecs;
 
 export class SiteViews extends HubViews {
-  /** By type. They and `nodes` are open after the first `open`. */
+  /** By type. They, `retained` and `nodes` are open after the first `open`. */
   readonly copied = new Map<string, View<CopiedTypeItem>>();
+  retained: readonly View<readonly string[]>[] = [];
   nodes!: View<SiteNode>;
   /** When a node of each site was last seen to become ready. A Node's own condition has the time of its agent's start. */
   readonly returnedAtMs = new Map<string, number>();
@@ -75,6 +88,7 @@ export class SiteViews extends HubViews {
   override async open(): ReturnType<HubViews['open']> {
     this.nodes = await this.source.of(nodes);
     for (const type of COPIED_TYPES) this.copied.set(type, await this.source.of(copiedTypeView(type)));
+    this.retained = await Promise.all(retainedSpecs.map((spec) => this.source.of(spec)));
     return super.open();
   }
 
@@ -89,6 +103,15 @@ export class SiteViews extends HubViews {
     if (!site || this.nodes.by('ready', name).next().done) return site;
     if (!this.#online.has(site)) this.#online.set(site, { ...site, isActive: true, isSilent: false });
     return this.#online.get(site);
+  }
+
+  override referrers(): View<unknown>[] {
+    return [...COPIED_WORKLOAD_TYPES.map((type) => this.copied.get(type)!), ...this.retained];
+  }
+
+  /** The deferred Jobs of a namespace, or of `namespace/site`. */
+  deferredIn(place: string): Copy[] {
+    return Array.from(this.copied.get('jobs.batch')!.by('deferred', place), ({ copy }) => copy!);
   }
 
   hasNodes(site: string): boolean {
