@@ -57,6 +57,8 @@ export class BusUnusableError extends Error {
   }
 }
 
+export class CredentialsRefusedError extends BusUnusableError {}
+
 interface Server {
   readonly address: string;
   readonly credentials?: BusCredentials;
@@ -175,7 +177,11 @@ function toUnusableError(error: Error, where: string): BusUnusableError {
       true,
     );
   if (/authorization|authentication|nkeys|credentials|seed/i.test(cause))
-    return unusable(`NATS at ${where} rejected the credentials: check the user and the password, token or key`, false);
+    return new CredentialsRefusedError(
+      `NATS at ${where} rejected the credentials: check the user and the password, token or key`,
+      false,
+      error,
+    );
   if (/CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|not yet valid|certificate has expired/.test(cause))
     return unusable(`cannot verify NATS at ${where} (${error.message}): check the clocks of both machines`, false);
   if (/tls|ssl|certificate|self.signed|altname|UNABLE_TO|CERT_/i.test(cause))

@@ -164,7 +164,9 @@ function formatNextSteps(
         `The old control plane at ${old} cannot discover this node and must never start again: run \`${commandLine('reset')}\` there.`,
       ];
   const agents = isKnown
-    ? 'Worker nodes reconnect automatically.'
+    ? 'Worker nodes that are in the backup reconnect automatically.'
     : `Worker nodes still connect to ${old}. Run this on each of them within an hour:\n  ${commandLine('join', [token])}`;
-  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents, ...describeLostAddresses(machines, own)].join('\n')}\n`;
+  const later = `Workers that joined after the backup need your approval, and newer volumes have lost their claims: \`${commandLine('problems')}\` lists both.
+Repeat \`${commandLine('machines', ['remove', 'NAME'])}\` for each machine that was removed after the backup.`;
+  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents, later, ...describeLostAddresses(machines, own)].join('\n')}\n`;
 }

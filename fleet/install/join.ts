@@ -38,6 +38,8 @@ import { natsVersion, natsClusteringWarning } from './nats-version.js';
 import { canResumeJoin, findRepeatProblems, resumeJoin } from './repeat-join.js';
 import { retryJoin } from './retry-join.js';
 import { availabilityWarning, sharedAddressProblems } from './shared-addresses.js';
+import { registerAgain } from './register-again.js';
+import { writeReceipt } from '../state/own-standing.js';
 
 const dryRunNotice = 'No changes were made (--dry-run).';
 
@@ -93,7 +95,7 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
       assertNoProblems([`this machine has already joined: to change --hosts, ${describeRejoin(directory.read())}`]);
     assertNoProblems(findRejoinProblems(token, directory.read(), target.facts.fleet));
     if (token.hasSite) progress.print('This machine has already joined, so the token does not change its site.');
-    if (!options.dryRun) return rejoin(target, directory, progress);
+    if (!options.dryRun) return registerAgain(token, target, directory).then(() => rejoin(target, directory, progress));
     return progress.print(
       `${directory.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
     );
@@ -169,6 +171,7 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
   };
   if (answer.settings) directory.writeSettings(answer.settings);
   directory.writeProxy(target.proxy);
+  writeReceipt(directory, answer.receipt);
   directory.writeSecret('ca', answer.authorityPem);
   if (answer.secrets) {
     const { machines, audit, ...secrets } = answer.secrets;
@@ -202,7 +205,7 @@ function isWorkerOf({ authority }: JoinToken, directory: FleetDirectory): boolea
 
 /**
  * Returns why a worker cannot use a token of its own cluster. Such a token can only update the control plane's
- * addresses and the way to them. Pure.
+ * addresses and the way to them, and register a machine that a restore has lost. Pure.
  */
 export function findRejoinProblems(
   token: Pick<JoinToken, 'isControl' | 'isNonVoting' | 'isReplacing'>,

@@ -18,6 +18,7 @@ import { reviewApplicant } from './approval-queue.js';
 import type { JoinRequest } from './join-messages.js';
 import type { TokenRecord } from '../../schemas/fleet/token-record.js';
 import { findTokenProblem, recordTokenUse } from '../../schemas/fleet/token-rules.js';
+import { type FormerMachine, formerSecretName } from '../../schemas/fleet/former-machine.js';
 
 interface AdmissionDependencies {
   readonly directory: Pick<FleetDirectory, 'readSettings'>;
@@ -115,15 +116,8 @@ async function admit(records: FleetRecords, request: JoinRequest, deps: Admissio
     throw new JoinConflictError(
       `the cluster already has the maximum of ${NON_VOTING_NODES_MAX} non-voting control-plane nodes: remove one first`,
     );
-  if (others.some((other) => isNodeOf(other, machine.name) || isNodeOf(machine, other.name)))
-    throw new JoinRejectedError(
-      `the name ${machine.name} conflicts with another machine's simulated nodes: choose another name with --name`,
-    );
-  const twin = others.find((other) => busKeysOf(other).some((key) => busKeysOf(machine).includes(key)));
-  if (twin)
-    throw new JoinRejectedError(
-      `machine ${twin.name} has already joined with the same key: run \`troupe reset\` here, and do not copy /etc/troupe/keys between machines`,
-    );
+  assertDistinct(machine, others);
+  if (request.returning) await assertMayReturn(records, machine, request.returning.site);
   const untested = others.find((other) => other.address && request.knownPeers?.includes(other.name) === false);
   if (isControl && untested) throw new Error(`${untested.name} has joined since this machine tested the network`);
   const refusal = reviewApplicant(token.value, request, deps.clock.now());
@@ -133,9 +127,33 @@ async function admit(records: FleetRecords, request: JoinRequest, deps: Admissio
   const used = recordTokenUse(token.value, machine) ?? token.value;
   // Another machine may have used the token concurrently, or this one may have been removed.
   if (!(await records.replace(name, 'token', used, token.version))) return admit(records, request, deps);
-  if (replaces !== undefined) await records.deleteMachine(replaces);
+  if (replaces !== undefined) await records.deleteMachine(replaces, deps.clock.now());
   if (!(await records.addMachine(machine))) return admit(records, request, deps); // Lost a race for the name.
+  await records.remove(formerSecretName(machine));
   return { isControl, replaces, machine };
+}
+
+/** Throws JoinRejectedError if the machine could act as one of the others. */
+export function assertDistinct(machine: MachineRecord, others: readonly MachineRecord[]): void {
+  if (others.some((other) => isNodeOf(other, machine.name) || isNodeOf(machine, other.name)))
+    throw new JoinRejectedError(
+      `the name ${machine.name} conflicts with another machine's simulated nodes: choose another name with --name`,
+    );
+  const twin = others.find((other) => busKeysOf(other).some((key) => busKeysOf(machine).includes(key)));
+  if (twin)
+    throw new JoinRejectedError(
+      `machine ${twin.name} has already joined with the same key: run \`troupe reset\` here, and do not copy /etc/troupe/keys between machines`,
+    );
+}
+
+async function assertMayReturn(records: FleetRecords, machine: MachineRecord, site: string | undefined): Promise<void> {
+  const state = (await records.read<FormerMachine>(formerSecretName(machine)))?.value.state;
+  if (state === 'Revoked' || state === 'Denied')
+    throw new JoinConflictError(`an administrator has ${state.toLowerCase()} the key of machine ${machine.name}`);
+  if (site !== machine.site)
+    throw new JoinConflictError(
+      `the token would change the site of machine ${machine.name}: create one with \`troupe machines token${site ? ` --site ${site}` : ''}\``,
+    );
 }
 
 const choicesOf = ({ settings = {}, nonVoting }: MachineRecord) => ({ settings, nonVoting });

@@ -7,10 +7,11 @@ import { chooseProxy, endpointOf, type ProxyVariables } from '../../bus/dial/pro
 import { hashCaKey, type JoinToken } from '../../schemas/fleet/join-token.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import type { FleetFacts, JoinResult, JoinRequest } from './join-messages.js';
+import type { FleetFacts, JoinResult, JoinRequest, StandingRequest } from './join-messages.js';
 import { openRequest, type RequestOptions, SLOW_LINK_TIMEOUT_MS, untrustedServerError } from '../state/open-request.js';
 import { describeExpiry } from '../../schemas/fleet/token-rules.js';
 import { createMachineProof } from './machine-proof.js';
+import type { Standing } from '../../schemas/fleet/former-machine.js';
 
 const deadlineMs = 10_000;
 /** A join request waits until all servers accept the new machine. */
@@ -134,6 +135,25 @@ export async function requestJoin(
   const answer = JSON.parse(response.body);
   if (response.code === 200) return answer;
   throw toRefusal(response.code, answer.message);
+}
+
+/** Returns undefined if the server runs a release that cannot tell. */
+export async function requestStanding(
+  { address, proxy }: Pick<Route, 'address' | 'proxy'>,
+  directory: FleetDirectory,
+  asked: StandingRequest,
+): Promise<Standing | undefined> {
+  const { code, body } = await sendRequest(address, '/standing', {
+    trust: { keyOf: directory.secret('ca') },
+    method: 'POST',
+    authorize: (socket) => createMachineProof(directory, socket),
+    body: JSON.stringify(asked),
+    proxy,
+    signal: AbortSignal.timeout(SLOW_LINK_TIMEOUT_MS),
+  });
+  const answer: { standing?: Standing; message: string } = JSON.parse(body);
+  if (code === 200 || code === 404) return answer.standing;
+  throw toRefusal(code, answer.message);
 }
 
 /** The same join may succeed shortly. */

@@ -50,8 +50,18 @@ export interface JoinRequest {
   readonly knownPeers?: readonly string[];
   /** The identifiers of an enrolling machine, for the administrator who approves it. They cannot be verified. */
   readonly hardware?: string | undefined;
+  /** Set by a machine that has joined before. It keeps its site, and is refused if its key was revoked. */
+  readonly returning?: Pick<MachineRecord, 'site'>;
   /** Hashes of the control-plane settings passed to `join`, which must match the cluster's. */
   readonly expectedSettings?: Readonly<Record<string, string>>;
+}
+
+/** Asks what the control plane knows of the sender's key. */
+export interface StandingRequest {
+  readonly machine: Omit<MachineRecord, 'since'>;
+  readonly receipt?: string | undefined;
+  /** The machine has been told so earlier, which a restored control plane may have lost. */
+  readonly isRevoked?: boolean;
 }
 
 /** Sent only to control-plane nodes. */
@@ -68,6 +78,8 @@ export interface JoinResult extends FleetFacts {
   readonly joinsVoters?: boolean;
   readonly secrets?: ControlPlaneSecrets;
   readonly site?: string | undefined;
+  /** Proves a worker's admission, with its name, key and site, to a control plane that has lost its record. */
+  readonly receipt?: string;
   /** A worker receives only the node agent's settings. */
   readonly settings?: FleetSettings;
 }

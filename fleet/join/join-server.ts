@@ -19,11 +19,12 @@ import type { RolloutWatch } from '../rollout/rollout-watch.js';
 import { serverProgram } from '../state/server-programs.js';
 import { isPluginExternal } from '../settings/plugin-change.js';
 import { snapshotFormatOf } from '../state/snapshot-format.js';
-import type { FleetFacts, JoinResult, JoinRequest, WorkerUpdate } from './join-messages.js';
+import type { FleetFacts, JoinResult, JoinRequest, StandingRequest, WorkerUpdate } from './join-messages.js';
 import { workerSettings } from '../settings/join-settings.js';
 import { handleSettingsRequest } from '../settings/settings-endpoint.js';
 import type { SettingsFollower } from '../settings/settings-follower.js';
 import { addEtcdMember } from '../store/etcd-members.js';
+import { receiptOf, reviewStanding } from './former-machines.js';
 
 const bodyBytesMax = 16 * 1024;
 
@@ -119,6 +120,7 @@ export class JoinServer {
         return void respond(200, await this.#checks.connect(await readRequest<CheckRequest>(request, 'name')));
       if (admits && !isPublic && url === checkPaths.listen)
         return await this.#checks.listen(await readRequest<CheckRequest>(request, 'name'), response);
+      if (admits && url === '/standing') return void respond(200, await this.#standing(request));
       if (!admits || url !== '/join')
         return void respond(404, { message: 'not found: this port serves `troupe join`' });
       const wanted = await readRequest<JoinRequest>(request, 'machine');
@@ -172,6 +174,14 @@ export class JoinServer {
     };
   }
 
+  async #standing(request: IncomingMessage): Promise<object> {
+    const { records, directory, clock } = this.deps;
+    const asked = await readBody<StandingRequest>(request, ({ machine }) => Boolean(machine));
+    const hasProof = (machine: MachineRecord): boolean => hasMachineProof(request, machine);
+    const context = { caKey: directory.secret('caKey'), nowMs: clock.now(), hasProof };
+    return { standing: await records((stored) => reviewStanding(stored, asked, context)) };
+  }
+
   async #join(request: JoinRequest, hasProof: (machine: MachineRecord) => boolean): Promise<JoinResult> {
     const { records, joined, directory, logger } = this.deps;
     const { isControl, replaces, machine } = await records((stored) =>
@@ -186,6 +196,7 @@ export class JoinServer {
       return {
         ...this.#facts(),
         site: machine.site,
+        receipt: receiptOf(machine, directory.secret('caKey')),
         settings: workerSettings(settings, this.deps.fleet(), machine.settings),
       };
     const secrets = {
@@ -199,10 +210,14 @@ export class JoinServer {
   }
 }
 
-async function readRequest<T extends JoinRequest | CheckRequest>(
-  request: IncomingMessage,
-  required: keyof T,
-): Promise<T> {
+function readRequest<T extends JoinRequest | CheckRequest>(request: IncomingMessage, required: keyof T): Promise<T> {
+  return readBody<T>(
+    request,
+    (body) => /^[0-9a-f]{12}$/.test(body.id) && typeof body.secret === 'string' && Boolean(body[required]),
+  );
+}
+
+async function readBody<T>(request: IncomingMessage, isValid: (body: T) => boolean): Promise<T> {
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) {
     text += chunk;
@@ -210,7 +225,7 @@ async function readRequest<T extends JoinRequest | CheckRequest>(
   }
   try {
     const body: T = JSON.parse(text);
-    if (/^[0-9a-f]{12}$/.test(body.id) && typeof body.secret === 'string' && body[required]) return body;
+    if (isValid(body)) return body;
   } catch {
     // Rejected below.
   }

@@ -4,6 +4,8 @@ import { commandLine } from '../../server/process/command-line.js';
 import { hasSystemd } from '../install/machine-plan.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { readProcessStatus } from '../state/process-status.js';
+import { agentDirectoryOf, describeStanding } from '../state/own-standing.js';
+import { readStanding } from '../../server/node/standing-file.js';
 
 export function describeStopped({ machine, cluster }: Fleet): string {
   const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');
@@ -14,6 +16,8 @@ export function describeStopped({ machine, cluster }: Fleet): string {
 export function machineProblems(fleet: Fleet): readonly string[] {
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) return [lostAddress];
+  const refusal = describeStanding(readStanding(agentDirectoryOf(fleet)), fleet);
+  if (refusal !== undefined) return [refusal];
   const { ready, last } = readProcessStatus(fleet.data);
   const pending = troupeProcesses(fleet).filter((name) => !ready.includes(name));
   return pending.map((name) => `the ${name} process is not ready: ${last[name] ?? 'no output yet'}`);

@@ -7,7 +7,7 @@ import { settingCatalog } from './setting-flags.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { UpgradeOffer } from '../rollout/rollout.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
+import { fetchNodeSettings, fetchStatus, SettingsNotServedError, type SettingsStatus } from './settings-client.js';
 import { readProcessStatus } from '../state/process-status.js';
 
 export const SETTINGS_POLL_MS = 15_000;
@@ -25,6 +25,8 @@ export class SettingsFollower {
     private readonly apply: () => Promise<void>,
     /** Called with the upgrade offer in each response that a worker has polled. */
     private readonly onOffer: (offer: UpgradeOffer | undefined) => void,
+    /** Called whenever a control-plane node has no record of this worker. */
+    private readonly onRefused?: () => void,
   ) {}
 
   /** Waits briefly for a first response, so that a machine that missed a change does not start with old settings. */
@@ -113,7 +115,10 @@ export class SettingsFollower {
 
   async #pollAsWorker(addresses: readonly string[]): Promise<void> {
     for (const address of addresses) {
-      const theirs = await fetchNodeSettings(this.directory, address).catch(() => undefined);
+      const theirs = await fetchNodeSettings(this.directory, address).catch((error: unknown) => {
+        if (error instanceof SettingsNotServedError) this.onRefused?.();
+        return undefined;
+      });
       if (theirs && this.acceptAsWorker(theirs.settings)) return this.onOffer(theirs.upgrade);
     }
   }

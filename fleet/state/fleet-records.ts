@@ -11,6 +11,7 @@ import {
 } from '../../schemas/fleet/machine-record.js';
 import type { TokenRecord } from '../../schemas/fleet/token-record.js';
 import { forgetTokenUse } from '../../schemas/fleet/token-rules.js';
+import { type FormerMachine, formerSecretName } from '../../schemas/fleet/former-machine.js';
 
 interface Secret {
   readonly metadata: { readonly name: string; readonly resourceVersion?: string };
@@ -22,7 +23,10 @@ interface SecretList {
   readonly metadata: { readonly resourceVersion: string };
 }
 
-type RecordKind = 'machine' | 'token' | 'rollout';
+type RecordKind = 'machine' | 'token' | 'rollout' | 'former';
+
+/** A machine whose revocation has been dropped is unknown, and still needs an approval or a token. */
+const REVOCATIONS_MAX = 1_000;
 
 interface NodeSummary {
   readonly metadata: { readonly name: string };
@@ -78,14 +82,16 @@ export class FleetRecords {
    * Revokes the machine's credentials and deletes its Nodes, so its pods are replaced. Returns false if it did not
    * exist.
    */
-  async deleteMachine(name: string): Promise<boolean> {
+  async deleteMachine(name: string, nowMs = Date.now()): Promise<boolean> {
     const machine = await this.read<MachineRecord>(machineSecretName(name));
     if (!machine) return false;
     // Otherwise the machine could come back with its spent token, as if it were retrying.
     for (const [secret, { value, version }] of await this.tokens<TokenRecord>()) {
       const spent = forgetTokenUse(value, machine.value);
-      if (spent && !(await this.replace(secret, 'token', spent, version))) return this.deleteMachine(name);
+      if (spent && !(await this.replace(secret, 'token', spent, version))) return this.deleteMachine(name, nowMs);
     }
+    // First, so that the machine never looks like one that a restore has lost.
+    if (machine.value.address === undefined) await recordRevocation(this, machine.value, nowMs);
     if (!(await this.remove(machineSecretName(name)))) return false;
     for (const node of nodesOf(machine.value))
       await this.client.json('DELETE', `/api/v1/nodes/${node}`).catch((error: unknown) => {
@@ -168,6 +174,16 @@ export class FleetRecords {
 export function nextJoinTime(machines: readonly MachineRecord[], nowMs: number): string {
   const others = machines.flatMap(({ address, since }) => (address === undefined ? [] : Date.parse(since) + 1));
   return new Date(Math.max(nowMs, ...others)).toISOString();
+}
+
+/** Idempotent. It takes effect once the machine has no record. */
+export async function recordRevocation(records: FleetRecords, machine: MachineRecord, nowMs: number): Promise<void> {
+  const name = formerSecretName(machine);
+  const revoked: FormerMachine = { machine, state: 'Revoked', sinceMs: nowMs };
+  const { value: all } = await records.list<FormerMachine>('former');
+  const newestFirst = all.filter(({ state }) => state === 'Revoked').sort((a, b) => b.sinceMs - a.sinceMs);
+  for (const old of newestFirst.slice(REVOCATIONS_MAX - 1)) await records.remove(formerSecretName(old.machine));
+  if (!(await records.add(name, 'former', revoked))) await records.replace(name, 'former', revoked, '');
 }
 
 const selectorOf = (kind: RecordKind) => ({ labelSelector: `${FLEET_LABEL}=${kind}` });

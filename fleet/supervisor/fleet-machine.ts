@@ -47,6 +47,7 @@ import type { Supervisor } from './supervisor.js';
 import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
 import { features } from '../../server/features.js';
+import { readStanding } from '../../server/node/standing-file.js';
 
 const checkEveryMs = 10_000;
 const peerCheckIntervalMs = 30_000;
@@ -70,6 +71,8 @@ export class FleetMachine {
   #isStopping = false;
   #isExcluded = false;
   #isDrained = false;
+  /** Set while the machine asks why it is refused. */
+  #standing: AbortController | undefined;
   /** The agent's external IP, and whether it was on an interface when the agent learned of it. */
   #external: { readonly address?: string | undefined; readonly own?: string | undefined } = {};
   /** A machine that is testing this node's ports before it joins. */
@@ -96,6 +99,7 @@ export class FleetMachine {
     const { context, directory } = this;
     context.cleanups.push(async () => {
       this.#isStopping = true;
+      this.#standing?.abort();
       this.#storeUsers.stop();
       await this.#queue;
       await this.supervisor.stop();
@@ -106,12 +110,21 @@ export class FleetMachine {
       await Promise.race([this.#checkPeers(), sleep(context.clock, peerResponseMs)]);
       void this.#watchPeers();
     }
-    const settings = new SettingsFollower(directory, context, () => this.#reconcile(), this.#onOffer);
+    const settings = new SettingsFollower(
+      directory,
+      context,
+      () => this.#reconcile(),
+      this.#onOffer,
+      this.#checkStanding,
+    );
     await settings.start();
     await this.startReconciling();
     void this.#watchClockAndAddress();
     this.#watchPodLease();
     this.#startClients();
+    // Polls carry no key, so they would not reveal that another machine has taken this one's name.
+    const polls = !usesUpdateStream(this.#fleet) && !localControlPlaneNode(this.#fleet);
+    if (polls || readStanding(path.join(this.#fleet.data, 'node')) !== 'Member') this.#checkStanding();
     if (usesUpdateStream(this.#fleet)) return this.#followUpdates(settings);
     if (!localControlPlaneNode(this.#fleet)) void this.#watchControlPlane();
     if (!runsControlPlane(this.#fleet)) return;
@@ -160,6 +173,15 @@ export class FleetMachine {
     this.#upgrader
       ?.then((upgrader) => upgrader.accept(offer))
       .catch((error: Error) => this.context.logger.error({ error: error.message }, 'failed to start the upgrade'));
+  };
+
+  readonly #checkStanding = (): void => {
+    if (this.#standing || this.#isStopping) return;
+    const { signal } = (this.#standing = new AbortController());
+    void import('./follow-standing.js')
+      .then(({ followStanding }) => followStanding(this.directory, this.context, signal))
+      .catch((error: Error) => this.context.logger.error({ error: error.message }, 'failed to check the membership'))
+      .finally(() => (this.#standing = undefined));
   };
 
   /** Stops the machine's processes for the duration of `work`. */
@@ -240,6 +262,7 @@ export class FleetMachine {
       try {
         await nextControlPlaneChange(this.directory, this.context, stop.signal);
         this.#fleet = this.directory.read();
+        this.#checkStanding(); // The change may be a restore.
         await this.#reconcile();
       } catch (error) {
         if (stop.signal.aborted) return;
@@ -261,7 +284,14 @@ export class FleetMachine {
     };
     const onSettings = settings.acceptAsWorker.bind(settings);
     void followUpdates(
-      { ...this.context, directory: this.directory, onFleetChange, onSettings, onOffer: this.#onOffer },
+      {
+        ...this.context,
+        directory: this.directory,
+        onFleetChange,
+        onSettings,
+        onOffer: this.#onOffer,
+        onRefused: this.#checkStanding,
+      },
       stop.signal,
     );
   }

@@ -33,6 +33,8 @@ export interface UpdateStreamDependencies {
   readonly onSettings: (settings: FleetSettings) => void;
   /** Called with each update's upgrade offer. */
   readonly onOffer?: (offer: WorkerUpdate['upgrade']) => void;
+  /** Called whenever a control-plane node does not accept this machine's key. */
+  readonly onRefused?: () => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -90,6 +92,7 @@ async function readStream(attempt: Attempt, deps: UpdateStreamDependencies, stop
       headers: isRare ? { [RARE_KEEP_ALIVE.header]: '1' } : {},
       authorize: (socket) => createMachineProof(directory, socket),
     });
+    if (response.statusCode === 403) deps.onRefused?.();
     if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`);
     attempt.onOpen();
     let rest = '';

@@ -1,8 +1,10 @@
 /** Loads the trash only on a node where a volume has been deleted. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TrashItem } from '../../schemas/messages/deleted-volumes.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { RootWork } from '../root-work/root-tasks.js';
-import { DELETED, GONE, RECORD } from './directory-names.js';
+import { DELETED, GONE, parseName, RECORD } from './directory-names.js';
 import type { VolumeTrash } from './volume-trash.js';
 
 export class LazyTrash {
@@ -23,6 +25,15 @@ export class LazyTrash {
         this.#trash = undefined;
         throw error;
       }));
+  }
+
+  /** Lists the directories outside the trash. The control plane drops those that it knows. */
+  listOutside(): TrashItem[] {
+    return (existsSync(this.root) ? readdirSync(this.root) : []).flatMap((name) => {
+      const directory = parseName(name);
+      const found = directory && lstatSync(join(this.root, name), { throwIfNoEntry: false });
+      return found?.isDirectory() ? { ...directory!, deletedAt: found.mtime.toISOString(), isUnknown: true } : [];
+    });
   }
 
   async openIfUsed(): Promise<VolumeTrash | undefined> {

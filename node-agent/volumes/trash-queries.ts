@@ -13,11 +13,14 @@ export async function trashWith({ trash, unclaimed }: PodVolumes, target: TrashT
 
 export const trashQueries = (volumes: PodVolumes) => ({
   'deleted-volumes': async (request: unknown, send: (items: readonly unknown[]) => Promise<void>) => {
-    const { namespace } = request as Partial<TrashTarget>;
+    const { namespace, isUnknown } = request as Partial<TrashTarget>;
     const deleted = (await volumes.trash?.openIfUsed())?.list() ?? [];
-    for (const item of [...deleted, ...(volumes.unclaimed?.list() ?? [])])
+    const outside = (isUnknown && volumes.trash?.listOutside()) || [];
+    for (const item of [...deleted, ...outside, ...(volumes.unclaimed?.list() ?? [])])
       if (!namespace || item.namespace === namespace) await send([item]);
   },
+  'volume-directories': (_: unknown, send: (items: readonly unknown[]) => Promise<void>) =>
+    send(volumes.trash?.listOutside() ?? []),
   'assign-volume': async (target: unknown) =>
     (await trashWith(volumes, target as TrashTarget)).assign(target as TrashTarget),
   'purge-volume': async (target: unknown) =>

@@ -13,6 +13,8 @@ export interface TrashRecord extends DeletedClaim {
   readonly deletedAt: string;
   /** The trash's uptime at the deletion. */
   readonly uptimeMs: number;
+  /** The directory is outside the trash, so only the record expires. */
+  readonly isInPlace?: boolean;
 }
 
 const UPTIME_FILE = '.trash-uptime';
@@ -56,7 +58,7 @@ export class TrashRecords {
   }
 
   /** Adds or replaces a record, with the age 0. */
-  async put(claim: DeletedClaim): Promise<void> {
+  async put(claim: DeletedClaim & Pick<TrashRecord, 'isInPlace'>): Promise<void> {
     const record = { deletedAt: new Date(this.clock.now()).toISOString(), ...claim, uptimeMs: this.#uptimeMs };
     await this.#write(RECORD + claim.volume, record);
     this.#records.set(claim.volume, record);

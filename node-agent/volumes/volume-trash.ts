@@ -68,7 +68,7 @@ export class VolumeTrash {
   /** Includes undeleted volumes, because only the control plane knows whether their PersistentVolume was created. */
   list(): TrashItem[] {
     return this.#records.oldestFirst().flatMap((record) => {
-      const { uptimeMs: _, ...item } = record;
+      const { uptimeMs: _, isInPlace: __, ...item } = record;
       const remainingSeconds = Math.max(0, Math.round((RETENTION_MS - this.#records.ageMs(record)) / 1000));
       return this.#hasData(record) || existsSync(this.#undeletedPath(record)) ? [{ ...item, remainingSeconds }] : [];
     });
@@ -84,9 +84,10 @@ export class VolumeTrash {
       if (storageClassName !== wanted.storageClassName || compareQuantities(wanted.capacity ?? 0, capacity) < 0)
         throw new VolumeError(`the claim must request at least ${capacity} of StorageClass "${storageClassName}"`);
       const path = this.#undeletedPath(record);
-      if (this.#hasData(record)) {
+      const from = record.isInPlace ? join(this.root, nameOf(record)) : this.#deletedPath(record);
+      if (existsSync(from)) {
         await this.#records.put(record); // A retry needs the record, so it must not expire now.
-        await this.#move(this.#deletedPath(record), path);
+        await this.#move(from, path);
       }
       if (!existsSync(path)) throw notFound(wanted);
       return path;
@@ -95,11 +96,15 @@ export class VolumeTrash {
 
   /** Gives a volume to a later namespace of the same name. Throws VolumeError. */
   assign(target: TrashTarget): Promise<void> {
-    return this.#change(() => this.#records.put({ ...this.#get(target), namespaceUid: target.namespaceUid }));
+    return this.#change(async () => {
+      const record = target.isUnknown ? { ...(await this.#findOutside(target)), isInPlace: true } : this.#get(target);
+      await this.#records.put({ ...record, namespaceUid: target.namespaceUid });
+    });
   }
 
   /** The next sweep erases the files. Throws VolumeError. */
-  purge(target: TrashTarget): Promise<void> {
+  async purge(target: TrashTarget): Promise<void> {
+    if (target.isUnknown) await this.add(await this.#findOutside(target));
     return this.#change(async () => {
       const record = this.#get(target);
       if (!this.#hasData(record)) throw notFound(target);
@@ -162,6 +167,12 @@ export class VolumeTrash {
       this.#hasRemains = true;
       throw errors[0];
     });
+  }
+
+  async #findOutside(target: TrashTarget): Promise<DeletedClaim> {
+    const found = (await this.#names()).map(parseName).find((directory) => directory?.volume === target.volume);
+    if (!found || found.namespace !== target.namespace) throw notFound(target);
+    return found;
   }
 
   #get(target: TrashTarget): TrashRecord {

@@ -3,7 +3,7 @@ import { keyOf } from '../meta/object.js';
 import { type ClusterProfile, conditionOf, isFenced, isHeld, NAME_LABEL } from './cluster-profile.js';
 import { capacityIn, type MemberCapacity } from './member-capacity.js';
 import type { PendingObject, Placement } from './placement.js';
-import { isStopIgnored, type Work } from './work.js';
+import { isStopIgnored, MANAGED_LABEL, type Work } from './work.js';
 
 export const MEMBER_STATES = ['Ready', 'Joining', 'Unreachable', 'NoAPI', 'Held'] as const;
 
@@ -67,6 +67,14 @@ export function memberProblemOf(profile: ClusterProfile): MemberProblem | undefi
     default:
       return undefined;
   }
+}
+
+export function unmanagedProblemOf({ status }: ClusterProfile): MemberProblem | undefined {
+  if (!status?.unmanagedObjects?.length) return undefined;
+  return {
+    cause: `The member has objects from the hub that no longer get updates: ${status.unmanagedObjects.map(({ object }) => object).join(', ')}.`,
+    advice: `Apply them at the hub again, delete them in the member, or remove their label ${MANAGED_LABEL} there to keep them.`,
+  };
 }
 
 export interface WorkReport {

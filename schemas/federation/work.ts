@@ -106,3 +106,11 @@ export interface Work extends KubeObject {
   spec: WorkSpec;
   status?: WorkStatus;
 }
+
+/** Whether the Work's status records the result of its Job. The last two types precede the end of the Job's pods. */
+export function hasJobResult({ spec, status }: Work): boolean {
+  const conditions = spec.runOnce && !spec.tombstone && status?.object?.status?.['conditions'];
+  const isResult = (one: Condition | null): boolean =>
+    one?.status === 'True' && ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'].includes(one.type);
+  return Array.isArray(conditions) && conditions.some(isResult);
+}

@@ -32,6 +32,8 @@ export interface TrashItem extends DeletedClaim {
   readonly deletedAt: string;
   /** Absent for a stack's volume without a claim, which waits for its service's next pod. */
   readonly remainingSeconds?: number;
+  /** It was not deleted, but has no PersistentVolume, as after a restore. `deletedAt` is its directory's last change. */
+  readonly isUnknown?: boolean;
 }
 
 export interface DeletedVolume extends TrashItem {
@@ -47,7 +49,7 @@ export interface DeletedVolumeList {
 }
 
 /** Identifies a volume in a node's trash, and for an assignment its new owner. */
-export type TrashTarget = Pick<DeletedClaim, 'volume' | 'namespace' | 'namespaceUid'>;
+export type TrashTarget = Pick<DeletedClaim, 'volume' | 'namespace' | 'namespaceUid'> & Pick<TrashItem, 'isUnknown'>;
 
 /** An undeleted volume has a new name, so that a delayed request to delete the old one cannot affect it. */
 export function undeletedName(volume: string): string {

@@ -68,6 +68,7 @@ const checks: Readonly<Record<keyof MemberUpProtocol, Check>> = {
     accepted: optional(object({ hub: word, storeGeneration: nonNegativeInteger, revision: nonNegativeInteger })),
     checkedGeneration: count,
     differingWorks: optional(list(workName, memberLimits.differingWorksMax)),
+    unmanagedObjects: optional(list(object({ object: message, work: message }), memberLimits.unmanagedObjectsMax)),
     apiError: optional(message),
     kubernetesVersion: optional(word),
     capacity: optional(

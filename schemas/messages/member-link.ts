@@ -9,6 +9,7 @@ import type { MemberMetrics, MetricsRequest } from '../federation/member-metrics
 import type { WorkSpec, WorkStatus } from '../federation/work.js';
 import type { ServiceLinkState, ServiceSync, ServiceSyncReply } from './member-services.js';
 import type { FeedDifference, FeedName, FeedSnapshot } from './node-link-feeds.js';
+import type { UnmanagedObject } from '../federation/cluster-profile.js';
 
 export const MEMBER_LINK_TYPE = 'member-link';
 export const MEMBER_HEARTBEAT_MS = 5_000;
@@ -27,6 +28,7 @@ export const memberLimits = {
   statusDepthMax: 64,
   messageCharsMax: 1_024,
   differingWorksMax: 20,
+  unmanagedObjectsMax: 20,
 } as const;
 
 /** A Work as its agent receives it. */
@@ -34,6 +36,8 @@ export interface WorkItem {
   readonly uid: string;
   readonly generation: number;
   readonly spec: Omit<WorkSpec, 'source'>;
+  /** For `runOnce`: the hub has the Job's result, which the agent of a rebuilt member does not remember. */
+  readonly hasFinished?: boolean;
 }
 
 /** Maps a Work's name to its WorkItem as JSON text, which takes less memory than the parsed form. */
@@ -64,6 +68,8 @@ export interface MemberHeartbeat {
   readonly checkedGeneration?: number | undefined;
   /** Present while the agent rejects the Works of a restored hub: the names of some that differ. */
   readonly differingWorks?: readonly string[] | undefined;
+  /** Absent until the agent has searched for them. */
+  readonly unmanagedObjects?: readonly UnmanagedObject[] | undefined;
   /** Why the agent cannot use the member's API. */
   readonly apiError?: string | undefined;
   readonly kubernetesVersion?: string | undefined;

@@ -7,12 +7,18 @@ import { StoreUnavailableError, UnknownOutcomeError } from '../../runtime/snapsh
 import type { ProcessPorts } from '../process/process-ports.js';
 import { createBusErrorReporter } from './bus-error-reporter.js';
 import { type ClusterOptions, busSettings, storeSettings } from './settings.js';
+import { BusUnusableError, CredentialsRefusedError } from '../../bus/nats/connect.js';
 
 const retryEveryMs = 1_000;
 const reportEveryMs = 15_000;
 
-/** Throws BusUnusableError or SettingsError. */
-export function openBus(options: ClusterOptions, identity: BusIdentity, ports: ProcessPorts): Promise<NatsBus> {
+/** Refused credentials are retried while `toleratesRefusal` returns true. Throws BusUnusableError or SettingsError. */
+export function openBus(
+  options: ClusterOptions,
+  identity: BusIdentity,
+  ports: ProcessPorts,
+  toleratesRefusal?: () => boolean,
+): Promise<NatsBus> {
   const settings = busSettings(options);
   if (options.store) storeSettings(options); // Validate now, not after waiting for NATS.
   const { clock, random, turn } = ports;
@@ -30,6 +36,10 @@ export function openBus(options: ClusterOptions, identity: BusIdentity, ports: P
         turn,
         onProblem,
         reconnectPolicy,
+      }).catch((error: unknown) => {
+        if (error instanceof CredentialsRefusedError && toleratesRefusal?.())
+          throw new BusUnusableError(error.message, true, error);
+        throw error;
       }),
     reconnectPolicy,
   );

@@ -2,6 +2,8 @@
  * `troupe node`: the node agent for this machine or for simulated nodes. It connects to NATS and needs no inbound
  * connections.
  */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { UpLink } from '../../node-agent/node/up-link.js';
 import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { resolveMachineOptions, type MachineChoice } from '../node/resolve-machine-options.js';
@@ -25,6 +27,7 @@ import { stderr } from '../process/terminal.js';
 import { busEndpoints } from './bus-endpoints.js';
 import { features } from '../features.js';
 import { checkFeatureFlags } from '../flags/feature-flags.js';
+import { readStanding } from '../node/standing-file.js';
 
 const waitForBusMs = 2_000;
 
@@ -39,6 +42,10 @@ export function runNode(options: NodeOptions): Promise<void> {
   const notifyReady = takeReadinessNotifier(process.env);
   return runUntilSignal('node', options.data, async (context) => {
     const name = processName(options);
+    const isRevoked = (): boolean => readStanding(context.dataDirectory) === 'Revoked';
+    if (isRevoked()) throw new Error(`node ${name} was removed from its cluster, so its agent does not start`);
+    // A restore may have lost this node's credentials, which is no reason to give up its pods.
+    const hasRun = existsSync(path.join(context.dataDirectory, 'agent.json'));
     const machineOptions = await resolveMachineOptions(options, context.dataDirectory, context.progress);
     nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
     if (machineOptions.runtime !== 'simulated' && isRuntimeChanged(machineOptions, context.dataDirectory))
@@ -59,7 +66,7 @@ export function runNode(options: NodeOptions): Promise<void> {
     context.cleanups.push(() => removeRunFile(context.dataDirectory));
     const identity = { role: 'agent', name } as const;
     const lazyBus = new DeferredBus();
-    const connecting = openBus(options, identity, context).then((nats) => {
+    const connecting = openBus(options, identity, context, () => hasRun && !isRevoked()).then((nats) => {
       context.cleanups.unshift(() => nats.close());
       const chaos = options.allowChaos ? new ChaosServer(nats, identity, context) : undefined;
       lazyBus.attach(chaos?.bus ?? nats);

@@ -51,6 +51,7 @@ export const clusterFiles = [
   ...markerFiles,
   ...machineFiles,
   ...siteFiles,
+  'standing',
   sinkCursorsFile,
   containerRecordFile,
   networkFile,

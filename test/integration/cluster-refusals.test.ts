@@ -2,7 +2,7 @@
  * How `troupe host`, `gateway` and `node` handle servers that they cannot use: they exit with one line that gives the
  * cause and the fix, or wait if the problem may be temporary.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -12,6 +12,7 @@ import { KubectlSession } from '../harness/kubectl-session.js';
 import { freePort, NatsServer, type NatsServerOptions } from '../harness/nats-server.js';
 import { RedisServer, type RedisServerOptions } from '../harness/redis-server.js';
 import { tlsFiles } from '../harness/tls-files.js';
+import { writeStanding } from '../../server/node/standing-file.js';
 
 const kubectl = findKubectl();
 const why = whyNoCluster() ?? (kubectl.binary === undefined ? kubectl.why : undefined);
@@ -239,4 +240,18 @@ real('two clusters that share a NATS and a Redis are isolated from each other', 
     'nodes',
   ]);
   t.not(cross.code, 0, 'the credentials of one cluster are rejected by the other');
+});
+
+real('an agent that has run before outlasts refused credentials, until it is revoked', async (t) => {
+  const place = placeOf(t);
+  const flags = ['--bus', (await place.nats({ config: password })).url, '--runtime', 'simulated'];
+  const data = path.join(place.folder, 'node-1');
+  mkdirSync(data);
+  writeFileSync(path.join(data, 'agent.json'), '{}');
+  const node = place.start('node', ...flags);
+  t.is((await node.prints(/^(\w+): NATS at \S+ rejected the credentials/m))[1], 'Waiting');
+  writeStanding(data, 'Revoked');
+  t.is(await node.ended(), 1);
+  writeStanding(path.join(place.folder, 'node-2'), 'Revoked');
+  t.regex(await place.refused('node', ...flags), /was removed from its cluster/);
 });

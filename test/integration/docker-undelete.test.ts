@@ -1,5 +1,5 @@
 /** `troupe volume` on a real node. The claims select their node themselves, so no containers are needed. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { type DeletedVolumeList, UNDELETE } from '../../schemas/messages/deleted-volumes.js';
@@ -97,5 +97,44 @@ check(
     t.is(readFileSync(await file(), 'utf8'), 'paid');
     const names = async () => readdirSync(path.join(troupe.dataDirectory, 'claimed-volumes')).join();
     await until(names, (left) => !left.includes(empty!), 60_000);
+  },
+);
+
+check(
+  `a volume that a restore has lost is a problem, and gets its claim back${why ? ` (skipped: ${why})` : ''}`,
+  async (t) => {
+    const troupe = await startTroupe(t, { runtime: 'docker' });
+    const k = troupe.kubectl;
+    const run = async (line: string) =>
+      (await runTroupe([...line.split(' '), '--kubeconfig', troupe.kubeconfig])).stdout;
+    const pathOf = (name: string) => path.join(troupe.dataDirectory, 'claimed-volumes', name);
+    const problems = () => k.ok('get --raw /troupe/v1/problems');
+    const node: string = (await k.get('nodes')).items[0].metadata.name;
+    await k.apply(aClaim({ labels: { app: 'db' }, annotations: { 'volume.kubernetes.io/selected-node': node } }));
+    await k.ok('wait --for=jsonpath={.status.phase}=Bound pvc/data');
+    mkdirSync(pathOf('default_data_pvc-lost'));
+    writeFileSync(pathOf('default_data_pvc-lost/rows'), 'paid');
+    t.regex(
+      await until(problems, (text) => text.includes('UnknownVolumes')),
+      /claims were default\/data\..*undelete default\/data --volume pvc-lost/,
+    );
+    const target = `/troupe/v1/deleted-volumes?namespace=default&node=${node}&unknown=true`;
+    const bound: string = (await k.get('pvc data')).spec.volumeName;
+    t.regex(await k.fails(`delete --raw ${target}&volume=${bound}`), /belongs to a PersistentVolume/);
+    await k.ok('create rolebinding dev --clusterrole admin --user dev');
+    t.notRegex(await k.ok(`get --raw ${target} --as dev`), /pvc-lost/);
+    await t.throwsAsync(run('volume purge default/data --yes'), { message: /was never deleted/ });
+    await k.ok('delete pvc data');
+    await until(
+      () => k.ok('get pv -o name'),
+      (names) => names === '',
+    );
+    await run('volume undelete default/data --volume pvc-lost');
+    t.is(readFileSync(path.join((await k.get('pv')).items[0].spec.local.path, 'rows'), 'utf8'), 'paid');
+    t.like(await k.get('pvc data'), { metadata: { labels: { app: 'db' } }, status: { capacity: { storage: '2Mi' } } });
+    t.notRegex(await problems(), /UnknownVolumes/);
+    mkdirSync(pathOf('default_old_pvc-old'));
+    await run('volume purge default/old --volume pvc-old --yes');
+    t.false(existsSync(pathOf('default_old_pvc-old')));
   },
 );

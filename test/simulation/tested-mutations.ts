@@ -3,6 +3,7 @@
  * test file must detect each.
  */
 import type { Mutation } from './mutations.js';
+import { restoreMutations } from './restore-mutations.js';
 
 export interface TestedMutation extends Mutation {
   /** Relative to `test/`, without `.test.ts`. */
@@ -31,6 +32,7 @@ export const testedMutations: readonly TestedMutation[] = [
     find: 'count * SCHEDULER_COST',
     replace: '0',
   },
+  ...restoreMutations,
   { ...VIEWS, name: 'a large view is filled in one turn', find: '?? FILL_AT_ONCE_MAX', replace: '?? Infinity' },
   { ...VIEWS, name: 'filling a view undoes a change', find: 'this.#source.get(entry.key) === entry', replace: 'true' },
   {

@@ -4,6 +4,7 @@ import {
   memberProblemOf,
   type MemberReport,
   memberReportOf,
+  unmanagedProblemOf,
   type WorkReport,
   workReportOf,
 } from '../../../schemas/federation/federation-report.js';
@@ -27,7 +28,9 @@ export interface FederationReport {
 
 function problemsOf(profile: ClusterProfile, works: readonly WorkReport[]): string[] {
   const problem = memberProblemOf(profile);
-  if (!problem) return works.flatMap(({ object, message }) => (message ? [`${object}: ${message}`] : []));
+  const unmanaged = unmanagedProblemOf(profile);
+  const failures = works.flatMap(({ object, message }) => (message ? [`${object}: ${message}`] : []));
+  if (!problem) return unmanaged ? [...failures, `${unmanaged.cause} ${unmanaged.advice}`] : failures;
   const { cause, advice, command } = problem;
   return [`${cause} ${command ? `${advice.slice(0, -1)}: \`${commandLine('federation', command)}\`` : advice}`];
 }

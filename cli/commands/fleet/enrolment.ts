@@ -9,6 +9,8 @@ import { parseJoinToken } from '../../../schemas/fleet/join-token.js';
 import { tokenSecretName } from '../../../schemas/fleet/machine-record.js';
 import { commandLine, followUpLine } from '../../../server/process/command-line.js';
 import { columnsOf } from '../../output/table.js';
+import { decideReturn, readReturning } from '../../../fleet/join/former-machines.js';
+import { formerIdOf } from '../../../schemas/fleet/former-machine.js';
 
 /** The record also changes whenever a machine applies or joins. */
 const CONFLICT_RETRIES_MAX = 20;
@@ -37,7 +39,9 @@ const applicantsOf = ({ enrolment }: TokenRecord) => enrolment?.applicants ?? []
 const timeOf = (ms: number) => new Date(ms).toISOString().replace(/\.\d+/, '');
 
 export async function listEnrolment(options: MachinesOptions): Promise<string> {
-  const stored = await withCluster(options, enrolmentTokens);
+  const [stored, returning] = await withCluster(options, (records) =>
+    Promise.all([enrolmentTokens(records), readReturning(records)]),
+  );
   const tokens = stored.map(({ id, value: { site = '', untilMs, usesLeft, enrolment } }) => ({
     id,
     site,
@@ -50,13 +54,24 @@ export async function listEnrolment(options: MachinesOptions): Promise<string> {
       name,
       site: value.site ?? '',
       token: id,
-      state,
+      state: state as string,
       since: timeOf(sinceMs),
       hardware,
     })),
   );
+  for (const { machine, state, sinceMs } of returning) {
+    const { name, site = '' } = machine;
+    machines.push({
+      name,
+      site,
+      token: formerIdOf(machine),
+      state,
+      since: timeOf(sinceMs),
+      hardware: '(joined earlier)',
+    });
+  }
   if (options.output === 'json') return `${JSON.stringify({ tokens, machines }, undefined, 2)}\n`;
-  if (tokens.length === 0)
+  if (tokens.length + machines.length === 0)
     return `No enrolment tokens. Create one with \`${followUpLine('enrolment', ['create', '--site', 'NAME'])}\`.\n`;
   const table = (head: string[], rows: readonly object[]) =>
     rows.length === 0 ? [] : `${columnsOf([head, ...rows.map((row) => Object.values(row).map(String))]).join('\n')}\n`;
@@ -87,6 +102,17 @@ export function decideEnrolment(
       const [token, another] = (await enrolmentTokens(records)).filter(
         ({ id, value }) => id === (options.token ?? id) && applicantsOf(value).some((other) => other.name === name),
       );
+      const [former, twin] = (await readReturning(records)).filter(
+        ({ machine }) => machine.name === name && [undefined, formerIdOf(machine)].includes(options.token),
+      );
+      if (former && (twin ?? token))
+        throw new Error(
+          `machine ${name} has applied several times: choose one with --token ${formerIdOf(former.machine)}`,
+        );
+      if (former) {
+        await decideReturn(records, former.machine, state === 'Approved');
+        return `${state} ${name}.${state === 'Approved' ? ' It reconnects within five minutes, and keeps its volumes.' : ''}\n`;
+      }
       if (!token)
         throw new Error(`machine ${name} has not applied: \`${followUpLine('enrolment')}\` lists those that have`);
       if (another)

@@ -13,10 +13,21 @@ export interface DeletedClaimOptions extends ConnectOptions {
   readonly volume?: string;
 }
 
+export const describeState = ({ isUnknown, deletedAt }: DeletedVolume): string =>
+  isUnknown ? 'unknown to the control plane' : `deleted ${deletedAt}`;
+
+/** The parameters that select the volume in a POST or DELETE. */
+export const queryOf = ({ node, namespace, volume, isUnknown }: DeletedVolume): Record<string, string> => ({
+  node,
+  namespace,
+  volume,
+  ...(isUnknown && { unknown: 'true' }),
+});
+
 /** Warns of each node that did not answer. */
 export async function readDeleted(client: ClusterClient, namespace: string | undefined): Promise<DeletedVolumeList> {
   const list = await client
-    .get<DeletedVolumeList>(DELETED_VOLUMES_PATH, { namespace })
+    .get<DeletedVolumeList>(DELETED_VOLUMES_PATH, { namespace, unknown: 'true' })
     .catch(explainOldServer('volume'));
   for (const { node, message } of list.failures)
     stderr.line(`Warning: cannot list the deleted volumes of node ${node}: ${message}`);
@@ -32,7 +43,16 @@ export async function findDeleted(
   const [, namespace, claim] = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/.exec(key) ?? [];
   if (!namespace) throw new Error(`invalid claim ${JSON.stringify(key)}: use NAMESPACE/CLAIM, such as default/data`);
   const { items } = await readDeleted(client, namespace);
-  const found = items.filter((item) => item.claim === claim && (volume === undefined || item.volume === volume));
+  const namesakes = items.filter((item) => item.claim === claim);
+  const found = namesakes.filter((item) => volume === undefined || item.volume === volume);
+  const unknown = found.find(({ isUnknown }) => isUnknown);
+  if (unknown && volume === undefined) {
+    const choices = found.map((item) => `${item.volume} (${describeState(item)})`).join(', ');
+    throw new Error(`${key} has a volume that was never deleted; choose with --volume: ${choices}`);
+  }
+  // A directory has only names. The claim that replaced it has the size and the labels that the workload expects.
+  if (unknown && found.length === 1)
+    return { ...namesakes.findLast((item) => !item.isFromDeletedNamespace), ...unknown };
   if (!found[0])
     throw new Error(
       `found no such deleted volume of ${key}; see \`${followUpLine('volume', ['list', '--deleted'])}\`. A claim is deleted only after its pods, and only administrators see the volumes of a deleted namespace`,

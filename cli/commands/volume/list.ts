@@ -29,14 +29,15 @@ async function formatDeleted(client: ClusterClient, { namespace, output }: ListO
     item.volume,
     item.capacity,
     item.node,
-    item.deletedAt.replace(/\.\d+Z$/, 'Z'),
+    item.isUnknown ? undefined : item.deletedAt.replace(/\.\d+Z$/, 'Z'),
     item.remainingSeconds === undefined ? 'never' : ageText(item.remainingSeconds * 1000),
     noteOf(item),
   ]);
   return formatTable([['CLAIM', 'VOLUME', 'CAPACITY', 'NODE', 'DELETED', 'EXPIRES IN', 'NOTE'], ...rows]);
 }
 
-function noteOf({ isFromDeletedNamespace, remainingSeconds }: DeletedVolume): string {
+function noteOf({ isFromDeletedNamespace, isUnknown, remainingSeconds }: DeletedVolume): string {
+  if (isUnknown) return 'unknown to the control plane';
   if (isFromDeletedNamespace) return 'from a deleted namespace';
   return remainingSeconds === undefined ? "kept for the service's next pod" : '';
 }

@@ -1,17 +1,18 @@
 /** `troupe volume purge`. */
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { withClient } from '../addon/addon-client.js';
-import { type DeletedClaimOptions, findDeleted } from './find-deleted.js';
+import { type DeletedClaimOptions, describeState, findDeleted, queryOf } from './find-deleted.js';
 import { DELETED_VOLUMES_PATH } from '../../../schemas/messages/deleted-volumes.js';
 import { stdout } from '../../../server/process/terminal.js';
 
 export async function purge(key: string, options: DeletedClaimOptions & { readonly yes?: boolean }): Promise<void> {
   const summary = await withClient(options, async (client) => {
-    const { node, namespace, volume, deletedAt } = await findDeleted(client, key, options.volume);
-    const what = `volume ${volume} of ${key} (deleted ${deletedAt})`;
+    const found = await findDeleted(client, key, options.volume);
+    const { node, volume } = found;
+    const what = `volume ${volume} of ${key} (${describeState(found)})`;
     if (!options.yes && !isInteractive()) throw new Error(`this would erase ${what}: pass --yes to confirm`);
     if (!options.yes && !(await confirm(`Erase ${what} for good?`, false))) return 'Nothing was changed.';
-    await client.json('DELETE', DELETED_VOLUMES_PATH, { query: { node, namespace, volume } });
+    await client.json('DELETE', DELETED_VOLUMES_PATH, { query: queryOf(found) });
     return `Node ${node} is erasing ${what}.`;
   });
   stdout.line(summary);

@@ -13,7 +13,7 @@ import {
 } from '../../../schemas/messages/deleted-volumes.js';
 import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 import { withClient } from '../addon/addon-client.js';
-import { type DeletedClaimOptions, findDeleted } from './find-deleted.js';
+import { type DeletedClaimOptions, findDeleted, queryOf } from './find-deleted.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 
@@ -37,12 +37,15 @@ export async function undelete(key: string, options: UndeleteOptions): Promise<v
       );
     const body = claimOf(deleted);
     if (deleted.isFromDeletedNamespace) {
-      if (!options.fromDeletedNamespace || !(await findObject(client, `/api/v1/namespaces/${namespace}`)))
+      if (
+        !(options.fromDeletedNamespace || deleted.isUnknown) ||
+        !(await findObject(client, `/api/v1/namespaces/${namespace}`))
+      )
         throw new Error(
           `cannot undelete ${key}: it is from a deleted namespace. Create the namespace ${namespace} if it is missing, and use --from-deleted-namespace to give the data to its users`,
         );
       if (!existing) await client.json('POST', claims, { body, query: { dryRun: 'All' } });
-      await client.json('POST', DELETED_VOLUMES_PATH, { query: { node, namespace, volume } });
+      await client.json('POST', DELETED_VOLUMES_PATH, { query: queryOf(deleted) });
     }
     if (!existing) await client.json('POST', claims, { body });
     // Otherwise this command would own the fields, and Helm's next server-side apply would conflict with it.

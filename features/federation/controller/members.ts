@@ -33,6 +33,8 @@ export interface Member {
   readonly isHeld: boolean;
   /** The store generation of Works in which it last reported. */
   readonly storeGeneration: number | undefined;
+  /** The names of Works that it lacks, although it has their objects. */
+  readonly lostWorks?: readonly string[] | undefined;
 }
 
 function memberOf(profile: ClusterProfile): Member {
@@ -45,6 +47,7 @@ function memberOf(profile: ClusterProfile): Member {
     isFenced: isFenced(profile),
     isHeld: isHeld(profile),
     storeGeneration: profile.status?.storeGeneration,
+    lostWorks: profile.status?.unmanagedObjects?.map(({ work }) => work),
   };
 }
 

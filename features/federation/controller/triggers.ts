@@ -173,11 +173,13 @@ export class Triggers {
     const { name } = splitKey(key);
     timers.observe(name, after);
     views.updateSelections(name, after);
+    const hasLostMore = after?.lostWorks?.some((work) => !before?.lostWorks?.includes(work));
     const selecting = new Set<string>();
     for (const placement of views.all('placements')) {
       const [{ matches }, { namespace = '' }] = [views.selection(placement), placement.metadata];
       const [wasSelected, isSelected] = [before, after].map((member) => member !== undefined && matches(member.labels));
       if (wasSelected || isSelected) selecting.add(namespace);
+      if (isSelected && hasLostMore) this.#enqueueNamespace(namespace, { minDelayMs: BATCH_MS });
       if (wasSelected !== isSelected) this.#enqueueNamespace(namespace, { minDelayMs: BATCH_MS });
     }
     // A fence also frees the workloads that were allocated to the member while it was still selected.

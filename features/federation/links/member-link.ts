@@ -16,6 +16,7 @@ import {
   type ClusterProfileStatus,
   MULTICLUSTER_GROUP,
   profileKeyOf,
+  workNamespaceOf,
 } from '../../../schemas/federation/cluster-profile.js';
 import {
   type HubMark,
@@ -31,7 +32,7 @@ import type { ServiceSync, ServiceSyncReply } from '../../../schemas/messages/me
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { HubObjects } from './hub-objects.js';
-import { markText, reportedStatus, silentStatus } from './profile-status.js';
+import { markText, reportedStatus, silentStatus, withUnmanaged } from './profile-status.js';
 import { ServiceLink } from './services/service-link.js';
 import { ServiceRecords } from './services/service-records.js';
 import { WorkFeed } from './work-feed.js';
@@ -85,7 +86,10 @@ export class MemberLink implements MemberUpProtocol {
     if (!mark || this.#isStopped) throw new ServiceUnavailableError(`the link of ${this.self.name} has moved`);
     if (position !== undefined) this.#feed.handleHeartbeat(position);
     const reply = { mark, position: this.#feed.position, history: historyOf(accepted, works, profile) };
-    await this.#updateStatus((status, now) => reportedStatus(status, heartbeat, mark.storeGeneration, now));
+    await this.#updateStatus((status, now) =>
+      withUnmanaged(reportedStatus(status, heartbeat, mark.storeGeneration, now), heartbeat, now),
+    );
+    await this.#ensureNamespace().catch(() => {}); // The next heartbeat retries.
     const services = await this.#services.state();
     return services ? { ...reply, services } : reply;
   }
@@ -104,6 +108,16 @@ export class MemberLink implements MemberUpProtocol {
     const profile = this.objects.profile(name);
     if (profile) return profile;
     throw new ForbiddenError({ group: MULTICLUSTER_GROUP, resource: 'clusterprofiles', name }, 'it is not a member');
+  }
+
+  /** A member's removal deletes its ClusterProfile before its namespace, so they are read in the opposite order. */
+  async #ensureNamespace(): Promise<void> {
+    const { client, name } = this.self;
+    const metadata = { name: workNamespaceOf(name) };
+    if ((await this.objects.caches.of('namespaces')).get(metadata.name)) return;
+    const profile = await client.read(CLUSTER_PROFILE_TYPE, profileKeyOf(name));
+    if (profile && !profile.object.metadata.deletionTimestamp)
+      await client.create('namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata });
   }
 
   #expectHeartbeat(withinMs: number): void {

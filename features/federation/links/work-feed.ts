@@ -3,7 +3,7 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { askMember } from '../ask-member.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
-import type { Work } from '../../../schemas/federation/work.js';
+import { hasJobResult, type Work } from '../../../schemas/federation/work.js';
 import { type HubMark, type WorkItem, workFeed, type WorkUpdate } from '../../../schemas/messages/member-link.js';
 import { splitKey } from '../../../schemas/meta/object.js';
 import { FeedState } from '../../../actors/node-links/feeds/feed-state.js';
@@ -16,9 +16,10 @@ const REQUEST_CHARS_MAX = 256 * 1_024;
 /** A member that is further behind gets a snapshot instead. */
 const WAITING_MAX = 4_096;
 
-export function itemTextOf({ metadata: { uid, generation = 1 }, spec: whole }: Work): string {
-  const { source: _, ...spec } = whole;
-  return JSON.stringify({ uid, generation, spec } satisfies WorkItem);
+export function itemTextOf(work: Work): string {
+  const { uid, generation = 1 } = work.metadata;
+  const { source: _, ...spec } = work.spec;
+  return JSON.stringify({ uid, generation, spec, ...(hasJobResult(work) && { hasFinished: true }) } satisfies WorkItem);
 }
 
 const textOf = (entry: CacheEntry | undefined) => entry && itemTextOf(entry.object as Work);

@@ -3,7 +3,7 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { type Rate, TokenBuckets } from '../../../runtime/process/token-buckets.js';
 import { workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
-import { type Work, WORK_TYPE, type WorkStatus } from '../../../schemas/federation/work.js';
+import { hasJobResult, type Work, WORK_TYPE, type WorkStatus } from '../../../schemas/federation/work.js';
 import { digestOfWork, type WorkReport, type WorkReports } from '../../../schemas/messages/member-link.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -64,7 +64,8 @@ export class WorkStatuses {
     let isCurrent = false;
     await this.self.client.updateStatus<Work>(WORK_TYPE, key, uid, (work) => {
       isCurrent = digestOfWork(itemTextOf(work)) === digest;
-      const next = withTransitionTimes(status, work.status, formatTime(this.self.clock.now()));
+      const result = hasJobResult(work) && { object: work.status!.object! }; // A rebuilt member reports none.
+      const next = withTransitionTimes({ ...result, ...status }, work.status, formatTime(this.self.clock.now()));
       return isCurrent && !deepEqual(next, work.status) ? next : undefined;
     });
     return isCurrent;

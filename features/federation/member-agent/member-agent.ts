@@ -28,6 +28,7 @@ import { StatusReporter } from './status-reporter.js';
 import { WorkApplier } from './work-applier.js';
 import { messageOf } from './work-status.js';
 import { WorkStore } from './work-store.js';
+import { UnmanagedObjects } from './unmanaged-objects.js';
 
 const REQUEST_MS = 10_000;
 /** The least time between heartbeats, and the first delay after a failed one. */
@@ -69,6 +70,7 @@ export class MemberAgent implements MemberDownProtocol {
   readonly #store: WorkStore;
   readonly #reporter: StatusReporter;
   readonly #bids: ClusterBids;
+  readonly #unmanaged: UnmanagedObjects;
   readonly #retries = new BackOff(EARLY_MS, MEMBER_HEARTBEAT_MS);
   readonly #timers = new Map<'heartbeat' | 'check' | 'resync', Timer>();
   readonly #subscriptions: Subscription[] = [];
@@ -80,6 +82,7 @@ export class MemberAgent implements MemberDownProtocol {
   constructor(private readonly deps: MemberAgentDependencies) {
     this.#store = new WorkStore(deps.api);
     this.#bids = new ClusterBids(deps.api, this.#stopping.signal, deps.clock, deps.random);
+    this.#unmanaged = new UnmanagedObjects(deps.api, deps.clock, (work) => this.#loaded?.works.get(work) !== undefined);
     this.#reporter = new StatusReporter({
       session: deps.random.uuid(),
       send: (message) => askHub(deps, 'report', message),
@@ -142,6 +145,7 @@ export class MemberAgent implements MemberDownProtocol {
     const before = this.#health;
     try {
       await (this.#loaded ? this.#store.readMark() : this.#load());
+      void this.#unmanaged.check();
       const kubernetesVersion = before.kubernetesVersion ?? (await this.deps.api.version());
       this.#health = { kubernetesVersion, capacity: await this.#bids.capacity() };
     } catch (error) {
@@ -172,6 +176,7 @@ export class MemberAgent implements MemberDownProtocol {
       reporter: this.#reporter,
       accepted: (name) => works.get(name),
       isWithheld: (name, uid) => works.isWithheld(name, uid),
+      onForgotten: (manifests) => this.#unmanaged.suspect(manifests),
       onStarted: () => this.#reporter.resendAll(),
       signal,
     });
@@ -200,6 +205,7 @@ export class MemberAgent implements MemberDownProtocol {
       position: works?.position,
       accepted: works?.mark,
       checkedGeneration: isCurrent ? works?.checkedGeneration : undefined,
+      unmanagedObjects: isCurrent && works?.checkedGeneration !== undefined ? this.#unmanaged.current : undefined,
       differingWorks: works?.held && [...works.held].sort().slice(0, memberLimits.differingWorksMax),
     };
     this.#heartbeat = 'sending';

@@ -36,6 +36,8 @@ export interface WorkApplierDependencies {
   readonly isWithheld: (name: string, uid: string) => boolean;
   /** Every saved Work has been reconciled once. */
   readonly onStarted: () => void;
+  /** Receives the last manifests of a Work that is gone. */
+  readonly onForgotten: (manifests: readonly Manifest[]) => void;
   readonly clock: Clock;
   readonly turn: Turn;
   readonly logger: Logger;
@@ -117,6 +119,8 @@ export class WorkApplier {
     this.deps.reporter.forget(name);
     this.#watches.forget(name);
     await this.deps.store.remove(name);
+    const text = this.#states.get(name)?.saved?.text;
+    if (text) this.deps.onForgotten((JSON.parse(text) as WorkItem).spec.workload.manifests);
     this.#states.delete(name);
   }
 
@@ -163,7 +167,7 @@ export class WorkApplier {
   async #reconcileObject(
     name: string,
     manifest: Manifest,
-    { spec, uid }: WorkItem,
+    { spec, uid, hasFinished }: WorkItem,
     state: WorkState,
   ): Promise<ObjectOutcome> {
     const tombstone = spec.tombstone && removalOf(manifest) === 'Stop' ? 'Delete' : spec.tombstone;
@@ -185,7 +189,7 @@ export class WorkApplier {
     if (tombstone === 'Delete') return managed.delete(manifest, found);
     if (this.deps.isWithheld(name, uid) && (!found || found.metadata.deletionTimestamp))
       return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
-    if (spec.runOnce && state.saved?.ran && (!found || found.metadata.deletionTimestamp)) return {};
+    if (spec.runOnce && (hasFinished || state.saved?.ran) && (!found || found.metadata.deletionTimestamp)) return {};
     return managed.apply(manifest, found, spec, state.saved!.digest);
   }
 

@@ -6,21 +6,32 @@ import {
   memberProblemOf,
   memberReportOf,
   pendingOf,
+  unmanagedProblemOf,
 } from '../../../schemas/federation/federation-report.js';
 import type { Placement } from '../../../schemas/federation/placement.js';
 import { COPY_OF_ANNOTATION } from '../../../schemas/federation/site-copies.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { argumentsOf, conditionWith, type Finding, MINUTE, sentence, sinceOf, timeOr } from './finding.js';
+import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 
 const PLACEMENT_ADVICE = 'Correct the object or its Placement, or what the message names.';
 
 export function findInMember(object: KubeObject): Finding[] {
   const profile = object as ClusterProfile;
   const problem = isMember(profile) ? memberProblemOf(profile) : undefined;
-  if (!problem) return [];
+  if (!problem) return findUnmanaged(profile);
   const [{ state, since }, { cause, advice, command = ['status'] }] = [memberReportOf(profile), problem];
   const reason = state === 'Held' ? 'ClusterHeld' : 'ClusterUnreachable';
   return [{ reason, sinceMs: timeOr(object, since), cause, advice, command: `troupe federation ${command.join(' ')}` }];
+}
+
+/** The hub takes most objects over again within the grace period. */
+function findUnmanaged(profile: ClusterProfile): Finding[] {
+  const problem = unmanagedProblemOf(profile);
+  if (!problem) return [];
+  const sinceMs = sinceOf(profile, conditionWith(profile, 'ObjectsManaged', 'False'));
+  return [
+    { ...problem, reason: 'UnmanagedObjects', sinceMs, graceMs: 10 * SECOND, command: 'troupe federation status' },
+  ];
 }
 
 /** Adds the findings of a workload's condition Propagated. A halt replaces the stuck rollout that it causes. */

@@ -14,6 +14,7 @@ import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
+import { UnknownVolumes } from './unknown-volumes.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
@@ -33,10 +34,12 @@ export class ProblemFinder {
   readonly #findings = new WeakMap<CacheEntry, readonly Finding[]>();
   readonly #podsWithClaims = new WeakSet<CacheEntry>();
   readonly #usages: ClaimUsages | undefined;
+  readonly #unknownVolumes: UnknownVolumes | undefined;
   #parsed = 0;
 
   constructor(private readonly deps: ProblemFinderDependencies) {
     this.#usages = deps.bus && new ClaimUsages(deps.bus, deps.clock);
+    this.#unknownVolumes = deps.bus && new UnknownVolumes(deps.bus, deps.clock);
   }
 
   /** Throws ServiceUnavailableError if the store is unavailable. */
@@ -63,6 +66,9 @@ export class ProblemFinder {
       }
     }
     reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
+    const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));
+    for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
+      reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),

@@ -11,6 +11,7 @@ import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
 import { findInStatefulSet, findReplicaFailure } from './workload-findings.js';
 import { findInNetworkPolicy, findUnservedService } from './network-findings.js';
+import { findInFormerMachine, isFormerMachine } from './machine-findings.js';
 
 export interface Rule {
   readonly type: string;
@@ -52,6 +53,7 @@ export const rules: readonly Rule[] = [
   { type: 'services', find: (service) => [...findInService(service), ...findUnservedService(service)] },
   { type: 'networkpolicies.networking.k8s.io', find: findInNetworkPolicy },
   { type: 'secrets', find: findInSecret, concerns: ({ fields }) => fields?.['type'] === 'kubernetes.io/tls' },
+  { type: 'secrets', find: findInFormerMachine, concerns: isFormerMachine },
   { type: 'namespaces', find: findInNamespace },
   {
     type: 'apiservices.apiregistration.k8s.io',

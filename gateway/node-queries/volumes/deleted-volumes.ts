@@ -1,4 +1,4 @@
-/** /troupe/v1/deleted-volumes: the volumes in the nodes' trash. */
+/** /troupe/v1/deleted-volumes: the volumes in the nodes' trash and, with `unknown=true`, those without a PersistentVolume. */
 import { BadRequestError, NotFoundError, ServiceUnavailableError } from '../../../schemas/errors.js';
 import {
   type DeletedVolume,
@@ -12,6 +12,7 @@ import type { ApiResponse } from '../../api-request.js';
 import { jsonResponse } from '../../respond.js';
 import { authorizePods, authorizeWhole } from '../pod-scope.js';
 import { nodesOf, type QueryCall, querierOf } from '../query-call.js';
+import { knownVolumes } from '../../../runtime/services/known-volumes.js';
 
 const TIMEOUT_MS = 10_000;
 /** Bounds the gateway's memory. */
@@ -25,6 +26,8 @@ export async function listDeletedVolumes(call: QueryCall): Promise<ApiResponse> 
     freshCache(call, 'namespaces'),
     freshCache(call, 'persistentvolumes'),
   ]);
+  const isUnknown = wantsUnknown(call);
+  const isKnown = isUnknown ? await readKnown(call) : () => true;
   const items: DeletedVolume[] = [];
   let characters = 0;
   const receive = (node: string, received: readonly TrashItem[]) => {
@@ -33,13 +36,14 @@ export async function listDeletedVolumes(call: QueryCall): Promise<ApiResponse> 
       if ([namespace, claim, volume, deletedAt].some((text) => typeof text !== 'string'))
         throw new Error('the node sent an invalid item');
       if (!isVisible({ namespace, namespaceUid, pod: claim }) || volumes.get(undeletedName(volume))) continue;
+      if (item.isUnknown && isKnown(volume)) continue;
       characters += JSON.stringify(item).length;
       if (characters > RESPONSE_CHARACTERS_MAX) throw new Error('too many deleted volumes; select a namespace');
       const isFromDeletedNamespace = !namespaceUid || namespaces.get(namespace)?.uid !== namespaceUid;
       items.push({ ...item, node, isFromDeletedNamespace });
     }
   };
-  const query = { name: 'deleted-volumes', request: () => ({ namespace: scope.namespace }), receive };
+  const query = { name: 'deleted-volumes', request: () => ({ namespace: scope.namespace, isUnknown }), receive };
   const failures = await querierOf(call).queryAll(await nodesOf(call), query, TIMEOUT_MS);
   items.sort((a, b) => (a.deletedAt < b.deletedAt ? -1 : 1));
   return jsonResponse(200, { items, failures } satisfies DeletedVolumeList);
@@ -64,7 +68,18 @@ async function authorizeTarget(call: QueryCall): Promise<TrashTarget> {
   if (query.has('dryRun')) throw new BadRequestError('the parameter dryRun is not supported');
   const wrong = ['node', 'namespace', 'volume'].find((name) => query.all(name).length !== 1 || !query.get(name));
   if (wrong) throw new BadRequestError(`the parameter ${wrong} is required exactly once`);
-  return { namespace: query.get('namespace'), volume: query.get('volume') };
+  const target = { namespace: query.get('namespace'), volume: query.get('volume') };
+  if (!wantsUnknown(call)) return target;
+  if ((await readKnown(call))(target.volume))
+    throw new BadRequestError(`the volume ${target.volume} belongs to a PersistentVolume or a claim`);
+  return { ...target, isUnknown: true };
+}
+
+const wantsUnknown = ({ query }: QueryCall): boolean => query.get('unknown') === 'true';
+
+async function readKnown(call: QueryCall): Promise<(volume: string) => boolean> {
+  const claims = (await freshCache(call, 'persistentvolumeclaims')).list();
+  return knownVolumes((await freshCache(call, 'persistentvolumes')).list(), claims);
 }
 
 async function changeTrash(call: QueryCall, name: string, target: TrashTarget): Promise<ApiResponse> {

@@ -24,6 +24,24 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'this.#watches.forget(name);',
     'this.#watches.forget(name); for (const one of JSON.parse(this.#states.get(name).saved?.text ?? "{}").spec?.workload.manifests ?? []) await this.deps.api.delete(one);',
   ],
+  [
+    'a rejoined member keeps its old share',
+    `${HUB}allocation/assignment.js`,
+    'available >= desiredOf(source)',
+    'false',
+  ],
+  [
+    'a rejoined member loses its share too early',
+    `${HUB}allocation/assignment.js`,
+    'available >= desiredOf(source)',
+    'true',
+  ],
+  [
+    "a member's namespace stays deleted",
+    'features/federation/links/member-link.js',
+    'this.#ensureNamespace()',
+    'Promise.resolve()',
+  ],
   ['an override skips admission', `${HUB}objects/renderer.js`, 'this.verdicts.get(variant)?.error', 'undefined'],
   ['an approved version skips admission', WORKLOADS, 'admitOverrides(approved,', 'admitOverrides(renderer,'],
   [

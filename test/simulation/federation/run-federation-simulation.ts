@@ -10,6 +10,7 @@ import { admissionCases } from './admission-cases.js';
 import { changeCases } from './change-cases.js';
 import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
+import { rejoinCases } from './rejoin-cases.js';
 import { restoreCases } from './restore-cases.js';
 import { ruleCases } from './rule-cases.js';
 import { serviceCases } from './service-cases.js';
@@ -24,6 +25,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...changeCases,
   ...serviceCases,
   ...admissionCases,
+  ...rejoinCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */

@@ -1,7 +1,7 @@
 /** The members that should have a workload, given its shares. */
-import type { AllocationSpec } from '../../../../schemas/federation/allocation.js';
+import { type AllocationSpec, workNameOf } from '../../../../schemas/federation/allocation.js';
 import type { Member } from '../members.js';
-import { isMemberScaled } from '../objects/sources.js';
+import { desiredOf, isMemberScaled } from '../objects/sources.js';
 import { progressOf } from '../status/member-progress.js';
 import { type Shares, sizeOf } from './shares.js';
 import type { Decision, WorkloadState } from './workload-state.js';
@@ -23,8 +23,22 @@ export function assignmentOf(state: WorkloadState, mode: Assignment['mode'], { s
   const isEmptied = (name: string) => mode === 'Divide' && selected.get(name)?.isFenced === false;
   const holders = [...shares.keys()].filter((name) => sizeOf(shares.get(name)) > 0);
   const names =
-    mode === 'Duplicate' ? selected.keys() : new Set([...holders, ...[...works.keys()].filter(isEmptied)].sort());
+    mode === 'Duplicate'
+      ? selected.keys()
+      : new Set([...holders, ...[...works.keys(), ...formerHoldersOf(state)].filter(isEmptied)].sort());
   return { mode, shares, members: [...names].flatMap((name) => views.member(name) ?? []), isAutoscaled };
+}
+
+/** The members that run the workload without a Work, as after a rejoin. None until the others run all its replicas. */
+function formerHoldersOf({ source, selected, works }: WorkloadState): string[] {
+  const former = [...selected.values()].filter(({ lostWorks }) =>
+    lostWorks?.includes(workNameOf(source.type, source.key)),
+  );
+  if (former.length === 0) return [];
+  const available = [...works.values()]
+    .filter(({ member }) => selected.get(member)?.isActive)
+    .reduce((sum, work) => sum + progressOf(source.type, work, work.revision).available, 0);
+  return available >= desiredOf(source) ? former.map(({ name }) => name) : [];
 }
 
 /** Whether the members that are no longer selected keep their duplicates, because the selected ones are not ready. */

@@ -26,6 +26,7 @@ function createCluster(
   const put = async (name: string, _: string, value: unknown) => Boolean(stored.set(name, value));
   const records = {
     add: put,
+    list: async () => ({ value: withPrefix('former-machine.').map(([, value]) => value) }),
     replace: put,
     read: async (name: string) => stored.get(name) && { value: stored.get(name) },
     remove: async (name: string) => stored.delete(name),
@@ -201,6 +202,13 @@ test('a removed machine cannot come back with its spent token', async (t) => {
       await records.deleteMachine('n1');
       await t.throwsAsync(join(single, 'n1', 'n1', claims), { message: /already used|no uses left/ });
     }
+});
+
+test('a removed machine cannot return with its revoked key and a new token', async (t) => {
+  const { token, join, records } = createCluster();
+  await join(await token({}), 'w1');
+  await records.deleteMachine('w1');
+  await t.throwsAsync(join(await token({}), 'w1', 'w1', {}, true, { returning: {} }), { message: /has revoked/ });
 });
 
 test('a version that does not know the leased store port joins such a cluster only as a worker', async (t) => {

@@ -159,3 +159,21 @@ test('disk pressure erases the oldest volumes, no more than needed, before it ev
   );
   t.regex(events.at(-1)!, /DeletedVolumeErased,.*pvc-1 of claim shop\/db/);
 });
+
+test('a volume that the control plane has lost never expires, and is undeleted only once it is assigned', async (t) => {
+  const { root, time, lazy, trash, restart } = await start(t);
+  const lost = { ...claim, volume: 'pvc-2', isUnknown: true };
+  writeFileSync(join(await new VolumeDirectories(root, performRootTask).create(lost), 'rows'), 'new');
+  await t.throwsAsync(trash.undelete(lost), { message: /no deleted volume/ });
+  await t.throwsAsync(trash.assign({ ...lost, namespace: 'other' }), { message: /no deleted volume/ });
+  await trash.assign(lost);
+  await trash.reclaim(async () => true, ignore);
+  time.runMs = 48 * HOUR_MS;
+  await trash.sweep(ignore);
+  t.deepEqual(
+    lazy.listOutside().map(({ volume }) => volume),
+    ['pvc-2'],
+  );
+  await trash.assign(lost);
+  t.is(rowsIn(await (await restart()).undelete(lost)), 'new');
+});
