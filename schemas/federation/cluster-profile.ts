@@ -39,8 +39,7 @@ export const profileKeyOf = (member: string): string => `${FEDERATION_NAMESPACE}
 export interface ClusterProfileStatus {
   /**
    * `ControlPlaneHealthy` is Unknown while the agent is silent, and False while it cannot reach the member's API.
-   * `Synced` is False while the member rejects the Works of a restored hub. `ObjectsManaged` is False while there are
-   * `unmanagedObjects`, and otherwise absent.
+   * `Synced` is False while the member rejects the Works of a restored hub.
    */
   readonly conditions?: readonly Condition[];
   readonly version?: { readonly kubernetes?: string };
@@ -54,15 +53,6 @@ export interface ClusterProfileStatus {
   readonly heldAt?: string;
   /** While `Synced` is False: some of the Works that differ between the hub and the member. */
   readonly differingWorks?: readonly string[];
-  /** Some of the member's objects that came from a hub and have no Work, workloads first. */
-  readonly unmanagedObjects?: readonly UnmanagedObject[];
-}
-
-export interface UnmanagedObject {
-  /** `Kind namespace/name`. */
-  readonly object: string;
-  /** The name of the Work that it had. */
-  readonly work: string;
 }
 
 export interface ClusterProfile extends KubeObject {

@@ -4,6 +4,7 @@ import { type ClusterProfile, conditionOf, isFenced, isHeld, NAME_LABEL } from '
 import { capacityIn, type MemberCapacity } from './member-capacity.js';
 import type { PendingObject, Placement } from './placement.js';
 import { isStopIgnored, MANAGED_LABEL, type Work } from './work.js';
+import { unmanagedIn } from './unmanaged-object.js';
 
 export const MEMBER_STATES = ['Ready', 'Joining', 'Unreachable', 'NoAPI', 'Held'] as const;
 
@@ -70,9 +71,10 @@ export function memberProblemOf(profile: ClusterProfile): MemberProblem | undefi
 }
 
 export function unmanagedProblemOf({ status }: ClusterProfile): MemberProblem | undefined {
-  if (!status?.unmanagedObjects?.length) return undefined;
+  const objects = unmanagedIn(status).map(({ object }) => object);
+  if (objects.length === 0) return undefined;
   return {
-    cause: `The member has objects from the hub that no longer get updates: ${status.unmanagedObjects.map(({ object }) => object).join(', ')}.`,
+    cause: `The member has objects from the hub that no longer get updates: ${objects.join(', ')}.`,
     advice: `Apply them at the hub again, delete them in the member, or remove their label ${MANAGED_LABEL} there to keep them.`,
   };
 }

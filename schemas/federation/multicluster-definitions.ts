@@ -76,10 +76,6 @@ const clusterProfile = definitionOf(
     },
     heldAt: { ...string, description: 'The last change that the member accepted, if the hub has lost it.' },
     differingWorks: { ...listOf(string), description: 'Some Works that differ between a restored hub and the member.' },
-    unmanagedObjects: {
-      ...listOf(objectOf({ object: string, work: string })),
-      description: 'Some objects in the member that came from a hub and have no Work.',
-    },
   }),
 );
 

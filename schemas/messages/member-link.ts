@@ -9,7 +9,7 @@ import type { MemberMetrics, MetricsRequest } from '../federation/member-metrics
 import type { WorkSpec, WorkStatus } from '../federation/work.js';
 import type { ServiceLinkState, ServiceSync, ServiceSyncReply } from './member-services.js';
 import type { FeedDifference, FeedName, FeedSnapshot } from './node-link-feeds.js';
-import type { UnmanagedObject } from '../federation/cluster-profile.js';
+import type { UnmanagedObject } from '../federation/unmanaged-object.js';
 
 export const MEMBER_LINK_TYPE = 'member-link';
 export const MEMBER_HEARTBEAT_MS = 5_000;

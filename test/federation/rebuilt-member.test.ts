@@ -2,6 +2,7 @@ import test from 'ava';
 import { findInMember } from '../../features/problems/finder/federation-findings.js';
 import { WORK_TYPE } from '../../schemas/federation/work.js';
 import { HubStage, settings } from './hub-stage.js';
+import { unmanagedIn } from '../../schemas/federation/unmanaged-object.js';
 
 const aJob = (name: string) => ({ apiVersion: 'batch/v1', kind: 'Job', metadata: { name, namespace: 'shop' } });
 
@@ -35,7 +36,7 @@ test('an object without a Work is a problem until it has one, or loses its label
     await eu.reported(name, 'Applied');
     await hub.client.delete(WORK_TYPE, `troupe-member-eu/${name}`);
   }
-  await hub.until(() => eu.profile.status!.unmanagedObjects?.length === 2);
+  await hub.until(() => unmanagedIn(eu.profile.status).length === 2);
   t.regex(findInMember(eu.profile)[0]!.cause, /ConfigMap shop\/a, ConfigMap shop\/b/);
   await eu.put('a', settings({}, 'a'));
   eu.api.put(settings({}, 'b'));

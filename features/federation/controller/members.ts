@@ -19,6 +19,7 @@ import {
   type Labels,
 } from '../../../schemas/meta/label-selector.js';
 import type { Namespace } from '../../../schemas/meta/object.js';
+import { unmanagedIn } from '../../../schemas/federation/unmanaged-object.js';
 
 export interface Member {
   readonly name: string;
@@ -47,7 +48,7 @@ function memberOf(profile: ClusterProfile): Member {
     isFenced: isFenced(profile),
     isHeld: isHeld(profile),
     storeGeneration: profile.status?.storeGeneration,
-    lostWorks: profile.status?.unmanagedObjects?.map(({ work }) => work),
+    lostWorks: unmanagedIn(profile.status).map(({ work }) => work),
   };
 }
 

@@ -32,11 +32,12 @@ import type { ServiceSync, ServiceSyncReply } from '../../../schemas/messages/me
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { HubObjects } from './hub-objects.js';
-import { markText, reportedStatus, silentStatus, withUnmanaged } from './profile-status.js';
+import { markText, reportedStatus, silentStatus } from './profile-status.js';
 import { ServiceLink } from './services/service-link.js';
 import { ServiceRecords } from './services/service-records.js';
 import { WorkFeed } from './work-feed.js';
 import { WorkStatuses } from './work-statuses.js';
+import { withUnmanaged } from '../../../schemas/federation/unmanaged-object.js';
 
 /** Each change of a member's health makes the hub reconsider all its workloads, so a flapping one is slowed down. */
 const TRANSITIONS: Rate = { perSecond: 0.2, burst: 20 };
@@ -87,7 +88,7 @@ export class MemberLink implements MemberUpProtocol {
     if (position !== undefined) this.#feed.handleHeartbeat(position);
     const reply = { mark, position: this.#feed.position, history: historyOf(accepted, works, profile) };
     await this.#updateStatus((status, now) =>
-      withUnmanaged(reportedStatus(status, heartbeat, mark.storeGeneration, now), heartbeat, now),
+      withUnmanaged(reportedStatus(status, heartbeat, mark.storeGeneration, now), heartbeat.unmanagedObjects, now),
     );
     await this.#ensureNamespace().catch(() => {}); // The next heartbeat retries.
     const services = await this.#services.state();

@@ -2,7 +2,7 @@
 import { type ClusterProfileStatus, SILENT_SINCE_RESTART } from '../../../schemas/federation/cluster-profile.js';
 import { withCapacity } from '../../../schemas/federation/member-capacity.js';
 import { type HubMark, MEMBER_SILENCE_MS, type MemberHeartbeat } from '../../../schemas/messages/member-link.js';
-import { conditionOf, removeCondition, setCondition } from '../../../schemas/meta/conditions.js';
+import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition } from '../../../schemas/meta/object.js';
 
 const HEALTHY = 'ControlPlaneHealthy';
@@ -34,21 +34,6 @@ export function silentStatus(
     condition(HEALTHY, 'Unknown', isKnown ? 'AgentSilent' : SILENT_SINCE_RESTART, message),
     now,
   );
-}
-
-export function withUnmanaged(
-  status: ClusterProfileStatus,
-  { unmanagedObjects }: MemberHeartbeat,
-  now: string,
-): ClusterProfileStatus {
-  if (unmanagedObjects?.length) {
-    const message = 'The member has objects that came from a hub and have no Work.';
-    return withCondition({ ...status, unmanagedObjects }, condition('ObjectsManaged', 'False', 'NoWork', message), now);
-  }
-  const { unmanagedObjects: before, ...rest } = status;
-  return unmanagedObjects && before
-    ? { ...rest, conditions: removeCondition(rest.conditions, 'ObjectsManaged') }
-    : status;
 }
 
 /** `storeGeneration` is the hub's. A member becomes healthy only when it has reported its Works for that generation. */

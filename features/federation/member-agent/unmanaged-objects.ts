@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
-import type { UnmanagedObject } from '../../../schemas/federation/cluster-profile.js';
+import type { UnmanagedObject } from '../../../schemas/federation/unmanaged-object.js';
 import { isPropagatedType } from '../../../schemas/federation/propagated-types.js';
 import { ADOPTED_ANNOTATION, MANAGED_LABEL, removalOf } from '../../../schemas/federation/work.js';
 import { StatusError } from '../../../schemas/errors.js';

@@ -2,6 +2,7 @@
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
 import { PROFILES } from './federation-story.js';
 import { type Case, DIVIDE } from './trap-cases.js';
+import { unmanagedIn } from '../../../schemas/federation/unmanaged-object.js';
 
 export const rejoinCases: Readonly<Record<string, Case>> = {
   async 'a member that rejoins gives up its old share, and reports what the hub has deleted'(s, rule) {
@@ -23,7 +24,7 @@ export const rejoinCases: Readonly<Record<string, Case>> = {
     await s.holdsFor(30_000, 'it keeps its share while the others may not run', () => b.running('web') === 3);
     a.isCut = false;
     await s.until(rule, () => s.total('web') === 6);
-    const reported = () => s.profile(b).status?.unmanagedObjects?.map(({ object }) => object);
+    const reported = () => unmanagedIn(s.profile(b).status).map(({ object }) => object);
     await s.until(rule, () => /^ConfigMap \w+\/old$/.test(String(reported())));
   },
 

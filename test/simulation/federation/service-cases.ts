@@ -137,6 +137,7 @@ export const serviceCases: Readonly<Record<string, Case>> = {
     const { commits } = s.hub;
     for (let change = 1; change <= 100; change++, await s.sleep(150)) a.setReady('db', change % 2 === 0);
     s.expect("a member's commits at the hub are bounded", s.hub.commits - commits <= 55, true);
+    await s.sleep(2_000); // That bound may still be holding back the last change.
     await s.cut(a.member);
     await s.holdsFor(10_000, rule, () => b.inUse('db') === 'a');
     a.isBlocked = true;
