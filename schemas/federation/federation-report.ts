@@ -3,7 +3,8 @@ import { keyOf } from '../meta/object.js';
 import { type ClusterProfile, conditionOf, isFenced, isHeld, NAME_LABEL } from './cluster-profile.js';
 import { capacityIn, type MemberCapacity } from './member-capacity.js';
 import type { PendingObject, Placement } from './placement.js';
-import { isStopIgnored, type Work } from './work.js';
+import { isStopIgnored, MANAGED_LABEL, type Work } from './work.js';
+import { unmanagedIn } from './unmanaged-object.js';
 
 export const MEMBER_STATES = ['Ready', 'Joining', 'Unreachable', 'NoAPI', 'Held'] as const;
 
@@ -67,6 +68,15 @@ export function memberProblemOf(profile: ClusterProfile): MemberProblem | undefi
     default:
       return undefined;
   }
+}
+
+export function unmanagedProblemOf({ status }: ClusterProfile): MemberProblem | undefined {
+  const objects = unmanagedIn(status).map(({ object }) => object);
+  if (objects.length === 0) return undefined;
+  return {
+    cause: `The member has objects from the hub that no longer get updates: ${objects.join(', ')}.`,
+    advice: `Apply them at the hub again, delete them in the member, or remove their label ${MANAGED_LABEL} there to keep them.`,
+  };
 }
 
 export interface WorkReport {

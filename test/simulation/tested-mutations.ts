@@ -5,6 +5,7 @@
 import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
+import { restoreMutations } from './restore-mutations.js';
 
 export interface TestedMutation extends Mutation {
   /** Relative to `test/`, without `.test.ts`. */
@@ -35,6 +36,7 @@ export const testedMutations: readonly TestedMutation[] = [
     find: 'count * SCHEDULER_COST',
     replace: '0',
   },
+  ...restoreMutations,
   { ...VIEWS, name: 'a large view is filled in one turn', find: '?? FILL_AT_ONCE_MAX', replace: '?? Infinity' },
   { ...VIEWS, name: 'filling a view undoes a change', find: 'this.#source.get(entry.key) === entry', replace: 'true' },
   {

@@ -19,6 +19,7 @@ import {
   type Labels,
 } from '../../../schemas/meta/label-selector.js';
 import type { Namespace } from '../../../schemas/meta/object.js';
+import { unmanagedIn } from '../../../schemas/federation/unmanaged-object.js';
 
 export interface Member {
   readonly name: string;
@@ -33,6 +34,8 @@ export interface Member {
   readonly isHeld: boolean;
   /** The store generation of Works in which it last reported. */
   readonly storeGeneration: number | undefined;
+  /** The names of Works that it lacks, although it has their objects. */
+  readonly lostWorks?: readonly string[] | undefined;
 }
 
 function memberOf(profile: ClusterProfile): Member {
@@ -45,6 +48,7 @@ function memberOf(profile: ClusterProfile): Member {
     isFenced: isFenced(profile),
     isHeld: isHeld(profile),
     storeGeneration: profile.status?.storeGeneration,
+    lostWorks: unmanagedIn(profile.status).map(({ work }) => work),
   };
 }
 

@@ -14,6 +14,7 @@ import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
+import { UnknownVolumes } from './unknown-volumes.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
@@ -30,19 +31,23 @@ const NONE: readonly Finding[] = [];
 const nodeOf = ({ fields }: CacheEntry): string => fields?.['spec.nodeName'] ?? '';
 
 /** In a site that is online, a lost node does not hide its pods: they are probably down, and may never be replaced. */
-function excludeOnlineSites(lostNodes: Set<string>, nodes: readonly CacheEntry[]): void {
+function findHidingNodes(lostNodes: ReadonlySet<string>, nodes: readonly CacheEntry[]): Set<string> {
   const online = new Set(nodes.flatMap(({ name, labels }) => (lostNodes.has(name) ? [] : labels?.[SITE_LABEL] || [])));
-  for (const { name, labels } of nodes) if (online.has(labels?.[SITE_LABEL] ?? '')) lostNodes.delete(name);
+  const hides = ({ name, labels }: CacheEntry): boolean =>
+    lostNodes.has(name) && !online.has(labels?.[SITE_LABEL] ?? '');
+  return new Set(nodes.filter(hides).map(({ name }) => name));
 }
 
 export class ProblemFinder {
   readonly #findings = new WeakMap<CacheEntry, readonly Finding[]>();
   readonly #podsWithClaims = new WeakSet<CacheEntry>();
   readonly #usages: ClaimUsages | undefined;
+  readonly #unknownVolumes: UnknownVolumes | undefined;
   #parsed = 0;
 
   constructor(private readonly deps: ProblemFinderDependencies) {
     this.#usages = deps.bus && new ClaimUsages(deps.bus, deps.clock);
+    this.#unknownVolumes = deps.bus && new UnknownVolumes(deps.bus, deps.clock);
   }
 
   /** Throws ServiceUnavailableError if the store is unavailable. */
@@ -52,11 +57,12 @@ export class ProblemFinder {
     const nowMs = clock.now();
     const reports: Report[] = [];
     const lostNodes = new Set<string>();
+    let hidingNodes = new Set<string>();
     const terminating = new Set<string>();
     const mounting: CacheEntry[] = [];
     for (const rule of rules) {
       for (const entry of await scope.list(rule.type)) {
-        if (rule.concerns?.(entry) === false || lostNodes.has(nodeOf(entry))) continue;
+        if (rule.concerns?.(entry) === false || hidingNodes.has(nodeOf(entry))) continue;
         const cached = this.#findings.get(entry);
         const own = cached === NONE ? undefined : await this.#report(scope, rule, entry, nowMs);
         if (this.#podsWithClaims.has(entry)) mounting.push(entry);
@@ -67,9 +73,12 @@ export class ProblemFinder {
         if (own[0]?.finding.reason === 'NodeNotReady') lostNodes.add(entry.name);
         reports.push(...own);
       }
-      if (rule.type === 'nodes') excludeOnlineSites(lostNodes, await scope.list('nodes'));
+      if (rule.type === 'nodes') hidingNodes = findHidingNodes(lostNodes, await scope.list('nodes'));
     }
     reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
+    const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));
+    for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
+      reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),

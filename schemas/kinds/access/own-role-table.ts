@@ -51,6 +51,13 @@ log-sink-controller
 member-link
   read multicluster.x-k8s.io:clusterprofiles,works
   patch,update multicluster.x-k8s.io:clusterprofiles/status,works/status
+site-healing-controller
+  read :nodes,pods,replicationcontrollers
+  read apps:deployments,replicasets
+  read troupe.dev:sites
+  patch troupe.dev:sites/status
+  create,delete :pods
+  record events
 site-placement-controller
   read :namespaces,nodes
   read troupe.dev:allocations,placements,sites

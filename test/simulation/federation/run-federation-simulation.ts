@@ -12,6 +12,7 @@ import { changeCases } from './change-cases.js';
 import { duplicateCases } from './duplicate-cases.js';
 import { FederationStory } from './federation-story.js';
 import { randomFaults } from './random-faults.js';
+import { rejoinCases } from './rejoin-cases.js';
 import { restoreCases } from './restore-cases.js';
 import { ruleCases } from './rule-cases.js';
 import { serviceCases } from './service-cases.js';
@@ -29,6 +30,7 @@ export const scriptedCases: readonly (readonly [string, Case])[] = Object.entrie
   ...admissionCases,
   ...duplicateCases,
   ...dependencyCases,
+  ...rejoinCases,
 });
 
 /** The scripted cases repeat, with other timing, after this many seeds. */
