@@ -107,7 +107,9 @@ export class WritePipeline {
       current ? attempt(current) : Promise.reject(new NotFoundError(aboutKey(definition, key)));
     let result = run();
     let untilMs: number | undefined;
-    for (let tries = 1, isFinal = false; ; tries++) {
+    // `retry` resets this later. As a loop variable, it would be a separate binding in each iteration.
+    let isFinal = false;
+    for (let tries = 1; ; tries++) {
       try {
         return await result;
       } catch (error) {

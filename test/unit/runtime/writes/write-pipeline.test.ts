@@ -250,3 +250,17 @@ test('plugins see the options of the request', async (t) => {
   const [{ fieldManager, fieldValidation }, { propagationPolicy }] = seen.map(({ request }) => request.options) as any;
   t.deepEqual([fieldManager, fieldValidation, propagationPolicy], ['anna', 'Strict', 'Foreground']);
 });
+
+test('a patch without a resourceVersion succeeds although other writes overtake it repeatedly', async (t) => {
+  let overtaken = 0;
+  const { plugIn } = recorder({
+    check: async ({ originator, operation }) => {
+      if (operation !== 'UPDATE' || originator.username !== 'anna' || overtaken === 10) return;
+      await controlPlane.clientFor('test').patch('configmaps', key, patch({ key: `${++overtaken}` }));
+    },
+  });
+  const { client, controlPlane } = await open(t, plugIn);
+  await client.create('configmaps', aMap());
+  const { stored } = await client.patch('configmaps', key, patch({ other: 'x' }));
+  t.deepEqual(stored.object['data'], { key: '10', other: 'x' });
+});
