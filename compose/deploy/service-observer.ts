@@ -1,7 +1,7 @@
 /** Judges the services of a running deployment from the watched pods, ReplicaSets, Services and Events. */
 import { NAME_LABEL } from '../../schemas/federation/cluster-profile.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import { type Condition, controllerOf, type Event, type KubeObject, type Pod } from '../../schemas/meta/object.js';
+import type { Condition, Event, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { PULLED_CONDITION } from '../../schemas/sites/image-pulls.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { UNDECLARED_VOLUME } from '../../schemas/stacks/container-options.js';
@@ -28,9 +28,6 @@ const SETTLE_MS = POLL_MS + 500;
 const JUDGED_PODS_MAX = 50;
 
 const restartsOf = (pod: Pod): number => pod.status?.containerStatuses?.[0]?.restartCount ?? 0;
-
-/** A Site's spare has the labels of the pod that it stands in for, but is no replica. */
-const isSpare = (pod: Pod): boolean => controllerOf(pod)?.kind === 'Site';
 
 const placeOf = ({ metadata, spec }: Pod): string | undefined =>
   metadata.annotations?.[NAME_LABEL] ?? metadata.labels?.[SITE_LABEL] ?? spec.nodeName;
@@ -194,7 +191,7 @@ export class ServiceObserver {
     const owner = currentOwner(workload, this.watched.list('ReplicaSet'));
     const all = this.watched
       .list<Pod>('Pod')
-      .filter((pod) => serviceOf(pod) === service.name && !this.#ignored.has(pod.metadata.uid) && !isSpare(pod));
+      .filter((pod) => serviceOf(pod) === service.name && !this.#ignored.has(pod.metadata.uid));
     const isWanted = this.isDistributed
       ? this.#compileDistributedTest(service, workload)
       : (pod: Pod) => isCurrent(pod, owner);
