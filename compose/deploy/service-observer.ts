@@ -1,7 +1,7 @@
 /** Judges the services of a running deployment from the watched pods, ReplicaSets, Services and Events. */
 import { NAME_LABEL } from '../../schemas/federation/cluster-profile.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
-import { type Condition, type Event, type KubeObject, type Pod } from '../../schemas/meta/object.js';
+import type { Condition, Event, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { PULLED_CONDITION } from '../../schemas/sites/image-pulls.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { UNDECLARED_VOLUME } from '../../schemas/stacks/container-options.js';
