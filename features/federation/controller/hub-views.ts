@@ -20,7 +20,7 @@ import { type Member, membersView, selectionOf } from './members.js';
 import { worksView } from './objects/work-view.js';
 import { Selection } from './selection.js';
 import { assertReadable } from '../../../runtime/views/unreadable.js';
-import { referencesIn } from './retention/references.js';
+import { referencesIn } from './objects/references.js';
 
 export const AUTOSCALER_TYPE = 'horizontalpodautoscalers.autoscaling';
 

@@ -33,7 +33,7 @@ import { writeStatus } from './status/write-status.js';
 import { Triggers } from './triggers.js';
 import { removalCauseOf, reportWithdrawn } from './withdrawal.js';
 import { WorkloadReconciler } from './workload-reconciler.js';
-import { isRetained, releaseRetained, RETENTION_CHECK_MS, takeOverRetained } from './retention/release-retained.js';
+import { isRetained, releaseRetained, RETENTION_CHECK_MS, takeOverRetained } from './objects/release-retained.js';
 
 export class Hub {
   readonly #views: HubViews;

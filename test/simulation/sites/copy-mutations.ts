@@ -5,7 +5,7 @@ const SITES = 'features/federation/controller/sites/';
 const WORKLOAD = `${SITES}copy-workload.js`;
 const QUEUE = `${SITES}deferred-queue.js`;
 const RETAIN = 'features/federation/controller/retention/retain-object.js';
-const RELEASE = 'features/federation/controller/retention/release-retained.js';
+const RELEASE = 'features/federation/controller/objects/release-retained.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['an offline site holds up a rollout', `${SITES}site-views.js`, '!site ||', '!site || false &&'],

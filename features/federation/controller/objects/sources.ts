@@ -14,7 +14,7 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { memberManifestOf } from './member-manifest.js';
 import { addressOf, type ObjectAddress } from './object-id.js';
 import { replicasIn } from './work-view.js';
-import { readRetained } from '../retention/release-retained.js';
+import { readRetained } from './release-retained.js';
 
 export interface Source extends ObjectAddress {
   readonly id: string;

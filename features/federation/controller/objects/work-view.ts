@@ -15,7 +15,7 @@ import { valueAtPath } from '../../../../schemas/kinds/custom-scale.js';
 import type { Labels } from '../../../../schemas/meta/label-selector.js';
 import { type ObjectKey, splitKey } from '../../../../schemas/meta/object.js';
 import { idOf } from './object-id.js';
-import { referencesIn } from '../retention/references.js';
+import { referencesIn } from './references.js';
 
 /** `spec.source` of a Work. `revision` is a hash of the manifest without its replicas. */
 export type WorkSource = Readonly<Record<'type' | 'key' | 'uid' | 'revision', string>> &

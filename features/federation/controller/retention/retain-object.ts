@@ -22,7 +22,7 @@ import { unlessGone } from '../../../../actors/controllers/write-errors.js';
 import { idOf } from '../objects/object-id.js';
 import { worksView } from '../objects/work-view.js';
 import { copyOf } from '../sites/copy-view.js';
-import { referencesIn } from './references.js';
+import { referencesIn } from '../objects/references.js';
 
 interface Dependencies {
   readonly lookup: ObjectLookup;

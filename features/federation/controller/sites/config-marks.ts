@@ -10,7 +10,7 @@ import type { Manifest } from '../../../../schemas/federation/work.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import type { HubViews } from '../hub-views.js';
 import { addressOf, type ObjectAddress } from '../objects/object-id.js';
-import { referencesIn } from '../retention/references.js';
+import { referencesIn } from '../objects/references.js';
 import { limitedTo } from '../scope.js';
 import { Renderer } from '../objects/renderer.js';
 

@@ -15,7 +15,7 @@ import { controllerOf, type Job, keyOf, type KubeObject, type ObjectKey } from '
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';
 import { SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
-import { referencesIn } from '../retention/references.js';
+import { referencesIn } from '../objects/references.js';
 
 /** The revision from which a copy was made. */
 export const REVISION_ANNOTATION = 'troupe.dev/copy-revision';

@@ -28,7 +28,7 @@ import { SiteTriggers } from './site-triggers.js';
 import { SiteViews } from './site-views.js';
 import { advanceQueue, QUEUE_TYPE } from './deferred-queue.js';
 import { withConfigMarks } from './config-marks.js';
-import { isRetained, releaseRetained } from '../retention/release-retained.js';
+import { isRetained, releaseRetained } from '../objects/release-retained.js';
 
 export class SitePlacer {
   readonly #views: SiteViews;

@@ -13,7 +13,7 @@ import type { Member } from '../members.js';
 import { type CopiedTypeItem, copiedTypeView, type Copy, isOriginal, withoutOwners } from './copy-view.js';
 import { assertReadable } from '../../../../runtime/views/unreadable.js';
 import { RETAINED_TYPES, retainedFrom } from '../../../../schemas/federation/retained-objects.js';
-import { referencesIn } from '../retention/references.js';
+import { referencesIn } from '../objects/references.js';
 
 interface SiteNode {
   readonly site: string;

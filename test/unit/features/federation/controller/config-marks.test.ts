@@ -2,7 +2,7 @@ import test from 'ava';
 import type { HubViews } from '../../../../../features/federation/controller/hub-views.js';
 import { addressOf } from '../../../../../features/federation/controller/objects/object-id.js';
 import { type Rendered, Renderer } from '../../../../../features/federation/controller/objects/renderer.js';
-import { referencesIn } from '../../../../../features/federation/controller/retention/references.js';
+import { referencesIn } from '../../../../../features/federation/controller/objects/references.js';
 import {
   isMarked,
   withConfigMarks,

@@ -1,7 +1,7 @@
 /** Finds the ConfigMaps, Secrets and ServiceAccounts that a workload names. Pure. */
 import { keyOf } from '../../../../schemas/meta/object.js';
 import { isJsonObject } from '../../../../schemas/patch/json-value.js';
-import { idOf } from '../objects/object-id.js';
+import { idOf } from './object-id.js';
 
 /** Each field holds a name, an object with a `name`, or a list of those. */
 const TYPES_BY_FIELD = new Map([

@@ -13,10 +13,10 @@ import { keyOf, keyOfObject, type KubeObject } from '../../../../schemas/meta/ob
 import { inBatches } from '../../../../actors/controllers/in-batches.js';
 import { unlessGone } from '../../../../actors/controllers/write-errors.js';
 import type { HubViews } from '../hub-views.js';
-import { idOf, type ObjectAddress } from '../objects/object-id.js';
-import type { Source } from '../objects/sources.js';
-import type { WorkItem } from '../objects/work-view.js';
-import { patchWork } from '../objects/work-writes.js';
+import { idOf, type ObjectAddress } from './object-id.js';
+import type { Source } from './sources.js';
+import type { WorkItem } from './work-view.js';
+import { patchWork } from './work-writes.js';
 
 /** Retained objects are few, and any workload may release one, so they are polled. */
 export const RETENTION_CHECK_MS = 10_000;
