@@ -8,7 +8,7 @@ import { controllerOf } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { ViewSpec } from '../../runtime/views/view.js';
-import { networkLabelsOf } from '../../schemas/sites/spares.js';
+import { primaryOf } from '../../schemas/sites/spares.js';
 
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
 
@@ -23,6 +23,8 @@ export interface PodItem {
   /** The labels by which Services select the pod. They differ from `labels` only for a spare. */
   readonly serviceLabels?: Readonly<Record<string, string>> | undefined;
   readonly controller: OwnerReference | undefined;
+  /** For a spare, the controller of its primary. */
+  readonly primaryOwner?: OwnerReference | undefined;
   readonly phase: PodPhase;
   /** The node failed the pod before any container ran. */
   readonly refused: boolean;
@@ -82,6 +84,7 @@ function projectPod(object: KubeObject, key: ObjectKey): PodItem {
   const { metadata, spec, status } = pod;
   const ready = status?.conditions?.find((condition) => condition.type === 'Ready');
   const transition = ready?.lastTransitionTime;
+  const primary = primaryOf(metadata);
   const createdMs = parseTime(metadata.creationTimestamp);
   const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
   return {
@@ -91,7 +94,8 @@ function projectPod(object: KubeObject, key: ObjectKey): PodItem {
     uid: metadata.uid,
     resourceVersion: metadata.resourceVersion,
     labels: metadata.labels,
-    serviceLabels: networkLabelsOf(metadata),
+    serviceLabels: primary?.labels ?? metadata.labels,
+    primaryOwner: primary?.owner,
     controller: controllerOf(pod),
     phase: (status?.phase as PodPhase | undefined) ?? 'Pending',
     refused: status?.phase === 'Failed' && !status.containerStatuses?.length,
@@ -114,8 +118,12 @@ function projectPod(object: KubeObject, key: ObjectKey): PodItem {
 
 const isPod = (object: KubeObject): object is Pod => object.kind === 'Pod';
 
+/** The key in the index `owner` for the spares of an owner's pods. */
+export const sparesOf = (ownerUid: string): string => `spares/${ownerUid}`;
+
 const indexes = {
-  owner: (pod: PodItem) => (pod.controller ? [pod.controller.uid] : []),
+  owner: ({ controller, primaryOwner }: PodItem) =>
+    primaryOwner ? [sparesOf(primaryOwner.uid)] : controller ? [controller.uid] : [],
   orphans: (pod: PodItem) => (pod.controller ? [] : [pod.namespace]),
   namespace: (pod: PodItem) => [pod.namespace],
   node: (pod: PodItem) => (pod.nodeName ? [pod.nodeName] : []),

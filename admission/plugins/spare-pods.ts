@@ -6,15 +6,25 @@ import type { AdmissionPlugin, AdmissionRequest } from '../../runtime/writes/adm
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { HEALING_CONTROLLER, isSpare, PRIMARY_ANNOTATION, SPARE_LABEL } from '../../schemas/sites/spares.js';
 import { forbidPod } from './completed-pod.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
 
 const markOf = (pod: KubeObject | undefined): string | undefined =>
   pod && isSpare(pod.metadata) ? (pod.metadata.annotations?.[PRIMARY_ANNOTATION] ?? '') : undefined;
 
+const copiedPartsOf = ({ metadata, spec: { containers, initContainers = [] } }: Pod): readonly unknown[] => [
+  metadata.labels,
+  ...[...containers, ...initContainers].map(({ image }) => image),
+];
+
 function check({ object, oldObject, subresource }: AdmissionRequest): void {
   if (markOf(object) !== markOf(oldObject))
     forbidPod(object as Pod, `only a Site sets ${SPARE_LABEL} and ${PRIMARY_ANNOTATION}: leave them as they were`);
-  if (subresource === 'resize' && isSpare(object!.metadata))
-    forbidPod(object as Pod, 'a spare has the resources of its primary: resize that pod instead');
+  if (!oldObject || !isSpare(oldObject.metadata)) return;
+  if (subresource === 'resize' || !deepEqual(copiedPartsOf(object as Pod), copiedPartsOf(oldObject as Pod)))
+    forbidPod(
+      object as Pod,
+      'a spare follows the labels, images and resources of its primary: change that pod instead',
+    );
 }
 
 export const sparePods: readonly AdmissionPlugin[] = [

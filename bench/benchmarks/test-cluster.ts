@@ -30,7 +30,7 @@ export async function testCluster(say: (text: string) => void): Promise<readonly
   Object.assign(process.env, ofLauncher);
   const theirs: Sample[] = [];
   const ours = new Map<string, Sample[]>(Object.keys(SETTINGS).map((name) => [name, []]));
-  // The first round fills the page cache and Node's compile cache, and is not counted.
+  // The first round fills the page cache, and is not counted.
   for (let round = 0; round <= rounds; round++) {
     say(`${round === 0 ? 'warming up' : `round ${round} of ${rounds}`}, load average ${loadavg()[0]!.toFixed(1)}`);
     if (missing.length === 0) theirs.push(await measure(() => KubernetesCluster.startAsEnvtest()));

@@ -8,6 +8,8 @@ export const ASK_INTERVAL_MS = 2_000;
 const SILENT_ATTEMPTS = 3;
 /** A node that has never answered may be beyond the site's metered link. */
 const UNREACHED_INTERVAL_MAX_MS = 600_000;
+/** Longer than a restart of the agent. */
+const MUTE_AFTER_MS = 60_000;
 
 /** An `unreached` neighbor has never answered. A firewall may be the cause, so nothing follows from its silence. */
 export type NeighborState = 'unreached' | 'alive' | 'lost';
@@ -45,6 +47,11 @@ export class Neighbor {
   /** For at least this long, its pods have been unreachable. */
   get silentMs(): number {
     return this.#silent * ASK_INTERVAL_MS;
+  }
+
+  /** Its machine answers, but its agent is down, has other keys or is behind a firewall. */
+  get isMute(): boolean {
+    return this.state === 'alive' && this.unreportedMs >= MUTE_AFTER_MS;
   }
 
   /** Called when the neighbor has asked this node, which ends a backoff. */

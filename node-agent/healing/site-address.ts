@@ -12,6 +12,9 @@ import type { AddressHolder } from './site-network.js';
 const LEASE_MS = 10_000;
 /** By then, a silent holder's lease has expired. */
 const TAKE_AFTER_MS = LEASE_MS + 2_000;
+/** Longer than the start of an ingress proxy. */
+const YIELD_AFTER_MS = 30_000;
+const IN_USE = 'another machine uses it';
 
 export interface AddressSituation {
   /** Undefined if this node is to hold none. */
@@ -19,6 +22,7 @@ export interface AddressSituation {
   readonly neighbors: ReadonlyMap<string, Neighbor>;
   /** Why this node must not hold the address, if so. */
   readonly obstacle: string | undefined;
+  readonly fitness: number;
 }
 
 export const isHeard = ({ state, unreportedMs }: Neighbor): boolean =>
@@ -28,6 +32,10 @@ export class SiteAddress {
   #ip: string | undefined;
   #isHeld = false;
   #problem: string | undefined;
+  #fitness = 0;
+  /** Since when a neighbor has been fitter. */
+  #outrankedMs: number | undefined;
+  #isYielding = false;
 
   constructor(
     private readonly node: string,
@@ -36,7 +44,12 @@ export class SiteAddress {
   ) {}
 
   get report(): NeighborReport['address'] {
-    return this.#ip === undefined || this.#problem ? undefined : { ip: this.#ip, isHeld: this.#isHeld };
+    if (this.#ip === undefined || this.#problem || this.#isYielding) return undefined;
+    return { ip: this.#ip, isHeld: this.#isHeld, fitness: this.#fitness };
+  }
+
+  get isForeign(): boolean {
+    return this.#problem === IN_USE;
   }
 
   get conditions(): ConditionTuple[] {
@@ -49,7 +62,8 @@ export class SiteAddress {
   }
 
   /** Call it several times per lease, and not concurrently. Never rejects. */
-  async update({ ip, neighbors, obstacle }: AddressSituation): Promise<void> {
+  async update({ ip, neighbors, obstacle, fitness }: AddressSituation): Promise<void> {
+    this.#fitness = fitness;
     try {
       if (ip !== this.#ip) await this.#release();
       this.#ip = ip;
@@ -73,14 +87,19 @@ export class SiteAddress {
         ? { ...report.address, goesFirst: name < this.node || report.unheard.includes(this.node) }
         : [],
     );
-    if (this.#isHeld && rivals.some(({ isHeld, goesFirst }) => isHeld && goesFirst))
+    const nowMs = this.clock.monotonic();
+    this.#outrankedMs = rivals.some(({ fitness }) => fitness > this.#fitness)
+      ? (this.#outrankedMs ?? nowMs)
+      : undefined;
+    this.#isYielding = nowMs - (this.#outrankedMs ?? nowMs) >= YIELD_AFTER_MS;
+    if (this.#isYielding || (this.#isHeld && rivals.some(({ isHeld, goesFirst }) => isHeld && goesFirst)))
       return void (await this.#release());
     if (!this.#isHeld) {
       const isUndecided = heard.some(([, { report }]) => !report);
       if (isUndecided || rivals.some(({ isHeld, goesFirst }) => isHeld || goesFirst)) return undefined;
       if (neighbors.size > 0 && [...neighbors.values()].every(({ state }) => state === 'unreached'))
         return 'no neighbor has answered yet';
-      if (await this.holder.isInUse(ip)) return 'another machine uses it';
+      if (await this.holder.isInUse(ip)) return IN_USE;
     }
     await this.holder.hold(ip, this.clock.monotonic() + LEASE_MS);
     this.#isHeld = true;

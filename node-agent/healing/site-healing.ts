@@ -26,6 +26,8 @@ export interface HealingRecord {
   readonly neighbors: readonly { readonly name: string; readonly address: string; readonly state: NeighborState }[];
   /** The UIDs of the started spares. */
   readonly started: readonly string[];
+  /** The LoadBalancer Services that the site's address serves. */
+  readonly balanced: readonly string[];
 }
 
 export interface HealingPorts {
@@ -55,13 +57,17 @@ export class SiteHealing {
     this.#feed = agent.feeds.subscribe(neighborFeed);
     this.#spares = new SpareStarter(agent.clock, new Set(saved.started));
     this.#address = new SiteAddress(agent.nodeName, ports.holder, agent.clock);
-    this.#services = new SiteServices(() => agent.feeds.subscribe(serviceFeed));
+    this.#services = new SiteServices(() => agent.feeds.subscribe(serviceFeed), saved.balanced);
     void this.#tick();
   }
 
   static async start(agent: HealingAgent, ports: HealingPorts): Promise<SiteHealing> {
     const saved = await ports.store?.load();
-    return new SiteHealing(agent, ports, typeof saved === 'object' ? saved : { neighbors: [], started: [] });
+    return new SiteHealing(
+      agent,
+      ports,
+      typeof saved === 'object' ? saved : { neighbors: [], started: [], balanced: [] },
+    );
   }
 
   /** Spares keep running, and the address stays until its lease expires. */
@@ -79,16 +85,24 @@ export class SiteHealing {
     this.#react();
     const ip = site.settings?.healing?.address;
     const obstacle = ip && this.#findAddressObstacle(ip);
-    this.#services.serveAt(obstacle ? undefined : ip);
+    this.#services.serveAt(obstacle || this.#address.isForeign ? undefined : ip);
     await this.#listen();
     if (this.#isStopped) return;
     // A starting agent leaves the address alone until it knows its neighbors and its containers.
     if (machine.connected && this.#feed.position !== INITIAL_POSITION) {
       const unfit = machine.isRuntimeUp && !machine.isShuttingDown ? undefined : 'the node is not ready';
-      await this.#address.update({ ip, neighbors: this.#neighbors, obstacle: obstacle ?? unfit });
+      await this.#address.update({
+        ip,
+        neighbors: this.#neighbors,
+        obstacle: obstacle ?? unfit,
+        fitness: machine.fitness,
+      });
     }
+    if (this.#isStopped) return;
+    const before = machine.siteConditions ?? [];
     machine.siteConditions = [...this.#neighborConditions(), ...this.#address.conditions];
-    if (!this.#isStopped) this.#timer = clock.after(ASK_INTERVAL_MS, () => void this.#tick());
+    if (!deepEqual(before, machine.siteConditions)) this.agent.statusChanged();
+    this.#timer = clock.after(ASK_INTERVAL_MS, () => void this.#tick());
   }
 
   #findAddressObstacle(ip: string): string | undefined {
@@ -140,7 +154,11 @@ export class SiteHealing {
   #react(): void {
     const { agent } = this;
     agent.endpoints.setNeighbors(
-      Array.from(this.#neighbors, ([node, { state, report }]) => ({ node, isLost: state === 'lost', report })),
+      Array.from(this.#neighbors, ([node, { state, report, isMute }]) => ({
+        node,
+        isLost: state === 'lost',
+        report: isMute && !agent.endpoints.isDetached ? undefined : report,
+      })),
     );
     if (!agent.machine.connected) return;
     for (const uid of this.#spares.started) if (!agent.isDesired(uid)) this.#spares.started.delete(uid);
@@ -155,12 +173,13 @@ export class SiteHealing {
       address,
       state: this.#neighbors.get(name)!.state,
     }));
-    const record = { neighbors, started: [...this.#spares.started] };
+    const started = [...this.#spares.started];
+    const record = { neighbors, started, balanced: this.#services.balanced };
     if (deepEqual(record, this.saved)) return;
     this.#isSaving = true;
     try {
       await this.ports.store?.save(record);
-      this.agent.logger.info(record, "the state of the site's nodes or spares has changed");
+      this.agent.logger.info({ neighbors, started }, "the state of the site's nodes or spares has changed");
       [this.saved, this.#saveError] = [record, undefined];
     } catch (error) {
       const { message } = error as Error;
@@ -182,6 +201,8 @@ export class SiteHealing {
     if (unreached)
       return failed('NeverReached', `has never had an answer from ${unreached} on TCP port ${NEIGHBOR_PORT}`);
     if (lost) return failed('NeighborLost', `gets no answer from ${lost}`);
+    const mute = [...this.#neighbors].flatMap(([name, { isMute }]) => (isMute ? name : [])).join(', ');
+    if (mute) return failed('NoReports', `gets no reports from the agent of ${mute} on TCP port ${NEIGHBOR_PORT}`);
     return [[NEIGHBORS_CONDITION, 'True', 'NeighborsAnswer', 'all other nodes of the site answer']];
   }
 }

@@ -10,9 +10,18 @@ export class SiteServices {
    * The Services that have had the nodes' addresses. The control plane withdraws those while a site is silent, and a
    * node that reconnects sees that before it is ready again.
    */
-  #balanced = new Set<string>();
+  #balanced: Set<string>;
 
-  constructor(private readonly services: () => SubscribedFeed<ServiceItem>) {}
+  constructor(
+    private readonly services: () => SubscribedFeed<ServiceItem>,
+    balanced: readonly string[],
+  ) {
+    this.#balanced = new Set(balanced);
+  }
+
+  get balanced(): readonly string[] {
+    return [...this.#balanced];
+  }
 
   serveAt(ip: string | undefined): void {
     if (ip !== this.#ip) this.services().adjust(ip === undefined ? undefined : (item) => this.#adjust(item, ip));

@@ -18,6 +18,7 @@ export interface HealingAgent {
   readonly endpoints: LocalEndpoints;
   pods(): Iterable<PodWorker>;
   isDesired(uid: string): boolean;
+  statusChanged(): void;
 }
 
 export type LoadHealing = (agent: HealingAgent) => Promise<{ stop(): void }>;

@@ -130,6 +130,12 @@ export class Machine implements MachineFacts {
     return this.#down === undefined;
   }
 
+  /** Ranks how well the node serves clients. A working data path counts more than a working ingress proxy. */
+  get fitness(): number {
+    const { dataPathCondition, ingressProxyCondition } = this.options;
+    return 2 * Number(dataPathCondition?.()?.status !== 'False') + Number(ingressProxyCondition?.()?.status === 'True');
+  }
+
   /** Refreshes the runtime info. Throws RuntimeError. */
   async refreshInfo(): Promise<void> {
     this.#info = await this.runtime.info();

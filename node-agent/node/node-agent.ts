@@ -154,6 +154,7 @@ export class NodeAgent {
         endpoints: this.#endpoints,
         pods: view.pods,
         isDesired: (uid) => desired.has(uid),
+        statusChanged: () => this.statusChanged(),
       });
     const reporter = (this.#reporter = new StatusReporter({
       clock,

@@ -49,6 +49,6 @@ export interface NeighborReport {
   readonly isDetached: boolean;
   /** The neighbors that do not answer this node. */
   readonly unheard: readonly string[];
-  /** Absent if the node cannot hold the site's address. */
-  readonly address?: { readonly ip: string; readonly isHeld: boolean } | undefined;
+  /** Absent if the node cannot hold the site's address, or leaves it to a fitter one. */
+  readonly address?: { readonly ip: string; readonly isHeld: boolean; readonly fitness: number } | undefined;
 }

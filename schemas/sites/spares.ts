@@ -9,7 +9,7 @@ import type { ObjectMeta, OwnerReference, Pod } from '../meta/object.js';
 export const SPARE_LABEL = 'troupe.dev/spare';
 /** Holds the `Primary` in JSON. */
 export const PRIMARY_ANNOTATION = 'troupe.dev/spare-of';
-/** A pod with this annotation gets no spare, whatever its value. */
+/** A pod or a workload with this annotation gets no spare, whatever its value. */
 export const NO_SPARE_ANNOTATION = 'troupe.dev/no-spare';
 export const HEALING_CONTROLLER = 'site-healing-controller';
 /** Declared by an agent that answers its neighbors and holds spares back. Any other agent would start them. */
@@ -26,6 +26,7 @@ export interface Primary {
   readonly uid: string;
   readonly generation: number;
   readonly node: string;
+  readonly priority: number;
   readonly labels: Labels;
   readonly owner: OwnerReference;
 }
@@ -35,22 +36,31 @@ export const isSpare = ({ labels }: { readonly labels?: Labels | undefined }): b
 
 /** Undefined unless the pod is a spare. */
 export function primaryOf(metadata: ObjectMeta): Primary | undefined {
-  return isSpare(metadata)
-    ? (JSON.parse(metadata.annotations?.[PRIMARY_ANNOTATION] ?? 'null') ?? undefined)
-    : undefined;
+  if (!isSpare(metadata)) return undefined;
+  try {
+    const primary: Primary = JSON.parse(metadata.annotations?.[PRIMARY_ANNOTATION] ?? '');
+    return primary.owner.uid && primary.labels ? primary : undefined;
+  } catch {
+    return undefined; // Earlier releases admit any value.
+  }
 }
 
 /** The labels by which Services and NetworkPolicies select a pod. */
 export const networkLabelsOf = (metadata: ObjectMeta): Labels | undefined =>
   primaryOf(metadata)?.labels ?? metadata.labels;
 
-/** A spare as its node sees it, so that the downward API and the log archive treat it as one of the workload's pods. */
+/** A spare as its node sees it, so that the downward API, the log archive and evictions treat it as its primary. */
 export function withPrimaryIdentity(pod: Pod): Pod {
   const primary = primaryOf(pod.metadata);
   if (!primary) return pod;
   const labels = { ...primary.labels, ...pod.metadata.labels };
-  return { ...pod, metadata: { ...pod.metadata, labels, ownerReferences: [primary.owner] } };
+  const spec = { ...pod.spec, priority: primary.priority };
+  return { ...pod, spec, metadata: { ...pod.metadata, labels, ownerReferences: [primary.owner] } };
 }
 
 export const isDormantSpare = ({ metadata, status }: Pod): boolean =>
   isSpare(metadata) && !status?.conditions?.some((one) => one.type === SPARE_CONDITION && one.status === 'True');
+
+/** A started spare has its primary's priority, or its own replacement would preempt it. */
+export const boundPriorityOf = (pod: Pod): number =>
+  (isDormantSpare(pod) ? undefined : primaryOf(pod.metadata)?.priority) ?? pod.spec.priority ?? 0;

@@ -88,6 +88,8 @@ real('users can neither make nor unmake a spare, and unsafe settings are refused
     `annotate pod ${name} --overwrite troupe.dev/spare-of=x`,
   ])
     t.regex(await kubectl.fails(line), /only a Site sets/);
+  for (const line of [`label pod ${name} app=till`, `set image pod/${name} app=other:1`])
+    t.regex(await kubectl.fails(line), /change that pod instead/);
   const refusalOf = (spec: object) => kubectl.fails('apply -f -', { input: JSON.stringify(site(spec)) });
   t.regex(await refusalOf({ healing: {}, disconnection: { policy: 'Stop' } }), /choose one of them/);
   for (const address of ['10.0.0.5/24', '127.0.0.1', 'fd00::1', 'shop'])

@@ -72,7 +72,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   full: runFullSimulation,
   keepers: runFailoverSimulation,
   sites: runSiteSimulation,
-  healing: runHealingSimulation,
+  healing: (seed: number) => runHealingSimulation(seed),
   stores: (seed) => runHostSimulation(seed, true),
   sinks: runSinkSimulation,
   helm: runHelmSimulation,

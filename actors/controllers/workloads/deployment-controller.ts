@@ -17,7 +17,7 @@ import { controllerOf, type Deployment, keyOf, type ObjectKey, type ReplicaSet }
 import { followPrePullNodes, writeImageRequests } from './image-pulls/pull-requests.js';
 import { nextRollout } from './next-rollout.js';
 import { candidatesIn, ownable, ownedBy, ownersOf } from './ownership.js';
-import { isFinished, type PodItem, podsView } from '../pod-view.js';
+import { isFinished, type PodItem, podsView, sparesOf } from '../pod-view.js';
 import { replicaSetsView } from './replica-set-workload.js';
 import { RolloutWrites } from './rollout-writes.js';
 import { workloadsView } from './workload-view.js';
@@ -51,7 +51,8 @@ export class DeploymentController implements Controller {
   }
 
   /** Only Recreate and image pulls in sites depend on pods directly. Everything else uses the ReplicaSets' statuses. */
-  #keysOf({ controller, namespace, pull }: PodItem): readonly ObjectKey[] {
+  #keysOf(pod: PodItem): readonly ObjectKey[] {
+    const { primaryOwner: controller = pod.controller, namespace, pull } = pod;
     const set = controller?.kind === 'ReplicaSet' && this.#replicaSets.get(keyOf(namespace, controller.name));
     const owner = set ? controllerOf(set) : undefined;
     if (owner?.kind !== 'Deployment') return [];
@@ -86,7 +87,8 @@ export class DeploymentController implements Controller {
   }
 
   #hasRunningPods(replicaSetUid: string): boolean {
-    for (const pod of this.#pods.by('owner', replicaSetUid)) if (!isFinished(pod)) return true;
+    for (const owner of [replicaSetUid, sparesOf(replicaSetUid)])
+      for (const pod of this.#pods.by('owner', owner)) if (!isFinished(pod)) return true;
     return false;
   }
 }

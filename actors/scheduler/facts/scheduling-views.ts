@@ -9,6 +9,7 @@ import { GROUP_LABEL, type PodGroup, podGroupOf } from './pod-group.js';
 import { withEffectiveRequests } from './effective-requests.js';
 import { podIdentityOf } from './pod-identity.js';
 import { DEFAULT_SCHEDULER, podRequestOf } from './pod-request.js';
+import { boundPriorityOf } from '../../../schemas/sites/spares.js';
 
 export const SCHEDULER = DEFAULT_SCHEDULER;
 
@@ -50,7 +51,7 @@ export const boundPodsView: ViewSpec<BoundPod> = {
       node: spec.nodeName,
       request: podRequestOf(withEffectiveRequests(pod)),
       identity: podIdentityOf(pod),
-      priority: spec.priority ?? 0,
+      priority: boundPriorityOf(pod),
       startTime: status?.startTime,
       isTerminating: metadata.deletionTimestamp !== undefined,
     };

@@ -40,7 +40,7 @@ function survivalText(nodeLoss: SiteReport['nodeLoss']): string {
   if (!nodeLoss?.length) return nodeLoss ? UNKNOWN : OFF;
   const needed = nodeLoss.flatMap(({ node, survives }) => (survives ? [] : node));
   if (needed.length === 0) return 'yes';
-  return needed.length === nodeLoss.length ? 'no' : `not of ${needed.join(',')}`;
+  return needed.length === nodeLoss.length ? 'no' : `no (${needed.join(',')})`;
 }
 
 function cellsOf(nodes: readonly SiteNodeReport[], nowMs: number): string[] {

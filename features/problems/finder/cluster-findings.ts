@@ -69,7 +69,7 @@ const nodeRules = [
     SITE_ADDRESS_CONDITION,
     'False',
     'SiteAddressUnusable',
-    "The site's address cannot be on this node",
+    'The node cannot take over clients',
     "Check the Site's spec.healing.address.",
     MINUTE,
   ),

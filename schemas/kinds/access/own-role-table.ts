@@ -52,7 +52,7 @@ member-link
   read multicluster.x-k8s.io:clusterprofiles,works
   patch,update multicluster.x-k8s.io:clusterprofiles/status,works/status
 site-healing-controller
-  read :nodes,pods,replicationcontrollers
+  read :nodes,pods,replicationcontrollers,resourcequotas
   read apps:deployments,replicasets
   read troupe.dev:sites
   patch troupe.dev:sites/status

@@ -4,20 +4,22 @@ export const fleetChecks: readonly Check[] = [
   {
     name: 'edge-fleets',
     about:
-      'Workers at a site whose uplink is cut, delayed, throttled and lossy ([test/edge-fleets](../../test/edge-fleets/README.md)). `offline-reboot` runs one scenario; `idle-traffic` takes an hour',
+      'Workers at a site whose uplink is cut, delayed, throttled and lossy ([test/edge-fleets](../../test/edge-fleets/README.md)). `offline-reboot` runs one scenario; `idle-traffic` and `healing-traffic` take an hour each',
     run: ['test/edge-fleets/main.ts'],
     programs: CLUSTER_PROGRAMS,
     needs: ['root', 'dockerd'],
     covers: [
+      'actors/controllers/nodes/healing',
       'actors/node-links',
       'bus',
       'features/federation/controller/sites',
       'fleet/enrolment',
       'fleet/rollout',
+      'node-agent/healing',
       'node-agent/local-api',
       'node-agent/offline',
     ],
-    minutes: 150,
+    minutes: 240,
     short: { minutes: 2, args: ['port-443'] },
   },
   {

@@ -58,10 +58,13 @@ async function death(shop: Shop): Promise<void> {
 async function agentRestart(shop: Shop): Promise<void> {
   const { random, tillNode } = shop;
   shop.forbidsSpares = 'a restart of an agent starts no spare';
-  shop.cutLink(random.pick(['none', 'both']));
+  const [cut, downMs] = [random.pick(['none', 'both'] as const), random.between(1_000, 300_000)];
+  shop.cutLink(cut);
   shop.count('agent restart');
   tillNode.crashAgent();
-  await shop.sleep(random.between(1_000, 300_000));
+  await shop.sleep(downMs);
+  if (cut === 'none' && downMs > 90_000)
+    shop.check('the status names a mute agent', shop.risks.join().includes('no reports'));
   tillNode.startAgent();
   shop.cutLink('none');
 }
@@ -194,6 +197,15 @@ async function switchOff(shop: Shop): Promise<void> {
   await shop.write('PATCH', `${SITES}/shop`, { spec: { healing: { enabled: true } } });
 }
 
+async function brokenProxy(shop: Shop): Promise<void> {
+  const fit = shop.machines.find((one) => one !== shop.holders[0])!;
+  shop.count('broken ingress proxy');
+  for (const one of shop.machines) one.isProxyUp = one === fit;
+  await shop.within(45_000, 'the address moves to a node that can serve it', () => shop.holders.includes(fit));
+  await shop.within(90_000, 'the status names the last ingress proxy', () => shop.risks.join().includes('Ingresses'));
+  for (const one of shop.machines) one.isProxyUp = true;
+}
+
 /** The nodes have never reached each other's port. */
 export async function openBehindFirewall(shop: Shop): Promise<void> {
   const invariant = (shop.forbidsSpares = 'nothing follows from the silence of a neighbor that has never answered');
@@ -217,5 +229,7 @@ export const episodes = [
   olderAgent,
   rebootWithoutAgent,
   switchOff,
+  brokenProxy,
+  death,
   death,
 ];

@@ -11,7 +11,7 @@ const PLAN = `${CONTROLLER}spare-plan.js`;
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['a machine without its agent is lost', NEIGHBOR, "answer === 'machine' &&", 'false &&'],
   ['a rebooted machine counts as alive', NEIGHBOR, "&& this.state !== 'lost'", ''],
-  ['a neighbor that has never answered can be lost', NEIGHBOR, "this.state === 'alive' &&", ''],
+  ['a neighbor that has never answered can be lost', NEIGHBOR, "if (this.state === 'alive' &&", 'if ('],
   ['a lost node keeps its endpoints', ENDPOINTS, 'if (isLost)', 'if (false)'],
   ["the control plane overrules an offline neighbor's report", ENDPOINTS, '|| report.isDetached', ''],
   ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
@@ -31,7 +31,15 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a pod with a volume gets a spare', `${CONTROLLER}spare-draft.js`, 'if (stateful)', 'if (false)'],
   ["a spare may be on its primary's node", `${CONTROLLER}spare-draft.js`, 'values: [node]', "values: ['none']"],
   ['a Recreate Deployment gets a spare', `${CONTROLLER}healing-views.js`, "=== 'Recreate'", "=== ''"],
-  ['the annotation against spares is ignored', PLAN, 'if (pod.wantsNoSpare)', 'if (false)'],
+  [
+    'the annotation against spares is ignored',
+    `${CONTROLLER}healing-views.js`,
+    'NO_SPARE_ANNOTATION,',
+    'STANDBY as NO_SPARE_ANNOTATION,',
+  ],
+  ['a node without its ingress proxy keeps the address', ADDRESS, 'fitness > this.#fitness', 'false'],
+  ['the status ignores ingress proxies', `${CONTROLLER}site-survival.js`, 'lost.servesIngresses', 'false'],
+  ['the status ignores a mute agent', NEIGHBOR, '>= MUTE_AFTER_MS', '< 0'],
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
   ['a spare goes before its successor is ready', PLAN, '+ others < workload.replicas', '< 0'],
   ['a spare goes before all nodes know its successor', PLAN, 'isStarted ? retire : remove', 'remove'],
@@ -53,10 +61,32 @@ export const healingMutations: readonly Mutation[] = rules.map(([name, module, f
 }));
 
 const LINK = { module: 'node-agent/healing/tcp-neighbor-link.js', test: 'unit/node-agent/healing/tcp-neighbor-link' };
+const STARTED = { test: 'simulation/started-spares' };
 const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' };
 
 /** The simulated network has no keys, and its timing seldom shows the other rules. */
 export const testedHealingMutations = [
+  {
+    ...STARTED,
+    name: 'healing: a started spare is preempted',
+    module: 'actors/scheduler/facts/scheduling-views.js',
+    find: 'boundPriorityOf(pod)',
+    replace: 'spec.priority',
+  },
+  {
+    ...STARTED,
+    name: 'healing: spares pile up outside a quota',
+    module: PLAN,
+    find: '!findDelay(pod, site)',
+    replace: 'true',
+  },
+  {
+    ...STARTED,
+    name: 'healing: Recreate does not wait for a spare',
+    module: 'actors/controllers/workloads/deployment-controller.js',
+    find: 'sparesOf(replicaSetUid)',
+    replace: '',
+  },
   { ...LINK, name: 'healing: any report is believed', find: 'isAuthentic ?', replace: 'true ?' },
   {
     ...LINK,

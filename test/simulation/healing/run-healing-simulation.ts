@@ -19,13 +19,13 @@ async function story(shop: Shop): Promise<void> {
   }
 }
 
-export async function runHealingSimulation(seed: number): Promise<SeedReport> {
+export async function runHealingSimulation(seed: number, play = story): Promise<SeedReport> {
   const world = new World(seed);
   const fail = (error: unknown) => world.fail(error instanceof Error ? error : new Error(String(error)));
   const shop = new Shop(world);
   let isOver = false;
   process.on('unhandledRejection', fail);
-  story(shop).then(() => (isOver = true), fail);
+  play(shop).then(() => (isOver = true), fail);
   await world.run(() => isOver).finally(() => process.off('unhandledRejection', fail));
   if (!world.failure && !isOver) world.broken('the simulation makes progress', 'nothing is left to do');
   const { steps, elapsedMs: virtualMs, failure, trace } = world;

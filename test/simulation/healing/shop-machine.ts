@@ -27,6 +27,7 @@ export class ShopMachine extends SiteMachine {
   /** Whether its next agent is of a release without healing. */
   isOld = false;
   shortOf: 'disk' | 'memory' | undefined;
+  isProxyUp = true;
   agent: NodeAgent | undefined;
   /** The pods with a running container, by its ID. */
   readonly running = new Map<string, { readonly name: string; readonly address: string }>();
@@ -109,7 +110,11 @@ export class ShopMachine extends SiteMachine {
       configCache: cacheIn(this.#files.config),
       loadHealing: this.isOld ? undefined : (agent) => this.lan.join(agent, store),
       loadHousekeeping: async (agent) => this.#housekeeping(agent),
-      options: { ...deps.options, addresses: [{ type: 'InternalIP', address: `192.168.1.${this.number}` }] },
+      options: {
+        ...deps.options,
+        addresses: [{ type: 'InternalIP', address: `192.168.1.${this.number}` }],
+        ingressProxyCondition: () => ({ status: this.isProxyUp ? 'True' : 'False', reason: 'Simulated', message: '' }),
+      },
     });
     this.agent.feeds.subscribe(serviceFeed);
     this.agent.feeds.subscribe(podRangesFeed);

@@ -2,7 +2,14 @@
 import type { View, Views, ViewSpec } from '../../../../runtime/views/view.js';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import type { Labels } from '../../../../schemas/meta/label-selector.js';
-import { controllerOf, keyOf, type Node, type OwnerReference, type Pod } from '../../../../schemas/meta/object.js';
+import {
+  controllerOf,
+  keyOf,
+  type KubeObject,
+  type Node,
+  type OwnerReference,
+  type Pod,
+} from '../../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../../schemas/meta/pod-phase.js';
 import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../../../schemas/sites/neighbors.js';
 import { SITE_LABEL, siteOfNode } from '../../../../schemas/sites/site.js';
@@ -14,6 +21,7 @@ import {
   SPARE_CONDITION,
 } from '../../../../schemas/sites/spares.js';
 import { ownerTypeOf } from '../sites/replaceable.js';
+import { INGRESS_PROXY_CONDITION } from '../../../../networking/proxy/node-condition.js';
 
 export interface HealingNode {
   readonly name: string;
@@ -21,6 +29,7 @@ export interface HealingNode {
   /** The status of the Ready condition. */
   readonly ready: string | undefined;
   readonly canHeal: boolean;
+  readonly servesIngresses: boolean;
   readonly neighborProblem: string | undefined;
   readonly addressProblem: string | undefined;
 }
@@ -80,6 +89,7 @@ const nodesSpec: ViewSpec<HealingNode> = {
       site,
       ready: conditionOf(node.status?.conditions, 'Ready')?.status,
       canHeal: node.status?.declaredFeatures?.includes(HEALING_FEATURE) === true,
+      servesIngresses: conditionOf(node.status?.conditions, INGRESS_PROXY_CONDITION)?.status === 'True',
       neighborProblem: problemOf(node, NEIGHBORS_CONDITION),
       addressProblem: problemOf(node, SITE_ADDRESS_CONDITION),
     };
@@ -89,7 +99,9 @@ const nodesSpec: ViewSpec<HealingNode> = {
 
 function spareStateOf({ spec, status }: Pod, primary: Primary): SpareState {
   const condition = conditionOf(status?.conditions, SPARE_CONDITION);
-  const unscheduled = conditionOf(status?.conditions, 'PodScheduled')?.message?.split(' preemption: ')[0];
+  const unscheduled = conditionOf(status?.conditions, 'PodScheduled')?.message?.split(
+    / (?:no new claims|preemption: )/,
+  )[0];
   return {
     primary,
     site: spec.nodeSelector?.[SITE_LABEL] ?? '',
@@ -133,35 +145,53 @@ const podsSpec: ViewSpec<HealingPod> = {
 
 const [SETS, DEPLOYMENTS] = ['replicasets.apps', 'deployments.apps'];
 
+function refusalOf({ metadata, spec: { strategy, template } }: KubeObject): string | undefined {
+  if ([metadata, template?.metadata].some((one) => one?.annotations?.[NO_SPARE_ANNOTATION] !== undefined))
+    return `it has the annotation ${NO_SPARE_ANNOTATION}`;
+  if (strategy?.type === 'Recreate')
+    return 'its strategy is Recreate (stop-first in a stack), so it must not run twice';
+  return template?.spec?.nodeName ? 'its template has a nodeName' : undefined;
+}
+
 const workloadSpecs = [SETS, DEPLOYMENTS, 'replicationcontrollers'].map(
   (type): ViewSpec<Workload> => ({
     type,
     project(object, key) {
       const { kind, metadata, spec } = object;
       if (metadata.deletionTimestamp) return undefined;
-      const pinned = spec.template?.spec?.nodeName ? 'its template has a nodeName' : undefined;
       return {
         uid: metadata.uid,
         title: `${kind} ${key}`,
         controller: controllerOf(object),
         replicas: spec.replicas ?? 1,
-        refusal: spec.strategy?.type === 'Recreate' ? 'its strategy is Recreate, so it must not run twice' : pinned,
+        refusal: refusalOf(object),
       };
     },
     indexes: { owner: ({ controller }) => (controller ? [controller.uid] : []) },
   }),
 );
 
+const quotasSpec: ViewSpec<{ readonly namespace: string }> = {
+  type: 'resourcequotas',
+  project: ({ metadata: { namespace = '' } }) => ({ namespace }),
+  indexes: { namespace: ({ namespace }) => [namespace] },
+};
+
 export class HealingViews {
   private constructor(
     readonly nodes: View<HealingNode>,
     readonly pods: View<HealingPod>,
     readonly workloads: readonly View<Workload>[],
+    private readonly quotas: View<{ readonly namespace: string }>,
   ) {}
 
   static async open(views: Views): Promise<HealingViews> {
     const workloads = await Promise.all(workloadSpecs.map((spec) => views.of(spec)));
-    return new HealingViews(await views.of(nodesSpec), await views.of(podsSpec), workloads);
+    return new HealingViews(await views.of(nodesSpec), await views.of(podsSpec), workloads, await views.of(quotasSpec));
+  }
+
+  hasQuota(namespace: string): boolean {
+    return [...this.quotas.by('namespace', namespace)].length > 0;
   }
 
   /** Returns the pod's Deployment, or else its ReplicaSet or ReplicationController. */

@@ -4,7 +4,7 @@ import type { NodeLoss, SiteSettings } from '../../../../schemas/sites/site.js';
 import { STANDBY } from '../../../../schemas/sites/spares.js';
 import { truncate } from '../../../../schemas/text/truncate.js';
 import type { HealingNode, HealingPod } from './healing-views.js';
-import { findRefusal, type SiteState } from './spare-plan.js';
+import { findDelay, findRefusal, type SiteState } from './spare-plan.js';
 
 /** These two bound the size of a Site's status. */
 const REASONS_MAX = 10;
@@ -39,6 +39,7 @@ function findObstacles(site: SurvivalInput, lost: HealingNode, others: readonly 
   return [
     ...others.flatMap(({ name, neighborProblem }) => (neighborProblem ? `node ${name}: ${neighborProblem}` : [])),
     ...(losesAddress ? others.map(({ name, addressProblem }) => `node ${name}: ${addressProblem}`) : []),
+    ...(lost.servesIngresses && !others.some((node) => node.servesIngresses) ? ['no other node serves Ingresses'] : []),
     ...findLostWorkloads(site, lost.name, new Set(others.map(({ name }) => name))),
   ];
 }
@@ -64,7 +65,10 @@ function findLostWorkloads(site: SurvivalInput, lost: string, others: ReadonlySe
 function explain(pod: HealingPod, site: SurvivalInput, others: ReadonlySet<string>): string {
   if (pod.spare) return 'only its spare is left';
   const own = site.spares.find(({ spare }) => spare.primary.uid === pod.uid);
-  if (!own) return findRefusal(pod, site) ?? site.failureOf(pod) ?? 'it gets a spare once its pod is ready';
+  if (!own)
+    return (
+      findRefusal(pod, site) ?? site.failureOf(pod) ?? findDelay(pod, site) ?? 'it gets a spare once its pod is ready'
+    );
   if (own.node !== '' && !others.has(own.node)) return `its spare is on node ${own.node}, which is not ready`;
   const { message } = own.spare;
   return `its spare is not ${own.node === '' ? 'scheduled' : 'ready to take over'}${message ? `: ${message}` : ' yet'}`;

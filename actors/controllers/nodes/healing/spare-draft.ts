@@ -58,7 +58,15 @@ export function spareDraft(pod: Pod, site: Site): Draft {
     'schedulerName',
   ] as const)
     delete spec[field];
-  const primary: Primary = { name, uid, generation, node, labels, owner: controllerOf(pod)! };
+  const primary: Primary = {
+    name,
+    uid,
+    generation,
+    node,
+    priority: spec.priority ?? 0,
+    labels,
+    owner: controllerOf(pod)!,
+  };
   const { apiVersion, kind, metadata: owner } = site;
   return {
     apiVersion: 'v1',

@@ -9,7 +9,7 @@ export interface SiteState {
   /** The pods on these nodes by UID, without spares. */
   readonly pods: ReadonlyMap<string, HealingPod>;
   readonly spares: readonly Spare[];
-  readonly views: Pick<HealingViews, 'workloadOf' | 'podsOf'>;
+  readonly views: Pick<HealingViews, 'workloadOf' | 'podsOf' | 'hasQuota'>;
 }
 
 export interface SparePlan {
@@ -28,6 +28,15 @@ export function findRefusal(pod: HealingPod, { views, nodes }: SiteState): strin
   const workload = views.workloadOf(pod);
   if (!workload) return 'only pods of Deployments, ReplicaSets and ReplicationControllers get spares';
   return workload.refusal ?? (nodes.get(pod.node)?.canHeal ? undefined : `node ${pod.node} does not support healing`);
+}
+
+/** No quota counts a spare that outlives its primary, so a namespace with a quota must not collect them. */
+export function findDelay({ namespace }: HealingPod, { views, spares, pods }: SiteState): string | undefined {
+  if (!views.hasQuota(namespace)) return undefined;
+  const orphan = spares.find(
+    (one) => one.namespace === namespace && one.spare.isStarted && !pods.has(one.spare.primary.uid),
+  );
+  return orphan && `it gets a spare once ${orphan.name}, which runs outside the quota, has been replaced`;
 }
 
 export function planSpares(site: SiteState): SparePlan {
@@ -63,7 +72,7 @@ export function planSpares(site: SiteState): SparePlan {
   }
   // A pod that is not ready yet may never be, and its images should cross the link once before they do so twice.
   const protect = [...pods.values()].filter(
-    (pod) => !covered.has(pod.uid) && pod.isReady && hasRoom(pod) && findRefusal(pod, site) === undefined,
+    (pod) => !covered.has(pod.uid) && pod.isReady && hasRoom(pod) && !findRefusal(pod, site) && !findDelay(pod, site),
   );
   return { protect, remove, retire, evict };
 }

@@ -70,7 +70,13 @@ test('controllers that share state share a shard, and every other controller has
       // Both use one service account. The second removes the finalizer from pods whose Job is gone.
       ['job-controller', 'job-controller'],
       ['pod-garbage-collector', 'device-taint-eviction-controller'],
-      ['node-controller', 'site-reservation-controller', 'taint-eviction-controller', 'site-eviction-controller', 'site-healing-controller'],
+      [
+        'node-controller',
+        'site-reservation-controller',
+        'taint-eviction-controller',
+        'site-eviction-controller',
+        'site-healing-controller',
+      ],
       // The later ones were added to existing shards, so that hosts of earlier releases agree on the list of shards.
       ['pvc-protection-controller', 'pvc-protection-controller'],
       ['ephemeral-volume-controller', 'resource-claim-controller'],

@@ -50,7 +50,7 @@ test('a site with healing names the nodes that it needs, and its own page says w
   const shop = { name: 'shop', nodes: [online, offline], nodeLoss };
   const lastCells = (lines: readonly string[]) => cells(lines).map((row) => row.at(-1));
   t.deepEqual(lastCells(siteLines([shop, { name: 'kiosk', nodes: [] }], NOW_MS)).slice(0, 2), [
-    'not of till-2',
+    'no (till-2)',
     '<healing off>',
   ]);
   t.deepEqual(lastCells(nodeLines(shop, NOW_MS)), [

@@ -1,0 +1,66 @@
+/** A spare that serves after its primary has gone, in the healing simulation's shop. */
+import test from 'ava';
+import { runHealingSimulation } from './healing/run-healing-simulation.js';
+import { APPS, CORE, isReady, type Shop } from './healing/shop.js';
+
+const TILL = `${APPS}/deployments/till`;
+const tills = (shop: Shop) => shop.pods.filter(({ metadata }) => metadata.labels?.['app'] === 'till');
+const spares = (shop: Shop) => shop.pods.filter(({ metadata }) => /^till-.*-spare-/.test(metadata.name));
+
+const inShop = test.macro(async (t, story: (shop: Shop) => Promise<void>) => {
+  const { failure } = await runHealingSimulation(1, async (shop) => {
+    await shop.open();
+    await shop.settle();
+    await story(shop);
+  });
+  t.is(failure, undefined);
+});
+
+/** Fails the till's pod while its Deployment wants more pods than the quota allows. */
+async function orphanSpare(shop: Shop): Promise<void> {
+  await shop.write('POST', `${CORE}/resourcequotas`, { metadata: { name: 'pods' }, spec: { hard: { pods: '7' } } });
+  await shop.sleep(5_000);
+  await shop.write('PATCH', TILL, { spec: { replicas: 5 } });
+  await shop.write('PATCH', `${CORE}/pods/${tills(shop)[0]!.metadata.name}`, { spec: { activeDeadlineSeconds: 1 } });
+  await shop.within(120_000, 'the spare starts', () => spares(shop).some(isReady));
+}
+
+test.serial('a replacement that needs the room of the serving spare waits for the dead node', inShop, async (shop) => {
+  const containers = [{ name: 'app', image: 'till:1', resources: { requests: { cpu: '5' } } }];
+  await shop.write('PATCH', TILL, { spec: { template: { spec: { containers } } } });
+  await shop.settle();
+  const victim = shop.tillNode;
+  victim.powerOff();
+  await shop.sleep(40_000);
+  shop.requiresTill = 'the spare keeps serving';
+  await shop.sleep(400_000);
+  shop.check(
+    'the replacement waits',
+    tills(shop).some(({ spec }) => !spec.nodeName),
+  );
+  victim.startAgent();
+  await shop.settle();
+});
+
+test.serial('failing pods again and again does not collect spares outside the quota', inShop, async (shop) => {
+  await orphanSpare(shop);
+  for (let round = 0; round < 3; round++) {
+    await shop.within(600_000, 'the pod is replaced', () => tills(shop).some(isReady));
+    await shop.sleep(20_000);
+    const { name } = tills(shop).find(isReady)!.metadata;
+    await shop.write('PATCH', `${CORE}/pods/${name}`, { spec: { activeDeadlineSeconds: 1 } });
+    await shop.sleep(40_000);
+  }
+  shop.check('no spare is created after the first has started', spares(shop).length <= 2);
+});
+
+test.serial('a change to Recreate starts no pod while a spare may still run', inShop, async (shop) => {
+  const other = shop.machines.find((one) => one !== shop.tillNode)!;
+  other.cut = 'both';
+  const template = { metadata: { annotations: { version: '2' } } };
+  await shop.write('PATCH', TILL, { spec: { strategy: { type: 'Recreate', rollingUpdate: null }, template } });
+  await shop.sleep(60_000);
+  shop.check('the rollout waits', tills(shop).length === 0);
+  other.cut = 'none';
+  await shop.within(200_000, 'the rollout continues', () => tills(shop).some(isReady) && spares(shop).length === 0);
+});
