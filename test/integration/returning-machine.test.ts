@@ -92,7 +92,7 @@ async function start(t: ExecutionContext) {
       requestStanding({ address: `127.0.0.1:${ports.join}`, proxy: undefined }, worker, asked),
     members: async () => (await records.machines()).value.map(({ name, site }) => `${name} ${site}`),
     /** Lets the supervisor ask once, and returns what `troupe status` prints. */
-    async status(): Promise<string> {
+    async status(this: void): Promise<string> {
       const [own, stop] = [new ManualClock(), new AbortController()];
       void followStanding(worker, { clock: own, random, logger }, stop.signal).then(() => stop.abort());
       await waitFor(() => stop.signal.aborted || own.nextMs() !== undefined);
