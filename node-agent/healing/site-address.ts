@@ -92,8 +92,10 @@ export class SiteAddress {
       ? (this.#outrankedMs ?? nowMs)
       : undefined;
     this.#isYielding = nowMs - (this.#outrankedMs ?? nowMs) >= YIELD_AFTER_MS;
-    if (this.#isYielding || (this.#isHeld && rivals.some(({ isHeld, goesFirst }) => isHeld && goesFirst)))
-      return void (await this.#release());
+    if (this.#isYielding || (this.#isHeld && rivals.some(({ isHeld, goesFirst }) => isHeld && goesFirst))) {
+      await this.#release();
+      return undefined;
+    }
     if (!this.#isHeld) {
       const isUndecided = heard.some(([, { report }]) => !report);
       if (isUndecided || rivals.some(({ isHeld, goesFirst }) => isHeld || goesFirst)) return undefined;

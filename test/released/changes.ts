@@ -77,7 +77,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   {
     by: "controllers that Kubernetes doesn't have, or that do more here, have roles for that",
     change:
-      /^(Cluster)?Role(Binding)? (kube-system\/)?system:controller:(default-storage-class-controller|folder-provisioner|site-placement-controller|bootstrap-signer:token-cleaner|cronjob-controller|ingress-controller|gateway-controller|member-link|federation-controller|log-sink-controller|helm-controller|alert-receiver-controller) created$/,
+      /^(Cluster)?Role(Binding)? (kube-system\/)?system:controller:(default-storage-class-controller|folder-provisioner|site-placement-controller|site-healing-controller|bootstrap-signer:token-cleaner|cronjob-controller|ingress-controller|gateway-controller|member-link|federation-controller|log-sink-controller|helm-controller|alert-receiver-controller) created$/,
   },
   { by: 'a node says which features it has', change: /^Node \S+ status\.declaredFeatures(\.\d)?$/ },
   {
@@ -126,6 +126,20 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     by: 'a receiver has a new field for the alerts that it could not post',
     change:
       /^(AlertReceiver on-call status\.unposted|CustomResourceDefinition alertreceivers\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.unposted))$/,
+  },
+  {
+    by: 'a Site has new fields for healing and reservation',
+    change:
+      /^CustomResourceDefinition sites\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.(healing|reserved|spec\.x-kubernetes-validations|status\.properties))$/,
+  },
+  {
+    by: 'a Placement has the new value DuplicateAll',
+    change:
+      /^CustomResourceDefinition placements\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.replicas\.(description|enum\.[12]))$/,
+  },
+  {
+    by: 'controllers delete the objects that a rollout has retained',
+    change: /^ClusterRole system:controller:(federation-controller rules\.7|site-placement-controller rules\.11)$/,
   },
   { by: 'a pod reports its total resources', change: /^Pod shop\/\S+ status\.(resources|allocatedResources)$/ },
 ];

@@ -36,7 +36,7 @@ function affinityAwayFrom(node: string, original: PodSpec['affinity'] = {}): Pod
   // The values of the primary's label keys are already in the selectors.
   const requiredOf = (affinity: typeof podAffinity): typeof podAffinity => ({
     requiredDuringSchedulingIgnoredDuringExecution: affinity?.requiredDuringSchedulingIgnoredDuringExecution?.map(
-      ({ matchLabelKeys: _, mismatchLabelKeys: __, ...term }) => term,
+      ({ matchLabelKeys: _same, mismatchLabelKeys: _other, ...term }) => term,
     ),
   });
   return {
