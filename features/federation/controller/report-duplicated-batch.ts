@@ -3,6 +3,7 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import type { PlacementProblem } from '../../../schemas/federation/placement.js';
 import type { Job, KubeObject } from '../../../schemas/meta/object.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
+import { hasFinished } from './allocation/place-whole.js';
 import type { Member } from './members.js';
 import { deliveryProblems, type ObjectResult, type ObjectState, retryNoteOf } from './object-plan.js';
 import { listNames, problemOf } from './problems.js';
@@ -57,7 +58,9 @@ export async function reportDuplicatedBatch(
     ...(await writeStatus(client, kind, object, { ...object, status })),
   ];
   if (counted.length === 0) return { problems, progress: 'no member is reachable' };
-  const behind = namesOf((member) => !isFinished(member) && !works.get(member.name)?.isApplied);
+  // The Job's own status is final, so only the Placement can report a member that runs it later.
+  const isLate = hasFinished(state.source, undefined);
+  const behind = namesOf((member) => !isFinished(member) && (isLate || !works.get(member.name)?.isApplied));
   const note = retryNoteOf(behind.flatMap((name) => works.get(name) ?? []));
   return { problems, progress: behind.length > 0 ? `waiting for ${listNames(behind)}${note}` : undefined };
 }

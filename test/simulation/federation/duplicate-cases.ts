@@ -38,6 +38,8 @@ export const duplicateCases: Readonly<Record<string, Case>> = {
     await s.until(rule, () => isComplete(s, 'kept') && reasonOf(s) === 'WaitingForMembers');
     await s.holdsFor(60_000, rule, () => !isComplete(s, 'hook'));
     b.isCut = false;
+    await s.until(rule, () => b.find('Job', 'kept'));
+    await s.holdsFor(15_000, rule, () => reasonOf(s) !== 'Ready');
     await s.until(rule, () => isComplete(s, 'hook') && b.find('Job', 'kept')?.['status']?.succeeded);
     s.expect(rule, s.get('Job', 'hook')!['status'].succeeded, 2);
     s.audit.mayLoseObjects.add('b');
@@ -45,5 +47,30 @@ export const duplicateCases: Readonly<Record<string, Case>> = {
       await s.patch('Placement', 'default', { spec: { clusters } });
       await s.holdsFor(60_000, rule, () => s.total('kept') === 0);
     }
+  },
+
+  async "an absent member keeps a hook's Secret, and a new one runs no hook of an uninstallation"(s, rule) {
+    const [, b] = await s.join(8, {}, {});
+    s.audit.duplicated.add('migrate').add('wipe');
+    await s.place(ALL);
+    await s.run('Job', 'wipe');
+    await s.patch('Job', 'wipe', { metadata: { annotations: { 'helm.sh/hook': 'pre-delete' } } });
+    await s.until(rule, () => isComplete(s, 'wipe'));
+    const [c] = await s.join(8, {});
+    // The second time, the member still has the first Job.
+    for (const secretName of ['first', 'second']) {
+      await s.cut(b);
+      if (s.get('Job', 'migrate')) await s.remove('Job', 'migrate');
+      await s.until(rule, () => !s.get('Job', 'migrate'));
+      await s.create('Secret', secretName, {});
+      await s.run('Job', 'migrate', 1, true, { volumes: [{ name: 'login', secret: { secretName } }] });
+      await s.until(rule, () => isComplete(s, 'migrate'));
+      await s.remove('Secret', secretName);
+      await s.holdsFor(30_000, rule, () => s.get('Secret', `${secretName}.retained`));
+      b.isCut = false;
+      await s.until(rule, () => b.find('Secret', secretName));
+      await s.until(rule, () => b.find('Job', 'migrate')?.['status']?.succeeded && !b.find('Secret', secretName));
+    }
+    await s.holdsFor(10_000, rule, () => !c.find('Job', 'wipe'));
   },
 };

@@ -34,6 +34,8 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['an absent site misses a Job', `${SITES}defer-job.js`, 'behind.length === 0', 'true'],
   ['a deferred Job loses its configuration', RETAIN, 'if (copy.deferral)', 'if (false)'],
   ['deferred Jobs run at once', `${SITES}defer-job.js`, 'suspend: true', 'suspend: false'],
+  ['a late hook outlives its aborted release', `${SITES}defer-job.js`, '!isAborted ||', 'true ||'],
+  ['a late hook uninstalls in a site that returns', QUEUE, 'isFinishedDeleteHook(source)', 'false'],
   ['a release overtakes its hook', QUEUE, 'queue.some(blocks)', 'false'],
   ['a release follows a failed hook', QUEUE, 'isBlocking && hasFailed(copy)', 'isBlocking && false'],
 ];

@@ -118,6 +118,32 @@ export async function missJobs(s: CopiesStory, remote: SiteMachine): Promise<voi
   await s.until('nothing is left over', () => s.all('jobs.batch').length + retained(s).length === 0);
 }
 
+export async function skipObsoleteHooks(s: CopiesStory, remote: SiteMachine): Promise<void> {
+  const find = (name: string) => s.all('jobs.batch').find(({ metadata }) => metadata.name === name) as Job | undefined;
+  const run = async (name: string, hook: string, exitCode: string): Promise<void> => {
+    const template = {
+      metadata: {
+        annotations: { 'simulated.troupe.dev/exit-after': '1s', 'simulated.troupe.dev/exit-code': exitCode },
+      },
+      spec: { containers: [{ name, image: name }], restartPolicy: 'Never' },
+    };
+    const metadata = { name, annotations: { 'helm.sh/hook': hook } };
+    await s.write('POST', JOBS, { metadata, spec: { template, backoffLimit: 0 } });
+    await s.until('a Job skips an offline site', () => Boolean(find(name)?.status?.conditions?.length));
+  };
+  remote.cut = 'both';
+  await s.until('a silent site is noticed', () => !s.isReady('b'));
+  await run('wipe', 'pre-delete', '0');
+  await run('broken', 'pre-upgrade', '1');
+  await s.remove(`${JOBS}/broken`);
+  remote.cut = 'none';
+  await s.until('a site returns', () => s.isReady('b'));
+  await s.sleep(SETTLE_MS);
+  s.expect('the deleted hook of an aborted release starts nowhere else', !find('broken--b'));
+  s.expect('the finished hook of an uninstallation starts nowhere else', !find('wipe--b'));
+  await s.remove(`${JOBS}/wipe`);
+}
+
 export async function failMissedHook(s: CopiesStory, remote: SiteMachine): Promise<void> {
   const template = { metadata: { annotations: { 'simulated.troupe.dev/exit-code': '1' } } };
   const sites = { matchLabels: { [SITE_LABEL]: 'b' } };

@@ -11,7 +11,7 @@ import type { Deployment } from '../../../schemas/meta/object.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { World } from '../../../simulator/world/world.js';
 import { CopiesStory, DEADLINE_SECONDS } from './copies-story.js';
-import { changeConfiguration, failMissedHook, missJobs, uninstall } from './copy-releases.js';
+import { changeConfiguration, failMissedHook, missJobs, skipObsoleteHooks, uninstall } from './copy-releases.js';
 import type { SiteMachine } from './site-machine.js';
 
 export async function runCopiesSimulation(seed: number): Promise<SeedReport> {
@@ -31,7 +31,8 @@ export async function runCopiesSimulation(seed: number): Promise<SeedReport> {
 
 async function run(story: CopiesStory): Promise<void> {
   const remote = await story.start();
-  for (const part of [rollOut, changeConfiguration, missJobs, failMissedHook, uninstall]) await part(story, remote);
+  for (const part of [rollOut, changeConfiguration, missJobs, skipObsoleteHooks, failMissedHook, uninstall])
+    await part(story, remote);
 }
 
 async function rollOut(s: CopiesStory, remote: SiteMachine): Promise<void> {

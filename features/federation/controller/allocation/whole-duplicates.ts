@@ -2,6 +2,7 @@
 import type { Allocation } from '../../../../schemas/federation/allocation.js';
 import type { Placement, PlacementProblem } from '../../../../schemas/federation/placement.js';
 import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
+import { isFinishedDeleteHook } from '../helm-hooks.js';
 import type { ObjectState } from '../object-plan.js';
 import { problemOf } from '../problems.js';
 import { hasFinished } from './place-whole.js';
@@ -28,8 +29,10 @@ const outlastsPlacement = ({ source, placement }: WorkloadState): boolean =>
   workloadClassOf(source.type) === 'whole' && placement.spec.replicas !== 'DuplicateAll';
 
 /** The members of any duplicated workload. Duplicates that have outlasted DuplicateAll spread no further. */
-export const duplicateMembersOf = (state: WorkloadState): string[] =>
-  [...state.selected.keys()].filter((name) => !outlastsPlacement(state) || state.works.has(name));
+export function duplicateMembersOf(state: WorkloadState): string[] {
+  const isSpreading = !outlastsPlacement(state) && !isFinishedDeleteHook(state.source);
+  return [...state.selected.keys()].filter((name) => isSpreading || state.works.has(name));
+}
 
 export const duplicateProblems = (state: WorkloadState): PlacementProblem[] =>
   problemOf(

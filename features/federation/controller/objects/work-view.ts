@@ -3,6 +3,7 @@ import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { conditionOf, memberOfNamespace } from '../../../../schemas/federation/cluster-profile.js';
 import { workloadClassOf } from '../../../../schemas/federation/propagated-types.js';
 import {
+  hasJobResult,
   isStopIgnored,
   type Manifest,
   type MemberObject,
@@ -81,7 +82,7 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
   const [applied, isTombstone] = [current('Applied'), spec.tombstone !== undefined];
   const { namespace = '' } = splitKey(source.key);
   const isWorkload = (workloadClassOf(source.type) ?? source.countPaths) !== undefined;
-  const isOver = isTombstone || status?.object?.status?.['completionTime'] !== undefined;
+  const isOver = isTombstone || hasJobResult(work);
   const hasReferences = !isOver && (isWorkload || source.type === 'serviceaccounts');
   return {
     key,
@@ -111,6 +112,10 @@ function workItemOf(work: Work, key: ObjectKey): WorkItem | undefined {
   };
 }
 
+/** Until the member has deleted this duplicate of a Job, it gets no Work for the next Job of that name. */
+export const blocksNextJob = ({ id, isTombstone, isSingleton }: WorkItem): boolean =>
+  isTombstone && !isSingleton && id.startsWith(idOf('jobs.batch', ''));
+
 /** `workloads` and `dependencies` are indexed by `member/namespace`. */
 export const worksView: ViewSpec<WorkItem> = {
   type: WORK_TYPE,
@@ -119,6 +124,7 @@ export const worksView: ViewSpec<WorkItem> = {
     source: ({ id }) => [id],
     member: ({ member }) => [member],
     references: ({ references = [] }) => references,
+    blockedJobs: (work) => (blocksNextJob(work) ? [work.namespace] : []),
     workloads: ({ member, namespace, isWorkload, isOperated }) =>
       isWorkload || isOperated ? [`${member}/${namespace}`] : [],
     dependencies: ({ member, namespace, isWorkload }) => (isWorkload ? [] : [`${member}/${namespace}`]),

@@ -13,10 +13,11 @@ import { keyOf, keyOfObject, type KubeObject } from '../../../../schemas/meta/ob
 import { inBatches } from '../../../../actors/controllers/in-batches.js';
 import { unlessGone } from '../../../../actors/controllers/write-errors.js';
 import type { HubViews } from '../hub-views.js';
-import { idOf, type ObjectAddress } from '../objects/object-id.js';
+import { addressOf, idOf, type ObjectAddress } from '../objects/object-id.js';
 import type { Source } from '../objects/sources.js';
 import type { WorkItem } from '../objects/work-view.js';
 import { patchWork } from '../objects/work-writes.js';
+import { referencesIn } from './references.js';
 
 /** Retained objects are few, and any workload may release one, so they are polled. */
 export const RETENTION_CHECK_MS = 10_000;
@@ -50,6 +51,10 @@ export async function releaseRetained(
   if (!isNeeded())
     await Promise.all([views.view('allocations'), ...views.referrers()].map(async (view) => view?.fresh()));
   if (isNeeded()) return again(RETENTION_CHECK_MS);
+  const blocked = isRecreated ? [] : views.by('works', 'blockedJobs', namespace!).map(({ id }) => addressOf(id).key);
+  for (const job of new Set(blocked))
+    if (referencesIn(namespace, (await client.read('jobs.batch', job))?.object).includes(originalId))
+      return again(RETENTION_CHECK_MS);
   await unlessGone(client.delete(type, keyOfObject(retained), { preconditions: { uid } }));
   return done;
 }

@@ -17,10 +17,11 @@ import {
 import { COPIED_WORKLOAD_TYPES, COPY_OF_ANNOTATION } from '../../../../schemas/federation/site-copies.js';
 import { type Work, WORK_TYPE } from '../../../../schemas/federation/work.js';
 import { cloneJson } from '../../../../schemas/meta/clone.js';
-import { keyOf, type KubeObject } from '../../../../schemas/meta/object.js';
+import { type Job, keyOf, type KubeObject } from '../../../../schemas/meta/object.js';
+import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
 import { unlessGone } from '../../../../actors/controllers/write-errors.js';
 import { idOf } from '../objects/object-id.js';
-import { worksView } from '../objects/work-view.js';
+import { blocksNextJob, worksView } from '../objects/work-view.js';
 import { copyOf } from '../sites/copy-view.js';
 import { referencesIn } from './references.js';
 
@@ -89,6 +90,8 @@ async function isNeeded(type: string, { metadata }: KubeObject, deps: Dependenci
     const { key, type: sourceType } = work.spec?.source ?? {};
     const item = String(key).startsWith(`${namespace}/`) ? worksView.project(work, '') : undefined;
     if (item?.isWorkload && item.references?.includes(id)) users.set(item.sourceUid, String(sourceType));
+    const next = item && blocksNextJob(item) ? (await deps.client.read('jobs.batch', String(key)))?.object : undefined;
+    if (next && names(id, next)) users.set(next.metadata.uid, 'jobs.batch');
   }
   for (const copied of isForSites ? COPIED_WORKLOAD_TYPES : [])
     for (const workload of await list(copied)) {
@@ -101,7 +104,9 @@ async function isNeeded(type: string, { metadata }: KubeObject, deps: Dependenci
   const hasMovedOn = (workload: KubeObject): boolean => {
     const { uid, name: own, deletionTimestamp } = workload.metadata;
     const patches = overrides.filter(({ target }) => target.kind === workload.kind && (target.name ?? own) === own);
-    return users.has(uid) && !deletionTimestamp && !names(originalId, [workload, patches]);
+    // An absent member still has to run a Job that has finished in the others.
+    const isFinished = !isForSites && workload.kind === 'Job' && finishOf(workload as Job) !== undefined;
+    return users.has(uid) && !deletionTimestamp && (isFinished || !names(originalId, [workload, patches]));
   };
   for (const used of new Set(users.values())) if ((await list(used)).some(hasMovedOn)) return true;
   return type === 'secrets' && (await list('serviceaccounts')).some((one) => retainedFrom(one) && names(id, one));

@@ -4,6 +4,7 @@ import { StatusError } from '../../../../schemas/errors.js';
 import { type Job, keyOf, type KubeObject } from '../../../../schemas/meta/object.js';
 import { inBatches } from '../../../../actors/controllers/in-batches.js';
 import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
+import { releaseHooksOf } from '../helm-hooks.js';
 import type { Member } from '../members.js';
 import type { Source } from '../objects/sources.js';
 import { type CopyState, hasCopyIn } from './copy-plan.js';
@@ -13,24 +14,19 @@ import { deleteCopy, wantedCopyOf } from './copy-writer.js';
 /** For each site and namespace. It bounds what a site that never returns accumulates. */
 const DEFERRED_MAX = 100;
 
-/** Tests and the hooks of an uninstallation are left out: later, they could meet another installation. */
-export const releaseHooksOf = ({ metadata }: KubeObject): string[] =>
-  (metadata.annotations?.['helm.sh/hook'] ?? '')
-    .split(',')
-    .map((hook) => hook.trim().toLowerCase())
-    .filter((hook) => /^(pre|post)-(install|upgrade|rollback)$/.test(hook));
-
+/** A failed `pre-` hook has aborted its release, so deleting it must cancel it everywhere. */
 export function isDeferrable({ type, object }: Pick<Source, 'type' | 'object'>): boolean {
   if (type !== 'jobs.batch') return false;
+  const isAborted = finishOf(object as Job)?.condition === 'Failed';
   return object.metadata.annotations?.['helm.sh/hook'] === undefined
     ? object['spec'].ttlSecondsAfterFinished !== undefined
-    : releaseHooksOf(object).length > 0;
+    : releaseHooksOf(object).some((hook) => !isAborted || hook.startsWith('post-'));
 }
 
 /** Idempotent. It must succeed before `job`, the original with its next status, is written. */
 export async function deferJob(state: CopyState, job: Job, client: ResourceClient, nowMs: number): Promise<void> {
   const [{ source, scope, copies }, { uid, creationTimestamp }, finish] = [state, job.metadata, finishOf(job)];
-  if (!finish || !isDeferrable(source)) return;
+  if (!finish || !isDeferrable({ type: source.type, object: job })) return;
   const hasSucceeded = finish.condition !== 'Failed';
   const behind = [...scope.members.values()].filter(({ name }) => {
     const copy = copies.get(name);

@@ -4,13 +4,14 @@ import { type Job, keyOf, splitKey } from '../../../../schemas/meta/object.js';
 import { inBatches } from '../../../../actors/controllers/in-batches.js';
 import { finishOf } from '../../../../actors/controllers/workloads/job/job-finish.js';
 import { unlessGone } from '../../../../actors/controllers/write-errors.js';
+import { isFinishedDeleteHook, releaseHooksOf } from '../helm-hooks.js';
 import type { ObjectAddress } from '../objects/object-id.js';
 import { problemWithCause } from '../problems.js';
 import { conditionIn } from '../status/member-progress.js';
 import type { CopyState } from './copy-plan.js';
 import type { Copy } from './copy-view.js';
 import { type CopyTarget, deleteCopy } from './copy-writer.js';
-import { isDeferrable, releaseHooksOf } from './defer-job.js';
+import { isDeferrable } from './defer-job.js';
 import type { SiteViews } from './site-views.js';
 
 /** The type in the ID of a queue, whose key is `namespace/site`. */
@@ -70,7 +71,7 @@ export function outsideQueues(state: CopyState, all: readonly CopyTarget[]) {
   const causes: [site: string, message: string][] = [];
   const targets = all.filter((target) => {
     const copy = copies.get(target.site);
-    if (isDeferred && !copy) return false;
+    if (!copy && (isDeferred || isFinishedDeleteHook(source))) return false;
     const awaited = findAwaited(state, target);
     if (!awaited) return !copy?.deferral;
     const outcome = hasFailed(awaited) ? 'has failed; delete it to continue' : 'has not finished';

@@ -16,3 +16,17 @@ test('a stop that an earlier agent has taken for Orphan stays pending, and is re
   t.deepEqual(outcomeOf('Deleted'), [false, 'Failed']);
   t.deepEqual(outcomeOf('Stopped'), [true, 'Deleting']);
 });
+
+test('a Job that has failed needs its Secrets no more', (t) => {
+  const manifests = [{ kind: 'Job', metadata: { name: 'migrate' }, spec: { secretRef: { name: 'login' } } }];
+  const referencesOf = (status: string) => {
+    const work = {
+      metadata: { namespace: 'troupe-member-eu' },
+      spec: { runOnce: true, source: { type: 'jobs.batch', key: 'shop/migrate' }, workload: { manifests } },
+      status: { conditions: [], object: { status: { conditions: [{ type: 'Failed', status }] } } },
+    } as unknown as Work;
+    return worksView.project(work, 'troupe-member-eu/migrate')!.references;
+  };
+  t.deepEqual(referencesOf('False'), ['secrets|shop/login']);
+  t.is(referencesOf('True'), undefined);
+});
