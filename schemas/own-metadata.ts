@@ -63,6 +63,7 @@ const RULES: Readonly<Record<Place, Readonly<Record<string, Rule>>>> = {
     'troupe.dev/accept-restore': hubMark,
     'troupe.dev/adopt': free,
     'troupe.dev/adopted': free,
+    'troupe.dev/hub-job': free,
     'troupe.dev/container-options': free,
     'troupe.dev/dns-aliases': free,
     'troupe.dev/fenced': free,

@@ -12,6 +12,8 @@ export const MANAGED_LABEL = 'troupe.dev/federated-object';
 export const WORK_ANNOTATION = 'troupe.dev/work';
 /** Marks an object that the member had before a Work took it over. The value is `true`. */
 export const ADOPTED_ANNOTATION = 'troupe.dev/adopted';
+/** On a member's Job, the UID of the hub's Job. */
+export const HUB_JOB_ANNOTATION = 'troupe.dev/hub-job';
 /**
  * On the manifest of a tombstone. With `Orphan`, the value `Release` removes the agent's marks from the object. With
  * `Delete`, the value `Prune` leaves an adopted object. With either, the value `Stop` deletes a StatefulSet, or scales

@@ -38,6 +38,8 @@ export interface WorkItem {
   readonly spec: Omit<WorkSpec, 'source'>;
   /** For `runOnce`: the hub has the Job's result, which the agent of a rebuilt member does not remember. */
   readonly hasFinished?: boolean;
+  /** For `runOnce`: the UID of the hub's Job. Unlike the Work's, it stays the same when the member rejoins. */
+  readonly jobUid?: string | undefined;
 }
 
 /** Maps a Work's name to its WorkItem as JSON text, which takes less memory than the parsed form. */

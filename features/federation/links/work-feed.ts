@@ -18,8 +18,15 @@ const WAITING_MAX = 4_096;
 
 export function itemTextOf(work: Work): string {
   const { uid, generation = 1 } = work.metadata;
-  const { source: _, ...spec } = work.spec;
-  return JSON.stringify({ uid, generation, spec, ...(hasJobResult(work) && { hasFinished: true }) } satisfies WorkItem);
+  const { source, ...spec } = work.spec;
+  const jobUid = spec.runOnce && typeof source?.['uid'] === 'string' ? source['uid'] : undefined;
+  return JSON.stringify({
+    uid,
+    generation,
+    spec,
+    jobUid,
+    ...(hasJobResult(work) && { hasFinished: true }),
+  } satisfies WorkItem);
 }
 
 const textOf = (entry: CacheEntry | undefined) => entry && itemTextOf(entry.object as Work);

@@ -6,7 +6,13 @@ import { WorkQueue } from '../../../runtime/reconcile/work-queue.js';
 import { backOffMs } from '../../../schemas/back-off.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { AGENT_NAMESPACE } from '../../../schemas/federation/membership.js';
-import { type Manifest, type MemberObject, removalOf, WITHHELD } from '../../../schemas/federation/work.js';
+import {
+  HUB_JOB_ANNOTATION,
+  type Manifest,
+  type MemberObject,
+  removalOf,
+  WITHHELD,
+} from '../../../schemas/federation/work.js';
 import { parseExactly } from '../../../schemas/json/slow-json.js';
 import type { WorkItem } from '../../../schemas/messages/member-link.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -60,6 +66,11 @@ const idOf = ({ apiVersion, kind, metadata }: Manifest) =>
 /** Otherwise a Work could reach the agent's key, or its permission to impersonate any user. */
 const isAgentsOwn = ({ kind, metadata }: Manifest) =>
   (kind === 'Namespace' ? metadata.name : metadata.namespace) === AGENT_NAMESPACE;
+
+const withJobUid = ({ metadata, ...rest }: Manifest, uid: string): Manifest => ({
+  ...rest,
+  metadata: { ...metadata, annotations: { ...metadata.annotations, [HUB_JOB_ANNOTATION]: uid } },
+});
 
 export class WorkApplier {
   readonly #states = new Map<string, WorkState>();
@@ -167,7 +178,7 @@ export class WorkApplier {
   async #reconcileObject(
     name: string,
     manifest: Manifest,
-    { spec, uid, hasFinished }: WorkItem,
+    { spec, uid, hasFinished, jobUid }: WorkItem,
     state: WorkState,
   ): Promise<ObjectOutcome> {
     const tombstone = spec.tombstone && removalOf(manifest) === 'Stop' ? 'Delete' : spec.tombstone;
@@ -190,7 +201,12 @@ export class WorkApplier {
     if (this.deps.isWithheld(name, uid) && (!found || found.metadata.deletionTimestamp))
       return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
     if (spec.runOnce && (hasFinished || state.saved?.ran) && (!found || found.metadata.deletionTimestamp)) return {};
-    return managed.apply(manifest, found, spec, state.saved!.digest);
+    const isOtherJob = jobUid && (found?.metadata.annotations?.[HUB_JOB_ANNOTATION] ?? jobUid) !== jobUid;
+    if (isOtherJob && !hasFinished && !spec.adopt)
+      return {
+        error: new StatusError(409, 'AlreadyExists', 'the member has another Job of this name: delete it there'),
+      };
+    return managed.apply(jobUid ? withJobUid(manifest, jobUid) : manifest, found, spec, state.saved!.digest);
   }
 
   /** The state changes first, so that a Job is not created again while its record cannot be written. */

@@ -49,6 +49,12 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'true',
   ],
   [
+    "a rejoined member's old Job counts",
+    'features/federation/member-agent/work-applier.js',
+    'isOtherJob &&',
+    'false &&',
+  ],
+  [
     "a member's namespace stays deleted",
     'features/federation/links/member-link.js',
     'this.#ensureNamespace()',
@@ -164,12 +170,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['the end of DuplicateAll stops StatefulSets', DUPLICATES, 'works.size > 1', 'false'],
   ['a late hook loses its Secret in a member', `${HUB}retention/retain-object.js`, 'isFinished ||', ''],
   ['a late hook uninstalls in a new member', DUPLICATES, '!isFinishedDeleteHook(state.source)', 'true'],
-  [
-    'a late hook loses its Secret behind an earlier Job',
-    `${HUB}objects/release-retained.js`,
-    'new Set(blocked)',
-    '[]',
-  ],
+  ['a late hook loses its Secret behind an earlier Job', `${HUB}objects/release-retained.js`, 'new Set(blocked)', '[]'],
   ['a late hook is not reported', `${HUB}report-duplicated-batch.js`, 'isLate ||', ''],
   ['duplicates spread after DuplicateAll', DUPLICATES, 'state.works.has(name)', 'true'],
   ['a member that DuplicateAll selects again repeats its Job', WORKLOADS, 'isJob &&', 'false &&'],

@@ -1,8 +1,18 @@
 /** Cases in which the hub loses a member's Works, while the member keeps their objects. */
 import { MULTICLUSTER_VERSION, workNamespaceOf } from '../../../schemas/federation/cluster-profile.js';
-import { PROFILES } from './federation-story.js';
+import { type FederationStory, PROFILES } from './federation-story.js';
+import type { SimMember } from './sim-member.js';
 import { type Case, DIVIDE } from './trap-cases.js';
 import { unmanagedIn } from '../../../schemas/federation/unmanaged-object.js';
+import { WORK_TYPE } from '../../../schemas/federation/work.js';
+
+async function rejoin(s: FederationStory, b: SimMember): Promise<void> {
+  for (const secret of b.api.all('Secret')) b.api.remove(secret);
+  b.restartAgent();
+  b.isCut = false;
+  const profile = { metadata: { name: 'b' }, spec: { clusterManager: { name: 'troupe' } } };
+  await s.request('POST', PROFILES, { apiVersion: MULTICLUSTER_VERSION, kind: 'ClusterProfile', ...profile });
+}
 
 export const rejoinCases: Readonly<Record<string, Case>> = {
   async 'a member that rejoins gives up its old share, and reports what the hub has deleted'(s, rule) {
@@ -16,11 +26,7 @@ export const rejoinCases: Readonly<Record<string, Case>> = {
     await s.untilRunning(rule, 'web', [6, 3]);
     await s.remove('ConfigMap', 'old');
     await s.cut(a);
-    for (const secret of b.api.all('Secret')) b.api.remove(secret);
-    b.restartAgent();
-    b.isCut = false;
-    const profile = { metadata: { name: 'b' }, spec: { clusterManager: { name: 'troupe' } } };
-    await s.request('POST', PROFILES, { apiVersion: MULTICLUSTER_VERSION, kind: 'ClusterProfile', ...profile });
+    await rejoin(s, b);
     await s.holdsFor(30_000, 'it keeps its share while the others may not run', () => b.running('web') === 3);
     a.isCut = false;
     await s.until(rule, () => s.total('web') === 6);
@@ -39,5 +45,29 @@ export const rejoinCases: Readonly<Record<string, Case>> = {
     await s.until(rule, () => uidOf() !== before);
     await s.setImage('web', 'v2');
     await s.untilRunning(rule, 'web', [2], 'v2');
+  },
+
+  async "a rejoined member's old Job does not count for a new one of the same name"(s, rule) {
+    const [, b] = await s.join(10, {}, {});
+    s.audit.duplicated.add('migrate');
+    s.audit.mayLoseObjects.add('b');
+    await s.place({ replicas: 'DuplicateAll' });
+    const migrate = async () => {
+      await s.run('Job', 'migrate');
+      await s.until(rule, () => s.condition('Job', 'migrate', 'Complete')?.status === 'True');
+    };
+    await migrate();
+    b.isCut = true;
+    await s.request('DELETE', `${PROFILES}/b`);
+    await s.until(rule, () =>
+      s.hub.all(WORK_TYPE).every(({ metadata }) => metadata.namespace !== workNamespaceOf('b')),
+    );
+    await s.remove('Job', 'migrate');
+    await s.until(rule, () => !s.get('Job', 'migrate'));
+    await migrate();
+    await rejoin(s, b);
+    await s.until(rule, () => s.condition('Placement', 'default', 'Ready')?.message?.includes('another Job'));
+    b.api.remove(b.find('Job', 'migrate')!);
+    await s.until(rule, () => b.find('Job', 'migrate')?.['status']?.succeeded);
   },
 };
