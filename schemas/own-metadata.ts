@@ -45,6 +45,7 @@ const RULES: Readonly<Record<Place, Readonly<Record<string, Rule>>>> = {
     'troupe.dev/federated': free,
     'troupe.dev/shared': free,
     'troupe.dev/site': free,
+    'troupe.dev/spare': free,
   },
   annotations: {
     'logs.troupe.dev/multiline': flag,
@@ -64,6 +65,7 @@ const RULES: Readonly<Record<Place, Readonly<Record<string, Rule>>>> = {
     'troupe.dev/adopt': free,
     'troupe.dev/adopted': free,
     'troupe.dev/hub-job': free,
+    'troupe.dev/no-spare': free,
     'troupe.dev/container-options': free,
     'troupe.dev/dns-aliases': free,
     'troupe.dev/fenced': free,

@@ -8,7 +8,7 @@ import { controllerOf } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { ViewSpec } from '../../runtime/views/view.js';
-import { primaryOf } from '../../schemas/sites/spares.js';
+import { primaryOf } from '../../schemas/kinds/pod/spares.js';
 
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
 

@@ -47,7 +47,7 @@ import type { InTurn, RegistrationAdmission } from './registration-admission.js'
 import { ReportOrder } from './report-order.js';
 import { VolumeObjects } from './volume-objects.js';
 import { parseTime } from '../../schemas/meta/time.js';
-import { HEALING_FEATURE } from '../../schemas/sites/spares.js';
+import { HEALING_FEATURE } from '../../schemas/kinds/pod/spares.js';
 
 export interface NodeLinkActorDependencies extends PodReadsDependencies, SiteLinkDependencies {
   readonly heartbeats: Heartbeats;

@@ -20,7 +20,7 @@ import { ReferencedConfig } from './referenced-config.js';
 import type { NodeListener, PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
 import { oversizedPods } from './oversized-pods.js';
-import { isSpare } from '../../schemas/sites/spares.js';
+import { isSpare } from '../../schemas/kinds/pod/spares.js';
 
 interface SentPod {
   readonly uid: string;

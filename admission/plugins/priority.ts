@@ -4,7 +4,7 @@ import { priorityClass } from '../../schemas/kinds/core/priority-class.js';
 import { type ObjectLookup, andThen } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 import { completePod, forbidPod, isNewPod } from './completed-pod.js';
-import { isSpare } from '../../schemas/sites/spares.js';
+import { isSpare } from '../../schemas/kinds/pod/spares.js';
 
 export const priorityPlugin = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'Priority',

@@ -4,7 +4,7 @@
  */
 import type { AdmissionPlugin, AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
-import { HEALING_CONTROLLER, isSpare, PRIMARY_ANNOTATION, SPARE_LABEL } from '../../schemas/sites/spares.js';
+import { HEALING_CONTROLLER, isSpare, PRIMARY_ANNOTATION, SPARE_LABEL } from '../../schemas/kinds/pod/spares.js';
 import { forbidPod } from './completed-pod.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 

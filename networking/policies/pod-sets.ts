@@ -6,7 +6,7 @@ import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { type LabelSelector, type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
-import { networkLabelsOf } from '../../schemas/sites/spares.js';
+import { networkLabelsOf } from '../../schemas/kinds/pod/spares.js';
 
 /** The fields of a pod that policies need. */
 export interface PolicyPod {

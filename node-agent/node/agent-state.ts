@@ -5,7 +5,7 @@ import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import type { ReportDamage } from '../offline/checkpoint-file.js';
-import { isSpare } from '../../schemas/sites/spares.js';
+import { isSpare } from '../../schemas/kinds/pod/spares.js';
 
 export interface AgentState {
   /** Returns undefined if nothing was saved or the saved state is unreadable. */

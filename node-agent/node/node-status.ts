@@ -17,7 +17,7 @@ import { agentLimits } from '../agent-limits.js';
 import { type Pressure, pressureConditions, type ConditionTuple } from './pressure.js';
 import { WITHHELD_PODS_FEATURE } from '../../schemas/messages/node-link.js';
 import { KEEPS_VOLUMES_FEATURE } from '../../schemas/stacks/undeclared-volumes.js';
-import { HEALING_FEATURE } from '../../schemas/sites/spares.js';
+import { HEALING_FEATURE } from '../../schemas/kinds/pod/spares.js';
 
 export interface NodeOptions {
   readonly labels?: Readonly<Record<string, string>>;

@@ -31,7 +31,7 @@ import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import { waitForEarlierWriters } from './earlier-writers.js';
 import { inheritVolumes, redirectReplicaMounts } from './inherited-volumes.js';
-import { isSpare } from '../../schemas/sites/spares.js';
+import { isSpare } from '../../schemas/kinds/pod/spares.js';
 
 export interface StartRequest {
   readonly pod: Pod;

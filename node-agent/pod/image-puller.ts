@@ -16,7 +16,7 @@ import { pullWithAnyAuth } from './pull-attempts.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { findPausedStatus } from './pod-pause.js';
 import { StartError } from './start-error.js';
-import { isSpare } from '../../schemas/sites/spares.js';
+import { isSpare } from '../../schemas/kinds/pod/spares.js';
 
 /** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
 const ERR_IMAGE_PULL_MS = 2_000;

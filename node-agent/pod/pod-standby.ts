@@ -1,7 +1,7 @@
 /** Holds back the containers of a spare, and keeps on the node all that they need to start offline. */
 import { posix } from 'node:path';
 import type { Container, Pod } from '../../schemas/meta/object.js';
-import { type Primary, STANDBY, type StartReason } from '../../schemas/sites/spares.js';
+import { type Primary, STANDBY, type StartReason } from '../../schemas/kinds/pod/spares.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { ImageInfo } from '../containers/container-runtime.js';

@@ -12,7 +12,7 @@ import { hasStarted, type Phase, phaseOf } from './pod-phase.js';
 import { podResourceStatus } from './pod-resource-status.js';
 import { isRestartingAll, mayRestartAll } from './restart-rounds.js';
 import { resizeInProgress } from './resizing.js';
-import { SPARE_CONDITION } from '../../schemas/sites/spares.js';
+import { SPARE_CONDITION } from '../../schemas/kinds/pod/spares.js';
 
 /** Why the node rejected or terminated a pod, such as `DeadlineExceeded` or `OutOfcpu`. */
 export interface PodVerdict {

@@ -30,7 +30,7 @@ import { ResizeEvents } from './resize-events.js';
 import { resizeInProgress } from './resizing.js';
 import { RECHECK_MS } from '../../runtime/containment/containment.js';
 import type { Work } from '../../runtime/containment/work.js';
-import { primaryOf, withPrimaryIdentity } from '../../schemas/sites/spares.js';
+import { primaryOf, withPrimaryIdentity } from '../../schemas/kinds/pod/spares.js';
 import { PodStandby } from './pod-standby.js';
 
 export class PodWorker {

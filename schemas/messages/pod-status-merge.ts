@@ -4,7 +4,7 @@ import { deepEqual } from '../meta/deep-equal.js';
 import type { Condition, Pod, PodStatus } from '../meta/object.js';
 import { isTerminalPhase } from '../meta/pod-phase.js';
 import { PULLED_CONDITION } from '../sites/image-pulls.js';
-import { SPARE_CONDITION } from '../sites/spares.js';
+import { SPARE_CONDITION } from '../kinds/pod/spares.js';
 
 /**
  * Preserves the pod's claims, and the conditions set by the scheduler and for readiness gates. A terminal phase never

@@ -2,7 +2,7 @@
 import type { NodeFeed } from '../messages/node-link-feeds.js';
 import type { Node } from '../meta/object.js';
 import { siteOfNode } from './site.js';
-import { HEALING_FEATURE } from './spares.js';
+import { HEALING_FEATURE } from '../kinds/pod/spares.js';
 
 /** TCP. */
 export const NEIGHBOR_PORT = 6_786;

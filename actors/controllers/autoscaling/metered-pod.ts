@@ -3,7 +3,7 @@ import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type Amounts, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
 import type { Container, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
-import { isSpare } from '../../../schemas/sites/spares.js';
+import { isSpare } from '../../../schemas/kinds/pod/spares.js';
 
 type Requests = Readonly<Record<string, string | number>>;
 

@@ -7,7 +7,7 @@ import type { NodeTerm, PodRequest } from '../../../schemas/messages/auction.js'
 import { mountedDisks } from './mounted-disks.js';
 import { topologyConstraintsOf } from './topology-constraints.js';
 import { requiredFeatures } from './required-features.js';
-import { HEALING_FEATURE, isSpare } from '../../../schemas/sites/spares.js';
+import { HEALING_FEATURE, isSpare } from '../../../schemas/kinds/pod/spares.js';
 import { effectiveTolerations } from '../../../schemas/sites/reservation.js';
 
 export const DEFAULT_SCHEDULER = 'default-scheduler';

@@ -9,7 +9,7 @@ import { GROUP_LABEL, type PodGroup, podGroupOf } from './pod-group.js';
 import { withEffectiveRequests } from './effective-requests.js';
 import { podIdentityOf } from './pod-identity.js';
 import { DEFAULT_SCHEDULER, podRequestOf } from './pod-request.js';
-import { boundPriorityOf } from '../../../schemas/sites/spares.js';
+import { boundPriorityOf } from '../../../schemas/kinds/pod/spares.js';
 
 export const SCHEDULER = DEFAULT_SCHEDULER;
 

@@ -2,7 +2,7 @@
 import type { KubeObject, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
-import { isSpare } from '../../../schemas/sites/spares.js';
+import { isSpare } from '../../../schemas/kinds/pod/spares.js';
 
 export interface MovablePod {
   readonly key: ObjectKey;

@@ -8,7 +8,7 @@ import { isJob, type Job, JOBS, NODE_JOBS_ANNOTATION } from '../../../schemas/mo
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import type { Query } from '../../../gateway/query.js';
 import { SCRAPE_ANNOTATION, wantsScraping } from './pod-endpoint.js';
-import { isDormantSpare } from '../../../schemas/sites/spares.js';
+import { isDormantSpare } from '../../../schemas/kinds/pod/spares.js';
 
 export interface TargetGroup {
   readonly targets: readonly [string];

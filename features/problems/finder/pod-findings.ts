@@ -3,7 +3,7 @@ import { controllerOf, keyOf, type Pod } from '../../../schemas/meta/object.js';
 import { describeExit, findInContainer, logOf } from './container-findings.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 import { findJobFailure } from './workload-findings.js';
-import { isDormantSpare } from '../../../schemas/sites/spares.js';
+import { isDormantSpare } from '../../../schemas/kinds/pod/spares.js';
 
 /** Volumes are provisioned, and preempted pods stop, within this time. */
 const PENDING_GRACE_MS = 15 * SECOND;

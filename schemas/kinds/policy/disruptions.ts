@@ -8,7 +8,7 @@ import { compileSelector, type LabelSelector } from '../../meta/label-selector.j
 import type { Condition, Pod, PodDisruptionBudget } from '../../meta/object.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { formatTime } from '../../meta/time.js';
-import { isSpare } from '../../sites/spares.js';
+import { isSpare } from '../pod/spares.js';
 
 /** A budget's status. The counts are always present once the controller has processed the budget. */
 export interface BudgetStatus {

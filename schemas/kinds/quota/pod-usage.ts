@@ -7,7 +7,7 @@ import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { compareQuantities, sumQuantities } from '../../meta/quantity.js';
 import { parseTime } from '../../meta/time.js';
 import type { Amounts, Usage } from './usage.js';
-import { isSpare } from '../../sites/spares.js';
+import { isSpare } from '../pod/spares.js';
 
 type Which = 'requests' | 'limits';
 type Sum = Record<string, string>;

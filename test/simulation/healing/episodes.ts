@@ -1,5 +1,5 @@
 /** What happens to a shop. Each episode begins in a settled shop, and ends with everything repaired. */
-import { isSpare } from '../../../schemas/sites/spares.js';
+import { isSpare } from '../../../schemas/kinds/pod/spares.js';
 import { APPS, CORE, isReady, type Shop, SITES } from './shop.js';
 
 const tills = (shop: Shop) => shop.pods.filter(({ metadata }) => metadata.labels?.['app'] === 'till');
@@ -106,8 +106,11 @@ async function localCut(shop: Shop): Promise<void> {
 async function oneUplink(shop: Shop): Promise<void> {
   shop.forbidsSpares = shop.requiresTill = 'a node that has lost only the control plane keeps its pods and its traffic';
   shop.count("one node's link cut");
-  shop.tillNode.cut = 'both';
-  await shop.sleep(200_000);
+  for (const cut of shop.machines.length > 2 ? shop.machines : [shop.tillNode]) {
+    for (const one of shop.machines) one.cut = one === cut ? 'both' : 'none';
+    await shop.sleep(200_000);
+    shop.check('an offline node keeps its spares', !shop.pods.some(({ metadata }) => metadata.deletionTimestamp));
+  }
   shop.cutLink('none');
 }
 

@@ -10,7 +10,7 @@ import { NodeAgent } from '../../../node-agent/node/node-agent.js';
 import type { OfflineCache } from '../../../node-agent/offline/cache-directory.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import { endpointSliceFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
-import { isSpare } from '../../../schemas/sites/spares.js';
+import { isSpare } from '../../../schemas/kinds/pod/spares.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import type { SimHub } from '../federation/sim-hub.js';
 import { SimDisk } from '../sim-disk.js';

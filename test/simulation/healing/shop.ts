@@ -4,7 +4,7 @@ import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { siteDefinition } from '../../../schemas/sites/site-definition.js';
 import { SITE_LABEL, SITE_TYPE, type Site } from '../../../schemas/sites/site.js';
-import { isSpare, NO_SPARE_ANNOTATION, SPARE_CONDITION, STANDBY } from '../../../schemas/sites/spares.js';
+import { isSpare, NO_SPARE_ANNOTATION, SPARE_CONDITION, STANDBY } from '../../../schemas/kinds/pod/spares.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { World } from '../../../simulator/world/world.js';
 import { ApiClient } from '../api-client.js';
@@ -105,8 +105,11 @@ export class Shop {
     for (const one of [...exclusive, ...stateless]) await this.write('POST', `${APPS}/${one.kind.toLowerCase()}s`, one);
   }
 
+  /** Without the records of pods that a node with a full disk has rejected before they ran, which stay as in Kubernetes. */
   get pods(): Pod[] {
-    return this.hub.all('pods') as Pod[];
+    const isRejected = ({ status }: Pod) =>
+      status?.phase === 'Failed' && /^Pod was rejected.*DiskPressure/.test(status.message ?? '');
+    return (this.hub.all('pods') as Pod[]).filter((pod) => !isRejected(pod));
   }
 
   get holders(): ShopMachine[] {
@@ -164,7 +167,10 @@ export class Shop {
       runs: [...one.running.values()].map(({ name, address }) => `${name} ${address}`),
       till: one.routesOf('till').flatMap(({ addresses }) => addresses),
     }));
-    this.world.broken(invariant, JSON.stringify({ nodes, pods: this.pods.length, risks: this.risks }));
+    const pods = this.pods.map(({ metadata, spec, status }) =>
+      [metadata.name, spec.nodeName, metadata.deletionTimestamp ? 'Terminating' : status?.phase].join(' '),
+    );
+    this.world.broken(invariant, JSON.stringify({ nodes, pods, risks: this.risks }));
   }
 
   async settle(): Promise<void> {

@@ -13,7 +13,7 @@ import { isHeadless } from './service-view.js';
 import type { Endpoint } from './slice-view.js';
 import { portsKey, targetPorts } from './target-ports.js';
 import { isBalanced } from './zone-balance.js';
-import { isSpare } from '../../../../schemas/sites/spares.js';
+import { isSpare } from '../../../../schemas/kinds/pod/spares.js';
 
 /** Returns a node's zone: '' if it has none, undefined if the node does not exist. */
 export type ZoneOf = (node: string) => string | undefined;

@@ -5,7 +5,7 @@ import { familiesOf, hostnameIn, ipsOf } from './service-slices.js';
 import { isHeadless } from './service-view.js';
 import { packSubsets, type Port, type AddressPort, type Subset } from './subsets.js';
 import { targetPorts } from './target-ports.js';
-import { isSpare } from '../../../../schemas/sites/spares.js';
+import { isSpare } from '../../../../schemas/kinds/pod/spares.js';
 
 /** Returns the pod's IP of the Service's primary family. Endpoints hold only one family. */
 function ipOf(service: Service, pod: PodItem): string | undefined {

@@ -19,7 +19,7 @@ import {
   type Primary,
   primaryOf,
   SPARE_CONDITION,
-} from '../../../../schemas/sites/spares.js';
+} from '../../../../schemas/kinds/pod/spares.js';
 import { ownerTypeOf } from '../sites/replaceable.js';
 import { INGRESS_PROXY_CONDITION } from '../../../../networking/proxy/node-condition.js';
 

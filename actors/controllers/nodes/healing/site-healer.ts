@@ -72,7 +72,7 @@ export class SiteHealer {
       ? planSpares(state)
       : { protect: [], evict: [], retire: [], remove: state.spares };
     const nowMs = this.context.clock.monotonic();
-    const remove = [...plan.remove, ...plan.retire.filter((spare) => this.#isRetired(spare, nowMs))];
+    const remove = [...plan.remove, ...plan.retire.filter((spare) => this.#isRetired(spare, state, nowMs))];
     for (const { spare } of remove.filter(({ isFinished }) => isFinished))
       failures.set(spare.primary.uid, { message: `its spare has failed: ${spare.message}`, retryMs: nowMs + RETRY_MS });
     await inBatches(remove, ({ key, uid, node }) => {
@@ -91,9 +91,12 @@ export class SiteHealer {
     return protect.some(({ uid }) => Number.isFinite(failures.get(uid)?.retryMs)) ? again(RETRY_MS) : done;
   }
 
-  #isRetired(spare: Spare, nowMs: number): boolean {
-    if (!this.#retiring.has(spare)) this.#retiring.set(spare, nowMs);
-    return !spare.isReady || nowMs - this.#retiring.get(spare)! >= RETIRE_MS;
+  #isRetired(spare: Spare, { nodes }: SiteState, nowMs: number): boolean {
+    // A silent node may have started it since its last report.
+    const isSilent = nodes.get(spare.node)?.ready === 'Unknown';
+    if (isSilent || (spare.isReady && !this.#retiring.has(spare))) this.#retiring.set(spare, nowMs);
+    const sinceMs = this.#retiring.get(spare);
+    return sinceMs === undefined || nowMs - sinceMs >= RETIRE_MS;
   }
 
   #stateOf(site: string): SiteState {
@@ -124,6 +127,8 @@ export class SiteHealer {
   }
 
   async #evict(pod: HealingPod, client: ResourceClient): Promise<void> {
+    const stored = (await client.read('pods', pod.key))?.object as Pod | undefined;
+    if (!stored || findSpecRefusal(stored.spec)) return; // A later revision may not be allowed to run twice.
     const message = `Node ${pod.node} answers neither the control plane nor its neighbor, and a spare has taken over`;
     this.context.events.record(podReference(pod), 'Normal', EVICTED_REASON, message);
     await unlessGone(client.evict(pod.key, { preconditions: { uid: pod.uid }, reason: EVICTED_REASON, message }));

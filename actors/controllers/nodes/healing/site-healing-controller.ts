@@ -9,7 +9,7 @@ import type { SiteLookup } from '../../../../runtime/reconcile/site-lookup.js';
 import { podsHome } from '../../../../runtime/shards/ranking.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { ObjectKey } from '../../../../schemas/meta/object.js';
-import { HEALING_CONTROLLER, isSpare } from '../../../../schemas/sites/spares.js';
+import { HEALING_CONTROLLER, isSpare } from '../../../../schemas/kinds/pod/spares.js';
 import { nodesView } from '../../node-view.js';
 import { podsView } from '../../pod-view.js';
 import type { SiteHealer } from './site-healer.js';

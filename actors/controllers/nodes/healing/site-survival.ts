@@ -1,7 +1,7 @@
 /** Judges whether a site would survive the loss of each of its nodes. Pure. */
 import { SITE_NODES_MAX } from '../../../../schemas/sites/neighbors.js';
 import type { NodeLoss, SiteSettings } from '../../../../schemas/sites/site.js';
-import { STANDBY } from '../../../../schemas/sites/spares.js';
+import { STANDBY } from '../../../../schemas/kinds/pod/spares.js';
 import { truncate } from '../../../../schemas/text/truncate.js';
 import type { HealingNode, HealingPod } from './healing-views.js';
 import { findDelay, findRefusal, type SiteState } from './spare-plan.js';

@@ -3,7 +3,7 @@ import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { cloneJson } from '../../../../schemas/meta/clone.js';
 import { controllerOf, type Pod, type PodSpec, type Volume } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL, type Site } from '../../../../schemas/sites/site.js';
-import { PRIMARY_ANNOTATION, type Primary, SPARE_LABEL } from '../../../../schemas/sites/spares.js';
+import { PRIMARY_ANNOTATION, type Primary, SPARE_LABEL } from '../../../../schemas/kinds/pod/spares.js';
 import { staysWhenUnreachable } from '../sites/replaceable.js';
 import { REQUEST_ANNOTATION, SLOT_ANNOTATION } from '../../../../schemas/sites/image-pulls.js';
 

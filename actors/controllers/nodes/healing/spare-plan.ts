@@ -1,6 +1,6 @@
 /** Decides which spares a site needs. Pure. */
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
-import { NO_SPARE_ANNOTATION } from '../../../../schemas/sites/spares.js';
+import { NO_SPARE_ANNOTATION } from '../../../../schemas/kinds/pod/spares.js';
 import type { HealingNode, HealingPod, HealingViews, Spare, Workload } from './healing-views.js';
 
 export interface SiteState {
@@ -16,7 +16,7 @@ export interface SparePlan {
   /** The pods that lack a spare. */
   readonly protect: readonly HealingPod[];
   readonly remove: readonly Spare[];
-  /** The started spares whose successors are ready. */
+  /** The spares whose successors are ready. */
   readonly retire: readonly Spare[];
   /** The pods whose node neither the control plane nor a neighbor hears, and whose spare has taken over. */
   readonly evict: readonly HealingPod[];
@@ -50,13 +50,22 @@ export function planSpares(site: SiteState): SparePlan {
   for (const pod of site.spares.toSorted((a, b) => Number(b.spare.isStarted) - Number(a.spare.isStarted))) {
     const { primary: recorded, isStarted, reason } = pod.spare;
     const primary = pods.get(recorded.uid);
+    const isDead = reason === 'PrimaryNodeLost' && nodes.get(recorded.node)?.ready === 'Unknown';
+    const hasTakenOver = isDead && pod.isReady && isReady(pod.node);
     if (pod.isFinished || covered.has(recorded.uid) || (pod.node !== '' && !nodes.get(pod.node)?.canHeal)) {
       remove.push(pod);
     } else if (!primary) {
       // Even a dormant one stays, because an offline node may have started it since its last report.
       const workload = site.views.workloadOf(pod);
       if (pod.node === '' || !workload?.replicas || workload.refusal !== undefined) remove.push(pod);
-      else if (!takeVacancy(workload, site, standIns)) (isStarted ? retire : remove).push(pod);
+      else if (!takeVacancy(workload, site, standIns)) retire.push(pod);
+      // Its successor may have been bound to the dead node before the control plane missed that.
+      else if (hasTakenOver)
+        evict.push(
+          ...site.views
+            .podsOf(workload)
+            .filter((one) => one.node === recorded.node && !one.spare && !one.wasReady && !one.wantsNoSpare),
+        );
     } else {
       const mayRun = isStarted || !isReady(primary.node);
       const isOutdated = primary.generation !== recorded.generation || !deepEqual(primary.labels, recorded.labels);
@@ -66,15 +75,14 @@ export function planSpares(site: SiteState): SparePlan {
       const isWanted = findRefusal(primary, site) === undefined && !isStranded && (mayRun || !isOutdated);
       if (isWanted) covered.add(primary.uid);
       else remove.push(pod);
-      const isDead = reason === 'PrimaryNodeLost' && nodes.get(primary.node)?.ready === 'Unknown';
-      if (isWanted && isDead && pod.isReady && isReady(pod.node)) evict.push(primary);
+      if (isWanted && hasTakenOver) evict.push(primary);
     }
   }
   // A pod that is not ready yet may never be, and its images should cross the link once before they do so twice.
   const protect = [...pods.values()].filter(
     (pod) => !covered.has(pod.uid) && pod.isReady && hasRoom(pod) && !findRefusal(pod, site) && !findDelay(pod, site),
   );
-  return { protect, remove, retire, evict };
+  return { protect, remove, retire, evict: [...new Set(evict)] };
 }
 
 /** Returns whether the workload lacks more ready pods than `counts` has spares for it, and counts one more. */

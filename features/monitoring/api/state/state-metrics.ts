@@ -10,7 +10,7 @@ import { federationStates } from './federation-state.js';
 import { podState } from './pod-state.js';
 import type { StateKind } from './state-family.js';
 import { workloadStates } from './workload-state.js';
-import { isDormantSpare, isSpare } from '../../../../schemas/sites/spares.js';
+import { isDormantSpare, isSpare } from '../../../../schemas/kinds/pod/spares.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 
 const KINDS: readonly StateKind[] = [podState, ...workloadStates, ...clusterStates, ...federationStates];

@@ -5,7 +5,7 @@ import test from 'ava';
 import { FileAgentState } from '../../../../node-agent/node/agent-state.js';
 import type { DesiredPods } from '../../../../schemas/messages/node-link.js';
 
-const desired = (version: number) => ({ version }) as unknown as DesiredPods;
+const desired = (version: number) => ({ version, pods: [] }) as unknown as DesiredPods;
 
 test('overlapping saves all succeed, and the last one is loaded', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'troupe-state-'));

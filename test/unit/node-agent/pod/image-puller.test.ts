@@ -21,7 +21,7 @@ test('if a pull fails but the image is on the node, the error explains how to us
     };
     const pulled = ensureImage(
       services as never,
-      { spec: {} } as never,
+      { metadata: {}, spec: {} } as never,
       { name: 'c', image: 'shop' },
       new RestartBackOff(),
     );

@@ -6,6 +6,7 @@ import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.
 import { aNode } from '../auction/hall.js';
 
 const withContainers = (containers: any[], initContainers: any[] = [], more: any = {}): any => ({
+  metadata: {},
   spec: { containers, initContainers, ...more },
 });
 const asks = (cpu: string, more: any = {}) => ({ name: 'c', resources: { requests: { cpu } }, ...more });

@@ -2,8 +2,8 @@
  * A spare is a pod that waits on another node of a site to take over from its primary. It has neither the primary's
  * labels nor its owner, so no selector of the workload finds it. Pure.
  */
-import type { Labels } from '../meta/label-selector.js';
-import type { ObjectMeta, OwnerReference, Pod } from '../meta/object.js';
+import type { Labels } from '../../meta/label-selector.js';
+import type { ObjectMeta, OwnerReference, Pod } from '../../meta/object.js';
 
 /** Has the value `true`. Admission lets only the healing controller set it. */
 export const SPARE_LABEL = 'troupe.dev/spare';
