@@ -25,6 +25,8 @@ export class Neighbor {
   report: NeighborReport | undefined;
   /** Whether it has sent a report since this agent started. */
   wasSeen = false;
+  /** For at least this long, it has reported that it reaches the control plane. */
+  attachedMs = Number.POSITIVE_INFINITY;
   /** The attempts since its last report. */
   #unreported = 0;
   /** The attempts since its last sign of life. */
@@ -84,6 +86,7 @@ export class Neighbor {
   #record(answer: NeighborAnswer): void {
     if (typeof answer === 'object') {
       this.wasSeen = true;
+      this.attachedMs = answer.isDetached || this.state === 'lost' ? 0 : this.attachedMs + ASK_INTERVAL_MS;
       [this.report, this.state, this.#unreported, this.#silent] = [answer, 'alive', 0, 0];
       return;
     }

@@ -21,6 +21,9 @@ import type { AddressHolder, NeighborLink } from './site-network.js';
 import { SiteServices } from './site-services.js';
 import { SpareStarter } from './spare-starter.js';
 
+/** For so long, a node may not notice that it is offline. */
+const UNNOTICED_HEARTBEATS = 4;
+
 /** What outlasts a reboot. */
 export interface HealingRecord {
   readonly neighbors: readonly { readonly name: string; readonly address: string; readonly state: NeighborState }[];
@@ -153,10 +156,12 @@ export class SiteHealing {
 
   #react(): void {
     const { agent } = this;
+    const heartbeatMs = (agent.site.settings?.heartbeatSeconds ?? 0) * 1_000;
     agent.endpoints.setNeighbors(
-      Array.from(this.#neighbors, ([node, { state, report, isMute }]) => ({
+      Array.from(this.#neighbors, ([node, { state, report, isMute, attachedMs }]) => ({
         node,
         isLost: state === 'lost',
+        hasReturned: attachedMs < UNNOTICED_HEARTBEATS * heartbeatMs,
         report: isMute && !agent.endpoints.isDetached ? undefined : report,
       })),
     );

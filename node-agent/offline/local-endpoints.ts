@@ -34,6 +34,8 @@ export interface LocalEndpointsDependencies {
 interface NodeView {
   readonly node: string;
   readonly isLost: boolean;
+  /** It was offline so recently that this node may have missed its return in the feed. */
+  readonly hasReturned?: boolean;
   readonly report: Pick<NeighborReport, 'pods' | 'isDetached'> | undefined;
 }
 
@@ -94,12 +96,16 @@ export class LocalEndpoints {
 
   /** Between two online nodes the feed is the faster source. A spare may start before its node knows that it is offline. */
   #corrections(): Correction[] {
-    const own = { node: this.deps.nodeName, isLost: false, report: { pods: this.ownPods, isDetached: false } };
-    return [own, ...(this.#neighbors ?? [])].flatMap(({ node, isLost, report }): Correction[] => {
+    const own: NodeView = {
+      node: this.deps.nodeName,
+      isLost: false,
+      report: { pods: this.ownPods, isDetached: false },
+    };
+    return [own, ...(this.#neighbors ?? [])].flatMap(({ node, isLost, hasReturned, report }): Correction[] => {
       if (isLost) return [[node, 'lost']];
       if (report && (this.#isDetached || report.isDetached)) return [[node, report.pods, node !== own.node]];
-      const spares = report?.pods.filter(({ isSpare }) => isSpare);
-      return spares?.length ? [[node, spares]] : [];
+      const known = report?.pods.filter(({ isSpare, state }) => isSpare || (hasReturned && state === 'ready'));
+      return known?.length ? [[node, known]] : [];
     });
   }
 

@@ -13,7 +13,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a rebooted machine counts as alive', NEIGHBOR, "&& this.state !== 'lost'", ''],
   ['a neighbor that has never answered can be lost', NEIGHBOR, "if (this.state === 'alive' &&", 'if ('],
   ['a lost node keeps its endpoints', ENDPOINTS, 'if (isLost)', 'if (false)'],
-  ["the control plane overrules an offline neighbor's report", ENDPOINTS, '|| report.isDetached', ''],
+  ["a node misses its neighbor's return", ENDPOINTS, 'hasReturned &&', 'false &&'],
   ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
   ['a booting node does not wait for its neighbor', STARTER, 'BOOT_WAIT_MS = 120_000', 'BOOT_WAIT_MS = 24_000'],
   ['a spare waits for a dead agent for ever', STARTER, 'AGENT_WAIT_MS = 600_000', 'AGENT_WAIT_MS = Infinity'],
@@ -69,6 +69,12 @@ const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' }
 /** The simulated network has no keys, and its timing seldom shows the other rules. */
 export const testedHealingMutations = [
   {
+    ...FEEDS,
+    name: "healing: the control plane overrules an offline neighbor's report",
+    find: '|| report.isDetached',
+    replace: '',
+  },
+  {
     ...STARTED,
     name: 'healing: a started spare is preempted',
     module: 'actors/scheduler/facts/scheduling-views.js',
@@ -105,7 +111,7 @@ export const testedHealingMutations = [
   {
     ...FEEDS,
     name: 'healing: a spare gets no traffic during an unnoticed outage',
-    find: 'spares?.length',
+    find: 'known?.length',
     replace: 'false',
   },
   {

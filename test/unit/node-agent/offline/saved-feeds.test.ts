@@ -148,6 +148,8 @@ test("a neighbor's report counts for its spares, and for all its pods while eith
     { uid: 's', addresses: [spare], state: 'ready', isSpare: true },
     { uid: 'p', addresses: [plain], state: 'ready' },
   ] as const;
+  local.setNeighbors([{ ...there, isLost: false, report: { pods, isDetached: true } }]);
+  t.deepEqual(readiness(), [true, true, false, true]);
   local.setNeighbors([{ ...there, isLost: false, report: { pods, isDetached: false } }]);
   t.deepEqual(readiness(), [true, false, true, true]);
   local.setOffline(true);
