@@ -14,6 +14,8 @@ const LEASE_MS = 10_000;
 const TAKE_AFTER_MS = LEASE_MS + 2_000;
 /** Longer than the start of an ingress proxy. */
 const YIELD_AFTER_MS = 30_000;
+/** A node that has failed to assign the address does not take it from a working holder for this long. */
+const UNFIT_MS = 3_600_000;
 const IN_USE = 'another machine uses it';
 
 export interface AddressSituation {
@@ -36,6 +38,7 @@ export class SiteAddress {
   /** Since when a neighbor has been fitter. */
   #outrankedMs: number | undefined;
   #isYielding = false;
+  #failedMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly node: string,
@@ -63,7 +66,7 @@ export class SiteAddress {
 
   /** Call it several times per lease, and not concurrently. Never rejects. */
   async update({ ip, neighbors, obstacle, fitness }: AddressSituation): Promise<void> {
-    this.#fitness = fitness;
+    this.#fitness = this.clock.monotonic() - this.#failedMs < UNFIT_MS ? 0 : fitness;
     try {
       if (ip !== this.#ip) await this.#release();
       this.#ip = ip;
@@ -73,6 +76,7 @@ export class SiteAddress {
       this.#problem = problem ?? (await this.#keep(ip, neighbors));
     } catch (error) {
       this.#isHeld = false;
+      this.#failedMs = this.clock.monotonic();
       this.#problem = (error as Error).message;
     }
   }

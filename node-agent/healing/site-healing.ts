@@ -21,7 +21,7 @@ import type { AddressHolder, NeighborLink } from './site-network.js';
 import { SiteServices } from './site-services.js';
 import { SpareStarter } from './spare-starter.js';
 
-/** For so long, a node may not notice that it is offline. */
+/** For this many heartbeats, a node may not notice that it is offline. */
 const UNNOTICED_HEARTBEATS = 4;
 
 /** What outlasts a reboot. */

@@ -54,6 +54,8 @@ interface WorkState {
   saved: SavedWork | undefined;
   readonly objects: Map<string, ManagedObject>;
   failures: number;
+  /** For `runOnce`: the member's Job has had a Work of this name without interruption. */
+  continuesJob?: boolean;
   /** The digest of the version whose status has been reported. */
   reported?: string;
   /** For `runOnce`: the last state that the watch has seen, because a Job may be deleted as soon as it finishes. */
@@ -140,6 +142,8 @@ export class WorkApplier {
     const item = parseExactly(text) as WorkItem;
     const { manifests } = item.spec.workload;
     const ran = state.saved?.ran?.uid === item.uid ? state.saved.ran : undefined;
+    // A restored hub replaces the Work of a Job that is applied again, without a tombstone in between.
+    state.continuesJob ||= state.saved?.ran !== undefined;
     if (!ran) state.lastSeen = undefined;
     const outcomes: ObjectOutcome[] = [];
     try {
@@ -202,9 +206,13 @@ export class WorkApplier {
       return { error: new StatusError(403, WITHHELD, "it has left this member since the hub's backup") };
     if (spec.runOnce && (hasFinished || state.saved?.ran) && (!found || found.metadata.deletionTimestamp)) return {};
     const isOtherJob = jobUid && (found?.metadata.annotations?.[HUB_JOB_ANNOTATION] ?? jobUid) !== jobUid;
-    if (isOtherJob && !hasFinished && !spec.adopt)
+    if (isOtherJob && !hasFinished && !spec.adopt && !state.continuesJob)
       return {
-        error: new StatusError(409, 'AlreadyExists', 'the member has another Job of this name: delete it there'),
+        error: new StatusError(
+          409,
+          'AlreadyExists',
+          'the member has another Job of this name: delete it there, or adopt it',
+        ),
       };
     return managed.apply(jobUid ? withJobUid(manifest, jobUid) : manifest, found, spec, state.saved!.digest);
   }

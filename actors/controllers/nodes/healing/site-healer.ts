@@ -14,6 +14,7 @@ import { type HealingPod, HealingViews, type Spare } from './healing-views.js';
 import { judgeSurvival } from './site-survival.js';
 import { findSpecRefusal, spareDraft } from './spare-draft.js';
 import { planSpares, type SiteState } from './spare-plan.js';
+import { tolerates } from '../../../../schemas/meta/tolerations.js';
 
 /** Collects the changes of pods that start together. */
 const BATCH_MS = 250;
@@ -23,6 +24,7 @@ const RETRY_MS = 60_000;
 const RECHECK_MS = 10_000;
 /** A node that has not reconnected yet knows the spare's address, but not its successor's. */
 const RETIRE_MS = 120_000;
+const UNREACHABLE = { key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' } as const;
 const EVICTED_REASON = 'DeletionBySiteHealing';
 
 /** By the UID of the pod that has no spare. */
@@ -72,6 +74,8 @@ export class SiteHealer {
       ? planSpares(state)
       : { protect: [], evict: [], retire: [], remove: state.spares };
     const nowMs = this.context.clock.monotonic();
+    const retiring = new Set(plan.retire);
+    for (const spare of state.spares) if (!retiring.has(spare)) this.#retiring.delete(spare);
     const remove = [...plan.remove, ...plan.retire.filter((spare) => this.#isRetired(spare, state, nowMs))];
     for (const { spare } of remove.filter(({ isFinished }) => isFinished))
       failures.set(spare.primary.uid, { message: `its spare has failed: ${spare.message}`, retryMs: nowMs + RETRY_MS });
@@ -129,6 +133,8 @@ export class SiteHealer {
   async #evict(pod: HealingPod, client: ResourceClient): Promise<void> {
     const stored = (await client.read('pods', pod.key))?.object as Pod | undefined;
     if (!stored || findSpecRefusal(stored.spec)) return; // A later revision may not be allowed to run twice.
+    // Its successor could be bound to the dead node again.
+    if (!pod.wasReady && stored.spec.tolerations?.some((one) => tolerates(one, UNREACHABLE))) return;
     const message = `Node ${pod.node} answers neither the control plane nor its neighbor, and a spare has taken over`;
     this.context.events.record(podReference(pod), 'Normal', EVICTED_REASON, message);
     await unlessGone(client.evict(pod.key, { preconditions: { uid: pod.uid }, reason: EVICTED_REASON, message }));

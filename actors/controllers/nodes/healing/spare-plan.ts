@@ -31,10 +31,14 @@ export function findRefusal(pod: HealingPod, { views, nodes }: SiteState): strin
 }
 
 /** No quota counts a spare that outlives its primary, so a namespace with a quota must not collect them. */
-export function findDelay({ namespace }: HealingPod, { views, spares, pods }: SiteState): string | undefined {
+export function findDelay({ namespace }: HealingPod, { views, spares, pods, nodes }: SiteState): string | undefined {
   if (!views.hasQuota(namespace)) return undefined;
   const orphan = spares.find(
-    (one) => one.namespace === namespace && one.spare.isStarted && !pods.has(one.spare.primary.uid),
+    (one) =>
+      one.namespace === namespace &&
+      one.spare.isStarted &&
+      nodes.get(one.node)?.ready !== 'Unknown' &&
+      !pods.has(one.spare.primary.uid),
   );
   return orphan && `it gets a spare once ${orphan.name}, which runs outside the quota, has been replaced`;
 }
