@@ -89,7 +89,9 @@ function createRestoredFleet({ fleet: before, machines }: BackupMetadata, option
   // The non-voting nodes of an earlier release return by themselves, and would bypass a leased port.
   const mayHaveOldHosts = before.storePort === undefined && machines.some(({ nonVoting }) => nonVoting);
   const storePort = mayHaveOldHosts ? undefined : fleet.storePort;
-  const restored: Fleet = { ...fleet, ports, storePort, certificateYears, authorizationMode, era: eraOf(before) + 1 };
+  // Earlier restores may have taken the workers past the backup's era.
+  const era = Math.max(eraOf(before) + 1, Math.floor(new SystemClock().now() / 1_000));
+  const restored: Fleet = { ...fleet, ports, storePort, certificateYears, authorizationMode, era };
   return { ...restored, format: formatOf(restored) };
 }
 

@@ -64,3 +64,15 @@ test.serial('a change to Recreate starts no pod while a spare may still run', in
   other.cut = 'none';
   await shop.within(200_000, 'the rollout continues', () => tills(shop).some(isReady) && spares(shop).length === 0);
 });
+
+test.serial('successors that may be bound to the dead node do not pile up there', inShop, async (shop) => {
+  const victim = shop.tillNode;
+  const preference = { matchFields: [{ key: 'metadata.name', operator: 'In', values: [victim.name] }] };
+  const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] };
+  const spec = { affinity: { nodeAffinity }, tolerations: [{ operator: 'Exists', effect: 'NoSchedule' }] };
+  await shop.write('PATCH', TILL, { spec: { template: { spec } } });
+  await shop.settle();
+  victim.powerOff();
+  await shop.sleep(300_000);
+  shop.check('only the primary is evicted', tills(shop).length === 2 && shop.answers('till'));
+});

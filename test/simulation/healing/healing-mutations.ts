@@ -69,6 +69,20 @@ const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' }
 /** The simulated network has no keys, and its timing seldom shows the other rules. */
 export const testedHealingMutations = [
   {
+    ...STARTED,
+    name: 'healing: tolerant successors are evicted in a loop',
+    module: `${CONTROLLER}site-healer.js`,
+    find: '!pod.wasReady &&',
+    replace: 'false &&',
+  },
+  {
+    name: 'healing: a node that cannot assign the address claims it in a loop',
+    module: ADDRESS,
+    test: 'unit/node-agent/healing/site-address',
+    find: '< UNFIT_MS',
+    replace: '< 0',
+  },
+  {
     ...FEEDS,
     name: "healing: the control plane overrules an offline neighbor's report",
     find: '|| report.isDetached',

@@ -1,0 +1,24 @@
+import test from 'ava';
+import { SiteAddress } from '../../../../node-agent/healing/site-address.js';
+
+test('a node that has failed to assign the address outranks its holder only an hour later', async (t) => {
+  const [ip, clock] = ['10.0.0.9', { monotonic: () => 0 }];
+  const holder = {
+    findObstacle: () => undefined,
+    isAssigned: () => false,
+    isInUse: async () => false,
+    hold: () => Promise.reject(new Error('not permitted')),
+  };
+  const address = new SiteAddress('a', holder as never, clock as never);
+  const neighbors = new Map();
+  const update = () => address.update({ ip, neighbors, obstacle: undefined, fitness: 3 });
+  await update();
+  t.regex(String(address.conditions), /not permitted/);
+  const report = { unheard: [], address: { ip, isHeld: true, fitness: 2 } };
+  neighbors.set('b', { state: 'alive', unreportedMs: 0, report });
+  await update();
+  t.is(address.report?.fitness, 0);
+  clock.monotonic = () => 3_600_000;
+  await update();
+  t.is(address.report?.fitness, 3);
+});
