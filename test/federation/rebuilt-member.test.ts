@@ -43,3 +43,20 @@ test('an object without a Work is a problem until it has one, or loses its label
   await hub.until(() => findInMember(eu.profile).length === 0);
   t.is(eu.api.all('ConfigMap').length, 2);
 });
+
+test('an unreadable object hides no other that has lost its Work', async (t) => {
+  const hub = await HubStage.start(t);
+  const eu = await hub.join('eu');
+  for (const name of ['a', 'b']) {
+    await eu.put(name, settings({}, name));
+    await eu.reported(name, 'Applied');
+  }
+  const get = eu.api.get.bind(eu.api);
+  eu.api.get = (ref) => (ref.metadata.name === 'a' ? Promise.reject(new Error('conversion failed')) : get(ref));
+  for (const name of ['a', 'b']) await hub.client.delete(WORK_TYPE, `troupe-member-eu/${name}`);
+  await hub.until(() => unmanagedIn(eu.profile.status).length > 0);
+  t.deepEqual(
+    unmanagedIn(eu.profile.status).map(({ object }) => object),
+    ['ConfigMap shop/b'],
+  );
+});

@@ -101,9 +101,16 @@ export class UnmanagedObjects {
     const rankOf = ({ apiVersion }: ObjectRef): number => Number(apiVersion !== 'apps/v1');
     for (const [id, ref] of [...this.#candidates].sort(([, a], [, b]) => rankOf(a) - rankOf(b))) {
       if (found.length === memberLimits.unmanagedObjectsMax) break;
-      const work = this.#lostWorkOf(await this.api.get(ref).catch(unlessOffLimits));
+      const object = await this.api
+        .get(ref)
+        .catch(unlessOffLimits)
+        .catch(() => null);
+      const work = this.#lostWorkOf(object ?? undefined);
       const cut = (text: string): string => text.slice(0, memberLimits.messageCharsMax);
       if (work) found.push({ object: cut(describe(ref)), work: cut(work) });
+      // An unreadable object keeps its last result, and hides no other.
+      else if (object === null)
+        found.push(...(this.#found?.filter((one) => one.object === cut(describe(ref))).slice(0, 1) ?? []));
       else this.#candidates.delete(id);
     }
     if (this.#unsearched) this.#found = found;
