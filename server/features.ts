@@ -1,4 +1,5 @@
 /** The features that the server processes include. No other file in server/ or below it imports one. */
+import { backupsFeature } from '../features/backups/backups-feature.js';
 import { dashboardFeature } from '../features/dashboard/dashboard-feature.js';
 import { extensionsFeature } from '../features/extensions/extensions-feature.js';
 import type { Feature } from '../features/feature.js';
@@ -18,4 +19,5 @@ export const features: readonly Feature[] = [
   federationFeature(),
   dashboardFeature(),
   extensionsFeature(),
+  backupsFeature(),
 ];

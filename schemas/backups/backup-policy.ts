@@ -1,0 +1,79 @@
+/** The BackupPolicy type: where, when and for how long the cluster is backed up. */
+import type { KubeObject } from '../meta/object.js';
+
+export const BACKUP_GROUP = 'backup.troupe.dev';
+export const BACKUP_API_VERSION = `${BACKUP_GROUP}/v1`;
+export const BACKUP_POLICY_TYPE = `backuppolicies.${BACKUP_GROUP}`;
+/** The name of the only policy. */
+export const POLICY_NAME = 'default';
+/** Has the Secret, and the Backups of the whole cluster. */
+export const BACKUP_NAMESPACE = 'kube-system';
+/** Has the recovery key under `RECOVERY_KEY`. Its other keys are the target's credentials. */
+export const BACKUP_SECRET = 'troupe-backup';
+export const RECOVERY_KEY = 'recovery-key';
+
+/** The number of newest snapshots to keep, and of the newest periods whose first snapshot is kept. */
+export type Retention = Readonly<
+  Partial<Record<'last' | 'hourly' | 'daily' | 'weekly' | 'monthly' | 'yearly', number>>
+>;
+
+export interface SiteLimit {
+  readonly name: string;
+  readonly exclude?: boolean;
+  /** For each node, in each direction. */
+  readonly kibPerSecond?: number;
+}
+
+/** The API server sets the defaults of `schedule`, `keep` and `pauseLimitSeconds`. */
+export interface BackupPolicySpec {
+  /** `/directory`, `s3:URL` or `sftp:…`, without credentials. The restic repositories are below it. */
+  readonly target: string;
+  /** The ID of the target's cluster repository, which a copy of the target shares. */
+  readonly targetId: string;
+  /** The installation that may write to the target. Each restore of the cluster makes a new installation. */
+  readonly installation: string;
+  readonly schedule: string;
+  readonly timeZone?: string;
+  readonly keep: Retention;
+  readonly pauseLimitSeconds: number;
+  /** Nothing is written to the target. Restores still work. */
+  readonly suspend?: boolean;
+  readonly sites?: readonly SiteLimit[];
+}
+
+/** The snapshots in one repository that have the UID of a Backup or VolumeTransfer as their tag. */
+export interface SnapshotTag {
+  readonly targetId: string;
+  /** The path below the target. */
+  readonly repository: string;
+  readonly tag: string;
+}
+
+export interface Snapshot extends SnapshotTag {
+  /** restic's ID, in full. */
+  readonly id: string;
+  /** By the control plane's clock. */
+  readonly time: string;
+  readonly bytes: number;
+}
+
+export interface Catalog<S extends Snapshot> {
+  /** The oldest first. */
+  readonly snapshots?: readonly S[];
+  /** Still to be removed from the target. */
+  readonly expired?: readonly SnapshotTag[];
+}
+
+/** Except for the catalog, it describes only the Backups of the whole cluster. */
+export interface BackupPolicyStatus extends Catalog<Snapshot> {
+  readonly lastScheduleTime?: string;
+  /** When the last complete Backup started. */
+  readonly lastSuccessTime?: string;
+  /** Absent if the last Backup was complete. */
+  readonly failure?: { readonly time: string; readonly message: string } | undefined;
+}
+
+export type BackupPolicy = Pick<KubeObject, 'apiVersion' | 'kind' | 'metadata'> & {
+  readonly spec: BackupPolicySpec;
+  readonly status?: BackupPolicyStatus;
+};

@@ -1,0 +1,49 @@
+/**
+ * The VolumeBackup type: the snapshots of the claim with the same name. It outlives the claim, but not the namespace.
+ * Users can restore what it lists, so only administrators may write it.
+ */
+import type { DeletedClaim } from '../messages/deleted-volumes.js';
+import type { KubeObject } from '../meta/object.js';
+import { BACKUP_GROUP, type Catalog, type Snapshot } from './backup-policy.js';
+
+export const VOLUME_BACKUP_TYPE = `volumebackups.${BACKUP_GROUP}`;
+
+/** Annotation on a claim: a `BackupMethod`, or `Skip`. */
+export const BACKUP_METHOD = 'backup.troupe.dev/method';
+/** Annotation on a pod: the command of the method `Command`, as a JSON array or for `sh -c`. */
+export const BACKUP_COMMAND = 'backup.troupe.dev/command';
+/** Annotation on a pod: where the command runs. By default, in the first container that mounts the claim. */
+export const BACKUP_CONTAINER = 'backup.troupe.dev/container';
+
+export const backupMethods = ['Pause', 'Command', 'Live'] as const;
+export type BackupMethod = (typeof backupMethods)[number];
+
+/** Its only top-level entry is the volume's directory, or for `Command` the file `dump`. */
+export interface VolumeSnapshot extends Snapshot {
+  readonly method: BackupMethod;
+  readonly node: string;
+  readonly pauseMs?: number | undefined;
+}
+
+export type ClaimDetails = Omit<DeletedClaim, 'volume' | 'namespace' | 'claim'>;
+
+export interface VolumeBackupStatus extends Catalog<VolumeSnapshot> {
+  /** What the last Backup did with the claim. `Skipped` was the user's choice; `NotCovered` was not. */
+  readonly result?: 'BackedUp' | 'Failed' | 'Skipped' | 'NotCovered';
+  /** Why it was not backed up. */
+  readonly message?: string | undefined;
+  readonly time?: string;
+  readonly backupUid?: string;
+  /** The claim that the result is about. */
+  readonly claimUid?: string;
+  /** For creating the claim again. */
+  readonly claim?: ClaimDetails;
+}
+
+export type VolumeBackup = Pick<KubeObject, 'apiVersion' | 'kind' | 'metadata'> & {
+  readonly status?: VolumeBackupStatus;
+};
+
+/** The newest snapshot that is not after `atMs`. */
+export const findSnapshot = <S extends Snapshot>(snapshots: readonly S[], atMs = Infinity): S | undefined =>
+  snapshots.findLast(({ time }) => new Date(time).getTime() <= atMs);

@@ -1,0 +1,91 @@
+/**
+ * The jobs that the backup controllers give to node agents. The request `backupJob` starts a job unless the agent knows
+ * its ID, waits up to two seconds for its end, and returns its state. A restarted agent knows no IDs, and a request may
+ * arrive late, so every job can be repeated at any time.
+ */
+import type { SnapshotTag } from '../backups/backup-policy.js';
+import type { BackupMethod } from '../backups/volume-backup.js';
+import type { DeletedClaim } from './deleted-volumes.js';
+import type { VolumeDirectory } from './node-link.js';
+
+/** Access to one restic repository. An agent never stores or logs it. */
+export interface RepositoryAccess {
+  readonly target: string;
+  /** The path below the target. */
+  readonly repository: string;
+  readonly password: string;
+  readonly credentials: Readonly<Record<string, string>>;
+  readonly kibPerSecond?: number | undefined;
+}
+
+export interface SnapshotRequest {
+  /** The claims that share pods. Those with the method `Pause` are copied at one instant. */
+  readonly volumes: readonly (VolumeDirectory & { readonly method: BackupMethod; readonly access: RepositoryAccess })[];
+  readonly tag: string;
+  readonly pauseLimitMs: number;
+  /** Reads every file, even if its times and size are those in the previous snapshot. */
+  readonly readsAll?: boolean;
+}
+
+export interface SnapshotResult {
+  readonly id: string;
+  readonly bytes: number;
+  readonly pauseMs?: number | undefined;
+}
+
+/** A volume in a VolumeTransfer, which `transfer` names by its UID. The claim's details are for the trash. */
+export type TransferStep = DeletedClaim & { readonly transfer: string };
+
+/** Their effects are durable when they return. After `end`, the other steps of that transfer and volume fail. */
+export interface TransferJobs {
+  /** Restores and verifies a snapshot beside the volume, or without one an empty directory. Reuses what it has. */
+  fetch(step: TransferStep & { readonly snapshot?: { readonly id: string; readonly access: RepositoryAccess } }): null;
+  /**
+   * Keeps further pods from mounting the volume, which need not exist. Once `isIdle`, nothing writes to it until `end`.
+   * `pods` has the UIDs of the pods that must stop for that. Fails while another transfer holds the volume.
+   */
+  hold(step: TransferStep): { readonly isIdle: boolean; readonly pods: readonly string[] };
+  /**
+   * Makes the fetched directory the volume, once, and moves what it replaces to the trash. Fails unless the volume is
+   * held and idle, and the last fetch was complete and of this snapshot. Afterwards, `fetch` does nothing.
+   */
+  install(step: TransferStep & { readonly snapshotId?: string | undefined }): { readonly path: string };
+  /** Drops this transfer's hold and fetched directory. With `hasMoved`, a volume that it holds goes to the trash first. */
+  end(step: TransferStep & { readonly hasMoved: boolean }): null;
+}
+
+/**
+ * These carry no secret. The node reads the BackupPolicy and its Secret with its machine's administrator's kubeconfig,
+ * which a worker lacks. All but `identify` fail unless this is the policy's installation.
+ */
+export interface ClusterJobs {
+  identify(request: object): { readonly installation: string };
+  /** Opens the cluster's repository and compares its ID. Removes stale locks from it, and from these if they exist. */
+  checkTarget(request: { readonly repositories: readonly string[] }): null;
+  /** Stores the backup file, the manifests directory and the objects of each namespace, with this time. */
+  saveCluster(request: { readonly tag: string; readonly time: string }): SnapshotResult;
+  /** Removes the snapshots and their data. Missing ones, and missing repositories, are no error. */
+  forget(request: { readonly snapshots: readonly SnapshotTag[] }): null;
+}
+
+export interface BackupJobs extends TransferJobs, ClusterJobs {
+  /** Creates missing repositories. Returns one result for each volume, in order. */
+  snapshot(request: SnapshotRequest): readonly SnapshotResult[];
+}
+
+export type JobKind = keyof BackupJobs;
+export type JobRequest<K extends JobKind> = Parameters<BackupJobs[K]>[0];
+export type JobResult<K extends JobKind> = ReturnType<BackupJobs[K]>;
+
+/** The message of `backupJob`. That of `cancelBackupJob` has only the ID. */
+export interface BackupJob<K extends JobKind = JobKind> {
+  readonly id: string;
+  readonly kind: K;
+  readonly request: JobRequest<K>;
+}
+
+/** Each message is one line without secrets, which the users of the claim's namespace may read. */
+export type JobState<K extends JobKind = JobKind> =
+  | { readonly kind: 'running'; readonly message: string }
+  | { readonly kind: 'done'; readonly result: JobResult<K> }
+  | { readonly kind: 'failed'; readonly message: string };
