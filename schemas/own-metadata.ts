@@ -48,6 +48,9 @@ const RULES: Readonly<Record<Place, Readonly<Record<string, Rule>>>> = {
     'troupe.dev/spare': free,
   },
   annotations: {
+    'backup.troupe.dev/command': free,
+    'backup.troupe.dev/container': free,
+    'backup.troupe.dev/method': oneOf('Pause', 'Command', 'Live', 'Skip'),
     'logs.troupe.dev/multiline': flag,
     'scheduling.troupe.dev/pod-group-min': count,
     'simulated.troupe.dev/cpu-usage': quantity,

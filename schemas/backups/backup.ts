@@ -1,8 +1,11 @@
-/** The Backup type: one run. It backs up its namespace's claims, and then the cluster's objects and keys. */
+/**
+ * The BackupRun type, which backs up its namespace's claims, and then the cluster's objects and keys. As `backups`, it
+ * would shadow the types of Velero and CloudNativePG in kubectl.
+ */
 import type { KubeObject } from '../meta/object.js';
 import { BACKUP_GROUP } from './backup-policy.js';
 
-export const BACKUP_TYPE = `backups.${BACKUP_GROUP}`;
+export const BACKUP_TYPE = `backupruns.${BACKUP_GROUP}`;
 
 /** Immutable. */
 export interface BackupSpec {

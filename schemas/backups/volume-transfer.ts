@@ -4,6 +4,8 @@ import { BACKUP_GROUP, type Snapshot } from './backup-policy.js';
 import type { ClaimDetails } from './volume-backup.js';
 
 export const VOLUME_TRANSFER_TYPE = `volumetransfers.${BACKUP_GROUP}`;
+/** Bounds the size of the status. */
+export const TRANSFER_CLAIMS_MAX = 100;
 
 export interface TransferClaim {
   /** A restore replaces the data of a bound claim, and creates a missing one. */

@@ -20,6 +20,7 @@ const PATHS: Readonly<Record<string, string>> = {
   problems: '/troupe/v1/problems',
   monitoring: '/metrics/state',
   manifests: '/apis/troupe.dev/v1/manifestfiles',
+  backups: '/apis/backup.troupe.dev/v1/backupruns',
   helm: '/apis/helm.troupe.dev/v1/helmcharts',
   federation: '/apis/troupe.dev/v1/placements',
   dashboard: '/troupe/v1/namespaces',

@@ -77,7 +77,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   {
     by: "controllers that Kubernetes doesn't have, or that do more here, have roles for that",
     change:
-      /^(Cluster)?Role(Binding)? (kube-system\/)?system:controller:(default-storage-class-controller|folder-provisioner|site-placement-controller|site-healing-controller|bootstrap-signer:token-cleaner|cronjob-controller|ingress-controller|gateway-controller|member-link|federation-controller|log-sink-controller|helm-controller|alert-receiver-controller) created$/,
+      /^(Cluster)?Role(Binding)? (kube-system\/)?system:controller:(default-storage-class-controller|folder-provisioner|site-placement-controller|site-healing-controller|bootstrap-signer:token-cleaner|cronjob-controller|ingress-controller|gateway-controller|member-link|federation-controller|log-sink-controller|helm-controller|alert-receiver-controller|backup-controller) created$/,
+  },
+  {
+    by: 'users of a namespace may use its backups',
+    change: /^ClusterRole troupe:volume-backup-(reader|user) created$/,
   },
   { by: 'a node says which features it has', change: /^Node \S+ status\.declaredFeatures(\.\d)?$/ },
   {

@@ -64,8 +64,13 @@ export async function readNamespaceUid(
 
 /** Returns what the trash keeps about the volume's claim, or undefined if the volume is to be erased at once. */
 export function detailsToKeep(volume: PersistentVolume): Partial<DeletedClaim> | undefined {
+  const isErased = readNote(volume)?.isEphemeral || volume.metadata.annotations?.[KEEP_DELETED] === 'false';
+  return isErased ? undefined : detailsOf(volume);
+}
+
+/** Returns what is needed to create the volume's claim again. */
+export function detailsOf(volume: PersistentVolume): Partial<DeletedClaim> {
   const note = readNote(volume);
-  if (note?.isEphemeral || volume.metadata.annotations?.[KEEP_DELETED] === 'false') return undefined;
   const { storageClassName = '', accessModes, capacity } = volume.spec;
   const noted = { ...(note?.namespaceUid && { namespaceUid: note.namespaceUid }), metadata: note?.metadata ?? {} };
   return { ...noted, storageClassName, accessModes, capacity: capacity?.['storage'] };
@@ -82,7 +87,7 @@ function readNote({ metadata, spec }: PersistentVolume): ClaimNote | undefined {
 }
 
 /** A generic ephemeral volume's claim is `<pod>-<volume>`. A pod may also own a StatefulSet's `<template>-<pod>`. */
-const isEphemeral = ({ metadata: { name, ownerReferences = [] } }: PersistentVolumeClaim): boolean =>
+export const isEphemeral = ({ metadata: { name, ownerReferences = [] } }: PersistentVolumeClaim): boolean =>
   ownerReferences.some(
     (owner) =>
       owner.kind === 'Pod' && owner.controller && name.startsWith(`${owner.name}-`) && !name.endsWith(`-${owner.name}`),

@@ -180,6 +180,10 @@ system:volume-scheduler
 view +edit <view
 troupe:metrics-reader +view
   read metrics.k8s.io:nodes,pods
+troupe:volume-backup-reader +view
+  read backup.troupe.dev:backupruns,volumebackups,volumetransfers
+troupe:volume-backup-user +edit
+  create,delete backup.troupe.dev:backupruns,volumetransfers
 `;
 
 /** Namespaced roles, named `namespace/name`. */

@@ -7,6 +7,17 @@ export const OWN_CONTROLLER_ROLES = `
 alert-receiver-controller
   read troupe.dev:alertreceivers
   patch,update troupe.dev:alertreceivers/status
+backup-controller
+  create,delete,get,list,patch,update,watch backup.troupe.dev:backuppolicies,backupruns,volumebackups,volumetransfers
+  patch,update backup.troupe.dev:backuppolicies/status,backupruns/status,volumebackups/status,volumetransfers/status
+  create,get,list,update,watch :persistentvolumes
+  create,delete,get,list,watch :persistentvolumeclaims
+  delete,get,list,watch :pods
+  create :pods/eviction
+  patch,update :pods/status
+  read :namespaces,nodes
+  get :secrets
+  get storage.k8s.io:storageclasses
 default-storage-class-controller
   create,list,watch storage.k8s.io:storageclasses
 federation-controller

@@ -27,6 +27,9 @@ export const SIMULATED_VOLUMES_PATH = '/simulated/claimed-volumes';
 /** Annotation on a volume: "false" bypasses the trash. Set from the StorageClass's parameter `keepDeleted`. */
 export const KEEP_DELETED = 'volume.troupe.dev/keep-deleted';
 
+/** Annotation on a volume: the UID of the last VolumeTransfer. Its node and path can change only together with this. */
+export const LAST_TRANSFER = 'volume.troupe.dev/transfer';
+
 /** Blocks deletion of a volume until its directory has been deleted, or left in place under the Retain policy. */
 export const DIRECTORY_FINALIZER = 'volume.troupe.dev/folder';
 

@@ -27,6 +27,8 @@ import { canonicalizeResources } from '../pod/pod-resource-defaults.js';
 import { defaultVolumeSource } from '../pod/pod-volume-defaults.js';
 import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
 import { withObjectErrorsFirst } from '../update-order.js';
+import { DIRECTORY_PROVISIONER, LAST_TRANSFER } from './directory-volumes.js';
+import { PROVISIONED_BY } from './volume-annotations.js';
 
 type PersistentVolumeInput = DefaultedObject<IPersistentVolume>;
 
@@ -92,10 +94,19 @@ function movedAffinity(
   return { ...previous, required: { ...previous.required, nodeSelectorTerms: terms } };
 }
 
-function validateChange(
-  { spec: next }: PersistentVolumeInput,
-  { spec: previous }: PersistentVolumeInput,
-): FieldError[] {
+/** A VolumeTransfer may give a built-in volume another node and path. */
+function withNewLocation(
+  { metadata, spec }: PersistentVolumeInput,
+  previous: PersistentVolumeInput,
+): Input<IPersistentVolumeSpec> {
+  const before = previous.metadata.annotations ?? {};
+  const transfer = metadata.annotations?.[LAST_TRANSFER];
+  const isMoved = before[PROVISIONED_BY] === DIRECTORY_PROVISIONER && transfer && transfer !== before[LAST_TRANSFER];
+  return isMoved ? { ...previous.spec, local: spec.local, nodeAffinity: spec.nodeAffinity } : previous.spec;
+}
+
+function validateChange(volume: PersistentVolumeInput, stored: PersistentVolumeInput): FieldError[] {
+  const [next, previous] = [volume.spec, withNewLocation(volume, stored)];
   const errors: Errors = [];
   const [now, before] = [sourceOf(withoutNewExpandSecret(next, previous)), sourceOf(previous)];
   if (!deepEqual(now, before)) {

@@ -16,7 +16,11 @@ test("the features' controllers run in the shards in which released hosts run th
       .create()
       .slice(1)
       .map(({ name }) => name);
-  t.deepEqual(guestsOf('pod-garbage-collector'), ['device-taint-eviction-controller', 'alert-receiver-controller']);
+  t.deepEqual(guestsOf('pod-garbage-collector'), [
+    'device-taint-eviction-controller',
+    'alert-receiver-controller',
+    'backup-controller',
+  ]);
   t.deepEqual(guestsOf('validatingadmissionpolicy-status-controller'), [
     'log-sink-controller',
     'helm-controller',
@@ -46,5 +50,6 @@ test("the features' admission plugins run at their released positions", async (t
     'HelmChartPermissions',
     'HelmDataProtection',
     'HelmRecordWriters',
+    'BackupRules',
   ]);
 });

@@ -1,0 +1,10 @@
+/** Ends a backup or a transfer, unlike other errors, which are retried. The message has the cause and the fix. */
+export class BackupError extends Error {
+  override readonly name = 'BackupError';
+}
+
+/** Returns the message of a BackupError, and throws any other error again. */
+export function causeOf(error: unknown): string {
+  if (error instanceof BackupError) return error.message;
+  throw error;
+}

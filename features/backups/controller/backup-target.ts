@@ -1,0 +1,64 @@
+/** Gives each node access to the one repository that its job needs. */
+import { createHash } from 'node:crypto';
+import {
+  BACKUP_NAMESPACE,
+  BACKUP_POLICY_TYPE,
+  BACKUP_SECRET,
+  type BackupPolicy,
+  POLICY_NAME,
+  type SiteLimit,
+} from '../../../schemas/backups/backup-policy.js';
+import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
+import { keyOf, type ObjectKey, type Secret } from '../../../schemas/meta/object.js';
+import { accessTo, readTargetAccess } from '../restic/repository-access.js';
+import { BackupError } from './backup-error.js';
+import type { BackupViews, BackupWork } from './backup-views.js';
+
+export const repositoriesOf = (claim: ObjectKey): string => `volumes/${claim}/`;
+
+/** Differs by volume and node, so that a node cannot read what is written after the claim has left it. */
+export const repositoryOf = (claim: ObjectKey, volume: string, node: string): string =>
+  repositoriesOf(claim) + createHash('sha256').update(`${volume}/${node}`).digest('hex').slice(0, 16);
+
+/** Throws BackupError. */
+export function policyOf({ policies }: BackupViews): BackupPolicy {
+  const policy = policies.get(POLICY_NAME);
+  if (!policy) throw new BackupError('backups are not enabled: run `troupe backup enable`');
+  return policy;
+}
+
+export function siteLimitOf(views: BackupViews, node: string): SiteLimit | undefined {
+  const site = views.nodes.get(node)?.site;
+  return site ? policyOf(views).spec.sites?.find(({ name }) => name === site) : undefined;
+}
+
+/** Throws BackupError. */
+export async function accessFor(
+  { views, client }: BackupWork,
+  node: string,
+  repository: string,
+): Promise<RepositoryAccess> {
+  const secret = await client.read('secrets', keyOf(BACKUP_NAMESPACE, BACKUP_SECRET));
+  try {
+    const access = accessTo(readTargetAccess(policyOf(views).spec.target, secret?.object as Secret), repository);
+    return { ...access, kibPerSecond: siteLimitOf(views, node)?.kibPerSecond };
+  } catch (error) {
+    throw new BackupError((error as Error).message);
+  }
+}
+
+/** Suspends the policy of a restored cluster, because the original may still use the target. Throws BackupError. */
+export async function assertMayWrite({ views, jobs, client }: BackupWork): Promise<void> {
+  policyOf(views);
+  const installation = await jobs.installation();
+  const { metadata, spec } = policyOf(views);
+  if (spec.installation !== installation) {
+    await client.update<BackupPolicy>(BACKUP_POLICY_TYPE, POLICY_NAME, metadata.uid, (stored) =>
+      stored.spec.installation === installation ? undefined : { ...stored, spec: { ...stored.spec, suspend: true } },
+    );
+    throw new BackupError(
+      'backups are suspended, because this cluster was restored: if the original is gone, run `troupe backup resume`',
+    );
+  }
+  if (spec.suspend) throw new BackupError('backups are suspended: run `troupe backup resume`');
+}

@@ -1,0 +1,130 @@
+/** The changes that a VolumeTransfer makes to claims, PersistentVolumes and pods. Each is idempotent. */
+import { noteOf, readNamespaceUid } from '../../../actors/controllers/storage/claim-note.js';
+import { directoryVolume } from '../../../actors/controllers/storage/directory-volume.js';
+import { CLAIMS, CLASSES, VOLUMES } from '../../../actors/controllers/storage/volume-views.js';
+import { unlessGone } from '../../../actors/controllers/write-errors.js';
+import type { TransferVolume, VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
+import { StatusError } from '../../../schemas/errors.js';
+import { DIRECTORY_NODES, KEEP_DELETED, LAST_TRANSFER } from '../../../schemas/kinds/storage/directory-volumes.js';
+import {
+  controllerOf,
+  keyOf,
+  keyOfObject,
+  type ObjectKey,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+} from '../../../schemas/meta/object.js';
+import { BackupError } from './backup-error.js';
+import { type BackupWork, locate, podsOf } from './backup-views.js';
+import { throwRefusal } from './catalogs.js';
+
+export class TransferObjects {
+  constructor(
+    private readonly work: BackupWork,
+    private readonly transfer: VolumeTransfer,
+  ) {}
+
+  readonly keyOf = ({ claim }: TransferVolume): ObjectKey => keyOf(this.transfer.metadata.namespace, claim);
+
+  /** Undefined if the claim is gone, or is another one by now. */
+  async readClaim(one: TransferVolume): Promise<PersistentVolumeClaim | undefined> {
+    const claim = (await this.work.client.read(CLAIMS, this.keyOf(one)))?.object as PersistentVolumeClaim | undefined;
+    return claim?.spec.volumeName === one.volume ? claim : undefined;
+  }
+
+  /** The claim names a volume that does not exist yet, so it can never get an empty one. Throws BackupError. */
+  async createClaim(one: TransferVolume, dryRun = false): Promise<void> {
+    if (await this.readClaim(one)) return;
+    const { metadata, storageClassName, accessModes, capacity } = one.details;
+    const draft = {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { ...metadata, namespace: this.transfer.metadata.namespace, name: one.claim },
+      spec: { storageClassName, accessModes, volumeName: one.volume, resources: { requests: { storage: capacity } } },
+    };
+    if (!(await unlessGone(this.work.client.create(CLAIMS, draft, { dryRun })).catch(throwRefusal)))
+      throw new BackupError(`claim ${this.keyOf(one)} was created meanwhile: repeat the restore to replace its data`);
+  }
+
+  async deleteNewClaim(one: TransferVolume): Promise<void> {
+    const claim = await this.readClaim(one);
+    if (!claim || (await this.isSwitched(one))) return;
+    await unlessGone(this.work.client.delete(CLAIMS, this.keyOf(one), { preconditions: { uid: claim.metadata.uid } }));
+  }
+
+  async isSwitched({ volume }: TransferVolume): Promise<boolean> {
+    const stored = await this.work.client.read(VOLUMES, volume);
+    return stored?.object.metadata.annotations?.[LAST_TRANSFER] === this.transfer.metadata.uid;
+  }
+
+  /** Points the claim's PersistentVolume to the installed directory. */
+  async switchVolume({ volume: name }: TransferVolume, claim: PersistentVolumeClaim, path: string): Promise<void> {
+    const { client } = this.work;
+    const node = (await client.read('nodes', this.transfer.status!.node!))?.object;
+    if (!node) throw new BackupError('the new node was deleted');
+    const mark = { [LAST_TRANSFER]: this.transfer.metadata.uid };
+    const existing = await client.read(VOLUMES, name);
+    if (existing) {
+      const { local, nodeAffinity } = directoryVolume(claim, { name, node, path, annotations: {} })['spec'];
+      await client.update<PersistentVolume>(
+        VOLUMES,
+        name,
+        existing.object.metadata.uid,
+        ({ metadata, spec, ...rest }) => ({
+          ...rest,
+          metadata: {
+            ...metadata,
+            annotations: { ...metadata.annotations, ...mark, [DIRECTORY_NODES]: node.metadata.name },
+          },
+          spec: { ...spec, local, nodeAffinity },
+        }),
+      );
+      return;
+    }
+    const { storageClassName } = claim.spec;
+    const storageClass = storageClassName ? (await client.read(CLASSES, storageClassName))?.object : undefined;
+    const annotations = {
+      ...noteOf(claim, await readNamespaceUid(claim, client)),
+      ...(storageClass?.['parameters']?.keepDeleted === 'false' && { [KEEP_DELETED]: 'false' }),
+      ...mark,
+    };
+    const reclaimPolicy = storageClass?.['reclaimPolicy'];
+    await client.create(VOLUMES, directoryVolume(claim, { name, node, path, annotations, reclaimPolicy }));
+  }
+
+  /** A move is a voluntary disruption. Throws BackupError if a budget forbids it. */
+  async evict(pod: Pod, dryRun = false): Promise<void> {
+    const { client } = this.work;
+    const request = { ...this.#evictionOf(pod), dryRun };
+    const key = keyOfObject(pod);
+    try {
+      await unlessGone(
+        this.transfer.spec.action === 'Move' ? client.evictWithinBudgets(key, request) : client.evict(key, request),
+      );
+    } catch (error) {
+      if (!(error instanceof StatusError) || !/disruption ?budget/i.test(error.message)) throwRefusal(error);
+      throw new BackupError(
+        `a PodDisruptionBudget keeps pod ${pod.metadata.name} from stopping: relax it, or scale the workload down`,
+      );
+    }
+  }
+
+  /** Replaces the pods that were scheduled to the old node while the volume was held there. */
+  async evictStrays(): Promise<void> {
+    const { views, client } = this.work;
+    await Promise.all([views.volumes.fresh(), views.users.fresh()]);
+    for (const one of this.transfer.status?.volumes ?? []) {
+      const found = locate(views, this.keyOf(one));
+      if (typeof found === 'string' || !one.oldNode || found.node === one.oldNode) continue;
+      for (const pod of podsOf(views, [this.keyOf(one)]))
+        if (pod.spec.nodeName === one.oldNode && controllerOf(pod) && !pod.metadata.deletionTimestamp)
+          await unlessGone(client.evict(keyOfObject(pod), this.#evictionOf(pod)));
+    }
+  }
+
+  #evictionOf({ metadata: { uid } }: Pod): { preconditions: { uid: string }; reason: string; message: string } {
+    const message = `Evicted for the VolumeTransfer ${this.transfer.metadata.name}`;
+    return { preconditions: { uid }, reason: 'EvictionByEvictionAPI', message };
+  }
+}
