@@ -1,0 +1,34 @@
+/** What the handlers of backup jobs get. */
+import type { AgentView } from '../../../node-agent/node/agent-features.js';
+import type { RootWork } from '../../../node-agent/root-work/root-tasks.js';
+import type { JobKind, JobRequest, JobResult, RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
+import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
+import type { Restic } from '../restic/restic.js';
+import type { ResticOptions } from '../restic/run-restic.js';
+import type { StartProcess } from '../restic/start-process.js';
+
+export interface JobDisk {
+  /** The directory of the built-in volumes. The agent ignores entries with unknown names that start with a dot. */
+  readonly root: string;
+  /** The volume's directory, which may be missing. */
+  pathOf(volume: VolumeDirectory): string;
+  readonly asRoot: RootWork;
+  /** Starts a child process, or for an agent without root a process in a container. */
+  readonly startAsRoot: StartProcess;
+}
+
+export interface JobContext {
+  readonly agent: AgentView;
+  readonly dataDirectory: string;
+  /** Throws one line on a simulated node. */
+  disk(): JobDisk;
+  /** The result has this job's signal and progress, and runs as root for a volume. Throws one line without restic. */
+  openRestic(access: RepositoryAccess, options?: Partial<ResticOptions>): Promise<Restic>;
+  /** A cancelled handler must settle soon, and only when its processes have exited. */
+  readonly signal: AbortSignal;
+  /** Sets the job's message. */
+  progress(line: string): void;
+}
+
+/** The message of a thrown error becomes the job's message. */
+export type JobHandler<K extends JobKind> = (request: JobRequest<K>, context: JobContext) => Promise<JobResult<K>>;

@@ -1,0 +1,152 @@
+/** The operations on one restic repository. Each throws ResticError, or the error of its stream or of the signal. */
+import { stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { Writable } from 'node:stream';
+import type { RepositoryAccess, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
+import { CLUSTER_REPOSITORY } from './repository-access.js';
+import { explainFailure, parseLine, ResticError } from './restic-error.js';
+import { type ResticCommand, type ResticOptions, runRestic } from './run-restic.js';
+import { type TargetKind, validateTarget } from './target.js';
+
+export interface BackupOptions extends Pick<ResticCommand, 'prefix'> {
+  readonly tag: string;
+  /** RFC 3339 in UTC. Defaults to the machine's time. */
+  readonly time?: string | undefined;
+  /** Reads every file, even if its times and size are those in the previous snapshot. */
+  readonly readsAll?: boolean | undefined;
+  /** Further flags of `restic backup`. */
+  readonly flags?: readonly string[];
+}
+
+export interface ListedSnapshot extends SnapshotResult {
+  readonly time: string;
+  readonly tags: readonly string[];
+}
+
+interface Summary {
+  readonly snapshot_id: string;
+  readonly total_bytes_processed: number;
+}
+
+/** Snapshots do not depend on the name of the machine. */
+const HOST = 'troupe';
+const RETRY_LOCK = '--retry-lock=1m';
+
+export class Restic {
+  readonly #kind: TargetKind;
+
+  /** Throws one line if the target or its credentials are invalid. */
+  constructor(
+    private readonly access: RepositoryAccess,
+    private readonly options: ResticOptions,
+  ) {
+    this.#kind = validateTarget(access);
+  }
+
+  /** Creates the repository if it is missing, and otherwise removes its stale locks. */
+  async ensure(): Promise<void> {
+    if (await this.unlock()) return;
+    await this.#run({ operation: 'create', args: ['init'] });
+  }
+
+  /** Removes stale locks. Returns whether the repository exists. */
+  async unlock(): Promise<boolean> {
+    return (await this.#run({ operation: 'open', args: ['unlock'] }).catch(ignoreMissing)) !== undefined;
+  }
+
+  /** Undefined if the repository is missing. */
+  async id(): Promise<string | undefined> {
+    const lines = await this.#run({ operation: 'open', args: ['cat', 'config', '--no-lock', '--json'] }).catch(
+      ignoreMissing,
+    );
+    return lines && (JSON.parse(lines.join('')) as { id: string }).id;
+  }
+
+  /** The snapshot's only top entry is the directory, with its owner and mode. `path` is resolved after the prefix. */
+  backUpDirectory(path: string, options: BackupOptions): Promise<SnapshotResult> {
+    const prefix = [...(options.prefix ?? []), 'sh', '-c', 'cd "$0" && exec "$@"', dirname(path)];
+    return this.#backUp({ ...options, prefix }, { args: ['--', basename(path)] });
+  }
+
+  /** Stores one file. Stores no snapshot if `input` throws, which it must do instead of ending. */
+  backUpStream(
+    name: string,
+    input: AsyncIterable<Uint8Array | string>,
+    options: BackupOptions,
+  ): Promise<SnapshotResult> {
+    return this.#backUp(options, { args: ['--stdin', `--stdin-filename=${name}`], input });
+  }
+
+  /** The oldest first. */
+  async snapshots(): Promise<ListedSnapshot[]> {
+    const lines = await this.#run({ operation: 'list', args: ['snapshots', '--no-lock', '--json'] });
+    const listed: { id: string; time: string; tags?: string[]; summary?: Summary }[] = JSON.parse(lines.at(-1)!);
+    return listed.map(({ id, time, tags = [], summary }) => ({
+      id,
+      time,
+      tags,
+      bytes: summary?.total_bytes_processed ?? 0,
+    }));
+  }
+
+  /** Makes `directory` equal to the snapshot, or to `ID:/subdirectory`, and verifies it. Writes nothing to the target. */
+  async restore(snapshot: string, directory: string): Promise<void> {
+    const flags = ['--verify', '--delete', '--sparse', '--no-lock', '--json', `--target=${directory}`];
+    await this.#run({ operation: 'restore from', args: ['restore', ...flags, '--', snapshot] });
+  }
+
+  /** Writes a file, or a directory as a tar archive. Does not end `output`. */
+  async dump(snapshot: string, path: string, output: Writable): Promise<void> {
+    await this.#run({ operation: 'read from', args: ['dump', '--no-lock', '--quiet', '--', snapshot, path], output });
+  }
+
+  /** Removes the snapshots that have one of the tags, and unused data. A missing repository is no error. */
+  async forget(tags: readonly string[]): Promise<void> {
+    if (!(await this.unlock())) return;
+    const ids = (await this.snapshots())
+      .filter((found) => found.tags.some((tag) => tags.includes(tag)))
+      .map(({ id }) => id);
+    // An interrupted run may have removed the snapshots but not their data.
+    const args = ids.length > 0 ? ['forget', '--prune', ...ids] : ['prune'];
+    await this.#run({ operation: 'prune', args: [...args, '--quiet', RETRY_LOCK] });
+  }
+
+  /** Checks the structure, and with `readsData` every checksum. Takes no lock, so a concurrent prune can fail it. */
+  async check({ readsData = false } = {}): Promise<void> {
+    await this.#run({
+      operation: 'check',
+      args: ['check', '--no-lock', '--quiet', ...(readsData ? ['--read-data'] : [])],
+    });
+  }
+
+  async #backUp(
+    { tag, time, readsAll, flags = [], prefix }: BackupOptions,
+    source: Pick<ResticCommand, 'args' | 'input'>,
+  ): Promise<SnapshotResult> {
+    const args = ['backup', '--json', `--host=${HOST}`, '--group-by=host', `--tag=${tag}`, RETRY_LOCK, ...flags];
+    if (time) args.push(`--time=${time.replace('T', ' ').replace('Z', '')}`);
+    if (readsAll) args.push('--force');
+    const operation = 'back up to';
+    const lines = await this.#run({ ...source, operation, prefix, args: [...args, ...source.args] });
+    const summary = lines.map(parseLine<Summary>).find((line) => line.snapshot_id);
+    if (!summary) throw explainFailure(operation, this.access, 1, ['restic reported no snapshot']);
+    return { id: summary.snapshot_id!, bytes: summary.total_bytes_processed ?? 0 };
+  }
+
+  async #run(command: ResticCommand): Promise<string[]> {
+    const { target, repository } = this.access;
+    // Otherwise a backup would succeed on the node's own disk, below the empty mount point.
+    if (this.#kind === 'directory' && repository !== CLUSTER_REPOSITORY)
+      await stat(join(target, CLUSTER_REPOSITORY, 'config')).catch(({ code }: NodeJS.ErrnoException) => {
+        throw new ResticError(
+          'unreachable',
+          `cannot find ${CLUSTER_REPOSITORY}/config in the backup directory ${target} (${code}): mount the same disk or share there on every node, or use S3 or SFTP`,
+        );
+      });
+    return runRestic(this.access, this.options, command);
+  }
+}
+
+function ignoreMissing(error: unknown): undefined {
+  if (!(error instanceof ResticError && error.reason === 'missing')) throw error;
+}
