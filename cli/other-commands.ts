@@ -4,6 +4,8 @@ import { examples } from '../server/process/command-line.js';
 import { parseDirectory } from '../server/flags/shared-flags.js';
 import { addAccess } from './commands/access/access-commands.js';
 import { addAddon } from './commands/addon/addon-command.js';
+import { addBackup } from './commands/backup/backup-command.js';
+import { addRestore } from './commands/restore/restore-command.js';
 import { addChaos } from './commands/chaos/chaos-commands.js';
 import { addDashboard } from './commands/dashboard/dashboard-command.js';
 import { addDoctor } from './commands/doctor/doctor-command.js';
@@ -42,6 +44,8 @@ export function addOtherCommands(program: Command, word: string): void {
   addDoctor(program);
   addSupportBundle(program);
   addCerts(program);
+  addBackup(program);
+  addRestore(program);
   addFleet(program);
   addSites(program);
   addFederation(program);

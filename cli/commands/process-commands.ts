@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { defineGateway, defineHost, defineNode, defineUp } from '../../server/flags/process-flags.js';
 
 export function addUp(program: Command): void {
-  defineUp(program).action(async (options) => (await import('./up/up.js')).up(options));
+  defineUp(program).action(async (options) => (await import('./up/up.js')).up({ ...options, args: program.args }));
 }
 
 export function addRoles(program: Command): void {

@@ -1,6 +1,6 @@
 /**
  * The backup file format. Line 1 is a header with checksum and size, line 2 is JSON metadata, and the rest is a Redis
- * RDB snapshot of the store.
+ * RDB snapshot of the store, or for `troupe up` its LMDB file.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream, createWriteStream, type ReadStream } from 'node:fs';
@@ -8,7 +8,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import type { FleetSettings } from '../../schemas/fleet/settings.js';
+import type { FleetSettings, SettingValues } from '../../schemas/fleet/settings.js';
 import type { AuditFiles } from '../state/audit-files.js';
 
 /** The secrets that a restored node needs so that existing machines and clients still trust it. */
@@ -32,9 +32,24 @@ export interface BackupMetadata {
   readonly controlPlaneClaims?: readonly string[] | undefined;
 }
 
-export interface Backup {
-  readonly metadata: BackupMetadata;
-  /** Byte offset of the RDB snapshot in the file. */
+/** The metadata of a `troupe up` cluster. */
+export interface SingleNodeMetadata extends Pick<BackupMetadata, 'made'> {
+  readonly clusterId: string;
+  /** The rest is absent for a tar archive. */
+  readonly version?: string;
+  readonly generation?: number;
+  readonly dataDirectory?: string;
+  /** Small files of the data directory, by name. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** The flags of the last start. Absent if an older version started the cluster. */
+  readonly start?: SettingValues | undefined;
+}
+
+export type AnyMetadata = BackupMetadata | SingleNodeMetadata;
+
+export interface Backup<M extends AnyMetadata = BackupMetadata> {
+  readonly metadata: M;
+  /** Byte offset of the store in the file. */
   readonly storeOffset: number;
 }
 
@@ -51,7 +66,7 @@ const HEADER_BYTES = formatHeader('0'.repeat(64), 0).length;
 const METADATA_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Creates `file` with mode 0600. Fails if it already exists. */
-export async function writeBackup(file: string, facts: BackupMetadata, storeFile: string): Promise<void> {
+export async function writeBackup(file: string, facts: AnyMetadata, storeFile: string): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {
     const hash = createHash('sha256');
@@ -68,7 +83,7 @@ export async function writeBackup(file: string, facts: BackupMetadata, storeFile
 }
 
 /** Reads the whole file to verify it. Throws BackupError if it is not a backup, is damaged or has a newer format. */
-export async function verifyBackup(file: string): Promise<Backup> {
+export async function verifyBackup<M extends AnyMetadata = BackupMetadata>(file: string): Promise<Backup<M>> {
   const handle = await open(file, 'r').catch((error: Error) => {
     throw new BackupError(`failed to read backup ${file}: ${error.message}`);
   });
@@ -101,7 +116,7 @@ async function readHeader(file: string, handle: FileHandle): Promise<{ sum: stri
   return { sum, bytes: Number(bytes) };
 }
 
-async function readMetadata(handle: FileHandle): Promise<Backup> {
+async function readMetadata<M extends AnyMetadata>(handle: FileHandle): Promise<Backup<M>> {
   let text = '';
   for await (const part of handle.createReadStream({ start: HEADER_BYTES, encoding: 'utf8', autoClose: false })) {
     text += part;

@@ -3,7 +3,6 @@ import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from 'nod
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { describeWrongRole, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { nodesOf } from '../../schemas/fleet/machine-record.js';
 import { readLocalClaims } from '../maintenance/local-claims.js';
 import { withCluster } from '../state/cluster-access.js';
@@ -12,9 +11,8 @@ import { runOnPrimary } from '../store/redis-command.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { adminStoreEndpoint, storeAccess, withFormat } from '../store/store-access.js';
-import { Progress } from '../../server/process/progress.js';
 import { troupeVersion } from '../../server/process/version.js';
-import { writeBackup } from './backup-file.js';
+import { type AnyMetadata, writeBackup } from './backup-file.js';
 import { createPrivateDirectory } from './private-directory.js';
 
 const API_DEADLINE_MS = 5_000;
@@ -23,44 +21,41 @@ export interface BackupOptions {
   readonly fleet: string;
 }
 
+/** Copies the store to a new file. `warn` gets what the user should know. */
+export type CopyCluster = (file: string, warn: (line: string) => void) => Promise<AnyMetadata>;
+
 /** Replaces an existing file only if it is a backup, and only once the new backup is complete. */
-export async function backup(name: string, options: BackupOptions): Promise<void> {
-  const directory = new FleetDirectory(options.fleet);
-  const fleet = directory.read();
-  if (!localControlPlaneNode(fleet)) throw new Error(describeWrongRole(fleet));
-  const file = path.resolve(name);
-  if (existsSync(file) && !isBackup(file))
+export async function backup(file: string, copy: CopyCluster, warn: (line: string) => void): Promise<void> {
+  if (existsSync(file) && !startsWith(file, 'troupe-backup '))
     throw new Error(`${file} already exists and is not a backup: specify another file`);
-  const progress = new Progress();
-  const lostAddress = describeLostAddress(fleet);
-  if (lostAddress !== undefined) progress.print(`Warning: ${lostAddress}`);
   const own = createPrivateDirectory(file);
   try {
-    const copy = path.join(own, 'store.rdb');
-    const made = new Date().toISOString();
-    await progress.step('Copying the store', () => copyStore(directory, options, copy));
-    const secrets = {
-      ca: directory.secret('ca'),
-      caKey: directory.secret('caKey'),
-      redisAdmin: directory.secret('redisAdmin'),
-      redisReplica: directory.secret('redisReplica'),
-    };
-    const format = await withFormat(storeAccess(options), (store) => store.inUse());
-    const facts = { made, version: troupeVersion, format, fleet, machines: directory.readMachines(), secrets };
-    const controlPlaneClaims = await readControlPlaneClaims(directory, options);
-    await writeBackup(
-      path.join(own, 'whole'),
-      { ...facts, controlPlaneClaims, audit: directory.readAudit(), settings: directory.readSettings() },
-      copy,
-    );
-    renameDurablySync(path.join(own, 'whole'), file);
+    const [store, whole] = [path.join(own, 'store.copy'), path.join(own, 'whole')];
+    await writeBackup(whole, await copy(store, warn), store);
+    renameDurablySync(whole, file);
   } finally {
     rmSync(own, { recursive: true });
   }
-  progress.print(
-    `Backed up cluster ${fleet.cluster} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). The file contains all of the cluster's secrets: store it securely. Pod volumes are not included.`,
-  );
 }
+
+export const copyFleet = (options: BackupOptions): CopyCluster => async (file, warn) => {
+  const directory = new FleetDirectory(options.fleet);
+  const fleet = directory.read();
+  const lostAddress = describeLostAddress(fleet);
+  if (lostAddress !== undefined) warn(lostAddress);
+  const made = new Date().toISOString();
+  await copyStore(directory, options, file);
+  const secrets = {
+    ca: directory.secret('ca'),
+    caKey: directory.secret('caKey'),
+    redisAdmin: directory.secret('redisAdmin'),
+    redisReplica: directory.secret('redisReplica'),
+  };
+  const format = await withFormat(storeAccess(options), (store) => store.inUse());
+  const facts = { made, version: troupeVersion, format, fleet, machines: directory.readMachines(), secrets };
+  const controlPlaneClaims = await readControlPlaneClaims(directory, options);
+  return { ...facts, controlPlaneClaims, audit: directory.readAudit(), settings: directory.readSettings() };
+};
 
 /** Undefined if the API does not answer, because a backup must work without it. */
 async function readControlPlaneClaims(directory: FleetDirectory, options: BackupOptions) {
@@ -85,11 +80,12 @@ async function copyStore(directory: FleetDirectory, options: BackupOptions, file
   await (await import('./merge-servers.js')).mergeServers(options, file);
 }
 
-function isBackup(file: string): boolean {
-  if (!statSync(file).isFile()) return false;
-  const begin = Buffer.alloc(14);
+/** `magic` is in Latin-1. */
+export function startsWith(file: string, magic: string): boolean {
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return false;
+  const begin = Buffer.alloc(magic.length);
   const fd = openSync(file, 'r');
   readSync(fd, begin);
   closeSync(fd);
-  return begin.toString() === 'troupe-backup ';
+  return begin.toString('latin1') === magic;
 }

@@ -13,6 +13,7 @@ import { type Fleet, formatOf } from '../../schemas/fleet/machines.js';
 import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
+import { sharedAddressProblems } from '../install/shared-addresses.js';
 import { ensureFleetCertificates } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { eraOf } from '../supervisor/peer-reports.js';
@@ -25,7 +26,7 @@ import { ensureProcessKeys } from '../state/own-keys.js';
 import { serviceUsers } from '../supervisor/process-specs.js';
 import { Progress } from '../../server/process/progress.js';
 import { assertNoProblems } from '../state/preflight.js';
-import { type Backup, type BackupMetadata, verifyBackup, backedUpSecrets } from './backup-file.js';
+import { type Backup, type BackupMetadata, backedUpSecrets } from './backup-file.js';
 import { describeLostAddresses } from './lost-addresses.js';
 
 const run = promisify(execFile);
@@ -33,17 +34,18 @@ const run = promisify(execFile);
 export interface RestoreOptions extends MachineSetupOptions {
   readonly storeAddress?: string;
   readonly apiAddress?: string;
+  /** Set if volumes will be restored too. Called once the store is in place. */
+  readonly beforeStart?: ((data: string) => void) | undefined;
 }
 
-/** Changes nothing until the file has been verified. Returns the next steps for the user. */
-export async function restore(name: string, options: RestoreOptions): Promise<string> {
+/** `backup` is the verified `file`. Returns the next steps for the user. */
+export async function restore(file: string, backup: Backup, options: RestoreOptions): Promise<string> {
   const progress = new Progress();
-  const file = path.resolve(name);
-  const backup = await progress.step(`Reading ${file}`, () => verifyBackup(file));
   const { metadata } = backup;
   const problem = findFormatMismatch(metadata.format ?? DEFAULT_FORMAT);
   if (problem !== undefined) throw new Error(`the cluster in ${file} ${problem}`);
-  const fleet = createRestoredFleet(metadata, options);
+  const before = options.beforeStart ? await dropUnusableIps(metadata.fleet, options, progress) : metadata.fleet;
+  const fleet = createRestoredFleet({ ...metadata, fleet: before }, options);
   const directory = new FleetDirectory(options.fleet);
   const plan = await planFirstNode({
     ...options,
@@ -52,7 +54,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
     directory: directory.directory,
     name: fleet.machine,
   });
-  warnOfVolumes(metadata, progress); // Before the problems, whose fix may be a reset.
+  if (!options.beforeStart) warnOfVolumes(metadata, progress); // Before the problems, whose fix may be a reset.
   assertNoProblems(plan.problems);
   progress.print(
     `Restoring cluster ${fleet.cluster} as of ${metadata.made}, with ${fleet.machine} as its first control-plane node:\n${formatPlan(plan)}`,
@@ -63,10 +65,24 @@ export async function restore(name: string, options: RestoreOptions): Promise<st
   }
   await prepareMachine(plan, directory.directory, progress);
   await progress.step('Restoring the store', () => writeStore(file, backup, fleet));
+  options.beforeStart?.(fleet.data);
   writeFleetDirectory(directory, metadata, fleet, options.runtime);
   await startMachine({ ...options, progress }, true);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   return formatNextSteps(metadata, directory, fleet, await createInitialToken(directory, fleet, ports));
+}
+
+/** A new machine may be in another subnet, and in a drill the original still holds its virtual IPs. */
+async function dropUnusableIps(before: Fleet, options: RestoreOptions, progress: Progress): Promise<Fleet> {
+  const own = buildFleetConfig({ ...options, cluster: before.cluster }).controlMachines[0]!.address;
+  let fleet = before;
+  for (const name of ['storeAddress', 'apiAddress'] as const) {
+    const [problem] = options[name] ? [] : await sharedAddressProblems({ [name]: before[name] }, own);
+    if (problem === undefined) continue;
+    progress.print(`Warning: a virtual IP is not restored, because ${problem.split(': ')[0]}.`);
+    fleet = { ...fleet, [name]: undefined };
+  }
+  return fleet;
 }
 
 function warnOfVolumes({ controlPlaneClaims: claims, fleet }: BackupMetadata, progress: Progress): void {

@@ -17,6 +17,7 @@ import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { CONTROL_PLANE_LABEL } from '../../schemas/kinds/core/node-labels.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
 import { etcdEnvironment } from '../../server/dependencies/dependency-table.js';
+import { FLEET_POINTER_FILE } from '../../server/process/machine-directories.js';
 import { redisTool, serverProgram } from '../state/server-programs.js';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -288,6 +289,7 @@ function troupeSpec(
       [tlsFiles.ca]: `${directory.secret('ca')}\n`,
       'bus.nkey': readFileSync(keys.bus, 'utf8'),
       ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
+      ...(isAgent && own && { [FLEET_POINTER_FILE]: path.resolve(directory.file) }),
       // A restore or recovery restarts the processes, as it does on the voting nodes.
       ...(fleet.nonVoting && !isAgent && { era: `${fleet.era ?? 0}\n` }),
       ...settings.files,

@@ -11,6 +11,8 @@ export interface DirectoryLock {
   release(): void;
 }
 
+export class DirectoryInUseError extends StoreUnusableError {}
+
 const SQLITE_BUSY = 5;
 
 /** Throws StoreUnusableError naming the process that holds the lock. */
@@ -23,7 +25,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
     throw new StoreUnusableError(`failed to lock ${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
   if (lock === 'taken')
-    throw new StoreUnusableError(
+    throw new DirectoryInUseError(
       `${directory} is in use by another process${holder(path)}: stop it first, or choose another directory with --data`,
     );
   writeFileSync(`${path}.pid`, `${process.pid}\n`);

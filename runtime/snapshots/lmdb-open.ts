@@ -66,7 +66,7 @@ export interface OpenedFile {
 
 /** The layout of keys and rows that this version writes. */
 const FORMAT = 1;
-const DATA_FILE = 'data.mdb';
+export const DATA_FILE = 'data.mdb';
 const CLEAN = Buffer.from('clean');
 
 /** Throws StoreUnusableError. A file that is rejected is not modified. */
@@ -107,7 +107,7 @@ function assertDiskSpace(directory: string, freeMin: number): void {
   );
 }
 
-function assertSupportedFormat(path: string, value: Buffer): void {
+export function assertSupportedFormat(path: string, value: Buffer): void {
   const [, found] = /^troupe (\d+)$/.exec(value.toString('latin1')) ?? [];
   if (found === undefined) {
     throw new StoreUnusableError(

@@ -33,6 +33,9 @@ export type SpaceCheck = (entry: CommitEntry) => boolean;
 
 const MINUTES_ZERO_MS = Date.UTC(2026, 0, 1);
 
+/** The lowest generation that can start at this time. */
+export const generationAt = (nowMs: number): number => Math.max(0, Math.floor((nowMs - MINUTES_ZERO_MS) / 60_000));
+
 /**
  * Whether a generation bump removes the guard. It removes those that name a current owner (bidders, auctioneers), and
  * keeps others such as that of a closed namespace.
@@ -145,7 +148,7 @@ export class TypeLedger {
    * above those that a restored backup lacks.
    */
   bumpGeneration(seenGeneration: number, nowMs: number): void {
-    const minutes = Math.max(0, Math.floor((nowMs - MINUTES_ZERO_MS) / 60_000));
+    const minutes = generationAt(nowMs);
     this.storeGeneration = Math.max(Math.max(this.storeGeneration, seenGeneration) + 1, minutes);
     const record = { storeGeneration: this.storeGeneration, startedAfter: this.revision };
     this.generations = [...this.generations, record].slice(-this.limits.generationsMax);

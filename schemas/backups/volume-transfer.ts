@@ -28,6 +28,8 @@ export interface VolumeTransferSpec {
   readonly node?: string;
   /** Restores the newest snapshots that are not after this time. */
   readonly at?: string;
+  /** Fails if another node that has one of the volumes is not lost, or returns before `Switching`. */
+  readonly onlyIfLost?: boolean;
 }
 
 export interface TransferVolume {

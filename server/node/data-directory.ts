@@ -30,7 +30,7 @@ import { ignoreInGit } from './git-ignore.js';
 import { unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { describeUnclaimedData } from './unclaimed-data.js';
 import { incidentsDirectory } from '../watchdog/incident-file.js';
-import { dashboardLoginsDirectory } from '../process/machine-directories.js';
+import { BACKUP_STATE_DIRECTORY, dashboardLoginsDirectory, LAST_START_FILE } from '../process/machine-directories.js';
 
 /**
  * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
@@ -64,6 +64,8 @@ export const clusterFiles = [
   ingressProxyDirectory,
   dashboardLoginsDirectory,
   'store',
+  BACKUP_STATE_DIRECTORY,
+  LAST_START_FILE,
   'helm-runs',
   incidentsDirectory,
   logArchiveDirectory,

@@ -9,6 +9,13 @@ export const LOST_AND_FOUND = 'lost+found';
 /** The administrator's directory of manifests, which may be filled before the first start. */
 export const MANIFESTS_DIRECTORY = 'manifests';
 
+/** Has the state of backups and restores that no backup contains. */
+export const BACKUP_STATE_DIRECTORY = 'cluster-backup';
+/** In the data directory of `troupe up`: the arguments of its last start. */
+export const LAST_START_FILE = 'last-start.json';
+/** In the agent's directory on a voting control-plane node: the path of the fleet file. */
+export const FLEET_POINTER_FILE = 'fleet-file';
+
 export const dashboardLoginsDirectory = 'dashboard-logins';
 
 /** Lists a directory without `lost+found`. Returns nothing if it does not exist. */
@@ -18,11 +25,11 @@ export const entriesIn = (directory: string): readonly string[] =>
 const mountTable = (): string =>
   existsSync('/proc/self/mountinfo') ? readFileSync('/proc/self/mountinfo', 'utf8') : '';
 
-const isWithin = (inner: string, outer: string): boolean =>
+export const isWithin = (inner: string, outer: string): boolean =>
   inner === outer || inner.startsWith(outer === '/' ? outer : `${outer}/`);
 
 /** The real path of a directory, or of its nearest ancestor that exists. */
-const nearestReal = (directory: string): string =>
+export const nearestReal = (directory: string): string =>
   existsSync(directory) ? realpathSync(directory) : nearestReal(path.dirname(directory));
 
 /** The mount that a directory is on, or would be created on. */

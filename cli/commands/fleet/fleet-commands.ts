@@ -80,7 +80,6 @@ export function addFleet(program: Command): void {
   addMachines(program);
   addEnrolment(program);
   addSettings(program);
-  addBackup(program);
   addUpgrade(program);
   addShards(program);
   const store = program
@@ -176,22 +175,7 @@ const withStoreFlags = (command: Command): Command =>
     .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
     .option('--cluster <name>', 'Cluster name in that Redis (default: troupe)');
 
-function addBackup(program: Command): void {
-  withFleetFlag(program.command('backup'))
-    .description('Back up a running multi-node cluster to a file, on a control-plane node')
-    .argument('<file>', 'File to create; it contains all secrets and is readable only by you')
-    .addHelpText('after', examples('backup', ['/var/backups/troupe']))
-    .action(async (file, options) => (await import('../../../fleet/backup/backup.js')).backup(file, options));
-  withVirtualIpFlags(withSetupFlags(program.command('restore')), ' (default: as before)')
-    .description('Restore a cluster from a backup, with this machine as its first node')
-    .argument('<file>', 'Backup file created by `troupe backup`')
-    .addHelpText('after', examples('restore', ['/var/backups/troupe --dry-run', '/var/backups/troupe']))
-    .action(async (file, options) =>
-      printResult((await import('../../../fleet/backup/restore.js')).restore(file, options)),
-    );
-}
-
-const withVirtualIpFlags = (command: Command, more = ''): Command =>
+export const withVirtualIpFlags = (command: Command, more = ''): Command =>
   command
     .option(
       '--store-address <address>',
@@ -317,7 +301,7 @@ function addEnrolment(program: Command): void {
     .action(async () => (await import('../../../fleet/enrolment/enrol.js')).enrol());
 }
 
-const withFleetFlag = (command: Command): Command =>
+export const withFleetFlag = (command: Command): Command =>
   command.option(
     '--fleet <file>',
     "Path to this machine's fleet file, which describes its cluster",
@@ -333,7 +317,7 @@ const withPublicFlags = (command: Command): Command =>
     .option('--public', 'Connect through the endpoints of `troupe machines expose` (default in a site, if any exist)')
     .option('--no-public', "Connect directly to the control-plane nodes' own ports");
 
-const withSetupFlags = (command: Command): Command =>
+export const withSetupFlags = (command: Command): Command =>
   withFleetFlag(command)
     .option('--node-name, --name <name>', "This machine's name in the cluster (default: its hostname)")
     .option(

@@ -22,6 +22,7 @@ import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { dashboardPortsOf, loopbackUrl } from '../../../features/dashboard/listeners/loopback-ports.js';
 import { describeDashboard } from './dashboard-line.js';
 import { askForNodeContainer, locateNode } from './node-location.js';
+import { saveLastStart } from '../../../server/process/last-start.js';
 import { printNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
@@ -47,6 +48,8 @@ export interface UpOptions
     FeatureFlags,
     ContainmentFlags,
     TracingFlags {
+  /** The command line, including the flags of `--config`. */
+  readonly args?: readonly string[];
   readonly config?: string;
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
@@ -156,6 +159,7 @@ async function startInForeground(
   const flags = effectiveFlags(options, machine, url);
   hideFromGit(dataDirectory); // Only now, so that a rejected directory stays unchanged.
   writeRunFile(dataDirectory, { url, dashboardUrl, runtime: machine.runtime, flags });
+  saveLastStart(dataDirectory, options.args ?? []);
   persistMachine(dataDirectory, machine, {
     apiHost: api?.host ?? defaultHost,
     apiPort: cluster.port,

@@ -72,7 +72,9 @@ export class NodeJobs {
     const all = itemsOf(this.ports.nodes).sort((a, b) => +isReady(b) - +isReady(a) || (a.name < b.name ? -1 : 1));
     const labelled = all.filter(({ labels }) => CONTROL_PLANE_LABEL in labels);
     let cause: string | undefined;
-    for (const { name: node } of (labelled.length > 0 ? labelled : all).slice(0, CONTROL_NODES_TRIED_MAX)) {
+    // Non-voting nodes have the label too, and refuse at once.
+    const tried = Math.max(CONTROL_NODES_TRIED_MAX, labelled.filter(isReady).length);
+    for (const { name: node } of (labelled.length > 0 ? labelled : all).slice(0, tried)) {
       const found = await this.run(node, 'identify', {}).catch(causeOf);
       if (typeof found !== 'string') return { node, installation: found.installation };
       cause ??= found;

@@ -13,7 +13,7 @@ import { keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
 import { BackupError, causeOf } from './backup-error.js';
 import { assertMayWrite } from './backup-target.js';
-import { type BackupParts, type BackupWork, itemsOf, refresh } from './backup-views.js';
+import { type BackupParts, type BackupWork, isLost, itemsOf, refresh } from './backup-views.js';
 import { throwRefusal } from './catalogs.js';
 import { planTransfer } from './plan-transfer.js';
 import { TransferObjects } from './transfer-objects.js';
@@ -101,6 +101,10 @@ async function advance(work: BackupWork, transfer: VolumeTransfer): Promise<Volu
 function assertWanted({ views }: BackupWork, transfer: VolumeTransfer): void {
   const { uid, deletionTimestamp } = views.transfers.get(keyOfObject(transfer))?.metadata ?? {};
   if (uid !== transfer.metadata.uid || deletionTimestamp) throw new BackupError('the transfer was cancelled');
+  const { spec, status } = transfer;
+  for (const { oldNode } of (spec.onlyIfLost && status?.volumes) || [])
+    if (oldNode && oldNode !== status?.node && !isLost(views.nodes.get(oldNode)))
+      throw new BackupError(`node ${oldNode} has returned, and keeps its volumes`);
 }
 
 async function cleanUp(work: BackupWork, transfer: VolumeTransfer): Promise<Outcome> {

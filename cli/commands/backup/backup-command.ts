@@ -1,0 +1,60 @@
+/** Defines `troupe backup`. */
+import type { Command } from 'commander';
+import { collectValues } from '../../../server/flags/access-flags.js';
+import { parseDirectory } from '../../../server/flags/shared-flags.js';
+import { examples } from '../../../server/process/command-line.js';
+import { withFleetFlag } from '../fleet/fleet-commands.js';
+
+const withOwnCluster = (command: Command): Command =>
+  withFleetFlag(command).option('--data-dir, --data <dir>', "Data directory of `troupe up` (default: this machine's fleet, or else ./.troupe)", parseDirectory);
+
+/** Adds the flags of `TargetFlags`, except for the target. */
+export const withCredentialFlags = (command: Command): Command =>
+  command
+    .option('--env-file <file>', 'For S3: a file that sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY')
+    .option('--ca-file <file>', "For S3: the CA certificate of the target's server")
+    .option('--ssh-key <file>', 'For SFTP: a private key without a passphrase')
+    .option('--ssh-known-hosts <file>', "For SFTP: the server's host keys, as ssh-keyscan prints them");
+
+export function addBackup(program: Command): void {
+  const backup = program
+    .command('backup')
+    .helpCommand(false)
+    .usage('<file> | <command>')
+    .description('Back up the cluster to a file, or with its volumes on a schedule')
+    .addHelpText('after', examples('backup', ['/var/backups/troupe', 'enable /mnt/backups --recovery-file shop.recovery']));
+  withOwnCluster(backup.command('save', { isDefault: true }))
+    .description('Write the objects and keys, but no volumes, to a file (the default command)')
+    .argument('<file>', 'File to create; it contains all secrets. Write ./list for a name that is also a command')
+    .action(async (file, options) => (await import('./save-file.js')).saveFile(file, options));
+  addPolicyCommands(backup);
+  withOwnCluster(backup.command('export-for-agent', { hidden: true })).action(async (options) =>
+    (await import('./export-cluster.js')).exportCluster(options),
+  );
+}
+
+function addPolicyCommands(backup: Command): void {
+  withCredentialFlags(withOwnCluster(backup.command('enable')))
+    .description('Schedule encrypted backups of objects, keys and volumes, or change their settings')
+    .argument('[target]', '/DIRECTORY, s3:https://HOST/BUCKET or sftp:USER@HOST:/DIRECTORY (default: as before)')
+    .requiredOption('--recovery-file <file>', 'File to create or update; a restore needs only this file and the target')
+    .option('--schedule <cron>', 'When to back up (at first: "0 3 * * *")')
+    .option('--time-zone <name>', "The schedule's time zone (at first: UTC)")
+    .option('--keep <list>', 'How many last snapshots to keep, and of hours, days, weeks, months and years (at first: 5,0h,7d,4w,6m,0y)')
+    .option('--pause-limit <duration>', 'How long a pod may be frozen (at first: 10s)')
+    .option('--exclude-site <name>', "Skip this site's volumes; repeatable", collectValues)
+    .option('--limit-site <name=rate>', "Bytes per second for each of a site's nodes, such as shop-12=500Ki; none removes a limit or exclusion; repeatable", collectValues)
+    .option('--yes', 'Download restic without asking')
+    .addHelpText('after', examples('backup enable', ['s3:https://s3.example.com/shop --env-file s3.env --recovery-file shop.recovery', '--recovery-file shop.recovery --keep 14d,12m']))
+    .action(async (target, options) => (await import('./enable.js')).enable({ ...options, target }));
+  withOwnCluster(backup.command('suspend'))
+    .description('Stop all writes to the target')
+    .action(async (options) => (await import('./policy-writes.js')).suspend(options));
+  withOwnCluster(backup.command('resume'))
+    .description('Resume backups; a restored cluster takes over the target from its original')
+    .option('--yes', 'Download restic without asking')
+    .action(async (options) => (await import('./policy-writes.js')).resume(options));
+  withOwnCluster(backup.command('disable'))
+    .description('Remove the schedule and its settings; deletes no backups')
+    .action(async (options) => (await import('./policy-writes.js')).disable(options));
+}

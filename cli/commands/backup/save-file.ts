@@ -1,0 +1,69 @@
+/** `troupe backup FILE`. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { Command } from 'commander';
+import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import { backup, type CopyCluster, copyFleet } from '../../../fleet/backup/backup.js';
+import { embedFiles } from '../../../fleet/settings/setting-files.js';
+import { flagAliases, settingCatalog } from '../../../fleet/settings/setting-flags.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { readSeenGeneration } from '../../../runtime/snapshots/seen-generation.js';
+import type { SettingValues } from '../../../schemas/fleet/settings.js';
+import { defineUp } from '../../../server/flags/process-flags.js';
+import { knownClusterId } from '../../../server/node/cluster-id.js';
+import { networkFile } from '../../../server/node/machine-network.js';
+import { machineFiles } from '../../../server/node/persisted-machine.js';
+import { displayPath } from '../../../server/process/command-line.js';
+import { readLastStart } from '../../../server/process/last-start.js';
+import { Progress } from '../../../server/process/progress.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { troupeVersion } from '../../../server/process/version.js';
+import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
+
+/** These apply to one start only, or are in machine.json. */
+const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|nodes|node-shapes)$/;
+
+export async function saveFile(name: string, options: OwnClusterOptions): Promise<void> {
+  const [cluster, file, progress] = [requireOwnCluster(options), path.resolve(name), new Progress()];
+  await progress.step('Copying the store', () => backup(file, copyCluster(cluster), (line) => progress.print(`Warning: ${line}`)));
+  const what = cluster.fleet ? new FleetDirectory(cluster.fleet).read().cluster : displayPath(cluster.data);
+  progress.print(
+    `Backed up cluster ${what} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). The file contains all of the cluster's secrets: store it securely. Pod volumes are not included; \`troupe backup enable\` covers them.`,
+  );
+}
+
+export function copyCluster({ data, fleet }: LocalCluster): CopyCluster {
+  if (fleet) return copyFleet({ fleet });
+  return async (file, warn) => {
+    const [made, clusterId, start] = [new Date().toISOString(), knownClusterId(data), readStartFlags(data)];
+    if (!clusterId) throw new Error(`${displayPath(data)} has no cluster-id file: start the cluster once`);
+    if (start?.flags['--store'] ?? runningCluster(data)?.flags?.['--store'])
+      throw new Error(`the cluster in ${displayPath(data)} is stored in Redis: use \`troupe store snapshot\``);
+    if (!start)
+      warn('an older version started this cluster, so the backup lacks its flags and any --encryption-config file.');
+    await (await import('../../../runtime/snapshots/lmdb-copy.js')).copyLmdbStore(path.join(data, 'store'), file);
+    const names = [...machineFiles, networkFile].filter((name) => existsSync(path.join(data, name)));
+    const files = Object.fromEntries(names.map((name) => [name, readFileSync(path.join(data, name), 'utf8')]));
+    const generation = readSeenGeneration(path.join(data, 'store.next'));
+    return { made, version: troupeVersion, clusterId, generation, dataDirectory: data, files, start };
+  };
+}
+
+/** Embeds the files that the flags name, as a fleet's settings do. Throws if one is unreadable. */
+export function readStartFlags(data: string): SettingValues | undefined {
+  const last = readLastStart(data);
+  if (!last) return undefined;
+  const up = defineUp(new Command());
+  const flags: Record<string, string[]> = {};
+  for (const option of up.options.filter(({ long }) => !UNSAVED.test(long!))) {
+    const flag = flagAliases[option.long!] ?? option.long!;
+    const resolve = (value: string) =>
+      settingCatalog().get(flag)?.isPath && value !== '-' ? path.resolve(last.cwd, value) : value;
+    up.on(`option:${option.name()}`, (value?: string) => {
+      flags[flag] = typeof value === 'string' ? [...(flags[flag] ?? []), resolve(value)] : [];
+    });
+  }
+  up.parseOptions([...last.args]);
+  const embedded = embedFiles(Object.fromEntries(Object.entries(flags).filter(([flag]) => settingCatalog().has(flag))));
+  return { flags: { ...flags, ...embedded.flags }, files: embedded.files };
+}

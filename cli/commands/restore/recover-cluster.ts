@@ -1,0 +1,115 @@
+/** `troupe restore --recovery-file`: restores objects, keys, manifests and volumes. It only reads from the target. */
+import { cpSync, existsSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { ensureInstallation, hasEmbeddedStore, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import { requirePolicy, withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
+import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-file.js';
+import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
+import { startMachine, waitUntilReady } from '../../../fleet/install/machine-lifecycle.js';
+import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { flushTreeSync } from '../../../runtime/process/atomic-file.js';
+import { SystemRandom } from '../../../runtime/process/random.js';
+import { nodesOf } from '../../../schemas/fleet/machine-record.js';
+import { troupeProcesses } from '../../../schemas/fleet/machines.js';
+import { commandLine, displayPath } from '../../../server/process/command-line.js';
+import { durationText } from '../../../server/process/durations.js';
+import { MANIFESTS_DIRECTORY } from '../../../server/process/machine-directories.js';
+import { Progress } from '../../../server/process/progress.js';
+import { confirm, isInteractive } from '../../../server/process/prompt.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { stdout } from '../../../server/process/terminal.js';
+import { ClusterSnapshot, LAYOUT, openClusterRepository } from '../backup/cluster-snapshot.js';
+import { findOwnCluster, ownClusterFlags } from '../backup/own-cluster.js';
+import { patchPolicy, writeSecret } from '../backup/policy-writes.js';
+import { applyTargetFlags, readRecoveryFile, type TargetFlags } from '../backup/recovery-file.js';
+import { requireRestic } from '../backup/require-restic.js';
+import { type RecoveryJournal, readJournal, updateJournal } from './recovery-journal.js';
+import { type RestoreFileOptions, restoreFile } from './restore-file.js';
+import { VolumeRecovery } from './volume-recovery.js';
+
+export interface RecoverOptions extends RestoreFileOptions, TargetFlags {
+  readonly recoveryFile?: string;
+  readonly at?: string;
+  readonly waitForWorkers: number;
+  readonly skipWorkerVolumes?: boolean;
+  readonly yes?: boolean;
+}
+
+const progress = new Progress();
+
+export async function recoverCluster(options: RecoverOptions): Promise<void> {
+  const access = applyTargetFlags(readRecoveryFile(options.recoveryFile!), options);
+  const snapshot = await ClusterSnapshot.open(openClusterRepository(access, await requireRestic(options)), options.at);
+  const existing = findOwnCluster({ fleet: options.fleet, data: options.given.data });
+  const journal = existing && readJournal(existing);
+  const isRepeated = journal?.cluster === access.cluster && (options.at === undefined || journal.time === snapshot.time);
+  if (isRepeated) progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
+  const cluster = isRepeated ? existing! : await restoreObjects(snapshot, access.cluster, options);
+  if (options.dryRun) return;
+  if (isRepeated) await ensureRunning(cluster, options);
+  await withOwnClient(cluster, async (client) => {
+    const { spec } = await retryRequests(() => requirePolicy(client));
+    const isResumed = spec.installation === ensureInstallation(cluster, new SystemRandom());
+    if (!isResumed) await retryRequests(() => patchPolicy(client, { suspend: true, target: access.target }).then(() => writeSecret(client, access)));
+    const down = await new VolumeRecovery(client, cluster).run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
+    const { time, siteNodes, awaited } = readJournal(cluster)!;
+    const spared = [...awaited, ...siteNodes];
+    if (spared.length > 0)
+      stdout.line(`The volumes of ${spared.join(', ')} were left alone. If such a node is lost, remove it and run \`troupe volume restore\`.`);
+    if (!isResumed)
+      stdout.line(`Backups are suspended. Unless this is a drill, run \`${commandLine('backup', ['resume', ...ownClusterFlags(cluster)])}\` once your data is back.`);
+    for (const line of down) stdout.line(line);
+    if (down.length > 0) throw new Error(`the cluster is restored, but ${down.length} of its claims and their pods stay down`);
+    stdout.line(`Restored the cluster and its volumes from the backup of ${time}.`);
+  });
+}
+
+async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: RecoverOptions): Promise<LocalCluster> {
+  const scratch = createPrivateDirectory(path.join(tmpdir(), 'troupe-restore'));
+  const inScratch = (name: string) => path.join(scratch, LAYOUT.root, name);
+  try {
+    await progress.step(`Downloading the backup of ${snapshot.time}`, () => snapshot.download(inScratch('')));
+    const { metadata } = await verifyBackup<AnyMetadata>(inScratch(LAYOUT.backup));
+    const cluster: LocalCluster =
+      'fleet' in metadata ? { data: options.data, fleet: options.fleet } : { data: path.resolve(options.given.data ?? '.troupe') };
+    if (hasEmbeddedStore(cluster.data))
+      throw new Error(
+        `${displayPath(cluster.data)} has a cluster already: choose another directory with --data, or restore a part of it with --namespace or \`troupe volume restore\``,
+      );
+    const nodes = await announceNodes(metadata, options);
+    const beforeStart = (data: string) => {
+      const [from, to] = [inScratch(MANIFESTS_DIRECTORY), path.join(data, MANIFESTS_DIRECTORY)];
+      if (existsSync(from)) cpSync(from, to, { recursive: true, force: false });
+      if (existsSync(from)) flushTreeSync(to);
+      updateJournal(cluster, { ...nodes, awaited: nodes.workers, cluster: id, time: snapshot.time, made: metadata.made });
+    };
+    await restoreFile(inScratch(LAYOUT.backup), { ...options, beforeStart });
+    return cluster;
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}
+
+async function announceNodes(metadata: AnyMetadata, options: RecoverOptions): Promise<Pick<RecoveryJournal, 'replaced' | 'workers' | 'siteNodes'>> {
+  const machines = 'fleet' in metadata ? metadata.machines : [];
+  const replaced = machines.filter(({ address }) => address !== undefined).flatMap(nodesOf);
+  const others = machines.filter(({ address }) => address === undefined);
+  const workers = others.filter(({ site }) => !site).flatMap(nodesOf);
+  if (replaced.length > 0) progress.print(`The volumes of ${replaced.join(', ')} will be restored on this machine.`);
+  if (workers.length > 0 && !options.skipWorkerVolumes) {
+    progress.print(
+      `So will those of each worker (${workers.join(', ')}) that does not reconnect within ${durationText(options.waitForWorkers)}. Newer data on its disk is then no longer used; --skip-worker-volumes prevents that.`,
+    );
+    if (!options.yes && !options.dryRun && isInteractive() && !(await confirm('Continue?', false))) throw new Error('nothing was changed');
+  }
+  return { replaced, workers, siteNodes: others.filter(({ site }) => site).flatMap(nodesOf) };
+}
+
+async function ensureRunning({ data, fleet }: LocalCluster, options: RecoverOptions): Promise<void> {
+  if (!fleet) return (await import('./restore-single-node.js')).startRestored(data);
+  const directory = new FleetDirectory(fleet);
+  if (runningCluster(path.join(data, 'machine'))) await waitUntilReady(data, troupeProcesses(directory.read()), [directory.kubeconfig]);
+  else await startMachine({ ...options, data, progress }, true);
+}

@@ -1,0 +1,29 @@
+/** What lets `troupe restore --recovery-file` continue after an interruption. It is in the data directory. */
+import { existsSync, readFileSync } from 'node:fs';
+import { type LocalCluster, statePath, writeState } from '../../../features/backups/cluster/local-cluster.js';
+
+export interface RecoveryJournal {
+  /** As in the recovery file. */
+  readonly cluster: string;
+  /** The time of the snapshot. */
+  readonly time: string;
+  /** When its store was copied. */
+  readonly made: string;
+  /** The voting control-plane nodes of a fleet. */
+  readonly replaced: readonly string[];
+  /** The backup's workers. A site's nodes may be offline for long, so they never count as lost. */
+  readonly workers: readonly string[];
+  readonly siteNodes: readonly string[];
+  /** The workers that have neither returned nor been removed. */
+  readonly awaited: readonly string[];
+  /** The backup's PersistentVolumes, each with the UID of its last transfer. One with another UID has been restored. */
+  readonly volumes?: Readonly<Record<string, string>>;
+}
+
+export const JOURNAL = 'recovery.json';
+
+export const readJournal = (cluster: LocalCluster): RecoveryJournal | undefined =>
+  existsSync(statePath(cluster, JOURNAL)) ? JSON.parse(readFileSync(statePath(cluster, JOURNAL), 'utf8')) : undefined;
+
+export const updateJournal = (cluster: LocalCluster, change: Partial<RecoveryJournal>): void =>
+  writeState(cluster, JOURNAL, JSON.stringify({ ...readJournal(cluster), ...change }));

@@ -1,0 +1,59 @@
+/** Defines `troupe restore`. */
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import { examples } from '../../../server/process/command-line.js';
+import { durationMs } from '../../../server/process/durations.js';
+import { withCredentialFlags } from '../backup/backup-command.js';
+import { withSetupFlags, withVirtualIpFlags } from '../fleet/fleet-commands.js';
+import type { RecoverOptions } from './recover-cluster.js';
+
+const RECOVERY_FLAGS = ['--at', '--target', '--env-file', '--ca-file', '--ssh-key', '--ssh-known-hosts', '--wait-for-workers', '--skip-worker-volumes'];
+
+export function addRestore(program: Command): void {
+  const restore = withVirtualIpFlags(withSetupFlags(program.command('restore')), ' (default: as before)')
+    .description('Restore a cluster on this machine, from a file or with its volumes from a backup target')
+    .argument('[file]', 'Backup file created by `troupe backup`')
+    .option('--api <host:port>', "A single-node cluster's API address (default: as before)")
+    .addOption(new Option('--no-start', 'Do not start a single-node cluster').conflicts('recoveryFile'))
+    .option('--yes', 'Do not ask for confirmation')
+    .option('--recovery-file <file>', 'Restore from the target that this file of `troupe backup enable` opens')
+    .option('--at <time>', 'Use the newest backup that is not after this time, such as 2027-01-31T12:00:00Z', parseAt)
+    .option('--target <target>', 'The new address of the target, or a copy of it');
+  withCredentialFlags(restore)
+    .addOption(
+      new Option('--wait-for-workers <duration>', 'How long workers get to reconnect before their volumes are restored on this machine')
+        .argParser(durationMs)
+        .default(300_000, '5m')
+        .conflicts('skipWorkerVolumes'),
+    )
+    .option('--skip-worker-volumes', 'Leave all workers and their volumes alone')
+    .addHelpText(
+      'after',
+      `\nFor a single-node cluster, --data defaults to ./.troupe, and --runtime to the backup's.\n${examples('restore', ['/var/backups/troupe --dry-run', '/var/backups/troupe', '--recovery-file shop.recovery'])}`,
+    )
+    .action((file?: string) => runRestore(file, optionsOf(restore)));
+}
+
+function optionsOf(command: Command): RecoverOptions {
+  const isGiven = (name: string) => command.getOptionValueSource(name) === 'cli';
+  return {
+    ...command.opts<RecoverOptions>(),
+    given: Object.fromEntries(Object.entries(command.opts()).filter(([name]) => isGiven(name))),
+    refuse(flags, reason) {
+      const found = command.options.find((option) => flags.includes(option.long!) && isGiven(option.attributeName()));
+      if (found) throw new Error(`${found.long} ${reason}`);
+    },
+  };
+}
+
+async function runRestore(file: string | undefined, options: RecoverOptions): Promise<void> {
+  if ((file === undefined) === (options.recoveryFile === undefined)) throw new Error('specify either a backup file or --recovery-file');
+  if (file === undefined) return (await import('./recover-cluster.js')).recoverCluster(options);
+  options.refuse(RECOVERY_FLAGS, 'needs --recovery-file');
+  await (await import('./restore-file.js')).restoreFile(file, options);
+}
+
+function parseAt(text: string): string {
+  if (Number.isNaN(parseTime(text))) throw new InvalidArgumentError('Must be a time such as 2027-01-31T12:00:00Z.');
+  return formatTime(parseTime(text));
+}

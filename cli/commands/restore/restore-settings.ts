@@ -1,0 +1,69 @@
+/** Writes the flags in the backup of a `troupe up` cluster as a file for `--config`, and the files that they name. */
+import { existsSync } from 'node:fs';
+import { isIP } from 'node:net';
+import path from 'node:path';
+import { stringify } from 'yaml';
+import { statePath, writeState } from '../../../features/backups/cluster/local-cluster.js';
+import type { SingleNodeMetadata } from '../../../fleet/backup/backup-file.js';
+import { DIRECTORY_PLACEHOLDER } from '../../../fleet/settings/process-settings.js';
+import { settingCatalog } from '../../../fleet/settings/setting-flags.js';
+import { hasAddress } from '../../../node-agent/network/machine-routes.js';
+import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
+import { collectValues } from '../../../server/flags/access-flags.js';
+import { networkFile } from '../../../server/node/machine-network.js';
+import { machineFiles } from '../../../server/node/persisted-machine.js';
+
+export interface StartOverrides {
+  readonly api?: string;
+  readonly runtime?: string;
+}
+
+export const CONFIG = 'up.yaml';
+
+/** Returns the flags that are left out. */
+export function restoreSettings(
+  data: string,
+  { start, files: saved = {}, dataDirectory = data }: SingleNodeMetadata,
+  { api, runtime }: StartOverrides,
+  isBesideOriginal: boolean,
+): string[] {
+  restoreMachineFiles(data, saved);
+  const { flags = {}, files = {} } = start ?? {};
+  // The replaced store may need the keys that an earlier restore wrote.
+  const name = `settings-${Date.now()}`;
+  const directory = statePath({ data }, name);
+  for (const [file, text] of Object.entries(files))
+    writeState({ data }, path.join(name, path.basename(file)), text.split(DIRECTORY_PLACEHOLDER).join(directory));
+  const isForeign = (flag: string, value: string): boolean => {
+    if (flag === '--api') return !api && ((isBesideOriginal && !value.endsWith(':0')) || !isListenable(value));
+    if (flag === '--audit-log-path') return value !== '-' && dataDirectory !== data;
+    return flag === '--dashboard-port' ? isBesideOriginal : !!settingCatalog().get(flag)?.isPerMachine && !existsSync(value);
+  };
+  const config: Record<string, unknown> = { data };
+  const dropped: string[] = [];
+  for (const [flag, values] of Object.entries(flags)) {
+    const placed = values.map((value) => (Object.hasOwn(files, value) ? path.join(directory, value) : value));
+    const isList = settingCatalog().get(flag)?.option.parseArg === collectValues;
+    if (isForeign(flag, values.at(-1) ?? '')) dropped.push(`${flag} ${values.at(-1)}`);
+    else config[flag.slice(2)] = isList ? placed : (placed.at(-1) ?? true);
+  }
+  writeState({ data }, CONFIG, stringify({ ...config, ...(api && { api }), runtime }));
+  return dropped;
+}
+
+function isListenable(hostAndPort: string): boolean {
+  const host = hostAndPort.slice(0, hostAndPort.lastIndexOf(':')).replace(/^\[|\]$/g, '');
+  return !isIP(host) || /^(127\.|0\.0\.0\.0$|::1?$)/.test(host) || hasAddress(host);
+}
+
+/** Existing files stay, because they describe the containers and the network that this machine has now. */
+function restoreMachineFiles(data: string, saved: Readonly<Record<string, string>>): void {
+  const portable: Readonly<Record<string, (text: string) => string>> = {
+    [machineFiles[0]]: (text) => JSON.stringify({ ...JSON.parse(text), docker: undefined, cri: undefined }),
+    [machineFiles[1]]: (text) => text,
+    [networkFile]: (text) => JSON.stringify({ network: JSON.parse(text).network }),
+  };
+  for (const [name, convert] of Object.entries(portable))
+    if (saved[name] && !existsSync(path.join(data, name)))
+      writeFileAtomicSync(path.join(data, name), convert(saved[name]), 0o644);
+}

@@ -1,0 +1,118 @@
+/** Replaces or creates the store of a `troupe up` cluster, and starts the cluster with the backup's flags. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, realpathSync, rmSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { renewInstallation, statePath } from '../../../features/backups/cluster/local-cluster.js';
+import type { SingleNodeMetadata } from '../../../fleet/backup/backup-file.js';
+import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
+import { ensureDirectory } from '../../../runtime/process/make-directory.js';
+import { SystemRandom } from '../../../runtime/process/random.js';
+import { checkStoreFile, replaceLmdbStore } from '../../../runtime/snapshots/lmdb-copy.js';
+import { readSeenGeneration } from '../../../runtime/snapshots/seen-generation.js';
+import { generationAt } from '../../../runtime/snapshots/type-ledger.js';
+import { runsContainers } from '../../../server/flags/runtime-name.js';
+import { takeDown } from '../../../server/lifecycle/down.js';
+import { runningClusters } from '../../../server/lifecycle/running-clusters.js';
+import { knownClusterId } from '../../../server/node/cluster-id.js';
+import { readContainerRecord } from '../../../server/node/container/container-record.js';
+import { createDataDirectory } from '../../../server/node/data-directory.js';
+import { machineName } from '../../../server/node/machine.js';
+import { commandLine, displayPath } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
+import { confirm, isInteractive } from '../../../server/process/prompt.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
+import { listAll } from '../backup/own-cluster.js';
+import { readStartFlags } from '../backup/save-file.js';
+import { NODES, removeNode } from './lost-nodes.js';
+import { JOURNAL } from './recovery-journal.js';
+import { CONFIG, restoreSettings, type StartOverrides } from './restore-settings.js';
+
+export interface SingleNodeOptions extends StartOverrides {
+  readonly data?: string;
+  readonly start?: boolean;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+}
+
+/**
+ * Each start takes a generation, so the original may be ahead of the clock: by at most one for each second since the
+ * backup, within these bounds.
+ */
+const SKIPPED_GENERATIONS = { min: 60, max: 3_600 };
+
+export async function restoreSingleNode(
+  store: string,
+  metadata: SingleNodeMetadata,
+  options: SingleNodeOptions,
+  beforeStart?: (data: string) => void,
+): Promise<void> {
+  const [data, progress] = [path.resolve(options.data ?? '.troupe'), new Progress()];
+  checkStoreFile(store);
+  const isBesideOriginal = checkDirectory(data, metadata, options);
+  const start = metadata.start ?? readStartFlags(data);
+  progress.print(`Restoring the cluster as of ${metadata.made} into ${displayPath(data)}.`);
+  if (options.dryRun) return progress.print('No changes were made (--dry-run).');
+  if (runningCluster(data)) {
+    if (!options.yes && !(isInteractive() && (await confirm('It is running. Replace its objects?', false))))
+      throw new Error(`the cluster in ${displayPath(data)} is running: stop it, or add --yes; nothing was changed`);
+    await takeDown({ data, purge: false, keepPods: true, yes: false }, progress);
+  }
+  createDataDirectory(data);
+  ensureDirectory(path.join(data, 'store'), 0o700);
+  const aside = await replaceLmdbStore(path.join(data, 'store'), store, `.replaced-${Date.now()}`, () => {
+    writeFileAtomicSync(path.join(data, 'cluster-id'), `${metadata.clusterId}\n`, 0o644);
+    skipGenerations(path.join(data, 'store.next'), metadata);
+    rmSync(statePath({ data }, JOURNAL), { force: true });
+    renewInstallation({ data }, new SystemRandom());
+    for (const flag of restoreSettings(data, { ...metadata, start }, options, isBesideOriginal))
+      progress.print(`Warning: ${flag} is not restored, because it belongs to the original's machine or directory.`);
+    beforeStart?.(data);
+  });
+  if (aside) progress.print(`The previous store, with its keys and Secrets, is kept as ${displayPath(aside)}.`);
+  progress.print(`To start the cluster with the backup's flags, use \`${startLine(data)}\`.`);
+  if (options.start !== false) await startRestored(data);
+}
+
+/** Returns whether the original runs on this machine. */
+function checkDirectory(data: string, { clusterId }: SingleNodeMetadata, { runtime }: SingleNodeOptions): boolean {
+  if ((knownClusterId(data) ?? clusterId) !== clusterId)
+    throw new Error(`${displayPath(data)} belongs to another cluster: choose another directory with --data`);
+  const owner = statSync(path.join(data, 'store', 'data.mdb'), { throwIfNoEntry: false })?.uid;
+  if (owner !== undefined && owner !== process.geteuid?.())
+    throw new Error(`the store in ${displayPath(data)} belongs to user ${owner}: run the restore as that user`);
+  const own = existsSync(data) ? realpathSync(data) : data;
+  const twins = runningClusters().filter(({ directory }) => knownClusterId(directory) === clusterId && realpathSync(directory) !== own);
+  const real = twins.find(({ run }) => runsContainers(run.runtime));
+  if (real && runtime !== 'simulated')
+    throw new Error(
+      `the original is running in ${displayPath(real.directory)}, and both would manage the same containers: use another machine, or --runtime simulated`,
+    );
+  return twins.length > 0;
+}
+
+function skipGenerations(file: string, { generation = 0, made }: SingleNodeMetadata): void {
+  const ageSeconds = Math.max(0, Math.ceil((Date.now() - new Date(made).getTime()) / 1_000));
+  const skipped = Math.min(SKIPPED_GENERATIONS.min + ageSeconds, SKIPPED_GENERATIONS.max);
+  const seen = Math.max(readSeenGeneration(file), Math.max(generation, generationAt(Date.now())) + skipped);
+  writeFileAtomicSync(file, `${seen}\n`, 0o644);
+}
+
+const startArguments = (data: string): string[] => ['--detach', '--config', displayPath(statePath({ data }, CONFIG))];
+const startLine = (data: string): string => commandLine('up', startArguments(data));
+
+/** Idempotent. Also removes the Node of a previous hostname. */
+export async function startRestored(data: string): Promise<void> {
+  if (!runningCluster(data)) {
+    const args = [...process.execArgv, process.argv[1]!, 'up', ...startArguments(data)];
+    const [code] = await once(spawn(process.execPath, args, { stdio: 'inherit' }), 'exit');
+    if (code !== 0)
+      throw new Error(`the store is restored, but the cluster did not start: fix the cause, and run \`${startLine(data)}\``);
+  }
+  if (!runsContainers(runningCluster(data)?.runtime) || readContainerRecord(data)) return;
+  await withOwnClient({ data }, async (client) => {
+    for (const { metadata } of await listAll(client, NODES))
+      if (metadata.name !== machineName()) await removeNode(client, metadata.name);
+  });
+}

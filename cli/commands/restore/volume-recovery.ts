@@ -1,0 +1,140 @@
+/** Restores the volumes of a restored cluster's lost nodes on this machine. Every step can be repeated. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClusterClient } from '../../../client/cluster-client.js';
+import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
+import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { nameOf } from '../../../node-agent/volumes/directory-names.js';
+import { claimedVolumes } from '../../../node-agent/volumes/volume-directories.js';
+import { hasEnded } from '../../../schemas/backups/backup.js';
+import { BACKUP_API_VERSION } from '../../../schemas/backups/backup-policy.js';
+import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
+import { nodesOf } from '../../../schemas/fleet/machine-record.js';
+import type { KubeObject, PersistentVolume, Pod } from '../../../schemas/meta/object.js';
+import { machineName } from '../../../server/node/machine.js';
+import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { stderr } from '../../../server/process/terminal.js';
+import { listAll } from '../backup/own-cluster.js';
+import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
+import { lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
+import { readJournal, updateJournal } from './recovery-journal.js';
+
+const API = `/apis/${BACKUP_API_VERSION}`;
+const VOLUMES = '/api/v1/persistentvolumes';
+const PREFIX = 'recovery-';
+const POLL_MS = 1_000;
+const OWN_NODE_MS = 300_000;
+
+export class VolumeRecovery {
+  readonly #node: string;
+
+  constructor(
+    private readonly client: ClusterClient,
+    private readonly cluster: LocalCluster,
+  ) {
+    const fleet = cluster.fleet && new FleetDirectory(cluster.fleet);
+    if (fleet) this.#node = nodesOf(fleet.readMachines().find(({ name }) => name === fleet.read().machine)!)[0]!;
+    else this.#node = runningCluster(cluster.data)?.runtime === 'simulated' ? 'node-1' : machineName();
+  }
+
+  /** Without `waitMs`, workers are left alone. Returns one line for each claim that stays down. */
+  async run(waitMs: number | undefined): Promise<string[]> {
+    const { client, cluster } = this;
+    const startMs = performance.now();
+    if ((await awaitNodes(client, [this.#node], startMs + OWN_NODE_MS)).length > 0)
+      throw new Error(`node ${this.#node} is not ready: see \`troupe problems\`, and repeat this command`);
+    const { volumes, awaited } = readJournal(cluster)!;
+    if (!volumes) await retryRequests(() => this.#begin());
+    await this.#restore(waitMs === undefined);
+    if (waitMs !== undefined && awaited.length > 0) {
+      stderr.line(`Waiting for the workers ${awaited.join(', ')} …`);
+      const lost = await awaitNodes(client, awaited, startMs + waitMs);
+      for (const name of lost) {
+        stderr.line(`Node ${name} has not returned, so its volumes are restored here. If it is gone for good, run \`${commandLine('machines', ['remove', name])}\`.`);
+        await retryRequests(() => removeNode(client, name));
+      }
+      updateJournal(cluster, { awaited: [] });
+      if (lost.length > 0) await this.#restore(false);
+    }
+    return this.#describe(await this.#plan(waitMs === undefined));
+  }
+
+  /** Removes what remains of the old control-plane nodes, and records the volumes. */
+  async #begin(): Promise<void> {
+    const { client, cluster } = this;
+    const { replaced } = readJournal(cluster)!;
+    for (const name of replaced) if (name !== this.#node) await removeNode(client, name);
+    // On a machine with the old name, these pods would wait forever for volumes that no backup has.
+    for (const { metadata, spec } of await this.#list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName%3D${this.#node}`))
+      if (spec.volumes?.some(({ ephemeral }) => ephemeral) && metadata.creationTimestamp <= readJournal(cluster)!.made)
+        await client.json('DELETE', `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`);
+    const all = await this.#list<PersistentVolume>(VOLUMES);
+    updateJournal(cluster, { volumes: Object.fromEntries(all.map((one) => [one.metadata.name, lastTransferOf(one)])) });
+  }
+
+  async #restore(skipsWorkers: boolean): Promise<void> {
+    await this.#follow([]);
+    const created: string[] = [];
+    for (const { namespace, claims } of (await this.#plan(skipsWorkers)).transfers) {
+      const spec = { action: 'Restore', claims, node: this.#node, onlyIfLost: true };
+      const body = { apiVersion: BACKUP_API_VERSION, kind: 'VolumeTransfer', metadata: { generateName: PREFIX }, spec };
+      await this.client.json<KubeObject>('POST', `${API}/namespaces/${namespace}/volumetransfers`, { body }).then(
+        ({ metadata }) => created.push(metadata.uid),
+        (error: Error) => stderr.line(`${namespace}: ${error.message}`),
+      );
+    }
+    await this.#follow(created);
+  }
+
+  /** Also waits for the transfers of an interrupted run, and until those in the backup are being undone. */
+  async #follow(created: readonly string[]): Promise<void> {
+    const shown = new Map<string, string | undefined>(created.map((uid) => [uid, undefined]));
+    const isActive = (one: VolumeTransfer) => !hasEnded(one) && one.status?.phase !== 'Undoing';
+    for (; ; await sleep(POLL_MS)) {
+      const all = await this.#list<VolumeTransfer>(`${API}/volumetransfers`);
+      for (const { metadata, status } of all.filter((one) => isActive(one) || shown.has(one.metadata.uid))) {
+        if (status?.message !== shown.get(metadata.uid)) stderr.line(`${metadata.namespace}: ${status?.message}`);
+        shown.set(metadata.uid, status?.message);
+      }
+      if (!all.some(isActive)) return;
+    }
+  }
+
+  async #plan(skipsWorkers: boolean): Promise<RecoveryPlan> {
+    const { cluster } = this;
+    const { volumes: backedUp = {}, workers, siteNodes, awaited } = readJournal(cluster)!;
+    const present = (await this.#list<KubeObject>(NODES)).map(({ metadata }) => metadata.name);
+    const spared = new Set([...present, ...siteNodes, ...(skipsWorkers ? workers : awaited)]);
+    const root = path.join(cluster.data, cluster.fleet ? 'node' : '', claimedVolumes);
+    return planRecovery({
+      volumes: await this.#list(VOLUMES),
+      claims: await this.#list('/api/v1/persistentvolumeclaims'),
+      records: await this.#list(`${API}/volumebackups`),
+      targetId: (await retryRequests(() => requirePolicy(this.client))).spec.targetId,
+      backedUp,
+      mayHave: (node, directory) => (node === this.#node ? existsSync(path.join(root, nameOf(directory))) : spared.has(node)),
+    });
+  }
+
+  #describe({ transfers, down }: RecoveryPlan): string[] {
+    const flags = this.cluster.fleet ? [] : dataFlag(this.cluster.data);
+    const restore = (...args: string[]) => `\`${commandLine('volume', ['restore', ...args, '--node', this.#node, ...flags])}\``;
+    const failed = transfers.flatMap(({ namespace, claims }) => claims.map(({ name }) => `${namespace}/${name}`));
+    return [
+      ...failed.map((key) => `${key} was not restored. Fix the cause above and repeat this command, or run ${restore(key)}.`),
+      ...down.map(({ key, hasDump }) =>
+        hasDump
+          ? `${key} has a dump. Run ${restore(key, '--empty')}, and load it: \`${commandLine('backup', ['dump', key, ...flags])} | kubectl exec -i POD -- COMMAND\`.`
+          : `${key} has no backup. To start without its data, run ${restore(key, '--empty')}.`,
+      ),
+    ];
+  }
+
+  #list<T>(where: string): Promise<T[]> {
+    return retryRequests(() => listAll<T>(this.client, where));
+  }
+}
