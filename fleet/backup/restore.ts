@@ -15,7 +15,7 @@ import { commandLine } from '../../server/process/command-line.js';
 import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
 import { ensureFleetCertificates } from '../state/fleet-ca.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { eraOf } from '../supervisor/peer-reports.js';
+import { restoredEra } from './restored-era.js';
 import { type MachineSetupOptions, createInitialToken, buildFleetConfig, recordSettings } from '../install/init.js';
 import { emptyDirectory, MANIFESTS_DIRECTORY } from '../../server/process/machine-directories.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
@@ -89,8 +89,7 @@ function createRestoredFleet({ fleet: before, machines }: BackupMetadata, option
   // The non-voting nodes of an earlier release return by themselves, and would bypass a leased port.
   const mayHaveOldHosts = before.storePort === undefined && machines.some(({ nonVoting }) => nonVoting);
   const storePort = mayHaveOldHosts ? undefined : fleet.storePort;
-  // Earlier restores may have taken the workers past the backup's era.
-  const era = Math.max(eraOf(before) + 1, Math.floor(new SystemClock().now() / 1_000));
+  const era = restoredEra(before, new SystemClock().now());
   const restored: Fleet = { ...fleet, ports, storePort, certificateYears, authorizationMode, era };
   return { ...restored, format: formatOf(restored) };
 }

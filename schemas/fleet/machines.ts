@@ -85,8 +85,8 @@ export interface Fleet {
    */
   readonly authorizationMode?: string | undefined;
   /**
-   * How many times the cluster was recovered without its other control-plane nodes (`troupe store recover`, `troupe
-   * restore`). Nodes from an earlier era must not rejoin.
+   * Increases when the cluster is recovered without its other control-plane nodes (`troupe store recover`, `troupe
+   * restore`), possibly by more than one. Nodes from an earlier era must not rejoin.
    */
   readonly era?: number | undefined;
   /** The resourceVersion of the machine records from which `controlMachines` was taken. It orders lists of one era. */

@@ -87,3 +87,24 @@ test('an operator can overrule a held member, which still deletes nothing withou
   await hub.wait(20_000);
   t.deepEqual(state(), ['1', true, true]);
 });
+
+test('a Job that is applied again at a restored hub keeps its result, and does not run again', async (t) => {
+  const hub = await HubStage.start(t);
+  const eu = await hub.join('eu');
+  const backup = hub.stage.store.backup();
+  const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'migrate', namespace: 'shop' } };
+  const inMember = () => eu.api.find('Job', 'shop', 'migrate')!;
+  const result = () => eu.work('migrate')!.status?.object?.status;
+  await eu.put('migrate', job, { runOnce: true, source: { uid: 'first' } });
+  await eu.reported('migrate', 'Applied');
+  const { uid } = inMember().metadata;
+  const status = { conditions: [{ type: 'Complete', status: 'True' }] };
+  eu.api.put({ ...inMember(), status });
+  await hub.until(result);
+  await hub.restart(backup);
+  await hub.until(() => isHeld(eu.profile));
+  await eu.put('migrate', job, { runOnce: true, source: { uid: 'second' } });
+  await hub.until(() => !isHeld(eu.profile));
+  await eu.reported('migrate', 'Applied');
+  t.deepEqual([result(), inMember().metadata.uid], [status, uid]);
+});
