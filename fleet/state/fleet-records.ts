@@ -82,7 +82,7 @@ export class FleetRecords {
    * Revokes the machine's credentials and deletes its Nodes, so its pods are replaced. Returns false if it did not
    * exist.
    */
-  async deleteMachine(name: string, nowMs = Date.now()): Promise<boolean> {
+  async deleteMachine(name: string, nowMs: number): Promise<boolean> {
     const machine = await this.read<MachineRecord>(machineSecretName(name));
     if (!machine) return false;
     // Otherwise the machine could come back with its spent token, as if it were retrying.
@@ -101,10 +101,11 @@ export class FleetRecords {
   }
 
   /** Replaces the set of control-plane nodes. Idempotent. */
-  async setControlMachines(wanted: readonly MachineRecord[]): Promise<void> {
+  async setControlMachines(wanted: readonly MachineRecord[], nowMs: number): Promise<void> {
     const { value: existing } = await this.machines();
     for (const { name, address } of existing)
-      if (address !== undefined && !wanted.some((machine) => machine.name === name)) await this.deleteMachine(name);
+      if (address !== undefined && !wanted.some((machine) => machine.name === name))
+        await this.deleteMachine(name, nowMs);
     for (const machine of wanted) {
       if (JSON.stringify(existing.find(({ name }) => name === machine.name)) === JSON.stringify(machine)) continue;
       await this.remove(machineSecretName(machine.name));

@@ -396,7 +396,8 @@ export class FleetMachine {
       // The failover managers that marked this data no longer exist. New ones would mistake it for the data of another
       // active fleet.
       await runRedisCommand(this.directory, '127.0.0.1', ['DEL', MARK_KEY]);
-      await records.setControlMachines(this.#machines.filter(({ address }) => address !== undefined));
+      const controlPlane = this.#machines.filter(({ address }) => address !== undefined);
+      await records.setControlMachines(controlPlane, this.context.clock.now());
       this.directory.isAuthoritative = false;
     }
     const found = await records.machines();

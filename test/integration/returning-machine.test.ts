@@ -113,7 +113,7 @@ test('a machine that a restore has lost reports that, and returns to its site on
   t.deepEqual(await members(), []);
   await records.addMachine({ ...machine, keys: { agent: { bus: busKeyOf('predecessor') } } });
   await t.throwsAsync(decideReturn(records, machine, true), { message: /exists with another key/ });
-  await records.deleteMachine('w1');
+  await records.deleteMachine('w1', Date.now());
   await decideReturn(records, machine, true);
   t.deepEqual([await members(), await readReturning(records)], [['w1 shop'], []]);
   t.notRegex(await status(), /w1/);
@@ -142,7 +142,7 @@ test('a request changes nothing without the key and a matching receipt', async (
 test('a removed machine stays revoked, with a new token and after the restore of any backup', async (t) => {
   const { records, join, status, members, ask, own } = await start(t);
   const backups = [new Map(records.stored), new Map()];
-  await records.deleteMachine('w1');
+  await records.deleteMachine('w1', Date.now());
   await t.throwsAsync(join('shop'), { message: /was removed/ });
   for (const backup of backups) {
     records.stored = backup;

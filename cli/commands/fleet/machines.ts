@@ -123,7 +123,7 @@ export async function removeMachine(name: string, options: MachinesOptions & Aba
         )
         .catch((error: Error) => stderr.line(`Warning: ${error.message}.`));
     }
-    await records.deleteMachine(name);
+    await records.deleteMachine(name, Date.now());
     return true;
   });
   if (!isRemoved) return;

@@ -33,7 +33,8 @@ function createCluster(
     tokens: async () => new Map(withPrefix(tokenSecretName('')).map(([name, value]) => [name, { value }])),
     machines: async () => ({ value: withPrefix(machineSecretName('')).map(([, value]) => value) }),
     addMachine: (machine: MachineRecord) => put(machineSecretName(machine.name), '', machine),
-    deleteMachine: (name: string): Promise<boolean> => FleetRecords.prototype.deleteMachine.call(records, name),
+    deleteMachine: (name: string, nowMs: number): Promise<boolean> =>
+      FleetRecords.prototype.deleteMachine.call(records, name, nowMs),
     client: { json: async () => {} },
   } as unknown as FleetRecords;
   const clock = new ManualClock();
@@ -114,7 +115,7 @@ test('an approval admits only the key that applied, and only once', async (t) =>
   decide(image, 'w1', 'Approved');
   await t.throwsAsync(join(image, 'w1', 'other'), { message: /another machine has applied as w1/ });
   await join(image, 'w1');
-  await records.deleteMachine('w1');
+  await records.deleteMachine('w1', 0);
   await t.throwsAsync(join(image, 'w1'), { message: /waiting for approval/ });
   decide(image, 'w1', 'Denied');
   await t.throwsAsync(join(image, 'w1'), { message: /has denied/ });
@@ -199,7 +200,7 @@ test('a removed machine cannot come back with its spent token', async (t) => {
       const { token, join, records } = createCluster();
       const single = await token(options);
       await join(single, 'n1', 'n1', claims);
-      await records.deleteMachine('n1');
+      await records.deleteMachine('n1', 0);
       await t.throwsAsync(join(single, 'n1', 'n1', claims), { message: /already used|no uses left/ });
     }
 });
@@ -207,7 +208,7 @@ test('a removed machine cannot come back with its spent token', async (t) => {
 test('a removed machine cannot return with its revoked key and a new token', async (t) => {
   const { token, join, records } = createCluster();
   await join(await token({}), 'w1');
-  await records.deleteMachine('w1');
+  await records.deleteMachine('w1', 0);
   await t.throwsAsync(join(await token({}), 'w1', 'w1', {}, true, { returning: {} }), { message: /has revoked/ });
 });
 
