@@ -26,7 +26,7 @@ function Survival({ site }: { site: Site }): ReactElement {
             <Text>{`${survives ? 'Survives without' : 'Needs'} ${node}`}</Text>
           </Status>
           {reasons.map((reason) => (
-            <div key={reason} className="secondary wrap">
+            <div key={reason} className="site-reason secondary wrap">
               <Text>{reason}</Text>
             </div>
           ))}
