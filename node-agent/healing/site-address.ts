@@ -109,6 +109,7 @@ export class SiteAddress {
     }
     await this.holder.hold(ip, this.clock.monotonic() + LEASE_MS);
     this.#isHeld = true;
+    this.#failedMs = Number.NEGATIVE_INFINITY;
     return undefined;
   }
 

@@ -1,5 +1,6 @@
 /** A spare that serves after its primary has gone, in the healing simulation's shop. */
 import test from 'ava';
+import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { runHealingSimulation } from './healing/run-healing-simulation.js';
 import { APPS, CORE, isReady, type Shop } from './healing/shop.js';
 
@@ -75,4 +76,50 @@ test.serial('successors that may be bound to the dead node do not pile up there'
   victim.powerOff();
   await shop.sleep(300_000);
   shop.check('only the primary is evicted', tills(shop).length === 2 && shop.answers('till'));
+});
+
+test.serial('a spare that was needed again waits the whole time before it is deleted', inShop, async (shop) => {
+  const other = shop.machines.find((one) => one !== shop.tillNode)!;
+  shop.tillNode.powerOff();
+  const isReplaced = () => tills(shop).some((pod) => pod.spec.nodeName === other.name && isReady(pod));
+  await shop.within(400_000, 'the pod is replaced', isReplaced);
+  await shop.sleep(20_000);
+  await shop.write('PATCH', `/api/v1/nodes/${other.name}`, { spec: { unschedulable: true } });
+  await shop.write('PATCH', TILL, { spec: { replicas: 2 } });
+  await shop.sleep(150_000);
+  await shop.write('PATCH', TILL, { spec: { replicas: 1 } });
+  await shop.sleep(100_000);
+  shop.check('the wait begins again', spares(shop).some(isReady));
+  await shop.within(90_000, 'the spare is deleted', () => spares(shop).length === 0);
+});
+
+/** Moves the node of a serving spare out of the site. The cordon keeps a replacement from starting. */
+async function mistypeSite(shop: Shop) {
+  const victim = shop.tillNode;
+  const other = shop.machines.find((one) => one !== victim)!;
+  const setSite = (site: string) =>
+    shop.write('PATCH', `/api/v1/nodes/${other.name}`, { metadata: { labels: { [SITE_LABEL]: site } } });
+  await shop.write('PATCH', `/api/v1/nodes/${other.name}`, { spec: { unschedulable: true } });
+  victim.powerOff();
+  await shop.within(120_000, 'the spare starts', () => spares(shop).some(isReady));
+  await setSite('shpo');
+  await shop.sleep(400_000);
+  shop.check('the spare keeps running', spares(shop).some(isReady));
+  return { victim, setSite };
+}
+
+test.serial("a started spare outlasts a mistake in its node's site label", inShop, async (shop) => {
+  const { victim, setSite } = await mistypeSite(shop);
+  await setSite('shop');
+  await shop.sleep(200_000);
+  shop.check('the spare still runs', spares(shop).some(isReady));
+  // The node has forgotten its neighbor, and takes no address beside one that has never answered.
+  await shop.write('PATCH', `/api/v1/nodes/${victim.name}`, { metadata: { labels: { [SITE_LABEL]: null } } });
+  await shop.within(120_000, "the spare serves at the site's address", () => shop.answers('till'));
+});
+
+test.serial('a started spare outside its site is deleted once its primary is back', inShop, async (shop) => {
+  const { victim } = await mistypeSite(shop);
+  victim.startAgent();
+  await shop.within(300_000, 'only the primary remains', () => spares(shop).length === 0 && tills(shop).some(isReady));
 });

@@ -42,7 +42,12 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['the status ignores a mute agent', NEIGHBOR, '>= MUTE_AFTER_MS', '< 0'],
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
   ['a spare goes before its successor is ready', PLAN, '+ others < workload.replicas', '< 0'],
-  ['a spare goes before all nodes know its successor', PLAN, 'retire.push(pod)', 'remove.push(pod)'],
+  [
+    'a spare goes before all nodes know its successor',
+    PLAN,
+    'if (!takeVacancy(workload, site, standIns))',
+    'if (!takeVacancy(workload, site, standIns)) remove.push(pod); else if (false)',
+  ],
   ["a silent node's spare counts as dormant", `${CONTROLLER}site-healer.js`, 'isSilent ||', ''],
   ['a successor waits on the dead node', PLAN, 'if (hasTakenOver)', 'if (false)'],
   ['the spare of a node that is only offline is deleted', PLAN, '&& isMissed', ''],
@@ -64,10 +69,33 @@ export const healingMutations: readonly Mutation[] = rules.map(([name, module, f
 
 const LINK = { module: 'node-agent/healing/tcp-neighbor-link.js', test: 'unit/node-agent/healing/tcp-neighbor-link' };
 const STARTED = { test: 'simulation/started-spares' };
+const PLANNED = { module: PLAN, test: 'unit/actors/controllers/nodes/healing/spare-plan' };
 const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' };
 
 /** The simulated network has no keys, and its timing seldom shows the other rules. */
 export const testedHealingMutations = [
+  {
+    ...STARTED,
+    name: 'healing: a spare that was needed again retires early',
+    module: `${CONTROLLER}site-healer.js`,
+    find: '!retiring.has(spare)',
+    replace: 'false',
+  },
+  { ...PLANNED, name: "healing: a silent node's orphan delays new spares", find: "!== 'Unknown'", replace: "!== ''" },
+  { ...PLANNED, name: 'healing: a serving spare outside its site is deleted', find: '?? isStarted', replace: '' },
+  {
+    ...PLANNED,
+    name: 'healing: a spare outside its site never retires',
+    find: 'primary.isReady &&',
+    replace: 'false &&',
+  },
+  {
+    name: 'healing: one failed renewal moves the address',
+    module: ADDRESS,
+    test: 'unit/node-agent/healing/site-address',
+    find: 'this.#failedMs = Number.NEGATIVE_INFINITY;',
+    replace: '',
+  },
   {
     ...STARTED,
     name: 'healing: tolerant successors are evicted in a loop',

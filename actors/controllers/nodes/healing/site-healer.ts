@@ -5,6 +5,7 @@ import type { ResourceClient } from '../../../../runtime/writes/resource-client.
 import { StatusError } from '../../../../schemas/errors.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
+import { tolerates } from '../../../../schemas/meta/tolerations.js';
 import { SITE_NODES_MAX } from '../../../../schemas/sites/neighbors.js';
 import { type NodeLoss, SITE_TYPE, type Site, siteSettings } from '../../../../schemas/sites/site.js';
 import { inBatches } from '../../in-batches.js';
@@ -14,7 +15,6 @@ import { type HealingPod, HealingViews, type Spare } from './healing-views.js';
 import { judgeSurvival } from './site-survival.js';
 import { findSpecRefusal, spareDraft } from './spare-draft.js';
 import { planSpares, type SiteState } from './spare-plan.js';
-import { tolerates } from '../../../../schemas/meta/tolerations.js';
 
 /** Collects the changes of pods that start together. */
 const BATCH_MS = 250;
@@ -91,7 +91,8 @@ export class SiteHealer {
     else this.#failures.delete(name);
     const failureOf = ({ uid }: HealingPod): string | undefined => failures.get(uid)?.message;
     if (site) await writeStatus(client, site, healing && judgeSurvival({ ...state, healing, failureOf }));
-    if (state.spares.some(({ spare }) => !state.pods.has(spare.primary.uid))) return again(RECHECK_MS);
+    if (retiring.size > 0 || state.spares.some(({ spare }) => !state.pods.has(spare.primary.uid)))
+      return again(RECHECK_MS);
     return protect.some(({ uid }) => Number.isFinite(failures.get(uid)?.retryMs)) ? again(RETRY_MS) : done;
   }
 

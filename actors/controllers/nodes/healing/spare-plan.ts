@@ -16,7 +16,7 @@ export interface SparePlan {
   /** The pods that lack a spare. */
   readonly protect: readonly HealingPod[];
   readonly remove: readonly Spare[];
-  /** The spares whose successors are ready. */
+  /** The spares whose successors are ready, and those outside the site whose primaries are. */
   readonly retire: readonly Spare[];
   /** The pods whose node neither the control plane nor a neighbor hears, and whose spare has taken over. */
   readonly evict: readonly HealingPod[];
@@ -56,7 +56,9 @@ export function planSpares(site: SiteState): SparePlan {
     const primary = pods.get(recorded.uid);
     const isDead = reason === 'PrimaryNodeLost' && nodes.get(recorded.node)?.ready === 'Unknown';
     const hasTakenOver = isDead && pod.isReady && isReady(pod.node);
-    if (pod.isFinished || covered.has(recorded.uid) || (pod.node !== '' && !nodes.get(pod.node)?.canHeal)) {
+    // A started spare may be the only copy that serves, and its node may have left the site by a mistyped label.
+    const mayStay = pod.node === '' || (nodes.get(pod.node)?.canHeal ?? isStarted);
+    if (pod.isFinished || covered.has(recorded.uid) || !mayStay) {
       remove.push(pod);
     } else if (!primary) {
       // Even a dormant one stays, because an offline node may have started it since its last report.
@@ -70,6 +72,10 @@ export function planSpares(site: SiteState): SparePlan {
             .podsOf(workload)
             .filter((one) => one.node === recorded.node && !one.spare && !one.wasReady && !one.wantsNoSpare),
         );
+    } else if (isStarted && !nodes.has(pod.node) && !findRefusal(primary, site)) {
+      // Outside the site, its agent gets no reports of the primary, and would never stop it.
+      covered.add(primary.uid);
+      if (primary.isReady && isReady(primary.node)) retire.push(pod);
     } else {
       const mayRun = isStarted || !isReady(primary.node);
       const isOutdated = primary.generation !== recorded.generation || !deepEqual(primary.labels, recorded.labels);

@@ -22,3 +22,19 @@ test('a node that has failed to assign the address outranks its holder only an h
   await update();
   t.is(address.report?.fitness, 3);
 });
+
+test('a holder does not leave the address to a less fit node after one failed renewal', async (t) => {
+  let nowMs = 0;
+  const holder = {
+    findObstacle: () => undefined,
+    isAssigned: () => true,
+    hold: () => (nowMs === 2_000 ? Promise.reject(new Error('timed out')) : Promise.resolve()),
+    release: async () => {},
+  };
+  const address = new SiteAddress('a', holder as never, { monotonic: () => nowMs } as never);
+  const ip = '10.0.0.9';
+  const report = { unheard: [], address: { ip, isHeld: false, fitness: 2 } };
+  const neighbors = new Map([['b', { state: 'alive', unreportedMs: 0, report } as never]]);
+  for (; nowMs < 60_000; nowMs += 2_000) await address.update({ ip, neighbors, obstacle: undefined, fitness: 3 });
+  t.deepEqual(address.report, { ip, isHeld: true, fitness: 3 });
+});
