@@ -16,13 +16,14 @@ import type { KubeObject, Secret } from '../../../schemas/meta/object.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { isWithin, nearestReal } from '../../../server/process/machine-directories.js';
+import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
 import { listAll, type OwnClusterOptions, ownClusterFlags, requireOwnCluster } from './own-cluster.js';
 import { type PolicyFlags, policyChanges } from './policy-flags.js';
 import { adoptSnapshots, patchPolicy, writeSecret } from './policy-writes.js';
 import { applyTargetFlags, type RecoveryFile, readRecoveryFile, type TargetFlags, writeRecoveryFile } from './recovery-file.js';
-import { requireRestic } from './require-restic.js';
+import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 
 interface EnableOptions extends OwnClusterOptions, TargetFlags, PolicyFlags {
   readonly recoveryFile: string;
@@ -44,7 +45,7 @@ export async function enable(options: EnableOptions): Promise<void> {
       (before ? patchPolicy : createPolicy)(client, { ...changes, target: access.target, ...more }, dryRun);
     await write({ targetId: 'unknown', installation }, 'All');
     await writeSecret(client, access, 'All');
-    const restic = openClusterRepository(access, await requireRestic(options));
+    const restic = openClusterRepository(access, await requireRestic(new Progress(), options.yes));
     const targetId = await prepareTarget(restic, access, options.recoveryFile);
     const snapshots = await listClusterSnapshots(restic, targetId);
     await writeSecret(client, access);

@@ -8,10 +8,11 @@ import { isSameTag } from '../../../features/backups/controller/retention.js';
 import type { TargetAccess } from '../../../features/backups/restic/repository-access.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { BACKUP_NAMESPACE, BACKUP_SECRET, RECOVERY_KEY, type Snapshot } from '../../../schemas/backups/backup-policy.js';
+import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
 import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
-import { requireRestic } from './require-restic.js';
+import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 
 const contentType = 'application/merge-patch+json';
 /** More than any retention keeps, and small enough for one object. */
@@ -47,7 +48,7 @@ export async function resume(options: OwnClusterOptions & { readonly yes?: boole
     const { policy, access } = await readPolicy(client);
     const installation = ensureInstallation(cluster, new SystemRandom());
     if (!policy.spec.suspend && policy.spec.installation === installation) return stdout.line('Backups are not suspended.');
-    const restic = openClusterRepository(access, await requireRestic(options));
+    const restic = openClusterRepository(access, await requireRestic(new Progress(), options.yes));
     await assertSameTarget(restic, policy);
     await adoptSnapshots(client, await listClusterSnapshots(restic, policy.spec.targetId));
     await patchPolicy(client, { suspend: null, installation });

@@ -24,7 +24,7 @@ import { ClusterSnapshot, LAYOUT, openClusterRepository } from '../backup/cluste
 import { findOwnCluster, ownClusterFlags } from '../backup/own-cluster.js';
 import { patchPolicy, writeSecret } from '../backup/policy-writes.js';
 import { applyTargetFlags, readRecoveryFile, type TargetFlags } from '../backup/recovery-file.js';
-import { requireRestic } from '../backup/require-restic.js';
+import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 import { type RecoveryJournal, readJournal, updateJournal } from './recovery-journal.js';
 import { type RestoreFileOptions, restoreFile } from './restore-file.js';
 import { VolumeRecovery } from './volume-recovery.js';
@@ -41,7 +41,7 @@ const progress = new Progress();
 
 export async function recoverCluster(options: RecoverOptions): Promise<void> {
   const access = applyTargetFlags(readRecoveryFile(options.recoveryFile!), options);
-  const snapshot = await ClusterSnapshot.open(openClusterRepository(access, await requireRestic(options)), options.at);
+  const snapshot = await ClusterSnapshot.open(openClusterRepository(access, await requireRestic(progress, options.yes)), options.at);
   const existing = findOwnCluster({ fleet: options.fleet, data: options.given.data });
   const journal = existing && readJournal(existing);
   const isRepeated = journal?.cluster === access.cluster && (options.at === undefined || journal.time === snapshot.time);
