@@ -134,8 +134,8 @@ onIsolatedMachine("the Compose guide's stack is built, updated and removed, and 
 unless(whyNoKubectl, onIsolatedMachine)(
   'one node is installed, shared, restored and uninstalled',
   async (t, machine) => {
-    const [backUp, restore, deleteOldStore] = scriptOf('operations/backup-and-restore.md').split(
-      /(?<=troupe up --detach\n)/,
+    const [backUp, restore, deleteOldStore] = scriptOf('operations/backup-and-restore.md', 'Single-node cluster').split(
+'\n',
     );
     const script = [
       scriptOf('install/single-node.md'),
