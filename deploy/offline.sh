@@ -30,9 +30,11 @@ apt() {
   DEBIAN_FRONTEND=noninteractive apt-get -q -o Dir::Etc::SourceList="$folder/sources.list" -o Dir::Etc::SourceParts=/dev/null \
     -o Dir::State::Lists="$folder/lists" -o Dir::Cache="$folder/cache" -o APT::Sandbox::User=root "$@"
 }
+own='troupe troupe-helm'
+if [ -e "$folder/troupe-restic.deb" ]; then own="$own troupe-restic"; fi
 apt update
 # shellcheck disable=SC2046,SC2086 # Several names.
-apt install -y --reinstall --no-install-recommends --no-remove troupe troupe-helm $(missing_of "$engine") $missing
+apt install -y --reinstall --no-install-recommends --no-remove $own $(missing_of "$engine") $missing
 if [ -d /run/systemd/system ]; then
   for name in $missing; do systemctl disable "$(echo "$name" | sed s/etcd-server/etcd/)"; done
 fi

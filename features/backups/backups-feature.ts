@@ -3,10 +3,12 @@ import type { Feature } from '../feature.js';
 import { backupDefinitions } from '../../schemas/backups/backup-definitions.js';
 import { backupRules } from './backup-rules.js';
 import { BackupController } from './controller/backup-controller.js';
+import { createLazyBackups } from './node/lazy-backups.js';
 
 export const backupsFeature = (): Feature => ({
   name: 'backups',
   definitions: [backupDefinitions],
   plugins: ({ authorizer }) => ({ beforeServiceAccount: [backupRules(authorizer)] }),
+  node: async (context) => ({ createBackups: (agent) => createLazyBackups(context, agent) }),
   host: (deps) => ({ controllers: () => [new BackupController(deps)] }),
 });

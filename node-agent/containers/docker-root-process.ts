@@ -31,7 +31,13 @@ export interface RootProcess {
   kill(): void;
 }
 
-export type StartAsRoot = (command: readonly string[]) => Promise<RootProcess>;
+/** What a process needs beyond the machine's files and processes. */
+interface RootNeeds {
+  readonly hasNetwork?: boolean;
+  readonly capabilities?: readonly string[];
+}
+
+export type StartAsRoot = (command: readonly string[], needs?: RootNeeds) => Promise<RootProcess>;
 
 /** The host's executables and libraries are mounted, because the image has none. */
 const userland = ['/bin', '/sbin', '/lib', '/lib64', '/usr'];
@@ -67,12 +73,15 @@ let startedCount = 0;
 export async function startRootProcess(
   { docker, clusterId, clock }: RootProcessOptions,
   command: readonly string[],
+  needs: RootNeeds = {},
 ): Promise<RootProcess> {
   const engine = new Engine(docker, clock);
   await ensurePauseImage(engine);
   const { SecurityOptions = [] }: DockerInfo = await engine.call((api) => api.info());
   const isRootless = SecurityOptions.includes('name=rootless');
-  const { id } = await engine.runLimited((api) => api.createContainer(containerOf(command, clusterId, isRootless)));
+  const { id } = await engine.runLimited((api) =>
+    api.createContainer(containerOf(command, clusterId, isRootless, needs)),
+  );
   try {
     const attached = await attach(engine, id);
     await engine.urgent((api) => api.getContainer(id).start(), 'start-failed');
@@ -83,7 +92,12 @@ export async function startRootProcess(
   }
 }
 
-function containerOf(command: readonly string[], clusterId: string, isRootless: boolean): ContainerCreateOptions {
+function containerOf(
+  command: readonly string[],
+  clusterId: string,
+  isRootless: boolean,
+  needs: RootNeeds,
+): ContainerCreateOptions {
   const bind = (directory: string, target = directory) => ({
     Type: 'bind' as const,
     Source: realpathSync(directory),
@@ -107,12 +121,12 @@ function containerOf(command: readonly string[], clusterId: string, isRootless: 
     HostConfig: {
       AutoRemove: true,
       CapDrop: ['ALL'],
-      CapAdd: capabilities,
+      CapAdd: [...capabilities, ...(needs.capabilities ?? [])],
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
       // A rootless engine may not join the host's PID namespace.
       ...(isRootless ? {} : { PidMode: 'host' }),
       UsernsMode: 'host',
-      NetworkMode: 'none',
+      NetworkMode: needs.hasNetwork ? 'host' : 'none',
       LogConfig: { Type: 'none', Config: {} },
       Mounts: [...programs, bind('/proc', machineProc)],
     },

@@ -45,7 +45,7 @@ import { UpLink } from './up-link.js';
 import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { recordVolumeOwner } from '../pod/inherited-volumes.js';
-import type { AgentHistory, AgentLogs, AgentView } from './agent-features.js';
+import type { AgentBackups, AgentHistory, AgentLogs, AgentView } from './agent-features.js';
 import { LazyHealing } from './lazy-healing.js';
 
 export class NodeAgent {
@@ -66,6 +66,7 @@ export class NodeAgent {
   readonly #endpoints: LocalEndpoints;
   readonly #healing: LazyHealing | undefined;
   readonly #logs: AgentLogs | undefined;
+  readonly #backups: AgentBackups | undefined;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -142,6 +143,7 @@ export class NodeAgent {
       namespaceUidOf: (worker) => namespaceUids.of(worker),
     };
     this.#logs = deps.createLogs?.(view);
+    this.#backups = deps.createBackups?.(view);
     this.#healing =
       deps.loadHealing &&
       new LazyHealing(deps.loadHealing, {
@@ -297,6 +299,7 @@ export class NodeAgent {
           volumes,
           streams: this.#streams,
           metrics,
+          backups: this.#backups,
           claims: this.claims,
         });
       }),
@@ -305,6 +308,7 @@ export class NodeAgent {
       }),
     );
     this.#logs?.start();
+    void this.#backups?.start();
     this.#runtime.watch();
     await this.site.load();
     await this.#lease.start();
@@ -338,7 +342,13 @@ export class NodeAgent {
     this.#shares.stop();
     this.#housekeeping?.stop();
     void this.#traces?.then((traces) => traces.stop());
-    await Promise.all([this.#saver.stop(), this.#history?.stop(), this.#logs?.stop(), this.#healing?.stop()]);
+    await Promise.all([
+      this.#saver.stop(),
+      this.#history?.stop(),
+      this.#logs?.stop(),
+      this.#healing?.stop(),
+      this.#backups?.stop(),
+    ]);
   }
 
   #recordVolumeOwner(pod: Pod): Promise<void> {

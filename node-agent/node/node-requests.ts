@@ -11,6 +11,8 @@ import type { DesiredState } from './desired-state.js';
 import type { LazyCustomMetrics } from './lazy-custom-metrics.js';
 import type { NodeStreams } from './node-streams.js';
 import { createClaimDirectory } from '../pod/inherited-volumes.js';
+import type { BackupJob } from '../../schemas/messages/backup-jobs.js';
+import type { AgentBackups } from './agent-features.js';
 
 interface RequestHandlers {
   readonly desired: DesiredState;
@@ -18,6 +20,7 @@ interface RequestHandlers {
   readonly streams: Pick<NodeStreams, 'usage'>;
   readonly metrics: LazyCustomMetrics;
   readonly claims: Pick<NodeClaims, 'report'>;
+  readonly backups?: AgentBackups | undefined;
 }
 
 /**
@@ -25,7 +28,9 @@ interface RequestHandlers {
  * the node.
  */
 export async function handleNodeRequest({ method, message }: Ask, answerers: RequestHandlers): Promise<unknown> {
-  const { desired, volumes, streams, metrics, claims } = answerers;
+  const { desired, volumes, streams, metrics, claims, backups } = answerers;
+  if (backups && method === 'backupJob') return backups.poll(message as BackupJob);
+  if (backups && method === 'cancelBackupJob') return backups.cancel((message as BackupJob).id);
   switch (method) {
     case 'ping':
       return { storeGeneration: desired.storeGeneration, revision: desired.revision };

@@ -33,6 +33,7 @@ export interface SimulatedFleetDependencies extends Contained {
   readonly loadHousekeeping?: LoadHousekeeping | undefined;
   readonly machine?: MachineOptions;
   readonly createLogs?: AgentFeatures['createLogs'];
+  readonly createBackups?: AgentFeatures['createBackups'];
 }
 
 /** The settings in which one node differs from the rest of its fleet. */
@@ -134,6 +135,7 @@ export class SimulatedFleet {
       dataStore: state,
       ...(loadHousekeeping && { loadHousekeeping }),
       createLogs: this.deps.createLogs,
+      createBackups: this.deps.createBackups,
       loadHealing: this.#loadHealing,
       heartbeats: this.#heartbeats,
       resume: (pods) => runtime.resume(pods),

@@ -41,7 +41,7 @@ export class ContainedRoot {
   };
 
   /** Starts a separate root process. Throws RuntimeError. */
-  readonly start: StartAsRoot = (command) => startRootProcess(this.options, command);
+  readonly start: StartAsRoot = (command, needs) => startRootProcess(this.options, command, needs);
 
   /** Stops the worker, if any. A later task starts a new one. */
   stop(): void {

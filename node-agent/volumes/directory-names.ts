@@ -8,6 +8,11 @@ export const DELETED = '.deleted-';
 export const RECORD = '.record-';
 /** The prefix of a directory that is being erased. */
 export const GONE = '.gone-';
+/** The prefix of the file that keeps pods from mounting a volume. It contains the UID of a VolumeTransfer. */
+export const HOLD = '.hold-';
+
+export const describeHold = (file: string): string =>
+  `the volume is held for a restore or a move; if \`kubectl get volumetransfers -A\` shows none in progress, delete ${file} on its node`;
 
 /** File systems with encrypted names limit them to 143 characters. */
 const OWNER_CHARACTERS_MAX = 90;

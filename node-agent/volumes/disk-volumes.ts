@@ -20,6 +20,7 @@ import {
   type FilledPod,
   type PodVolumes,
   type ReadArchive,
+  type VolumeDisk,
   VolumeError,
   type VolumeImage,
   type VolumeSources,
@@ -60,6 +61,7 @@ const messageOf = (error: unknown) => (error as Error).message;
 export class DiskVolumes implements PodVolumes {
   readonly unclaimed: UnclaimedVolumes;
   readonly trash: LazyTrash;
+  readonly builtIn: VolumeDisk;
   private readonly root: string;
   private readonly asRoot: RootWork;
   private readonly pods: PodDirectories;
@@ -87,6 +89,7 @@ export class DiskVolumes implements PodVolumes {
     });
     this.directories = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
     this.trash = new LazyTrash(join(dirname(this.root), claimedVolumes), this.asRoot, clock);
+    this.builtIn = { directories: this.directories, trash: this.trash, podsRoot: root, asRoot };
     this.unclaimed = new UnclaimedVolumes(join(dirname(root), unclaimedVolumes), this.pods, asRoot, this.trash);
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);

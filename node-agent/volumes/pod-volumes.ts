@@ -9,6 +9,8 @@ import type { CertificateState, ProjectionSource } from '../../schemas/messages/
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
 import type { UnclaimedVolumes } from './unclaimed-volumes.js';
 import type { LazyTrash } from './lazy-trash.js';
+import type { RootWork } from '../root-work/root-tasks.js';
+import type { VolumeDirectories } from './volume-directories.js';
 
 /** The API access that a pod's volumes need, provided by the agent. */
 export interface VolumeSources {
@@ -53,7 +55,18 @@ export class VolumeError extends Error {
 
 export type FilledPod = Pick<Pod, 'spec'> & { readonly metadata: { readonly uid: string } };
 
+/** Direct access to the built-in persistent volumes. */
+export interface VolumeDisk {
+  readonly directories: VolumeDirectories;
+  readonly trash: LazyTrash;
+  /** The parent of all pod directories. */
+  readonly podsRoot: string;
+  readonly asRoot: RootWork;
+}
+
 export interface PodVolumes {
+  /** Absent on simulated nodes. */
+  readonly builtIn?: VolumeDisk;
   /** Absent on simulated nodes, whose containers write nothing. */
   readonly unclaimed?: UnclaimedVolumes;
   /** Sets up all volumes of the pod. Returns volume name → host path. */

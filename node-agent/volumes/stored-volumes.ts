@@ -1,9 +1,14 @@
 /** Sets up the volumes that pods use through a claim, whose data outlives the pods. */
-import { mkdir, readlink, realpath, stat, symlink } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readlink, realpath, stat, symlink, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
-import { directoryOfVolume, SIMULATED_VOLUMES_PATH } from '../../schemas/kinds/storage/directory-volumes.js';
+import {
+  directoryOfVolume,
+  LAST_TRANSFER,
+  SIMULATED_VOLUMES_PATH,
+} from '../../schemas/kinds/storage/directory-volumes.js';
 import type { PersistentVolume, Pod, Volume } from '../../schemas/meta/object.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { type DriverVolumes, isOfDriver } from './driver-volumes.js';
@@ -43,7 +48,13 @@ export class StoredVolumes {
    */
   async setUpClaim(pod: Pod, volume: Volume, sources: VolumeSources, volumePath: string): Promise<string> {
     const known = await readlink(volumePath).catch(() => undefined);
-    if (known !== undefined && !isOfDriver(known)) return known;
+    const { directories } = this;
+    if (known !== undefined && !isOfDriver(known)) {
+      if (directories.volumeAt(known)) return directories.mount(pod.metadata.uid, known, () => directoryAt(known));
+      const moved = directories.relocate(known);
+      if (moved === known || !existsSync(moved)) return known;
+      await unlink(volumePath); // The data directory was copied or moved with the pod's directory.
+    }
     const mounted = await this.drivers.present(volumePath);
     if (mounted !== undefined) return mounted;
     if (await isMounted(volumePath)) return volumePath;
@@ -56,24 +67,41 @@ export class StoredVolumes {
       await this.asRoot(nfsTask(nfs, volumePath, mountOptions));
       return volumePath;
     }
-    const path = await this.#pathOf(claimed);
-    const group = writersOf(pod);
-    // As in Kubernetes, fsGroup does not apply to hostPath volumes.
-    if (group && claimed.spec.local && claimed.spec.volumeMode !== 'Block')
-      await reportIfSlow(this.asRoot({ kind: 'group', path, group }), this.clock, () =>
-        sources.ownershipIsSlow(volume.name),
-      );
-    await mkdir(dirname(volumePath), { recursive: true, mode: 0o755 });
-    await symlink(path, volumePath); // The symlink marks the setup as complete.
-    return path;
+    const path = this.#locate(pod, claimed);
+    return directories.mount(pod.metadata.uid, path, async () => {
+      const checked = await this.#check(claimed, path);
+      const group = writersOf(pod);
+      // As in Kubernetes, fsGroup does not apply to hostPath volumes.
+      if (group && claimed.spec.local && claimed.spec.volumeMode !== 'Block')
+        await reportIfSlow(this.asRoot({ kind: 'group', path: checked, group }), this.clock, () =>
+          sources.ownershipIsSlow(volume.name),
+        );
+      await mkdir(dirname(volumePath), { recursive: true, mode: 0o755 });
+      await symlink(checked, volumePath); // The symlink marks the setup as complete.
+      return checked;
+    });
   }
 
-  async #pathOf(volume: PersistentVolume): Promise<string> {
+  /** A built-in volume is in this data directory, even if it was provisioned in another one that still exists. */
+  #locate(pod: Pod, volume: PersistentVolume): string {
+    const { local, hostPath } = volume.spec;
+    const builtIn = directoryOfVolume(volume);
+    if (!local || !builtIn) return (local ?? hostPath)?.path ?? '/';
+    // A node that was lost during the transfer still has an old copy.
+    if (volume.metadata.annotations?.[LAST_TRANSFER] && !builtIn.nodes.includes(pod.spec.nodeName ?? ''))
+      throw new VolumeError(`persistentvolume "${builtIn.volume}" has moved to node ${builtIn.nodes[0]}`);
+    const path = this.directories.relocate(local.path);
+    return this.directories.volumeAt(path) === builtIn.volume || local.path.startsWith(SIMULATED_VOLUMES_PATH)
+      ? this.directories.pathOf(builtIn)
+      : path;
+  }
+
+  async #check(volume: PersistentVolume, path: string): Promise<string> {
     const { hostPath, local, volumeMode } = volume.spec;
     if (local) {
       if (volumeMode === 'Block') return deviceAt(local.path);
       const simulated = local.path.startsWith(SIMULATED_VOLUMES_PATH) ? directoryOfVolume(volume) : undefined;
-      return simulated ? this.directories.create(simulated) : directoryAt(local.path);
+      return simulated ? this.directories.create(simulated) : directoryAt(path);
     }
     if (hostPath && volumeMode !== 'Block') {
       await this.asRoot({ kind: 'host-path', hostPath });

@@ -19,6 +19,7 @@ import type { RootWork } from '../root-work/root-tasks.js';
 import { DELETED, GONE, nameOf, parseName, withPrefix } from './directory-names.js';
 import { VolumeError } from './pod-volumes.js';
 import { type TrashRecord, TrashRecords } from './trash-records.js';
+import { assertNotHeld } from './volume-directories.js';
 
 const RETENTION_MS = 24 * 3_600_000;
 /** For volumes on a disk of their own, which no eviction threshold covers. The kubelet's default for `nodefs`. */
@@ -172,6 +173,7 @@ export class VolumeTrash {
   async #findOutside(target: TrashTarget): Promise<DeletedClaim> {
     const found = (await this.#names()).map(parseName).find((directory) => directory?.volume === target.volume);
     if (!found || found.namespace !== target.namespace) throw notFound(target);
+    assertNotHeld(this.root, found.volume); // It may be about to get its PersistentVolume.
     return found;
   }
 

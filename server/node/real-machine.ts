@@ -95,6 +95,7 @@ export async function startRealMachine(
     logLimits: machine.logs,
     machine: {
       usesSystemLogs: nodeRuntime.usesSystemLogs,
+      startAsRoot: nodeRuntime.startAsRoot,
       mayInstall: edgeFlags.yes === true,
       reportDamage: damage.report,
     },

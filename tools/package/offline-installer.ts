@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { machineSuite, withPackages } from '../debian-package.js';
 import { debianPackages, ENGINE_DEPENDENCIES } from '../../server/dependencies/dependency-table.js';
 import { makeDebianArchive } from './debian-archive.js';
-import { makeHelmPackage } from './helm-package.js';
+import { makeHelmPackage, makeResticPackage } from './program-package.js';
 import type { Source } from './runtime-files.js';
 import { makeScriptArchive } from './script-archive.js';
 import { hashOf } from './seal.js';
@@ -32,6 +32,8 @@ export async function makeOfflineInstaller(source: Source, directory: string, fi
   const helm = path.join(repository, 'troupe-helm.deb');
   await makeHelmPackage(source, path.join(directory, 'helm'), helm);
   const entries = [await entryOf(own), await entryOf(helm)];
+  const restic = path.join(repository, 'troupe-restic.deb');
+  if (await makeResticPackage(source, path.join(directory, 'restic'), restic)) entries.push(await entryOf(restic));
   const names = suite === 'bookworm' ? packages : [...packages, ...debianPackages(['dockerClient'])];
   await withPackages(directory, { names, suite, has: '' }, async (archives) => {
     for (const archive of archives.toSorted()) {

@@ -2,7 +2,8 @@
 import path from 'node:path';
 import { Command } from 'commander';
 import { kubeconfigFiles, requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
-import { fetchedHelmDirectory, findHelm, type FoundHelm } from '../../../features/helm/runner/find-helm.js';
+import { findHelm, HELM } from '../../../features/helm/runner/find-helm.js';
+import { fetchedDirectory, type FoundProgram } from '../../../server/dependencies/find-program.js';
 import { commandStart } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
@@ -30,20 +31,20 @@ export async function runHelm(words: readonly string[]): Promise<void> {
   process.execve!(found.path, [found.path, ...args], { ...process.env, KUBECONFIG });
 }
 
-async function findOrOffer({ helm, yes }: HelmInvocation): Promise<FoundHelm> {
+async function findOrOffer({ helm, yes }: HelmInvocation): Promise<FoundProgram> {
   const found = await findHelm(helm);
   if ('path' in found) return found;
   if (helm !== undefined || !(yes || isInteractive())) throw new Error(found.reason);
   const { HELM_VERSION, helmArchiveUrl } = await import('../../../features/helm/runner/fetch-helm.js');
-  const question = `Helm 4 is not installed. Download Helm ${HELM_VERSION} from ${helmArchiveUrl().origin} to ${fetchedHelmDirectory()}?`;
+  const question = `Helm 4 is not installed. Download Helm ${HELM_VERSION} from ${helmArchiveUrl().origin} to ${fetchedDirectory(HELM)}?`;
   if (!yes && !(await confirm(question, true))) throw new Error(found.reason);
   return download();
 }
 
-async function download(): Promise<FoundHelm> {
+async function download(): Promise<FoundProgram> {
   const progress = new Progress();
   const { fetchHelm } = await import('../../../features/helm/runner/fetch-helm.js');
-  const found = await fetchHelm(fetchedHelmDirectory(), progress);
+  const found = await fetchHelm(fetchedDirectory(HELM), progress);
   progress.print(`Installed Helm ${found.version} as ${found.path}.`);
   return found;
 }

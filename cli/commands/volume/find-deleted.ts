@@ -11,6 +11,7 @@ import { stderr } from '../../../server/process/terminal.js';
 
 export interface DeletedClaimOptions extends ConnectOptions {
   readonly volume?: string;
+  readonly node?: string;
 }
 
 export const describeState = ({ isUnknown, deletedAt }: DeletedVolume): string =>
@@ -38,13 +39,19 @@ export async function readDeleted(client: ClusterClient, namespace: string | und
 export async function findDeleted(
   client: ClusterClient,
   key: string,
-  volume: string | undefined,
+  { volume, node }: Pick<DeletedClaimOptions, 'volume' | 'node'>,
 ): Promise<DeletedVolume> {
   const [, namespace, claim] = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/.exec(key) ?? [];
   if (!namespace) throw new Error(`invalid claim ${JSON.stringify(key)}: use NAMESPACE/CLAIM, such as default/data`);
   const { items } = await readDeleted(client, namespace);
   const namesakes = items.filter((item) => item.claim === claim);
-  const found = namesakes.filter((item) => volume === undefined || item.volume === volume);
+  const found = namesakes.filter(
+    (item) => item.volume === (volume ?? item.volume) && item.node === (node ?? item.node),
+  );
+  if (volume !== undefined && new Set(found.map((item) => item.node)).size > 1) {
+    const choices = found.map((item) => `${item.node} (${describeState(item)})`).join(', ');
+    throw new Error(`several nodes have a copy of ${volume}; choose with --node: ${choices}`);
+  }
   const unknown = found.find(({ isUnknown }) => isUnknown);
   if (unknown && volume === undefined) {
     const choices = found.map((item) => `${item.volume} (${describeState(item)})`).join(', ');

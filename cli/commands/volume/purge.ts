@@ -7,7 +7,7 @@ import { stdout } from '../../../server/process/terminal.js';
 
 export async function purge(key: string, options: DeletedClaimOptions & { readonly yes?: boolean }): Promise<void> {
   const summary = await withClient(options, async (client) => {
-    const found = await findDeleted(client, key, options.volume);
+    const found = await findDeleted(client, key, options);
     const { node, volume } = found;
     const what = `volume ${volume} of ${key} (${describeState(found)})`;
     if (!options.yes && !isInteractive()) throw new Error(`this would erase ${what}: pass --yes to confirm`);

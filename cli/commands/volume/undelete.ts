@@ -26,7 +26,7 @@ const POLL_MS = 250;
 
 export async function undelete(key: string, options: UndeleteOptions): Promise<void> {
   await withClient(options, async (client) => {
-    const deleted = await findDeleted(client, key, options.volume);
+    const deleted = await findDeleted(client, key, options);
     const { node, namespace, claim, volume } = deleted;
     const claims = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
     const path = `${claims}/${claim}`;

@@ -8,7 +8,8 @@ import { timeoutOption } from '../addon/addon-command.js';
 const withDeletedClaim = (command: Command): Command =>
   withCluster(command)
     .argument('<claim>', 'The deleted claim, as NAMESPACE/CLAIM')
-    .option('--volume <name>', 'Which volume, if a claim of this name was deleted several times');
+    .option('--volume <name>', 'Which volume, if a claim of this name was deleted several times')
+    .option('--node <name>', 'Which copy, if several nodes have one of this volume');
 
 export function addVolume(program: Command): void {
   const volume = program

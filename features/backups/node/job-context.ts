@@ -22,7 +22,7 @@ export interface JobContext {
   readonly dataDirectory: string;
   /** Throws one line on a simulated node. */
   disk(): JobDisk;
-  /** The result has this job's signal and progress, and runs as root for a volume. Throws one line without restic. */
+  /** The result has this job's signal and progress, and can access every file. Throws one line without restic. */
   openRestic(access: RepositoryAccess, options?: Partial<ResticOptions>): Promise<Restic>;
   /** A cancelled handler must settle soon, and only when its processes have exited. */
   readonly signal: AbortSignal;

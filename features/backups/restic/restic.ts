@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { RepositoryAccess, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
+import { removeUnusedKeys } from './remove-unused-keys.js';
 import { CLUSTER_REPOSITORY } from './repository-access.js';
 import { explainFailure, parseLine, ResticError } from './restic-error.js';
 import { type ResticCommand, type ResticOptions, runRestic } from './run-restic.js';
@@ -46,7 +47,13 @@ export class Restic {
   /** Creates the repository if it is missing, and otherwise removes its stale locks. */
   async ensure(): Promise<void> {
     if (await this.unlock()) return;
-    await this.#run({ operation: 'create', args: ['init'] });
+    const create = () => this.#run({ operation: 'create', args: ['init'] });
+    await create().catch(async (error: unknown) => {
+      if (!(error instanceof ResticError && error.reason === 'unfinished')) throw error;
+      // If this fails, the second attempt reports the fix.
+      await removeUnusedKeys(this.access).catch(() => {});
+      await create();
+    });
   }
 
   /** Removes stale locks. Returns whether the repository exists. */
@@ -89,10 +96,27 @@ export class Restic {
     }));
   }
 
+  /** Returns the sum of the files' sizes, and the entries at the top, whose type is `dir`, `file`, `symlink` or another. */
+  async describe(snapshot: string): Promise<{ bytes: number; entries: { name: string; type: string }[] }> {
+    const lines = await this.#run({ operation: 'read from', args: ['ls', '--no-lock', '--json', '--', snapshot, '/'] });
+    const items = lines.map(parseLine<{ summary: Summary; name: string; type: string }>);
+    const entries = items.flatMap(({ name, type = '' }) => (name === undefined ? [] : { name, type }));
+    return { bytes: items.find(({ summary }) => summary)?.summary?.total_bytes_processed ?? 0, entries };
+  }
+
+  /** The size without holes and repeated content. Reads all directories of the snapshot. */
+  async distinctBytes(snapshot: string): Promise<number> {
+    const lines = await this.#run({
+      operation: 'read from',
+      args: ['stats', '--no-lock', '--json', '--mode=raw-data', '--', snapshot],
+    });
+    return parseLine<{ total_uncompressed_size: number }>(lines.at(-1) ?? '').total_uncompressed_size ?? 0;
+  }
+
   /** Makes `directory` equal to the snapshot, or to `ID:/subdirectory`, and verifies it. Writes nothing to the target. */
   async restore(snapshot: string, directory: string): Promise<void> {
     const flags = ['--verify', '--delete', '--sparse', '--no-lock', '--json', `--target=${directory}`];
-    await this.#run({ operation: 'restore from', args: ['restore', ...flags, '--', snapshot] });
+    await this.#run({ operation: 'restore from', args: ['restore', ...flags, '--', snapshot], usesFiles: true });
   }
 
   /** Writes a file, or a directory as a tar archive. Does not end `output`. */
@@ -127,7 +151,13 @@ export class Restic {
     if (time) args.push(`--time=${time.replace('T', ' ').replace('Z', '')}`);
     if (readsAll) args.push('--force');
     const operation = 'back up to';
-    const lines = await this.#run({ ...source, operation, prefix, args: [...args, ...source.args] });
+    const lines = await this.#run({
+      ...source,
+      operation,
+      prefix,
+      usesFiles: !source.input,
+      args: [...args, ...source.args],
+    });
     const summary = lines.map(parseLine<Summary>).find((line) => line.snapshot_id);
     if (!summary) throw explainFailure(operation, this.access, 1, ['restic reported no snapshot']);
     return { id: summary.snapshot_id!, bytes: summary.total_bytes_processed ?? 0 };

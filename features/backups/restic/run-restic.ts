@@ -16,7 +16,10 @@ export interface ResticOptions {
   readonly signal?: AbortSignal | undefined;
   /** Gets lines such as `12 of 340 MB`. */
   readonly progress?: ((line: string) => void) | undefined;
+  /** Starts the commands that read or write the machine's files. */
   readonly start?: StartProcess | undefined;
+  /** For the same commands, the words between the prefix and the executable. */
+  readonly wrapper?: readonly string[] | undefined;
 }
 
 export interface ResticCommand {
@@ -28,6 +31,7 @@ export interface ResticCommand {
   readonly input?: AsyncIterable<Uint8Array | string>;
   /** Gets the standard output, and is not ended. */
   readonly output?: Writable;
+  readonly usesFiles?: boolean;
   readonly isProbe?: boolean;
 }
 
@@ -49,12 +53,13 @@ export async function runRestic(
   options: ResticOptions,
   command: ResticCommand,
 ): Promise<string[]> {
-  const { executable, cacheDirectory, start = startChild } = options;
+  const { executable, cacheDirectory } = options;
+  const { start = startChild, wrapper = [] } = command.usesFiles ? options : {};
   options.signal?.throwIfAborted();
   const connection = new TargetConnection(access);
   try {
     const cache = cacheDirectory ? [`--cache-dir=${cacheDirectory}`, '--cleanup-cache'] : ['--no-cache'];
-    const words = [...(command.prefix ?? []), executable, ...connection.flags, ...cache, ...command.args];
+    const words = [...(command.prefix ?? []), ...wrapper, executable, ...connection.flags, ...cache, ...command.args];
     return await new ResticRun(access, options, command, await start(words, connection.env)).finish();
   } finally {
     connection.close();

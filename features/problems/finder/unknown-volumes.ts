@@ -1,7 +1,7 @@
 /** Asks nodes for their volume directories, and reports those that the control plane does not know. */
 import type { Bus } from '../../../bus/bus.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { knownVolumes } from '../../../runtime/services/known-volumes.js';
+import { type IsKnown, knownVolumes } from '../../../runtime/services/known-volumes.js';
 import { NodeQuerier } from '../../../runtime/services/node-querier.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
@@ -51,7 +51,7 @@ export class UnknownVolumes {
     const isKnown = knownVolumes(volumes.list(), claims.list());
     return nodes.flatMap((node) => {
       const answer = this.#answers.get(node.name);
-      if (answer) answer.unknown = answer.unknown.filter(({ volume }) => !isKnown(volume));
+      if (answer) answer.unknown = answer.unknown.filter(({ volume }) => !isKnown(volume, node.name));
       return answer?.unknown.length ? [[node, findingOf(answer)] as const] : [];
     });
   }
@@ -73,11 +73,11 @@ export class UnknownVolumes {
     return due;
   }
 
-  async #query(due: ReadonlyMap<string, Answer>, isKnown: (volume: string) => boolean): Promise<void> {
+  async #query(due: ReadonlyMap<string, Answer>, isKnown: IsKnown): Promise<void> {
     const found = new Map<string, readonly VolumeDirectory[]>();
     const receive = (node: string, items: readonly VolumeDirectory[]): void => {
       const unknown = items
-        .filter((item) => isDirectory(item) && !isKnown(item.volume))
+        .filter((item) => isDirectory(item) && !isKnown(item.volume, node))
         .map(({ namespace, claim, volume }) => ({ namespace, claim, volume }));
       found.set(node, [...(found.get(node) ?? []), ...unknown].slice(0, VOLUMES_PER_NODE_MAX));
       due.get(node)!.unknown = found.get(node)!;

@@ -12,7 +12,7 @@ import type { ApiResponse } from '../../api-request.js';
 import { jsonResponse } from '../../respond.js';
 import { authorizePods, authorizeWhole } from '../pod-scope.js';
 import { nodesOf, type QueryCall, querierOf } from '../query-call.js';
-import { knownVolumes } from '../../../runtime/services/known-volumes.js';
+import { type IsKnown, knownVolumes } from '../../../runtime/services/known-volumes.js';
 
 const TIMEOUT_MS = 10_000;
 /** Bounds the gateway's memory. */
@@ -35,8 +35,8 @@ export async function listDeletedVolumes(call: QueryCall): Promise<ApiResponse> 
       const { namespace, namespaceUid, claim, volume, deletedAt } = item;
       if ([namespace, claim, volume, deletedAt].some((text) => typeof text !== 'string'))
         throw new Error('the node sent an invalid item');
-      if (!isVisible({ namespace, namespaceUid, pod: claim }) || volumes.get(undeletedName(volume))) continue;
-      if (item.isUnknown && isKnown(volume)) continue;
+      if (!isVisible({ namespace, namespaceUid, pod: claim })) continue;
+      if (item.isUnknown ? isKnown(volume, node) : volumes.get(undeletedName(volume))) continue;
       characters += JSON.stringify(item).length;
       if (characters > RESPONSE_CHARACTERS_MAX) throw new Error('too many deleted volumes; select a namespace');
       const isFromDeletedNamespace = !namespaceUid || namespaces.get(namespace)?.uid !== namespaceUid;
@@ -70,14 +70,14 @@ async function authorizeTarget(call: QueryCall): Promise<TrashTarget> {
   if (wrong) throw new BadRequestError(`the parameter ${wrong} is required exactly once`);
   const target = { namespace: query.get('namespace'), volume: query.get('volume') };
   if (!wantsUnknown(call)) return target;
-  if ((await readKnown(call))(target.volume))
+  if ((await readKnown(call))(target.volume, query.get('node')))
     throw new BadRequestError(`the volume ${target.volume} belongs to a PersistentVolume or a claim`);
   return { ...target, isUnknown: true };
 }
 
 const wantsUnknown = ({ query }: QueryCall): boolean => query.get('unknown') === 'true';
 
-async function readKnown(call: QueryCall): Promise<(volume: string) => boolean> {
+async function readKnown(call: QueryCall): Promise<IsKnown> {
   const claims = (await freshCache(call, 'persistentvolumeclaims')).list();
   return knownVolumes((await freshCache(call, 'persistentvolumes')).list(), claims);
 }

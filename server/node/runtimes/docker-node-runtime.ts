@@ -23,6 +23,7 @@ export async function openDockerRuntime(
     hasLocalSocket: 'socketPath' in docker,
     usesSystemLogs: isSystemEngine(docker),
     privileges,
+    startAsRoot: root?.start,
     openDriver: (deps) => new DockerRuntime({ ...deps, ...own }),
     stop: () => root?.stop(),
   };

@@ -6,6 +6,7 @@ import type { LoginSource } from '../../../node-agent/containers/node-logins.js'
 import type { PodInterfaces } from '../../../node-agent/containers/pod-interfaces.js';
 import type { RootWork } from '../../../node-agent/root-work/root-tasks.js';
 import type { MachineDependencies, RealMachineOptions } from '../machine.js';
+import type { StartAsRoot } from '../../../node-agent/containers/docker-root-process.js';
 
 export interface DriverDependencies extends Owner, LoginSource, Pick<MachineDependencies, 'clock' | 'logger'> {
   readonly interfaces: PodInterfaces | undefined;
@@ -19,6 +20,8 @@ export interface NodeRuntime {
   readonly usesSystemLogs: boolean;
   /** `isRootless` means that `asRoot` sends its tasks to a helper. */
   readonly privileges: { readonly asRoot: RootWork; readonly isRootless: boolean };
+  /** Absent if the agent is root. */
+  readonly startAsRoot?: StartAsRoot | undefined;
   openDriver(deps: DriverDependencies): ContainerRuntime;
   /** Containers keep running. */
   stop(): void;

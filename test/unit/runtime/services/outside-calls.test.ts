@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import tls, { type TLSSocket } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
-import { download } from '../../../../features/helm/runner/download.js';
+import { download } from '../../../../server/dependencies/download.js';
 import { Certificates } from '../../../../gateway/access/certificates.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';

@@ -1,11 +1,11 @@
 /** Downloads one file into memory, through `HTTPS_PROXY` if it is set. */
 import http, { type IncomingMessage } from 'node:http';
 import { urlToHttpOptions } from 'node:url';
-import { routeHttp } from '../../../bus/dial/dial.js';
-import { endpointOf, isLoopback } from '../../../bus/dial/proxy.js';
-import { processProxy } from '../../../runtime/process/process-proxy.js';
-import { redirectOf } from '../../../runtime/services/redirect.js';
-import { USER_AGENT } from '../../../schemas/release.js';
+import { routeHttp } from '../../bus/dial/dial.js';
+import { endpointOf, isLoopback } from '../../bus/dial/proxy.js';
+import { processProxy } from '../../runtime/process/process-proxy.js';
+import { redirectOf } from '../../runtime/services/redirect.js';
+import { USER_AGENT } from '../../schemas/release.js';
 
 export interface DownloadOptions {
   readonly bytesMax: number;

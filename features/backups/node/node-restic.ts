@@ -1,0 +1,65 @@
+/** Provides restic on a node: its executable, its privileges and its cache. */
+import { readdir, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { AgentView } from '../../../node-agent/node/agent-features.js';
+import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
+import { Progress } from '../../../server/process/progress.js';
+import type { NodeContext } from '../../feature.js';
+import { fetchRestic, findRestic } from '../restic/find-restic.js';
+import { Restic } from '../restic/restic.js';
+import type { ResticOptions } from '../restic/run-restic.js';
+import { type StartProcess, startChild } from '../restic/start-process.js';
+import { asAgentUser, startContained } from './start-contained.js';
+
+/** The cache has only indexes and directory listings, encrypted. */
+const CACHE_BYTES_MAX = 512e6;
+
+export class NodeRestic {
+  readonly startAsRoot: StartProcess;
+  readonly #options: Pick<ResticOptions, 'clock' | 'cacheDirectory' | 'start' | 'wrapper'>;
+  #search: Promise<string> | undefined;
+  #isCacheUsed = false;
+
+  constructor(
+    private readonly node: NodeContext,
+    private readonly agent: AgentView,
+  ) {
+    const [contained, root] = [node.machine?.startAsRoot, agent.volumes.builtIn?.directories.root];
+    this.startAsRoot = contained ? startContained(contained) : startChild;
+    this.#options = {
+      clock: agent.clock,
+      cacheDirectory: root && join(root, '.restic-cache'),
+      start: this.startAsRoot,
+      wrapper: contained && asAgentUser(node.dataDirectory),
+    };
+  }
+
+  async open(access: RepositoryAccess, options: Partial<ResticOptions>): Promise<Restic> {
+    // Concurrent jobs share one download.
+    const executable = await (this.#search ??= this.#find().finally(() => (this.#search = undefined)));
+    this.#isCacheUsed = true;
+    return new Restic(access, { ...this.#options, executable, ...options });
+  }
+
+  /** Deletes a cache that has outgrown its limit. No restic may be running. */
+  async trimCache(): Promise<void> {
+    const { cacheDirectory } = this.#options;
+    if (!cacheDirectory || !this.#isCacheUsed) return;
+    this.#isCacheUsed = false;
+    let bytes = 0;
+    for (const name of await readdir(cacheDirectory, { recursive: true }).catch(() => []))
+      bytes += (await stat(join(cacheDirectory, name))).size;
+    if (bytes > CACHE_BYTES_MAX) await rm(cacheDirectory, { recursive: true });
+  }
+
+  async #find(): Promise<string> {
+    const found = await findRestic();
+    if ('path' in found) return found.path;
+    const reason = `on node ${this.agent.nodeName}, ${found.reason}`;
+    if (!this.node.machine?.mayInstall) throw new Error(reason);
+    return fetchRestic(new Progress()).then(
+      ({ path }) => path,
+      ({ message }: Error) => Promise.reject(new Error(`${reason} (${message})`)),
+    );
+  }
+}

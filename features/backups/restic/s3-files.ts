@@ -1,0 +1,94 @@
+/** Lists and deletes the objects of a repository, with requests that have AWS Signature Version 4. */
+import { createHash, createHmac } from 'node:crypto';
+import { once } from 'node:events';
+import http, { type IncomingMessage } from 'node:http';
+import { routeHttp } from '../../../bus/dial/dial.js';
+import { endpointOf } from '../../../bus/dial/proxy.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
+import { processProxy } from '../../../runtime/process/process-proxy.js';
+import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
+import { CA_CERTIFICATE, locationOf } from './target.js';
+
+/** One page of a listing has 1,000 objects. */
+const BODY_CHARACTERS_MAX = 2_000_000;
+
+/** `list` returns only the first page, in which `config` and `data` precede `keys`. */
+export function s3Files(access: RepositoryAccess, signal: AbortSignal) {
+  const { credentials } = access;
+  const base = new URL(locationOf(access).replace(/^s3:(https?:\/\/)?/, (_, scheme = 'https://') => scheme));
+  const [bucket, ...names] = base.pathname.split('/').filter(Boolean);
+  const prefix = `${names.join('/')}/`;
+  const send = async (method: string, path: string, knownRegion?: string): Promise<string> => {
+    const region = knownRegion ?? (credentials['AWS_DEFAULT_REGION'] || credentials['AWS_REGION'] || 'us-east-1');
+    const url = new URL(`/${bucket}/${path}`, base);
+    if (url.host === 's3.amazonaws.com') url.host = `s3.${region}.amazonaws.com`;
+    const route = routeHttp(
+      endpointOf(url),
+      url.protocol === 'https:' ? { ca: credentials[CA_CERTIFICATE] } : undefined,
+      processProxy(),
+    );
+    const socket = await route.dial({ signal });
+    const headers = { ...route.headers, ...sign(method, url, region, credentials) };
+    const request = http.request({
+      method,
+      path: route.pathPrefix + url.pathname + url.search,
+      headers,
+      signal,
+      createConnection: () => socket,
+    });
+    const [response] = (await once(request.on('error', () => {}).end(), 'response')) as [IncomingMessage];
+    let body = '';
+    for await (const chunk of response)
+      if ((body += chunk).length > BODY_CHARACTERS_MAX) throw new Error('the response is too long');
+    if (response.statusCode! < 300) return body;
+    const wanted = String(response.headers['x-amz-bucket-region'] ?? /<Region>([\w-]+)</.exec(body)?.[1] ?? '');
+    if (!knownRegion && /^[\w-]+$/.test(wanted)) return send(method, path, wanted);
+    throw new Error(`the server responded with ${response.statusCode}`);
+  };
+  return {
+    list: async (): Promise<string[]> =>
+      [...(await send('GET', `?list-type=2&prefix=${encodeURIComponent(prefix)}`)).matchAll(/<Key>([^<]*)</g)].map(
+        ([, key]) => key!.slice(prefix.length),
+      ),
+    remove: (path: string): Promise<string> =>
+      send('DELETE', (prefix + path).split('/').map(encodeURIComponent).join('/')),
+  };
+}
+
+/** Returns the headers of a request without a body. Its query must be sorted. */
+function sign(
+  method: string,
+  url: URL,
+  region: string,
+  credentials: RepositoryAccess['credentials'],
+): Record<string, string> {
+  const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = credentials;
+  const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
+  const time = new Date(new SystemClock().now()).toISOString().replace(/[-:]|\.\d+/g, '');
+  const headers = {
+    host: url.host,
+    'x-amz-content-sha256': hash(''),
+    'x-amz-date': time,
+    ...(token && { 'x-amz-security-token': token }),
+  };
+  const signed = Object.keys(headers).join(';');
+  const request = [
+    method,
+    url.pathname,
+    url.search.slice(1),
+    ...Object.entries(headers).map((pair) => pair.join(':')),
+    '',
+    signed,
+    hash(''),
+  ];
+  const scope = [time.slice(0, 8), region, 's3', 'aws4_request'];
+  const text = ['AWS4-HMAC-SHA256', time, scope.join('/'), hash(request.join('\n'))].join('\n');
+  const signature = [...scope, text].reduce<Buffer>(
+    (key, part) => createHmac('sha256', key).update(part).digest(),
+    Buffer.from(`AWS4${secret}`),
+  );
+  return {
+    ...headers,
+    authorization: `AWS4-HMAC-SHA256 Credential=${id}/${scope.join('/')}, SignedHeaders=${signed}, Signature=${signature.toString('hex')}`,
+  };
+}
