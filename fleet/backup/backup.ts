@@ -38,24 +38,26 @@ export async function backup(file: string, copy: CopyCluster, warn: (line: strin
   }
 }
 
-export const copyFleet = (options: BackupOptions): CopyCluster => async (file, warn) => {
-  const directory = new FleetDirectory(options.fleet);
-  const fleet = directory.read();
-  const lostAddress = describeLostAddress(fleet);
-  if (lostAddress !== undefined) warn(lostAddress);
-  const made = new Date().toISOString();
-  await copyStore(directory, options, file);
-  const secrets = {
-    ca: directory.secret('ca'),
-    caKey: directory.secret('caKey'),
-    redisAdmin: directory.secret('redisAdmin'),
-    redisReplica: directory.secret('redisReplica'),
+export const copyFleet =
+  (options: BackupOptions): CopyCluster =>
+  async (file, warn) => {
+    const directory = new FleetDirectory(options.fleet);
+    const fleet = directory.read();
+    const lostAddress = describeLostAddress(fleet);
+    if (lostAddress !== undefined) warn(lostAddress);
+    const made = new Date().toISOString();
+    await copyStore(directory, options, file);
+    const secrets = {
+      ca: directory.secret('ca'),
+      caKey: directory.secret('caKey'),
+      redisAdmin: directory.secret('redisAdmin'),
+      redisReplica: directory.secret('redisReplica'),
+    };
+    const format = await withFormat(storeAccess(options), (store) => store.inUse());
+    const facts = { made, version: troupeVersion, format, fleet, machines: directory.readMachines(), secrets };
+    const controlPlaneClaims = await readControlPlaneClaims(directory, options);
+    return { ...facts, controlPlaneClaims, audit: directory.readAudit(), settings: directory.readSettings() };
   };
-  const format = await withFormat(storeAccess(options), (store) => store.inUse());
-  const facts = { made, version: troupeVersion, format, fleet, machines: directory.readMachines(), secrets };
-  const controlPlaneClaims = await readControlPlaneClaims(directory, options);
-  return { ...facts, controlPlaneClaims, audit: directory.readAudit(), settings: directory.readSettings() };
-};
 
 /** Undefined if the API does not answer, because a backup must work without it. */
 async function readControlPlaneClaims(directory: FleetDirectory, options: BackupOptions) {

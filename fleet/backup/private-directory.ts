@@ -10,7 +10,10 @@ const REMOVE_AT_EXIT = 'trap "" HUP INT TERM; read -r _; rm -rf -- "$0" || { sle
 export function createPrivateDirectory(file: string): string {
   try {
     const directory = mkdtempSync(`${file}.`);
-    const guard = spawn('/bin/sh', ['-c', REMOVE_AT_EXIT, directory], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+    const guard = spawn('/bin/sh', ['-c', REMOVE_AT_EXIT, directory], {
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+    });
     guard.unref();
     (guard.stdin as Socket).unref();
     return directory;

@@ -33,7 +33,12 @@ export async function copyLmdbStore(directory: string, file: string): Promise<vo
  * Atomic, also if the directory is a mount point. `prepare` runs under the store's lock, once nothing more needs disk
  * space. Returns the copy of the previous file, which gets `suffix`.
  */
-export async function replaceLmdbStore(directory: string, file: string, suffix: string, prepare: () => void): Promise<string | undefined> {
+export async function replaceLmdbStore(
+  directory: string,
+  file: string,
+  suffix: string,
+  prepare: () => void,
+): Promise<string | undefined> {
   const lock = await lockDirectory(directory);
   const current = join(directory, DATA_FILE);
   const [next, aside] = [`${current}.new`, existsSync(current) ? current + suffix : undefined];

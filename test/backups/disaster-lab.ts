@@ -63,7 +63,8 @@ export class Operator {
     await this.sql(name, 'create table orders as select n, md5(random()::text) from generate_series(1, 20000) n');
   }
 
-  readonly orders = (name: string): Promise<string> => this.sql(name, "select count(*), md5(string_agg(md5, '' order by n)) from orders");
+  readonly orders = (name: string): Promise<string> =>
+    this.sql(name, "select count(*), md5(string_agg(md5, '' order by n)) from orders");
 
   /** Enables backups, waits for the first one, and gives `heir` the recovery file. */
   async backUp(heir: Operator): Promise<void> {
@@ -76,18 +77,30 @@ export class Operator {
   awaitBackups(count: number): Promise<void> {
     return eventually(async () => {
       const { status } = JSON.parse(await this.run('troupe k get backuppolicy default -o json'));
-      if (status?.snapshots?.length !== count || !status.lastSuccessTime || status.failure) throw new Error(JSON.stringify(status));
+      if (status?.snapshots?.length !== count || !status.lastSuccessTime || status.failure)
+        throw new Error(JSON.stringify(status));
     });
   }
 }
 
-export async function startLab(t: ExecutionContext, machines: number): Promise<[Operator, Operator, Operator, Operator]> {
-  const etcd = await ensureServer('etcd', path.resolve(import.meta.dirname, '../../etcd'), new Progress(), 'etcd-server');
+export async function startLab(
+  t: ExecutionContext,
+  machines: number,
+): Promise<[Operator, Operator, Operator, Operator]> {
+  const etcd = await ensureServer(
+    'etcd',
+    path.resolve(import.meta.dirname, '../../etcd'),
+    new Progress(),
+    'etcd-server',
+  );
   if (etcd.kind === 'absent') throw new Error(etcd.reason);
   const executableDirectories = [etcd.binary, await provideRestic()].map((file) => path.dirname(file));
   const lab = await BareLab.start({ machines, hasEngine: true, executableDirectories, onPowerChange: () => {} });
   t.teardown(() => lab.stop());
-  const s3 = await S3Server.start({ address: routerAddress, entering: ['nsenter', `--net=/proc/${lab.network.pid}/ns/net`] });
+  const s3 = await S3Server.start({
+    address: routerAddress,
+    entering: ['nsenter', `--net=/proc/${lab.network.pid}/ns/net`],
+  });
   t.teardown(() => s3.stop());
   await lab.ready();
   for (const machine of lab.machines) {
@@ -105,7 +118,18 @@ function database(name: string, node: string, method: string): object {
   const spec = {
     securityContext: { runAsUser: 999 },
     affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] } },
-    containers: [{ name, image: 'troupe/test-postgresql:1', env, volumeMounts: [{ name: 'data', mountPath: '/data' }, { name: 'run', mountPath: '/var/run/postgresql' }, { name: 'run', mountPath: '/tmp' }] }],
+    containers: [
+      {
+        name,
+        image: 'troupe/test-postgresql:1',
+        env,
+        volumeMounts: [
+          { name: 'data', mountPath: '/data' },
+          { name: 'run', mountPath: '/var/run/postgresql' },
+          { name: 'run', mountPath: '/tmp' },
+        ],
+      },
+    ],
     volumes: [{ name: 'run', emptyDir: {} }],
   };
   const claim = {

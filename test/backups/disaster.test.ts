@@ -36,11 +36,14 @@ check('a single node comes back under another name and path, and a repeated rest
   const [m1, m2] = await startLab(t, 2);
   m1.admin = m2.admin = '.troupe';
   await m1.run('mkdir old; ln -s old .troupe; troupe up --detach --data old --runtime docker');
-  for (const [name, method] of Object.entries({ db: 'Pause', cache: 'Skip', dumped: 'Command' })) await m1.deploy(name, 'm1', method);
+  for (const [name, method] of Object.entries({ db: 'Pause', cache: 'Skip', dumped: 'Command' }))
+    await m1.deploy(name, 'm1', method);
   const orders = await m1.orders('db');
   await m1.backUp(m2);
   await m1.machine.stop();
-  await m2.run(`${RESTORE} > log 2>&1 & until grep -qs '^default: ' log; do kill -0 $! || { cat log; exit 1; }; sleep 0.1; done; kill -9 $!`);
+  await m2.run(
+    `${RESTORE} > log 2>&1 & until grep -qs '^default: ' log; do kill -0 $! || { cat log; exit 1; }; sleep 0.1; done; kill -9 $!`,
+  );
   const down = { message: /data-dumped-0 has a dump[^]*1 of its claims/ };
   t.log((await t.throwsAsync(m2.run(RESTORE), down)).message);
   t.is(await m2.orders('db'), orders);
@@ -51,32 +54,36 @@ check('a single node comes back under another name and path, and a repeated rest
   t.regex(await m2.orders('db'), /^20001\|/);
 });
 
-check('promise 7: a worker has no key of the cluster; it keeps its newer rows through a drill and a restore', async (t) => {
-  const [m1, m2, m3] = await startLab(t, 3);
-  const init = `troupe init --api-address ${sharedApiAddress} --node-monitor-grace-period 20s`;
-  await m2.run(`troupe join ${parseJoinToken(await m1.run(init))}`);
-  await sees(m1.machine, ['m1 control', 'm2 pods']);
-  await m1.deploy('db', 'm2');
-  await m1.deploy('own', 'm1');
-  const [orders, own] = [await m1.orders('db'), await m1.orders('own')];
-  await m1.backUp(m3);
-  await m1.sql('db', ADD);
+check(
+  'promise 7: a worker has no key of the cluster; it keeps its newer rows through a drill and a restore',
+  async (t) => {
+    const [m1, m2, m3] = await startLab(t, 3);
+    const init = `troupe init --api-address ${sharedApiAddress} --node-monitor-grace-period 20s`;
+    await m2.run(`troupe join ${parseJoinToken(await m1.run(init))}`);
+    await sees(m1.machine, ['m1 control', 'm2 pods']);
+    await m1.deploy('db', 'm2');
+    await m1.deploy('own', 'm1');
+    const [orders, own] = [await m1.orders('db'), await m1.orders('own')];
+    await m1.backUp(m3);
+    await m1.sql('db', ADD);
 
-  const access = JSON.parse(readFileSync(m1.file('shop.recovery'), 'utf8'));
-  const [{ repository, node }] = JSON.parse(await m1.run('troupe k get volumebackup data-db-0 -o json')).status.snapshots;
-  t.is(node, 'm2');
-  const setUp = `set -a; . ./s3.env; TARGET=${access.target} KEY=${access.recoveryKey} REPOSITORY=${repository}`;
-  const plain = `${setUp}; ${scriptOf(PAGE, 'Restore without Troupe')} test -s restored/*/pg/PG_VERSION`;
-  t.regex(await m1.run(`${plain}; ! restic --repo $TARGET/cluster snapshots`), /wrong password/);
-  const secrets = `-e ${access.recoveryKey} -e ${accessTo(access, 'cluster').password}`;
-  t.is(await m2.run(`grep -rlsF ${secrets} /etc/troupe /var/lib/troupe-machine || true`), '');
+    const access = JSON.parse(readFileSync(m1.file('shop.recovery'), 'utf8'));
+    const [{ repository, node }] = JSON.parse(await m1.run('troupe k get volumebackup data-db-0 -o json')).status
+      .snapshots;
+    t.is(node, 'm2');
+    const setUp = `set -a; . ./s3.env; TARGET=${access.target} KEY=${access.recoveryKey} REPOSITORY=${repository}`;
+    const plain = `${setUp}; ${scriptOf(PAGE, 'Restore without Troupe')} test -s restored/*/pg/PG_VERSION`;
+    t.regex(await m1.run(`${plain}; ! restic --repo $TARGET/cluster snapshots`), /wrong password/);
+    const secrets = `-e ${access.recoveryKey} -e ${accessTo(access, 'cluster').password}`;
+    t.is(await m2.run(`grep -rlsF ${secrets} /etc/troupe /var/lib/troupe-machine || true`), '');
 
-  t.log(await m3.run(`${RESTORE} --wait-for-workers 0s`));
-  t.is(await m3.orders('db'), orders);
-  t.regex(await m1.orders('db'), /^20001\|/);
-  await m3.machine.stop();
+    t.log(await m3.run(`${RESTORE} --wait-for-workers 0s`));
+    t.is(await m3.orders('db'), orders);
+    t.regex(await m1.orders('db'), /^20001\|/);
+    await m3.machine.stop();
 
-  t.log(await m1.run(`troupe reset --yes; ${RESTORE}`));
-  t.regex(await m1.orders('db'), /^20001\|/);
-  t.is(await m1.orders('own'), own);
-});
+    t.log(await m1.run(`troupe reset --yes; ${RESTORE}`));
+    t.regex(await m1.orders('db'), /^20001\|/);
+    t.is(await m1.orders('own'), own);
+  },
+);

@@ -16,7 +16,8 @@ const backup = (data: string, ...args: string[]) => runTroupe(['backup', ...args
 const awaitBackups = (data: string, count: number) =>
   eventually(async () => {
     const { status } = await policyOf(data);
-    if (status?.snapshots?.length !== count || !status.lastSuccessTime || status.failure) throw new Error(JSON.stringify(status));
+    if (status?.snapshots?.length !== count || !status.lastSuccessTime || status.failure)
+      throw new Error(JSON.stringify(status));
   });
 
 async function setUp(t: ExecutionContext): Promise<Record<'data' | 'target' | 'file' | 'copy', string>> {
@@ -26,7 +27,12 @@ async function setUp(t: ExecutionContext): Promise<Record<'data' | 'target' | 'f
     await runTroupe(['down', '--data', `${root}/copy`]);
     rmSync(root, { recursive: true });
   });
-  return { data: (await startTroupe(t)).dataDirectory, target: `${root}/target`, file: `${root}/file`, copy: `${root}/copy` };
+  return {
+    data: (await startTroupe(t)).dataDirectory,
+    target: `${root}/target`,
+    file: `${root}/file`,
+    copy: `${root}/copy`,
+  };
 }
 
 check('enable changes only what is given, never the key, and nothing if it fails', async (t) => {

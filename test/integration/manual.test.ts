@@ -135,7 +135,7 @@ unless(whyNoKubectl, onIsolatedMachine)(
   'one node is installed, shared, restored and uninstalled',
   async (t, machine) => {
     const [backUp, restore, deleteOldStore] = scriptOf('operations/backup-and-restore.md', 'Single-node cluster').split(
-'\n',
+      '\n',
     );
     const script = [
       scriptOf('install/single-node.md'),

@@ -3,10 +3,15 @@ import type { Command } from 'commander';
 import { collectValues } from '../../../server/flags/access-flags.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
+import { Progress } from '../../../server/process/progress.js';
 import { withFleetFlag } from '../fleet/fleet-commands.js';
 
 const withOwnCluster = (command: Command): Command =>
-  withFleetFlag(command).option('--data-dir, --data <dir>', "Data directory of `troupe up` (default: this machine's fleet, or else ./.troupe)", parseDirectory);
+  withFleetFlag(command).option(
+    '--data-dir, --data <dir>',
+    "Data directory of `troupe up` (default: this machine's fleet, or else ./.troupe)",
+    parseDirectory,
+  );
 
 /** Adds the flags of `TargetFlags`, except for the target. */
 export const withCredentialFlags = (command: Command): Command =>
@@ -22,12 +27,21 @@ export function addBackup(program: Command): void {
     .helpCommand(false)
     .usage('<file> | <command>')
     .description('Back up the cluster to a file, or with its volumes on a schedule')
-    .addHelpText('after', examples('backup', ['/var/backups/troupe', 'enable /mnt/backups --recovery-file shop.recovery']));
+    .addHelpText(
+      'after',
+      examples('backup', ['/var/backups/troupe', 'enable /mnt/backups --recovery-file shop.recovery']),
+    );
   withOwnCluster(backup.command('save', { isDefault: true }))
     .description('Write the objects and keys, but no volumes, to a file (the default command)')
     .argument('<file>', 'File to create; it contains all secrets. Write ./list for a name that is also a command')
     .action(async (file, options) => (await import('./save-file.js')).saveFile(file, options));
   addPolicyCommands(backup);
+  backup
+    .command('fetch-restic')
+    .description('Download restic to this machine, and verify its checksum')
+    .action(async () => {
+      await (await import('../../../features/backups/restic/find-restic.js')).fetchRestic(new Progress());
+    });
   withOwnCluster(backup.command('export-for-agent', { hidden: true })).action(async (options) =>
     (await import('./export-cluster.js')).exportCluster(options),
   );
@@ -40,12 +54,25 @@ function addPolicyCommands(backup: Command): void {
     .requiredOption('--recovery-file <file>', 'File to create or update; a restore needs only this file and the target')
     .option('--schedule <cron>', 'When to back up (at first: "0 3 * * *")')
     .option('--time-zone <name>', "The schedule's time zone (at first: UTC)")
-    .option('--keep <list>', 'How many last snapshots to keep, and of hours, days, weeks, months and years (at first: 5,0h,7d,4w,6m,0y)')
+    .option(
+      '--keep <list>',
+      'How many last snapshots to keep, and of hours, days, weeks, months and years (at first: 5,0h,7d,4w,6m,0y)',
+    )
     .option('--pause-limit <duration>', 'How long a pod may be frozen (at first: 10s)')
     .option('--exclude-site <name>', "Skip this site's volumes; repeatable", collectValues)
-    .option('--limit-site <name=rate>', "Bytes per second for each of a site's nodes, such as shop-12=500Ki; none removes a limit or exclusion; repeatable", collectValues)
+    .option(
+      '--limit-site <name=rate>',
+      "Bytes per second for each of a site's nodes, such as shop-12=500Ki; none removes a limit or exclusion; repeatable",
+      collectValues,
+    )
     .option('--yes', 'Download restic without asking')
-    .addHelpText('after', examples('backup enable', ['s3:https://s3.example.com/shop --env-file s3.env --recovery-file shop.recovery', '--recovery-file shop.recovery --keep 14d,12m']))
+    .addHelpText(
+      'after',
+      examples('backup enable', [
+        's3:https://s3.example.com/shop --env-file s3.env --recovery-file shop.recovery',
+        '--recovery-file shop.recovery --keep 14d,12m',
+      ]),
+    )
     .action(async (target, options) => (await import('./enable.js')).enable({ ...options, target }));
   withOwnCluster(backup.command('suspend'))
     .description('Stop all writes to the target')

@@ -6,12 +6,23 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { ensureInstallation, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
-import { POLICY_PATH, requirePolicy, SECRET_PATH, withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
+import {
+  POLICY_PATH,
+  requirePolicy,
+  SECRET_PATH,
+  withOwnClient,
+} from '../../../features/backups/cluster/stored-policy.js';
 import { readTargetAccess } from '../../../features/backups/restic/repository-access.js';
 import type { Restic } from '../../../features/backups/restic/restic.js';
 import { ResticError } from '../../../features/backups/restic/restic-error.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
-import { BACKUP_API_VERSION, BACKUP_NAMESPACE, type BackupPolicy, POLICY_NAME, RECOVERY_KEY } from '../../../schemas/backups/backup-policy.js';
+import {
+  BACKUP_API_VERSION,
+  BACKUP_NAMESPACE,
+  type BackupPolicy,
+  POLICY_NAME,
+  RECOVERY_KEY,
+} from '../../../schemas/backups/backup-policy.js';
 import type { KubeObject, Secret } from '../../../schemas/meta/object.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { commandLine } from '../../../server/process/command-line.js';
@@ -22,7 +33,13 @@ import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.
 import { listAll, type OwnClusterOptions, ownClusterFlags, requireOwnCluster } from './own-cluster.js';
 import { type PolicyFlags, policyChanges } from './policy-flags.js';
 import { adoptSnapshots, patchPolicy, writeSecret } from './policy-writes.js';
-import { applyTargetFlags, type RecoveryFile, readRecoveryFile, type TargetFlags, writeRecoveryFile } from './recovery-file.js';
+import {
+  applyTargetFlags,
+  type RecoveryFile,
+  readRecoveryFile,
+  type TargetFlags,
+  writeRecoveryFile,
+} from './recovery-file.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 
 interface EnableOptions extends OwnClusterOptions, TargetFlags, PolicyFlags {
@@ -39,7 +56,11 @@ export async function enable(options: EnableOptions): Promise<void> {
     const access = await chooseAccess(client, before, options);
     assertSafePlaces(cluster, access.target, path.resolve(options.recoveryFile));
     const sites = (options.excludeSite ?? options.limitSite) ? await listAll(client, '/apis/troupe.dev/v1/sites') : [];
-    const changes = policyChanges(options, before?.spec.sites ?? [], sites.map(({ metadata }) => metadata.name));
+    const changes = policyChanges(
+      options,
+      before?.spec.sites ?? [],
+      sites.map(({ metadata }) => metadata.name),
+    );
     const installation = ensureInstallation(cluster, new SystemRandom());
     const write = (more: object, dryRun?: 'All') =>
       (before ? patchPolicy : createPolicy)(client, { ...changes, target: access.target, ...more }, dryRun);
@@ -57,10 +78,13 @@ export async function enable(options: EnableOptions): Promise<void> {
     const { spec } = await requirePolicy(client);
     const command = (name: string) => `\`${commandLine('backup', [name, ...ownClusterFlags(cluster)])}\``;
     stdout.line(`Backups go to ${spec.target}, on the schedule "${spec.schedule}" (${spec.timeZone ?? 'UTC'}).`);
-    if (spec.suspend || spec.installation !== installation) stdout.line(`They are suspended until you run ${command('resume')}.`);
+    if (spec.suspend || spec.installation !== installation)
+      stdout.line(`They are suspended until you run ${command('resume')}.`);
     else if (isNew) stdout.line(`The first one starts now; ${command('list')} shows its result.`);
     if (cluster.fleet && spec.target.startsWith('/')) stdout.line('Every node must have the same share mounted there.');
-    stdout.line(`Keep a copy of ${options.recoveryFile} away from the cluster, and secret. Nothing else can decrypt the backups.`);
+    stdout.line(
+      `Keep a copy of ${options.recoveryFile} away from the cluster, and secret. Nothing else can decrypt the backups.`,
+    );
   });
 }
 
@@ -70,16 +94,23 @@ function createPolicy(client: ClusterClient, spec: object, dryRun?: 'All'): Prom
 }
 
 /** The cluster's values come before the file's, which may be an old copy. A key is never replaced. */
-async function chooseAccess(client: ClusterClient, policy: BackupPolicy | undefined, options: EnableOptions): Promise<RecoveryFile> {
+async function chooseAccess(
+  client: ClusterClient,
+  policy: BackupPolicy | undefined,
+  options: EnableOptions,
+): Promise<RecoveryFile> {
   const file = options.recoveryFile;
   const saved = existsSync(file) ? readRecoveryFile(file) : undefined;
   const cluster = (await client.get<KubeObject>(`/api/v1/namespaces/${BACKUP_NAMESPACE}`)).metadata.uid;
   const target = policy?.spec.target ?? saved?.target ?? options.target;
-  if (target === undefined) throw new Error('specify the target: /DIRECTORY, s3:https://HOST/BUCKET or sftp:USER@HOST:/DIRECTORY');
+  if (target === undefined)
+    throw new Error('specify the target: /DIRECTORY, s3:https://HOST/BUCKET or sftp:USER@HOST:/DIRECTORY');
   const secret = await findObject<Secret>(client, SECRET_PATH);
   const stored = secret?.data?.[RECOVERY_KEY] ? readTargetAccess(target, secret) : undefined;
   if (saved && saved.cluster !== cluster)
-    throw new Error(`${file} belongs to another cluster: name a new recovery file and another target, or use it with \`troupe restore\``);
+    throw new Error(
+      `${file} belongs to another cluster: name a new recovery file and another target, or use it with \`troupe restore\``,
+    );
   if (saved && stored && saved.recoveryKey !== stored.recoveryKey)
     throw new Error(`${file} has another key than the cluster: name a new file, which gets the cluster's key`);
   const recoveryKey = (stored ?? saved)?.recoveryKey ?? randomBytes(32).toString('hex');
@@ -89,11 +120,13 @@ async function chooseAccess(client: ClusterClient, policy: BackupPolicy | undefi
 
 function assertSafePlaces({ data, fleet }: LocalCluster, target: string, file: string): void {
   const isInside = (inner: string, outer: string) =>
-    isWithin(path.resolve(inner), path.resolve(outer)) || (existsSync(outer) && isWithin(nearestReal(inner), realpathSync(outer)));
+    isWithin(path.resolve(inner), path.resolve(outer)) ||
+    (existsSync(outer) && isWithin(nearestReal(inner), realpathSync(outer)));
   const directories = target.startsWith('/') ? [target] : [];
   for (const own of fleet ? [data, path.dirname(fleet)] : [data])
     for (const place of [...directories, file])
-      if (isInside(place, own)) throw new Error(`${place} is inside ${own}, and would be lost with the cluster: choose another place`);
+      if (isInside(place, own))
+        throw new Error(`${place} is inside ${own}, and would be lost with the cluster: choose another place`);
   if (directories.some((directory) => isInside(file, directory)))
     throw new Error(`${file} is inside the target, whose readers could then decrypt it: choose another place`);
 }

@@ -77,7 +77,10 @@ const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`
 /** Leaves out Events, metrics, aggregated APIs, and the bundled types that a request would install. */
 async function findStoredTypes(client: ClusterClient): Promise<{ type: ResourceType; hasWebhook: boolean }[]> {
   const installed = new Map<string, { version: string | undefined; hasWebhook: boolean }>();
-  for await (const { metadata, spec } of listPaged<CustomResourceDefinition>(client, '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'))
+  for await (const { metadata, spec } of listPaged<CustomResourceDefinition>(
+    client,
+    '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
+  ))
     installed.set(metadata.name, {
       version: spec.versions.find(({ storage }) => storage)?.name,
       hasWebhook: spec.conversion?.strategy === 'Webhook',

@@ -43,11 +43,17 @@ export const ownClusterFlags = ({ data, fleet }: LocalCluster): string[] =>
 export async function* listPaged<T = KubeObject>(client: ClusterClient, where: string): AsyncGenerator<T> {
   let next: string | undefined;
   do {
-    const page = await client.get<{ items: T[]; metadata: { continue?: string } }>(where, { limit: PAGE_ITEMS, continue: next });
+    const page = await client.get<{ items: T[]; metadata: { continue?: string } }>(where, {
+      limit: PAGE_ITEMS,
+      continue: next,
+    });
     yield* page.items;
     next = page.metadata.continue;
   } while (next);
 }
 
-export const listAll = <T = KubeObject>(client: ClusterClient, where: string): Promise<T[]> =>
-  Array.fromAsync(listPaged<T>(client, where));
+export async function listAll<T = KubeObject>(client: ClusterClient, where: string): Promise<T[]> {
+  const items: T[] = [];
+  for await (const item of listPaged<T>(client, where)) items.push(item);
+  return items;
+}

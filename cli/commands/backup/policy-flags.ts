@@ -12,7 +12,14 @@ export interface PolicyFlags {
   readonly limitSite?: readonly string[];
 }
 
-const UNITS: Readonly<Record<string, keyof Retention>> = { '': 'last', h: 'hourly', d: 'daily', w: 'weekly', m: 'monthly', y: 'yearly' };
+const UNITS: Readonly<Record<string, keyof Retention>> = {
+  '': 'last',
+  h: 'hourly',
+  d: 'daily',
+  w: 'weekly',
+  m: 'monthly',
+  y: 'yearly',
+};
 
 /** Returns a merge patch with only what the flags give. `known` has the names of the Sites. */
 export function policyChanges(flags: PolicyFlags, before: readonly SiteLimit[], known: readonly string[]): object {
@@ -24,10 +31,19 @@ export function policyChanges(flags: PolicyFlags, before: readonly SiteLimit[], 
     if (!known.includes(name) && !before.some((site) => site.name === name))
       throw new Error(`site ${name} not found: \`troupe sites\` lists the sites`);
   }
-  const sites = [...before.filter(({ name }) => !names.includes(name)), ...given.filter((site) => site.exclude ?? site.kibPerSecond)];
+  const sites = [
+    ...before.filter(({ name }) => !names.includes(name)),
+    ...given.filter((site) => site.exclude ?? site.kibPerSecond),
+  ];
   const pauseLimitSeconds = pauseLimit === undefined ? undefined : durationMs(pauseLimit) / 1_000;
   if (!Number.isInteger(pauseLimitSeconds ?? 0)) throw new Error('--pause-limit must be whole seconds, such as 10s');
-  return { schedule, timeZone, pauseLimitSeconds, ...(keep !== undefined && { keep: parseKeep(keep) }), ...(given.length > 0 && { sites }) };
+  return {
+    schedule,
+    timeZone,
+    pauseLimitSeconds,
+    ...(keep !== undefined && { keep: parseKeep(keep) }),
+    ...(given.length > 0 && { sites }),
+  };
 }
 
 function parseKeep(text: string): Record<string, number | null> {

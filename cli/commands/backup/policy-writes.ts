@@ -3,11 +3,23 @@ import path from 'node:path';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { ensureInstallation } from '../../../features/backups/cluster/local-cluster.js';
-import { assertSameTarget, POLICY_PATH, readPolicy, requirePolicy, SECRET_PATH, withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
+import {
+  assertSameTarget,
+  POLICY_PATH,
+  readPolicy,
+  requirePolicy,
+  SECRET_PATH,
+  withOwnClient,
+} from '../../../features/backups/cluster/stored-policy.js';
 import { isSameTag } from '../../../features/backups/controller/retention.js';
 import type { TargetAccess } from '../../../features/backups/restic/repository-access.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
-import { BACKUP_NAMESPACE, BACKUP_SECRET, RECOVERY_KEY, type Snapshot } from '../../../schemas/backups/backup-policy.js';
+import {
+  BACKUP_NAMESPACE,
+  BACKUP_SECRET,
+  RECOVERY_KEY,
+  type Snapshot,
+} from '../../../schemas/backups/backup-policy.js';
 import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
@@ -21,18 +33,33 @@ const CATALOG_MAX = 2_000;
 export const patchPolicy = (client: ClusterClient, spec: object, dryRun?: 'All'): Promise<unknown> =>
   client.json('PATCH', POLICY_PATH, { body: { spec }, contentType, query: { dryRun } });
 
-export async function writeSecret(client: ClusterClient, { recoveryKey, credentials }: TargetAccess, dryRun?: 'All'): Promise<void> {
+export async function writeSecret(
+  client: ClusterClient,
+  { recoveryKey, credentials }: TargetAccess,
+  dryRun?: 'All',
+): Promise<void> {
   const stored = await findObject(client, SECRET_PATH);
   const metadata = stored?.metadata ?? { name: BACKUP_SECRET };
-  const body = { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { ...credentials, [RECOVERY_KEY]: recoveryKey } };
-  await client.json(stored ? 'PUT' : 'POST', stored ? SECRET_PATH : path.dirname(SECRET_PATH), { body, query: { dryRun } });
+  const body = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata,
+    stringData: { ...credentials, [RECOVERY_KEY]: recoveryKey },
+  };
+  await client.json(stored ? 'PUT' : 'POST', stored ? SECRET_PATH : path.dirname(SECRET_PATH), {
+    body,
+    query: { dryRun },
+  });
 }
 
 /** Makes the catalog list what the target has, and a backup due. The policy must be suspended. */
 export async function adoptSnapshots(client: ClusterClient, found: readonly Snapshot[]): Promise<void> {
   const { expired = [] } = (await requirePolicy(client)).status ?? {};
   const snapshots = found.filter((one) => !expired.some((other) => isSameTag(one, other))).slice(-CATALOG_MAX);
-  await client.json('PATCH', `${POLICY_PATH}/status`, { body: { status: { snapshots, lastScheduleTime: null } }, contentType });
+  await client.json('PATCH', `${POLICY_PATH}/status`, {
+    body: { status: { snapshots, lastScheduleTime: null } },
+    contentType,
+  });
 }
 
 export const suspend = (options: OwnClusterOptions): Promise<void> =>
@@ -47,7 +74,8 @@ export async function resume(options: OwnClusterOptions & { readonly yes?: boole
   await withOwnClient(cluster, async (client) => {
     const { policy, access } = await readPolicy(client);
     const installation = ensureInstallation(cluster, new SystemRandom());
-    if (!policy.spec.suspend && policy.spec.installation === installation) return stdout.line('Backups are not suspended.');
+    if (!policy.spec.suspend && policy.spec.installation === installation)
+      return void stdout.line('Backups are not suspended.');
     const restic = openClusterRepository(access, await requireRestic(new Progress(), options.yes));
     await assertSameTarget(restic, policy);
     await adoptSnapshots(client, await listClusterSnapshots(restic, policy.spec.targetId));
@@ -61,7 +89,7 @@ export async function resume(options: OwnClusterOptions & { readonly yes?: boole
 /** Keeps the Secret, which may be the last copy of the key. */
 export const disable = (options: OwnClusterOptions): Promise<void> =>
   withOwnClient(requireOwnCluster(options), async (client) => {
-    if (!(await findObject(client, POLICY_PATH))) return stdout.line('Backups are not enabled.');
+    if (!(await findObject(client, POLICY_PATH))) return void stdout.line('Backups are not enabled.');
     await client.json('DELETE', POLICY_PATH);
     stdout.line(
       `Backups are disabled. The target keeps all snapshots, and the Secret ${BACKUP_NAMESPACE}/${BACKUP_SECRET} keeps the key and the credentials.`,

@@ -2,7 +2,12 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { parseEnv } from 'node:util';
 import type { TargetAccess } from '../../../features/backups/restic/repository-access.js';
-import { CA_CERTIFICATE, SSH_KNOWN_HOSTS, SSH_PRIVATE_KEY, validateTarget } from '../../../features/backups/restic/target.js';
+import {
+  CA_CERTIFICATE,
+  SSH_KNOWN_HOSTS,
+  SSH_PRIVATE_KEY,
+  validateTarget,
+} from '../../../features/backups/restic/target.js';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import { decodeText } from '../../../schemas/encoding/yaml/decode-text.js';
 
@@ -60,7 +65,10 @@ const schemeOf = (target: string): string | undefined => /^\w+:/.exec(target)?.[
 export function applyTargetFlags<T extends TargetAccess>(before: T, flags: TargetFlags): T {
   const { target = before.target, envFile } = flags;
   const kept = schemeOf(target) === schemeOf(before.target) ? before.credentials : {};
-  const credentials = { ...(envFile === undefined ? kept : parseEnv(readText('--env-file', envFile))) } as Record<string, string>;
+  const credentials = { ...(envFile === undefined ? kept : parseEnv(readText('--env-file', envFile))) } as Record<
+    string,
+    string
+  >;
   const files = [
     [CA_CERTIFICATE, '--ca-file', flags.caFile],
     [SSH_PRIVATE_KEY, '--ssh-key', flags.sshKey],

@@ -25,7 +25,9 @@ const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|
 
 export async function saveFile(name: string, options: OwnClusterOptions): Promise<void> {
   const [cluster, file, progress] = [requireOwnCluster(options), path.resolve(name), new Progress()];
-  await progress.step('Copying the store', () => backup(file, copyCluster(cluster), (line) => progress.print(`Warning: ${line}`)));
+  await progress.step('Copying the store', () =>
+    backup(file, copyCluster(cluster), (line) => progress.print(`Warning: ${line}`)),
+  );
   const what = cluster.fleet ? new FleetDirectory(cluster.fleet).read().cluster : displayPath(cluster.data);
   progress.print(
     `Backed up cluster ${what} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). The file contains all of the cluster's secrets: store it securely. Pod volumes are not included; \`troupe backup enable\` covers them.`,

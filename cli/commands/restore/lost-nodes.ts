@@ -19,14 +19,21 @@ export async function removeNode(client: ClusterClient, name: string): Promise<v
     });
   await remove(`${NODES}/${name}`);
   for (const { metadata } of await listAll(client, `/api/v1/pods?fieldSelector=spec.nodeName%3D${name}`))
-    await remove(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`, { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid } });
+    await remove(`/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`, {
+      gracePeriodSeconds: 0,
+      preconditions: { uid: metadata.uid },
+    });
 }
 
 /**
  * Returns the nodes that have not responded by `deadlineMs`, a time of `performance.now()`. A restored Node is Ready as
  * it was in the backup, so that proves nothing; but none is given up while it is Ready.
  */
-export async function awaitNodes(client: ClusterClient, names: readonly string[], deadlineMs: number): Promise<string[]> {
+export async function awaitNodes(
+  client: ClusterClient,
+  names: readonly string[],
+  deadlineMs: number,
+): Promise<string[]> {
   const silent = new Set(names);
   const lastMs = Math.max(deadlineMs, performance.now()) + STALE_READY_MS;
   for (; ; await sleep(POLL_MS)) {
@@ -41,6 +48,8 @@ export async function awaitNodes(client: ClusterClient, names: readonly string[]
     await Promise.allSettled(ready.map(probe));
     if (silent.size === 0 || (performance.now() >= deadlineMs && ready.length === 0)) return [...silent];
     if (performance.now() > lastMs)
-      throw new Error(`node ${ready[0]} is Ready but does not respond: if it is lost, delete its Node, and repeat this command`);
+      throw new Error(
+        `node ${ready[0]} is Ready but does not respond: if it is lost, delete its Node, and repeat this command`,
+      );
   }
 }

@@ -35,11 +35,17 @@ export function planRecovery(state: RecoveryState): RecoveryPlan {
     if (!directory || !claim || claim.metadata.deletionTimestamp || isEphemeral(claim)) continue;
     if (state.backedUp[volume.metadata.name] !== lastTransferOf(volume)) continue;
     if (directory.nodes.some((name) => state.mayHave(name, directory))) continue;
-    const { namespace, claim: name, nodes: [node = ''] } = directory;
+    const {
+      namespace,
+      claim: name,
+      nodes: [node = ''],
+    } = directory;
     const key = keyOf(namespace, name);
     const method = records.get(key)?.findLast(({ targetId }) => targetId === state.targetId)?.method;
     const empty = claim.metadata.annotations?.[BACKUP_METHOD] === 'Skip';
-    const open = transfers.find((one) => one.namespace === namespace && one.node === node && one.claims.length < TRANSFER_CLAIMS_MAX);
+    const open = transfers.find(
+      (one) => one.namespace === namespace && one.node === node && one.claims.length < TRANSFER_CLAIMS_MAX,
+    );
     const entry = { name, ...(empty && { empty }) };
     if (!empty && (method === undefined || method === 'Command')) down.push({ key, hasDump: method === 'Command' });
     else if (open) open.claims.push(entry);

@@ -2,7 +2,11 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { ensureInstallation, hasEmbeddedStore, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import {
+  ensureInstallation,
+  hasEmbeddedStore,
+  type LocalCluster,
+} from '../../../features/backups/cluster/local-cluster.js';
 import { requirePolicy, withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
 import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
@@ -41,27 +45,42 @@ const progress = new Progress();
 
 export async function recoverCluster(options: RecoverOptions): Promise<void> {
   const access = applyTargetFlags(readRecoveryFile(options.recoveryFile!), options);
-  const snapshot = await ClusterSnapshot.open(openClusterRepository(access, await requireRestic(progress, options.yes)), options.at);
+  const snapshot = await ClusterSnapshot.open(
+    openClusterRepository(access, await requireRestic(progress, options.yes)),
+    options.at,
+  );
   const existing = findOwnCluster({ fleet: options.fleet, data: options.given.data });
   const journal = existing && readJournal(existing);
-  const isRepeated = journal?.cluster === access.cluster && (options.at === undefined || journal.time === snapshot.time);
-  if (isRepeated) progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
+  const isRepeated =
+    journal?.cluster === access.cluster && (options.at === undefined || journal.time === snapshot.time);
+  if (isRepeated)
+    progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
   const cluster = isRepeated ? existing! : await restoreObjects(snapshot, access.cluster, options);
   if (options.dryRun) return;
   if (isRepeated) await ensureRunning(cluster, options);
   await withOwnClient(cluster, async (client) => {
     const { spec } = await retryRequests(() => requirePolicy(client));
     const isResumed = spec.installation === ensureInstallation(cluster, new SystemRandom());
-    if (!isResumed) await retryRequests(() => patchPolicy(client, { suspend: true, target: access.target }).then(() => writeSecret(client, access)));
-    const down = await new VolumeRecovery(client, cluster).run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
+    if (!isResumed)
+      await retryRequests(() =>
+        patchPolicy(client, { suspend: true, target: access.target }).then(() => writeSecret(client, access)),
+      );
+    const down = await new VolumeRecovery(client, cluster).run(
+      options.skipWorkerVolumes ? undefined : options.waitForWorkers,
+    );
     const { time, siteNodes, awaited } = readJournal(cluster)!;
     const spared = [...awaited, ...siteNodes];
     if (spared.length > 0)
-      stdout.line(`The volumes of ${spared.join(', ')} were left alone. If such a node is lost, remove it and run \`troupe volume restore\`.`);
+      stdout.line(
+        `The volumes of ${spared.join(', ')} were left alone. If such a node is lost, remove it and run \`troupe volume restore\`.`,
+      );
     if (!isResumed)
-      stdout.line(`Backups are suspended. Unless this is a drill, run \`${commandLine('backup', ['resume', ...ownClusterFlags(cluster)])}\` once your data is back.`);
+      stdout.line(
+        `Backups are suspended. Unless this is a drill, run \`${commandLine('backup', ['resume', ...ownClusterFlags(cluster)])}\` once your data is back.`,
+      );
     for (const line of down) stdout.line(line);
-    if (down.length > 0) throw new Error(`the cluster is restored, but ${down.length} of its claims and their pods stay down`);
+    if (down.length > 0)
+      throw new Error(`the cluster is restored, but ${down.length} of its claims and their pods stay down`);
     stdout.line(`Restored the cluster and its volumes from the backup of ${time}.`);
   });
 }
@@ -73,7 +92,9 @@ async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: Re
     await progress.step(`Downloading the backup of ${snapshot.time}`, () => snapshot.download(inScratch('')));
     const { metadata } = await verifyBackup<AnyMetadata>(inScratch(LAYOUT.backup));
     const cluster: LocalCluster =
-      'fleet' in metadata ? { data: options.data, fleet: options.fleet } : { data: path.resolve(options.given.data ?? '.troupe') };
+      'fleet' in metadata
+        ? { data: options.data, fleet: options.fleet }
+        : { data: path.resolve(options.given.data ?? '.troupe') };
     if (hasEmbeddedStore(cluster.data))
       throw new Error(
         `${displayPath(cluster.data)} has a cluster already: choose another directory with --data, or restore a part of it with --namespace or \`troupe volume restore\``,
@@ -83,7 +104,13 @@ async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: Re
       const [from, to] = [inScratch(MANIFESTS_DIRECTORY), path.join(data, MANIFESTS_DIRECTORY)];
       if (existsSync(from)) cpSync(from, to, { recursive: true, force: false });
       if (existsSync(from)) flushTreeSync(to);
-      updateJournal(cluster, { ...nodes, awaited: nodes.workers, cluster: id, time: snapshot.time, made: metadata.made });
+      updateJournal(cluster, {
+        ...nodes,
+        awaited: nodes.workers,
+        cluster: id,
+        time: snapshot.time,
+        made: metadata.made,
+      });
     };
     await restoreFile(inScratch(LAYOUT.backup), { ...options, beforeStart });
     return cluster;
@@ -92,7 +119,10 @@ async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: Re
   }
 }
 
-async function announceNodes(metadata: AnyMetadata, options: RecoverOptions): Promise<Pick<RecoveryJournal, 'replaced' | 'workers' | 'siteNodes'>> {
+async function announceNodes(
+  metadata: AnyMetadata,
+  options: RecoverOptions,
+): Promise<Pick<RecoveryJournal, 'replaced' | 'workers' | 'siteNodes'>> {
   const machines = 'fleet' in metadata ? metadata.machines : [];
   const replaced = machines.filter(({ address }) => address !== undefined).flatMap(nodesOf);
   const others = machines.filter(({ address }) => address === undefined);
@@ -102,7 +132,8 @@ async function announceNodes(metadata: AnyMetadata, options: RecoverOptions): Pr
     progress.print(
       `So will those of each worker (${workers.join(', ')}) that does not reconnect within ${durationText(options.waitForWorkers)}. Newer data on its disk is then no longer used; --skip-worker-volumes prevents that.`,
     );
-    if (!options.yes && !options.dryRun && isInteractive() && !(await confirm('Continue?', false))) throw new Error('nothing was changed');
+    if (!options.yes && !options.dryRun && isInteractive() && !(await confirm('Continue?', false)))
+      throw new Error('nothing was changed');
   }
   return { replaced, workers, siteNodes: others.filter(({ site }) => site).flatMap(nodesOf) };
 }
@@ -110,6 +141,7 @@ async function announceNodes(metadata: AnyMetadata, options: RecoverOptions): Pr
 async function ensureRunning({ data, fleet }: LocalCluster, options: RecoverOptions): Promise<void> {
   if (!fleet) return (await import('./restore-single-node.js')).startRestored(data);
   const directory = new FleetDirectory(fleet);
-  if (runningCluster(path.join(data, 'machine'))) await waitUntilReady(data, troupeProcesses(directory.read()), [directory.kubeconfig]);
+  if (runningCluster(path.join(data, 'machine')))
+    await waitUntilReady(data, troupeProcesses(directory.read()), [directory.kubeconfig]);
   else await startMachine({ ...options, data, progress }, true);
 }

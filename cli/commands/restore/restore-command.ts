@@ -7,7 +7,16 @@ import { withCredentialFlags } from '../backup/backup-command.js';
 import { withSetupFlags, withVirtualIpFlags } from '../fleet/fleet-commands.js';
 import type { RecoverOptions } from './recover-cluster.js';
 
-const RECOVERY_FLAGS = ['--at', '--target', '--env-file', '--ca-file', '--ssh-key', '--ssh-known-hosts', '--wait-for-workers', '--skip-worker-volumes'];
+const RECOVERY_FLAGS = [
+  '--at',
+  '--target',
+  '--env-file',
+  '--ca-file',
+  '--ssh-key',
+  '--ssh-known-hosts',
+  '--wait-for-workers',
+  '--skip-worker-volumes',
+];
 
 export function addRestore(program: Command): void {
   const restore = withVirtualIpFlags(withSetupFlags(program.command('restore')), ' (default: as before)')
@@ -21,7 +30,10 @@ export function addRestore(program: Command): void {
     .option('--target <target>', 'The new address of the target, or a copy of it');
   withCredentialFlags(restore)
     .addOption(
-      new Option('--wait-for-workers <duration>', 'How long workers get to reconnect before their volumes are restored on this machine')
+      new Option(
+        '--wait-for-workers <duration>',
+        'How long workers get to reconnect before their volumes are restored on this machine',
+      )
         .argParser(durationMs)
         .default(300_000, '5m')
         .conflicts('skipWorkerVolumes'),
@@ -47,7 +59,8 @@ function optionsOf(command: Command): RecoverOptions {
 }
 
 async function runRestore(file: string | undefined, options: RecoverOptions): Promise<void> {
-  if ((file === undefined) === (options.recoveryFile === undefined)) throw new Error('specify either a backup file or --recovery-file');
+  if ((file === undefined) === (options.recoveryFile === undefined))
+    throw new Error('specify either a backup file or --recovery-file');
   if (file === undefined) return (await import('./recover-cluster.js')).recoverCluster(options);
   options.refuse(RECOVERY_FLAGS, 'needs --recovery-file');
   await (await import('./restore-file.js')).restoreFile(file, options);

@@ -35,7 +35,8 @@ export async function restoreFile(name: string, options: RestoreFileOptions): Pr
   const scratch = createPrivateDirectory(path.join(tmpdir(), 'troupe-restore'));
   try {
     const store = path.join(scratch, 'data.mdb');
-    if (metadata) await pipeline(createReadStream(file, { start: storeOffset }), createWriteStream(store, { mode: 0o600 }));
+    if (metadata)
+      await pipeline(createReadStream(file, { start: storeOffset }), createWriteStream(store, { mode: 0o600 }));
     const { restoreSingleNode } = await import('./restore-single-node.js');
     await restoreSingleNode(store, metadata ?? unpackArchive(file, store), options.given, options.beforeStart);
   } finally {
@@ -53,7 +54,9 @@ function unpackArchive(file: string, store: string): SingleNodeMetadata {
     return { made: statSync(file).mtime.toISOString(), clusterId: extract('cluster-id', 'pipe').trim() };
   } catch (error) {
     const { stderr, message } = error as Error & { stderr?: string };
-    throw new Error(`${file} is not a backup, nor a complete archive of store and cluster-id: ${(stderr || message).trim().split('\n')[0]}`);
+    throw new Error(
+      `${file} is not a backup, nor a complete archive of store and cluster-id: ${(stderr || message).trim().split('\n')[0]}`,
+    );
   } finally {
     closeSync(output);
   }

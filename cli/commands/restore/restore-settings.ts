@@ -37,7 +37,9 @@ export function restoreSettings(
   const isForeign = (flag: string, value: string): boolean => {
     if (flag === '--api') return !api && ((isBesideOriginal && !value.endsWith(':0')) || !isListenable(value));
     if (flag === '--audit-log-path') return value !== '-' && dataDirectory !== data;
-    return flag === '--dashboard-port' ? isBesideOriginal : !!settingCatalog().get(flag)?.isPerMachine && !existsSync(value);
+    return flag === '--dashboard-port'
+      ? isBesideOriginal
+      : !!settingCatalog().get(flag)?.isPerMachine && !existsSync(value);
   };
   const config: Record<string, unknown> = { data };
   const dropped: string[] = [];

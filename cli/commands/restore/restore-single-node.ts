@@ -83,7 +83,9 @@ function checkDirectory(data: string, { clusterId }: SingleNodeMetadata, { runti
   if (owner !== undefined && owner !== process.geteuid?.())
     throw new Error(`the store in ${displayPath(data)} belongs to user ${owner}: run the restore as that user`);
   const own = existsSync(data) ? realpathSync(data) : data;
-  const twins = runningClusters().filter(({ directory }) => knownClusterId(directory) === clusterId && realpathSync(directory) !== own);
+  const twins = runningClusters().filter(
+    ({ directory }) => knownClusterId(directory) === clusterId && realpathSync(directory) !== own,
+  );
   const real = twins.find(({ run }) => runsContainers(run.runtime));
   if (real && runtime !== 'simulated')
     throw new Error(
@@ -108,7 +110,9 @@ export async function startRestored(data: string): Promise<void> {
     const args = [...process.execArgv, process.argv[1]!, 'up', ...startArguments(data)];
     const [code] = await once(spawn(process.execPath, args, { stdio: 'inherit' }), 'exit');
     if (code !== 0)
-      throw new Error(`the store is restored, but the cluster did not start: fix the cause, and run \`${startLine(data)}\``);
+      throw new Error(
+        `the store is restored, but the cluster did not start: fix the cause, and run \`${startLine(data)}\``,
+      );
   }
   if (!runsContainers(runningCluster(data)?.runtime) || readContainerRecord(data)) return;
   await withOwnClient({ data }, async (client) => {

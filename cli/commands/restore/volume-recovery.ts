@@ -54,7 +54,9 @@ export class VolumeRecovery {
       stderr.line(`Waiting for the workers ${awaited.join(', ')} …`);
       const lost = await awaitNodes(client, awaited, startMs + waitMs);
       for (const name of lost) {
-        stderr.line(`Node ${name} has not returned, so its volumes are restored here. If it is gone for good, run \`${commandLine('machines', ['remove', name])}\`.`);
+        stderr.line(
+          `Node ${name} has not returned, so its volumes are restored here. If it is gone for good, run \`${commandLine('machines', ['remove', name])}\`.`,
+        );
         await retryRequests(() => removeNode(client, name));
       }
       updateJournal(cluster, { awaited: [] });
@@ -116,16 +118,20 @@ export class VolumeRecovery {
       records: await this.#list(`${API}/volumebackups`),
       targetId: (await retryRequests(() => requirePolicy(this.client))).spec.targetId,
       backedUp,
-      mayHave: (node, directory) => (node === this.#node ? existsSync(path.join(root, nameOf(directory))) : spared.has(node)),
+      mayHave: (node, directory) =>
+        node === this.#node ? existsSync(path.join(root, nameOf(directory))) : spared.has(node),
     });
   }
 
   #describe({ transfers, down }: RecoveryPlan): string[] {
     const flags = this.cluster.fleet ? [] : dataFlag(this.cluster.data);
-    const restore = (...args: string[]) => `\`${commandLine('volume', ['restore', ...args, '--node', this.#node, ...flags])}\``;
+    const restore = (...args: string[]) =>
+      `\`${commandLine('volume', ['restore', ...args, '--node', this.#node, ...flags])}\``;
     const failed = transfers.flatMap(({ namespace, claims }) => claims.map(({ name }) => `${namespace}/${name}`));
     return [
-      ...failed.map((key) => `${key} was not restored. Fix the cause above and repeat this command, or run ${restore(key)}.`),
+      ...failed.map(
+        (key) => `${key} was not restored. Fix the cause above and repeat this command, or run ${restore(key)}.`,
+      ),
       ...down.map(({ key, hasDump }) =>
         hasDump
           ? `${key} has a dump. Run ${restore(key, '--empty')}, and load it: \`${commandLine('backup', ['dump', key, ...flags])} | kubectl exec -i POD -- COMMAND\`.`

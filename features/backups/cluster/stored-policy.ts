@@ -2,7 +2,13 @@
 import path from 'node:path';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
-import { BACKUP_API_VERSION, BACKUP_NAMESPACE, BACKUP_SECRET, type BackupPolicy, POLICY_NAME } from '../../../schemas/backups/backup-policy.js';
+import {
+  BACKUP_API_VERSION,
+  BACKUP_NAMESPACE,
+  BACKUP_SECRET,
+  type BackupPolicy,
+  POLICY_NAME,
+} from '../../../schemas/backups/backup-policy.js';
 import type { Secret } from '../../../schemas/meta/object.js';
 import { readTargetAccess, type TargetAccess } from '../restic/repository-access.js';
 import type { Restic } from '../restic/restic.js';
@@ -11,7 +17,10 @@ import type { LocalCluster } from './local-cluster.js';
 export const POLICY_PATH = `/apis/${BACKUP_API_VERSION}/backuppolicies/${POLICY_NAME}`;
 export const SECRET_PATH = `/api/v1/namespaces/${BACKUP_NAMESPACE}/secrets/${BACKUP_SECRET}`;
 
-export async function withOwnClient<T>({ data, fleet }: LocalCluster, work: (client: ClusterClient) => Promise<T>): Promise<T> {
+export async function withOwnClient<T>(
+  { data, fleet }: LocalCluster,
+  work: (client: ClusterClient) => Promise<T>,
+): Promise<T> {
   const kubeconfig = path.join(fleet ? path.dirname(fleet) : data, 'admin.kubeconfig');
   const client = await ClusterClient.connect({ kubeconfig }, MACHINE_CLIENT);
   try {

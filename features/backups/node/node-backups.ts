@@ -5,6 +5,7 @@ import type { VolumeDisk } from '../../../node-agent/volumes/pod-volumes.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
 import type { NodeContext } from '../../feature.js';
+import { clusterJobs } from './cluster-jobs.js';
 import { downloadVolume } from './download-volume.js';
 import type { JobContext, JobDisk, JobHandler } from './job-context.js';
 import { type JobControl, JobTable } from './job-table.js';
@@ -23,6 +24,7 @@ export class NodeBackups {
     fetch: (step, context) => this.#transfers.fetch(step, (name) => downloadVolume(step.snapshot, name, context)),
     hold: (step) => this.#transfers.hold(step),
     install: (step) => this.#transfers.install(step),
+    ...clusterJobs,
     // A transfer to a simulated node has begun nothing, and must be able to end.
     end: async (step) => (this.agent.volumes.builtIn ? this.#transfers.end(step) : null),
   };

@@ -3,11 +3,21 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { type PolicyFlags, policyChanges } from '../../../../../cli/commands/backup/policy-flags.js';
-import { applyTargetFlags, readRecoveryFile, writeRecoveryFile } from '../../../../../cli/commands/backup/recovery-file.js';
+import {
+  applyTargetFlags,
+  readRecoveryFile,
+  writeRecoveryFile,
+} from '../../../../../cli/commands/backup/recovery-file.js';
 
-const credentials = { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b', AWS_SESSION_TOKEN: 'c', CA_CERTIFICATE: 'x\ny' };
+const credentials = {
+  AWS_ACCESS_KEY_ID: 'a',
+  AWS_SECRET_ACCESS_KEY: 'b',
+  AWS_SESSION_TOKEN: 'c',
+  CA_CERTIFICATE: 'x\ny',
+};
 const saved = { cluster: 'uid', target: 's3:https://s3.test/shop', recoveryKey: 'the-key', credentials };
-const changes = (flags: PolicyFlags): unknown => JSON.parse(JSON.stringify(policyChanges(flags, [{ name: 'old', exclude: true }], ['a'])));
+const changes = (flags: PolicyFlags): unknown =>
+  JSON.parse(JSON.stringify(policyChanges(flags, [{ name: 'old', exclude: true }], ['a'])));
 
 function aFile(t: ExecutionContext): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-test-'));
@@ -21,13 +31,19 @@ test('only the given flags change the policy', (t) => {
     pauseLimitSeconds: 60,
     keep: { last: 3, hourly: 24, daily: null, weekly: null, monthly: null, yearly: 2 },
   });
-  t.deepEqual(changes({ limitSite: ['a=2Mi'] }), { sites: [{ name: 'old', exclude: true }, { name: 'a', kibPerSecond: 2048 }] });
+  t.deepEqual(changes({ limitSite: ['a=2Mi'] }), {
+    sites: [
+      { name: 'old', exclude: true },
+      { name: 'a', kibPerSecond: 2048 },
+    ],
+  });
   t.deepEqual(changes({ limitSite: ['old=none'] }), { sites: [] });
 });
 
 test('invalid retention, rates and sites are refused', (t) => {
   for (const keep of ['', '7x', '1d,2d', '-1']) t.throws(() => changes({ keep }), { message: /invalid --keep/ });
-  for (const limit of ['a', 'a=500', 'a=fast']) t.throws(() => changes({ limitSite: [limit] }), { message: /invalid --limit-site/ });
+  for (const limit of ['a', 'a=500', 'a=fast'])
+    t.throws(() => changes({ limitSite: [limit] }), { message: /invalid --limit-site/ });
   t.throws(() => changes({ excludeSite: ['b'] }), { message: /site b not found/ });
   t.throws(() => changes({ excludeSite: ['a'], limitSite: ['a=1Mi'] }), { message: /twice/ });
 });
@@ -48,7 +64,11 @@ test('a recovery file is private, survives Windows editors, and is never quoted 
 test('new variables replace the old ones, and another kind of target gets no old credentials', (t) => {
   const envFile = aFile(t);
   writeFileSync(envFile, '\ufeffexport AWS_ACCESS_KEY_ID=d\r\n# comment\r\nAWS_SECRET_ACCESS_KEY="e=/"\r\n');
-  t.deepEqual(applyTargetFlags(saved, { envFile }).credentials, { AWS_ACCESS_KEY_ID: 'd', AWS_SECRET_ACCESS_KEY: 'e=/', CA_CERTIFICATE: 'x\ny' });
+  t.deepEqual(applyTargetFlags(saved, { envFile }).credentials, {
+    AWS_ACCESS_KEY_ID: 'd',
+    AWS_SECRET_ACCESS_KEY: 'e=/',
+    CA_CERTIFICATE: 'x\ny',
+  });
   t.deepEqual(applyTargetFlags(saved, { target: '/mnt/b' }).credentials, {});
   t.throws(() => applyTargetFlags(saved, { target: 'sftp:u@h:/b' }), { message: /use --ssh-key/ });
 });
