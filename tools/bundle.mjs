@@ -22,6 +22,8 @@ function embedScripts(directory, extension) {
 
 embedScripts('node-agent/ingress-proxy/haproxy/lua', '.lua');
 embedScripts('node-agent/network/perl', '.pl');
+embedScripts('node-agent/cgroups/perl', '.pl');
+embedScripts('features/backups/snapshot/perl', '.pl');
 
 /** The packages with which dockerode builds images and reaches Docker over SSH. Troupe does neither. */
 const unusedByDockerode = /^(@grpc\/grpc-js|@grpc\/proto-loader|protobufjs|tar-fs|@balena\/dockerignore|ssh2)$/;

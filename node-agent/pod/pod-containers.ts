@@ -74,6 +74,10 @@ export class PodContainers {
     return this.#probes.counts;
   }
 
+  suspendProbes(): () => void {
+    return this.#probes.suspend();
+  }
+
   /** The number of containers that are waiting for an image. */
   get pulling(): number {
     return this.#pulling.size;

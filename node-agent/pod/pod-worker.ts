@@ -118,6 +118,11 @@ export class PodWorker {
     return this.#containers.probeCounts;
   }
 
+  /** For a pod that is about to be frozen. Call the returned function once to resume them. */
+  suspendProbes(): () => void {
+    return this.#containers.suspendProbes();
+  }
+
   /** Returns the current and the previous container with this name. */
   container(name: string): { current: ContainerState; previous?: ContainerState } | undefined {
     return this.#containers.record.containers.get(name);

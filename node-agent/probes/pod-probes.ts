@@ -39,6 +39,8 @@ export class PodProbes implements ProbeResults {
   /** Created lazily, since most pods have no probes. */
   #counts: ProbeCounts | undefined;
   #podIP = '';
+  #suspensions = 0;
+  #resumptions = 0;
 
   constructor(private readonly options: PodProbesOptions) {}
 
@@ -98,6 +100,12 @@ export class PodProbes implements ProbeResults {
     }
   }
 
+  /** Runs no probes until the returned function is called, once. Attempts that are under way do not count. */
+  suspend(): () => void {
+    this.#suspensions++;
+    return () => void this.#resumptions++;
+  }
+
   remove(name: string): void {
     for (const worker of this.#probed.get(name)?.workers ?? []) worker.stop();
     this.#probed.delete(name);
@@ -130,8 +138,11 @@ export class PodProbes implements ProbeResults {
     probed.workers.push(worker);
   }
 
-  async #run({ container, id }: Probed, type: ProbeType, probe: Probe): Promise<ProbeResult> {
+  async #run({ container, id }: Probed, type: ProbeType, probe: Probe): Promise<ProbeResult | undefined> {
+    const suspensions = this.#suspensions;
+    if (suspensions > this.#resumptions) return undefined;
     const result = await runProbe(probe, { container, containerId: id, podIP: this.#podIP }, this.options);
+    if (suspensions !== this.#suspensions) return undefined;
     (this.#counts ??= new ProbeCounts()).add(container.name, type, result.kind);
     return result;
   }

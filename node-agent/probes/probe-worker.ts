@@ -13,7 +13,8 @@ export interface ProbeWorkerOptions {
   /** On the monotonic clock. */
   readonly containerStartedMs: number;
   readonly initial: boolean;
-  run(): Promise<ProbeResult>;
+  /** Resolves with undefined if the attempt does not count. */
+  run(): Promise<ProbeResult | undefined>;
   /** Called with the event message for each failed attempt. */
   onFailure(message: string): void;
   /** Called with the event message for a successful attempt that has a warning. */
@@ -74,7 +75,7 @@ export class ProbeWorker {
     const result = await this.#options.run();
     this.#running = false;
     if (this.#stopped) return;
-    this.#handleResult(result);
+    if (result) this.#handleResult(result);
     if (this.#stopped) return;
     const usedMs = this.#options.clock.monotonic() - startedMs;
     this.#schedule(Math.max(0, this.#periodMs - usedMs));

@@ -1,0 +1,83 @@
+/**
+ * Freezes pods' cgroups for a limited time. A separate process thaws them if the agent dies or hangs, the agent does if
+ * that process dies, and the next agent does if both die. Container runtimes look only at the containers' own cgroups,
+ * so they keep reporting the containers as running.
+ */
+import { existsSync } from 'node:fs';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { StartAsRoot } from '../containers/docker-root-process.js';
+import { RootScript } from '../root-work/root-script.js';
+import { podCgroupPath } from './cgroup-paths.js';
+import { CGROUP_MOUNT, isUnifiedMount } from './cgroup-tree.js';
+import { sources } from './perl/sources.mjs';
+
+export class FreezeExpiredError extends Error {
+  override readonly name = 'FreezeExpiredError';
+}
+
+export class CgroupFreezer {
+  /** `recordFile` lists the cgroups while they may be frozen. Freezes that overlap need different files. */
+  constructor(
+    private readonly start: StartAsRoot,
+    private readonly clock: Clock,
+    private readonly recordFile: string,
+    private readonly mount: string = CGROUP_MOUNT,
+  ) {}
+
+  /** Whether a pod's cgroup exists and has a freezer. `parent` is a result of `podCgroupParent`. */
+  canFreeze(parent: string): boolean {
+    return existsSync(this.#controlOf(parent));
+  }
+
+  /**
+   * Resolves with the length of the pause in milliseconds if the cgroups were frozen during all of `work`. Otherwise it
+   * rejects without waiting for `work`, at the limit with FreezeExpiredError. The cgroups are thawed in either case.
+   */
+  async whileFrozen(parents: readonly string[], limitMs: number, work: () => Promise<void>): Promise<number> {
+    // Not flushed, because a power failure thaws everything.
+    await writeFile(this.recordFile, parents.join('\n'));
+    const args = [this.mount, String(limitMs), ...parents.map((parent) => this.#directoryOf(parent))];
+    const script = await RootScript.start(this.start, sources['freeze.pl'], args);
+    const startedMs = this.clock.monotonic();
+    try {
+      expectAnswer(await script.request('freeze'), 'frozen');
+      await Promise.race([work(), script.exited]);
+      expectAnswer(await script.request('thaw'), 'thawed');
+    } catch (error) {
+      await script.kill();
+      await this.thawRecorded();
+      throw error;
+    }
+    const pauseMs = this.clock.monotonic() - startedMs;
+    await rm(this.recordFile, { force: true });
+    return Math.round(pauseMs);
+  }
+
+  /** Thaws what an interrupted `whileFrozen` has left. Idempotent. */
+  async thawRecorded(): Promise<void> {
+    if (!existsSync(this.recordFile)) return;
+    const parents = (await readFile(this.recordFile, 'utf8')).split('\n').filter(Boolean);
+    const [files, thawed] = [parents.map((one) => this.#controlOf(one)), isUnifiedMount(this.mount) ? '0' : 'THAWED'];
+    const script = `for file; do [ ! -e "$file" ] || echo ${thawed} > "$file"; done; echo done`;
+    const { stdout, stderr } = await this.start(['sh', '-c', script, 'sh', ...files]);
+    const [output, errors] = await Promise.all([text(stdout), text(stderr)]);
+    if (errors || !output) throw new Error(`failed to thaw pods: ${errors.trim() || 'the helper process was killed'}`);
+    await rm(this.recordFile, { force: true });
+  }
+
+  #directoryOf(parent: string): string {
+    return join(this.mount, isUnifiedMount(this.mount) ? '' : 'freezer', podCgroupPath(parent));
+  }
+
+  #controlOf(parent: string): string {
+    return join(this.#directoryOf(parent), isUnifiedMount(this.mount) ? 'cgroup.freeze' : 'freezer.state');
+  }
+}
+
+function expectAnswer(answer: string, expected: string): void {
+  if (answer === 'expired') throw new FreezeExpiredError('the pods were thawed at the time limit');
+  if (answer !== expected) throw new Error('another process thawed the pods');
+}
