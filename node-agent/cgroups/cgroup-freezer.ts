@@ -6,10 +6,9 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { StartAsRoot } from '../containers/docker-root-process.js';
-import { RootScript } from '../root-work/root-script.js';
+import { RootScript, runShell } from '../root-work/root-script.js';
 import { podCgroupPath } from './cgroup-paths.js';
 import { CGROUP_MOUNT, isUnifiedMount } from './cgroup-tree.js';
 import { sources } from './perl/sources.mjs';
@@ -61,10 +60,8 @@ export class CgroupFreezer {
     if (!existsSync(this.recordFile)) return;
     const parents = (await readFile(this.recordFile, 'utf8')).split('\n').filter(Boolean);
     const [files, thawed] = [parents.map((one) => this.#controlOf(one)), isUnifiedMount(this.mount) ? '0' : 'THAWED'];
-    const script = `for file; do [ ! -e "$file" ] || echo ${thawed} > "$file"; done; echo done`;
-    const { stdout, stderr } = await this.start(['sh', '-c', script, 'sh', ...files]);
-    const [output, errors] = await Promise.all([text(stdout), text(stderr)]);
-    if (errors || !output) throw new Error(`failed to thaw pods: ${errors.trim() || 'the helper process was killed'}`);
+    const script = `for file; do [ ! -e "$file" ] || echo ${thawed} > "$file"; done`;
+    await runShell(this.start, 'thaw pods', script, files);
     await rm(this.recordFile, { force: true });
   }
 

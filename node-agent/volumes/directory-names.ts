@@ -4,6 +4,8 @@ import { VolumeError } from './pod-volumes.js';
 
 /** The prefix of a directory in the trash. */
 export const DELETED = '.deleted-';
+/** The prefix of a backup's temporary copy of volumes. */
+export const STAGING = '.staging-';
 /** The prefix of the file that describes a directory in the trash. */
 export const RECORD = '.record-';
 /** The prefix of a directory that is being erased. */

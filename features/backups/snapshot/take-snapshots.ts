@@ -1,0 +1,82 @@
+/** The node job `snapshot`: stores each volume in its repository, by its method. */
+import { lstat } from 'node:fs/promises';
+import { runShell } from '../../../node-agent/root-work/root-script.js';
+import type { SnapshotRequest, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
+import type { JobContext, JobHandler } from '../node/job-context.js';
+import { findDumpCommand } from './dump-command.js';
+import { withDumpOutput } from './dump-output.js';
+import { withLocalCopy } from './local-copy.js';
+import type { LocalVolume } from './pause-pods.js';
+import { withoutSymlinks } from './scripts.js';
+
+type Volume = SnapshotRequest['volumes'][number] & LocalVolume;
+
+export const takeSnapshots: JobHandler<'snapshot'> = (request, context) => new SnapshotJob(request, context).run();
+
+class SnapshotJob {
+  readonly #results = new Map<Volume, SnapshotResult>();
+
+  constructor(
+    private readonly request: SnapshotRequest,
+    private readonly context: JobContext,
+  ) {}
+
+  async run(): Promise<SnapshotResult[]> {
+    const { request, context } = this;
+    const volumes = request.volumes.map((volume) => ({ ...volume, path: context.disk().pathOf(volume) }));
+    for (const volume of volumes) await requireDirectory(volume);
+    // No pod is paused for a backup that cannot be stored.
+    for (const { access } of volumes) await (await context.openRestic(access)).ensure();
+    const paused = volumes.filter(({ method }) => method === 'Pause');
+    if (paused.length > 0) await this.#storeCopies(paused, request.pauseLimitMs);
+    for (const volume of volumes) {
+      if (volume.method === 'Command') await this.#storeDump(volume);
+      else if (volume.method === 'Live') await this.#storeLive(volume);
+      if (!this.#results.has(volume)) throw new Error(`this agent lacks the backup method ${volume.method}: upgrade it`);
+    }
+    return volumes.map((volume) => this.#results.get(volume)!);
+  }
+
+  /** restic always reads every file, because a write through mmap need not change a file's times or size. */
+  get #options(): { readonly tag: string; readonly readsAll: boolean } {
+    return { tag: this.request.tag, readsAll: true };
+  }
+
+  #storeCopies(volumes: readonly Volume[], pauseLimitMs: number | undefined): Promise<void> {
+    return withLocalCopy(this.context, volumes, pauseLimitMs, async ({ pathOf, pauseMs, signal }) => {
+      for (const volume of volumes) {
+        const restic = await this.context.openRestic(volume.access, { signal });
+        this.#results.set(volume, { ...(await restic.backUpDirectory(pathOf(volume), this.#options)), pauseMs });
+      }
+    });
+  }
+
+  async #storeDump(volume: Volume): Promise<void> {
+    const { agent } = this.context;
+    const restic = await this.context.openRestic(volume.access);
+    const store = (output: AsyncIterable<Uint8Array>) => restic.backUpStream('dump', output, this.#options);
+    this.#results.set(volume, await withDumpOutput(agent, findDumpCommand(agent.pods(), volume), store));
+  }
+
+  /** restic would follow a symlink that replaces a directory. If no mount can prevent that, restic reads a copy. */
+  async #storeLive(volume: Volume): Promise<void> {
+    const prefix = withoutSymlinks(volume.path);
+    try {
+      await runShell(this.context.disk().startDetached, 'protect the volume', '"$@" true', prefix);
+    } catch (error) {
+      const details = { volume: volume.volume, cause: (error as Error).message };
+      this.context.agent.logger.info(details, 'backing up a live volume through a local copy');
+      return this.#storeCopies([volume], undefined);
+    }
+    const restic = await this.context.openRestic(volume.access);
+    const result = await restic.backUpDirectory(volume.path, { ...this.#options, prefix, allowsVanishedFiles: true });
+    // The files may have vanished because the volume was deleted.
+    await requireDirectory(volume);
+    this.#results.set(volume, result);
+  }
+}
+
+async function requireDirectory({ path, namespace, claim }: Volume): Promise<void> {
+  if (!(await lstat(path).catch(() => undefined))?.isDirectory())
+    throw new Error(`failed to back up claim ${namespace}/${claim}: ${path} is missing on the node, or not a directory`);
+}
