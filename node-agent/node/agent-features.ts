@@ -12,7 +12,7 @@ export interface AgentFeatures {
 }
 
 export interface AgentView
-  extends Pick<NodeAgentDependencies, 'nodeName' | 'bus' | 'runtime' | 'clock' | 'random' | 'logger'> {
+  extends Pick<NodeAgentDependencies, 'nodeName' | 'bus' | 'runtime' | 'clock' | 'random' | 'logger' | 'options'> {
   readonly link: Pick<UpLink, 'ask'>;
   readonly machine: MachineFacts;
   readonly pods: () => Iterable<PodWorker>;

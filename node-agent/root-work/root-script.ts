@@ -13,10 +13,16 @@ export const startDetached: StartAsRoot = async ([file, ...args]) => {
 };
 
 /** Runs a shell script. Rejects if it fails or writes an error. `operation` is a verb phrase for the message. */
-export async function runShell(start: StartAsRoot, operation: string, script: string, args: readonly string[]): Promise<void> {
+export async function runShell(
+  start: StartAsRoot,
+  operation: string,
+  script: string,
+  args: readonly string[],
+): Promise<void> {
   const { stdout, stderr } = await start(['sh', '-c', `{ ${script} && echo done; } 2>&1 | tail -n 2`, 'sh', ...args]);
   const output = (await Promise.all([text(stderr), text(stdout)])).join('');
-  if (output !== 'done\n') throw new Error(`failed to ${operation}: ${output.split('\n')[0] || 'the helper process was killed'}`);
+  if (output !== 'done\n')
+    throw new Error(`failed to ${operation}: ${output.split('\n')[0] || 'the helper process was killed'}`);
 }
 
 export class RootScript {

@@ -4,6 +4,7 @@
  */
 import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
+import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
 
@@ -18,6 +19,7 @@ const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit'
 
 export const testedMutations: readonly TestedMutation[] = [
   ...pauseMutations,
+  ...snapshotMutations,
   ...testedHealingMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
   { ...GAP_WAIT, name: 'the wait for gaps stays extended', find: 'nowMs + REMEMBER_MS', replace: 'Infinity' },

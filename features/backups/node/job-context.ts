@@ -1,4 +1,5 @@
 /** What the handlers of backup jobs get. */
+import type { StartAsRoot } from '../../../node-agent/containers/docker-root-process.js';
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
 import type { RootWork } from '../../../node-agent/root-work/root-tasks.js';
 import type { JobKind, JobRequest, JobResult, RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
@@ -15,6 +16,8 @@ export interface JobDisk {
   readonly asRoot: RootWork;
   /** Starts a child process, or for an agent without root a process in a container. */
   readonly startAsRoot: StartProcess;
+  /** The same for a process that outlives the agent. */
+  readonly startDetached: StartAsRoot;
 }
 
 export interface JobContext {

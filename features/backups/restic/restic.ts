@@ -8,7 +8,7 @@ import { explainFailure, parseLine, ResticError } from './restic-error.js';
 import { type ResticCommand, type ResticOptions, runRestic } from './run-restic.js';
 import { type TargetKind, validateTarget } from './target.js';
 
-export interface BackupOptions extends Pick<ResticCommand, 'prefix'> {
+export interface BackupOptions extends Pick<ResticCommand, 'prefix' | 'allowsVanishedFiles'> {
   readonly tag: string;
   /** RFC 3339 in UTC. Defaults to the machine's time. */
   readonly time?: string | undefined;
@@ -120,14 +120,20 @@ export class Restic {
   }
 
   async #backUp(
-    { tag, time, readsAll, flags = [], prefix }: BackupOptions,
+    { tag, time, readsAll, flags = [], prefix, allowsVanishedFiles }: BackupOptions,
     source: Pick<ResticCommand, 'args' | 'input'>,
   ): Promise<SnapshotResult> {
     const args = ['backup', '--json', `--host=${HOST}`, '--group-by=host', `--tag=${tag}`, RETRY_LOCK, ...flags];
     if (time) args.push(`--time=${time.replace('T', ' ').replace('Z', '')}`);
     if (readsAll) args.push('--force');
     const operation = 'back up to';
-    const lines = await this.#run({ ...source, operation, prefix, args: [...args, ...source.args] });
+    const lines = await this.#run({
+      ...source,
+      operation,
+      prefix,
+      allowsVanishedFiles,
+      args: [...args, ...source.args],
+    });
     const summary = lines.map(parseLine<Summary>).find((line) => line.snapshot_id);
     if (!summary) throw explainFailure(operation, this.access, 1, ['restic reported no snapshot']);
     return { id: summary.snapshot_id!, bytes: summary.total_bytes_processed ?? 0 };

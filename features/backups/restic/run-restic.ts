@@ -28,6 +28,8 @@ export interface ResticCommand {
   readonly input?: AsyncIterable<Uint8Array | string>;
   /** Gets the standard output, and is not ended. */
   readonly output?: Writable;
+  /** A backup succeeds although files were deleted while restic read them. */
+  readonly allowsVanishedFiles?: boolean | undefined;
   readonly isProbe?: boolean;
 }
 
@@ -35,6 +37,8 @@ export interface ResticCommand {
 const OUTPUT_CHARACTERS_MAX = 16 * 1024 * 1024;
 const ERROR_CHARACTERS_MAX = 2_000;
 const ERROR_LINES_MAX = 40;
+/** restic's exit code for a snapshot that lacks some files. */
+const INCOMPLETE = 3;
 /** restic doubles its delay, so a request that is delayed by 25 s has been failing for 30 to 60 s. */
 const LONG_RETRY = /retrying after (\d+m\d|(2[5-9]|[3-5]\d)(\.\d+)?s)/;
 /** A slow link or dump command is silent too, so silence only starts a probe of the target. */
@@ -67,6 +71,8 @@ class ResticRun {
   readonly #ended = new AbortController();
   #characters = 0;
   #progress = '';
+  /** Undefined until restic reports a file that it cannot read. */
+  #lacksOnlyVanished: boolean | undefined;
   #failure: Error | undefined;
   #killer: Timer | undefined;
 
@@ -97,7 +103,7 @@ class ResticRun {
     this.#killer?.cancel();
     child.stdin.destroy();
     if (this.#failure) throw this.#failure;
-    if (code !== 0) throw this.#explain(code, this.#errors);
+    if (code !== 0 && !(code === INCOMPLETE && this.#lacksOnlyVanished)) throw this.#explain(code, this.#errors);
     return this.#lines;
   }
 
@@ -121,6 +127,12 @@ class ResticRun {
   }
 
   #onError(line: string): void {
+    if (this.command.allowsVanishedFiles && line.includes('"message_type":"error"')) {
+      const { error } = parseLine<{ error: { message?: string } }>(line);
+      const hasVanished = error?.message?.endsWith(': no such file or directory') === true;
+      this.#lacksOnlyVanished = hasVanished && this.#lacksOnlyVanished !== false;
+      if (hasVanished) return;
+    }
     if (this.#errors.push(line) > ERROR_LINES_MAX) this.#errors.splice(ERROR_LINES_MAX / 2, 1);
     if (line.includes('operation successful after')) this.#errors.length = 0;
     if (!line.includes('retrying after')) return;

@@ -24,10 +24,15 @@ export async function withDumpOutput<T>(
   const fail = (cause: string) => stream.close(new Error(`the backup command of pod ${pod} ${cause}`));
   const timer = clock.after(TIMEOUT_HOURS * 3_600_000, () => fail(`did not finish within ${TIMEOUT_HOURS} hours`));
   const wrapped = ['sh', '-c', WRAPPER, 'sh', stream.marker, ...command];
-  const exited = runtime.exec(containerId, { command: wrapped, stdin: true, stdout: true, stderr: true, tty: false }, stream);
+  const exited = runtime.exec(
+    containerId,
+    { command: wrapped, stdin: true, stdout: true, stderr: true, tty: false },
+    stream,
+  );
   exited.then(
     (code) => {
-      const detail = stream.errors.replace(/\p{Cc}+/gu, ' ').trim() || ([126, 127].includes(code) && 'the image needs sh');
+      const detail =
+        stream.errors.replace(/\p{Cc}+/gu, ' ').trim() || ([126, 127].includes(code) && 'the image needs sh');
       if (code !== 0) fail(`exited with code ${code}${detail ? `: ${detail}` : ''}`);
       else if (!stream.isComplete) fail('lost its connection before the end of the output');
       else if (stream.bytes === 0) fail('wrote nothing to its standard output');

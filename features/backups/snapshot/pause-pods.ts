@@ -17,7 +17,9 @@ export class DisturbedError extends Error {
 
 /** The names under which the pod mounts the volume's claim. */
 export const volumeNamesOf = ({ pod }: PodWorker, { namespace, claim }: VolumeDirectory): string[] =>
-  usedVolumes(pod).flatMap((one) => (pod.metadata.namespace === namespace && claimNameOf(pod, one) === claim ? one.name : []));
+  usedVolumes(pod).flatMap((one) =>
+    pod.metadata.namespace === namespace && claimNameOf(pod, one) === claim ? one.name : [],
+  );
 
 /** Resolves with the length of the pause in milliseconds, if no pod with one of the volumes ran during `work`. */
 export async function whilePaused(
@@ -48,7 +50,11 @@ export async function whilePaused(
 }
 
 /** A pod's cgroup exists before its first container does, and also freezes containers that join it later. */
-function findCgroups(agent: AgentView, freezer: CgroupFreezer, volumes: readonly LocalVolume[]): Map<PodWorker, string> {
+function findCgroups(
+  agent: AgentView,
+  freezer: CgroupFreezer,
+  volumes: readonly LocalVolume[],
+): Map<PodWorker, string> {
   const cgroups = new Map<PodWorker, string>();
   for (const worker of agent.pods()) {
     const mounts = (volume: LocalVolume) =>

@@ -32,7 +32,8 @@ class SnapshotJob {
     for (const volume of volumes) {
       if (volume.method === 'Command') await this.#storeDump(volume);
       else if (volume.method === 'Live') await this.#storeLive(volume);
-      if (!this.#results.has(volume)) throw new Error(`this agent lacks the backup method ${volume.method}: upgrade it`);
+      if (!this.#results.has(volume))
+        throw new Error(`this agent lacks the backup method ${volume.method}: upgrade it`);
     }
     return volumes.map((volume) => this.#results.get(volume)!);
   }
@@ -78,5 +79,7 @@ class SnapshotJob {
 
 async function requireDirectory({ path, namespace, claim }: Volume): Promise<void> {
   if (!(await lstat(path).catch(() => undefined))?.isDirectory())
-    throw new Error(`failed to back up claim ${namespace}/${claim}: ${path} is missing on the node, or not a directory`);
+    throw new Error(
+      `failed to back up claim ${namespace}/${claim}: ${path} is missing on the node, or not a directory`,
+    );
 }
