@@ -308,7 +308,6 @@ export class NodeAgent {
       }),
     );
     this.#logs?.start();
-    void this.#backups?.start();
     this.#runtime.watch();
     await this.site.load();
     await this.#lease.start();
@@ -316,6 +315,8 @@ export class NodeAgent {
     if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
     // Earlier releases recorded no owners, and these pods may have been deleted since.
     if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
+    // Thaws pods before their probes begin.
+    if (volumes.disk) await this.#backups?.start();
     await this.#runtime.connect();
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));

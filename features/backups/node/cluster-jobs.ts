@@ -56,7 +56,9 @@ function locateCluster({ dataDirectory, agent }: JobContext): LocalCluster {
 }
 
 /** Throws unless this installation may write to the target. */
-async function openTarget(context: JobContext): Promise<{ policy: BackupPolicy; open: (repository: string) => Promise<Restic> }> {
+async function openTarget(
+  context: JobContext,
+): Promise<{ policy: BackupPolicy; open: (repository: string) => Promise<Restic> }> {
   const cluster = locateCluster(context);
   const { policy, access } = await withOwnClient(cluster, readPolicy);
   if (policy.spec.suspend || policy.spec.installation !== ensureInstallation(cluster, context.agent.random))
@@ -73,7 +75,9 @@ async function withExport<T>(context: JobContext, work: (directory: string) => P
   await once(child, 'spawn');
   const closed = once(child, 'close');
   let errors = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (errors = (errors + text).slice(-ERROR_CHARACTERS_MAX)));
+  child.stderr
+    .setEncoding('utf8')
+    .on('data', (text: string) => (errors = (errors + text).slice(-ERROR_CHARACTERS_MAX)));
   const stop = () => void child.stdin.destroy();
   context.signal.addEventListener('abort', stop);
   try {
@@ -82,7 +86,9 @@ async function withExport<T>(context: JobContext, work: (directory: string) => P
     stop();
     // If the child was killed, its files vanished while they were read.
     if ((await closed)[0] === 0 && result) return result;
-    throw new Error(`failed to copy the cluster's objects: ${/^troupe: (.*)/m.exec(errors)?.[1] ?? 'the process was killed'}`);
+    throw new Error(
+      `failed to copy the cluster's objects: ${/^troupe: (.*)/m.exec(errors)?.[1] ?? 'the process was killed'}`,
+    );
   } finally {
     context.signal.removeEventListener('abort', stop);
     stop();

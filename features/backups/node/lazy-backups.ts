@@ -5,7 +5,7 @@ import type { NodeContext } from '../../feature.js';
 import type { NodeBackups } from './node-backups.js';
 
 /** The entries beside the volumes that `NodeBackups` recovers. */
-const UNFINISHED = /^\.transfer-/;
+const UNFINISHED = /^\.(transfer|staging)-/;
 
 export function createLazyBackups(node: NodeContext, agent: AgentView): AgentBackups {
   let loaded: Promise<NodeBackups> | undefined;
@@ -13,7 +13,8 @@ export function createLazyBackups(node: NodeContext, agent: AgentView): AgentBac
   return {
     async start() {
       const root = agent.volumes.builtIn?.directories.root;
-      if (root && (await readdir(root).catch(() => [])).some((name) => UNFINISHED.test(name))) await load();
+      if (root && (await readdir(root).catch(() => [])).some((name) => UNFINISHED.test(name)))
+        await (await load()).thawed;
     },
     poll: async (job) => (await load()).poll(job),
     cancel: async (id) => (await load()).jobs.cancel(id),

@@ -1,10 +1,13 @@
 /** Connects each kind of job to its handler, and gives the handlers the node's disk and restic. */
 import { readdir } from 'node:fs/promises';
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
+import { startDetached } from '../../../node-agent/root-work/root-script.js';
 import type { VolumeDisk } from '../../../node-agent/volumes/pod-volumes.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
 import type { NodeContext } from '../../feature.js';
+import { Staging } from '../snapshot/staging.js';
+import { takeSnapshots } from '../snapshot/take-snapshots.js';
 import { downloadVolume } from './download-volume.js';
 import type { JobContext, JobDisk, JobHandler } from './job-context.js';
 import { type JobControl, JobTable } from './job-table.js';
@@ -14,6 +17,8 @@ import { TransferSteps } from './transfer-steps.js';
 
 export class NodeBackups {
   readonly jobs: JobTable;
+  /** Resolves with the local copies that the last agent left, once their pods run again. */
+  readonly thawed: Promise<readonly Staging[]>;
   readonly #restic: NodeRestic;
   /** Jobs start only after this recovery or cleanup. */
   #ready: Promise<void>;
@@ -21,6 +26,7 @@ export class NodeBackups {
 
   readonly #handlers: { readonly [K in JobKind]?: JobHandler<K> } = {
     fetch: (step, context) => this.#transfers.fetch(step, (name) => downloadVolume(step.snapshot, name, context)),
+    snapshot: takeSnapshots,
     hold: (step) => this.#transfers.hold(step),
     install: (step) => this.#transfers.install(step),
     // A transfer to a simulated node has begun nothing, and must be able to end.
@@ -33,6 +39,7 @@ export class NodeBackups {
   ) {
     this.jobs = new JobTable(agent.clock, (job, control) => this.#run(job, control));
     this.#restic = new NodeRestic(node, agent);
+    this.thawed = agent.volumes.disk ? this.#thaw() : Promise.resolve([]);
     this.#ready = agent.volumes.builtIn ? this.#recover() : Promise.resolve();
   }
 
@@ -44,7 +51,16 @@ export class NodeBackups {
   }
 
   /** Never rejects. */
+  async #thaw(): Promise<Staging[]> {
+    const disk = this.#jobDisk();
+    const left = await Staging.list(disk.root, disk.startDetached, this.agent.clock).catch(() => []);
+    for (const { freezer } of left) await freezer.thawRecorded().catch(this.#warn);
+    return left;
+  }
+
+  /** Never rejects. */
   async #recover(): Promise<void> {
+    for (const staging of await this.thawed) await staging.remove().catch(this.#warn);
     for (const name of await readdir(this.#disk.directories.root).catch(() => []))
       await this.#transfers.recover(name).catch(this.#warn);
   }
@@ -68,7 +84,15 @@ export class NodeBackups {
   #jobDisk(): JobDisk {
     const { directories, asRoot } = this.#disk;
     const { startAsRoot } = this.#restic;
-    return { root: directories.root, pathOf: (volume) => directories.pathOf(volume), asRoot, startAsRoot };
+    return {
+      root: directories.root,
+      pathOf: (volume) => directories.pathOf(volume),
+      asRoot,
+      startAsRoot,
+      // A copy keeps devices and file capabilities.
+      startDetached: (command) =>
+        (this.node.machine?.startAsRoot ?? startDetached)(command, { capabilities: ['MKNOD', 'SETFCAP'] }),
+    };
   }
 
   get #disk(): VolumeDisk {
