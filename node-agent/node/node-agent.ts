@@ -316,7 +316,7 @@ export class NodeAgent {
     // Earlier releases recorded no owners, and these pods may have been deleted since.
     if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
     // Thaws pods before their probes begin.
-    if (volumes.disk) await this.#backups?.start();
+    if (volumes.builtIn) await this.#backups?.start();
     await this.#runtime.connect();
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));

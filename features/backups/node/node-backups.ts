@@ -39,7 +39,7 @@ export class NodeBackups {
   ) {
     this.jobs = new JobTable(agent.clock, (job, control) => this.#run(job, control));
     this.#restic = new NodeRestic(node, agent);
-    this.thawed = agent.volumes.disk ? this.#thaw() : Promise.resolve([]);
+    this.thawed = agent.volumes.builtIn ? this.#thaw() : Promise.resolve([]);
     this.#ready = agent.volumes.builtIn ? this.#recover() : Promise.resolve();
   }
 
