@@ -1,10 +1,11 @@
 /** Busy databases restore correctly from a pause, and PostgreSQL does not from a live copy. */
 import assert from 'node:assert/strict';
+import { parseAmount } from '../../checks/parts.js';
 import type { PlatformContext } from '../../platforms/platform.js';
 import { BackedUpNode } from './backed-up-node.js';
 import { mapped, postgres, sqlite } from './workloads.js';
 
-const ROUNDS = Number(process.env['TROUPE_BACKUP_ROUNDS'] ?? 10);
+const ROUNDS = parseAmount('TROUPE_BACKUP_ROUNDS', process.env['TROUPE_BACKUP_ROUNDS'] ?? '10');
 /** A live copy can be lucky. */
 const LIVE_ROUNDS_MAX = 20;
 

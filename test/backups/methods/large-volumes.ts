@@ -5,7 +5,7 @@ import type { PlatformContext } from '../../platforms/platform.js';
 import { BackedUpNode } from './backed-up-node.js';
 import { postgres, type Workload } from './workloads.js';
 
-const FILES = Number(process.env['TROUPE_BACKUP_FILES'] ?? 100_000);
+const FILES = 100_000;
 const GROWTH_MB_MAX = 50;
 const CHECKSUM = 'find . -type f ! -name sum | sort | xargs /usr/bin/cksum | md5sum';
 

@@ -23,6 +23,17 @@ export const applicationChecks: readonly Check[] = [
     short: { minutes: 2, args: ['1', 'guestbook'] },
   },
   {
+    name: 'backup-methods',
+    about:
+      'Through a real S3 server, PostgreSQL, SQLite and a writer that uses `mmap` restore correctly ten times (`TROUPE_BACKUP_ROUNDS`), and a live copy of PostgreSQL does not (`consistency`). Each method on `docker` and `containerd`, also with `-v2` for cgroup v2, and as `non-root`. Memory, pause and speed with 5 GB (`many-files`, which needs 30 GB of disk) and a `large-database`',
+    run: ['test/backups/methods/main.ts'],
+    programs: ['kubectl', 'postgresql'],
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['features/backups/snapshot', 'node-agent/cgroups'],
+    minutes: 20,
+    short: { minutes: 2, args: ['consistency'], env: { TROUPE_BACKUP_ROUNDS: '1' } },
+  },
+  {
     name: 'compose',
     about:
       "The Compose loader against `docker compose config`: on the tests' own projects, on generated ones (`--generated N`), and on every Compose file below a given directory. At least 80 % of those that load must convert and pass a real server's dry run. [test/compose-corpus](../../test/compose-corpus/README.md) lists public files to use",
