@@ -9,7 +9,7 @@ import { explainFailure, parseLine, ResticError } from './restic-error.js';
 import { type ResticCommand, type ResticOptions, runRestic } from './run-restic.js';
 import { type TargetKind, validateTarget } from './target.js';
 
-export interface BackupOptions extends Pick<ResticCommand, 'prefix'> {
+export interface BackupOptions extends Pick<ResticCommand, 'prefix' | 'allowsVanishedFiles'> {
   readonly tag: string;
   /** RFC 3339 in UTC. Defaults to the machine's time. */
   readonly time?: string | undefined;
@@ -144,7 +144,7 @@ export class Restic {
   }
 
   async #backUp(
-    { tag, time, readsAll, flags = [], prefix }: BackupOptions,
+    { tag, time, readsAll, flags = [], prefix, allowsVanishedFiles }: BackupOptions,
     source: Pick<ResticCommand, 'args' | 'input'>,
   ): Promise<SnapshotResult> {
     const args = ['backup', '--json', `--host=${HOST}`, '--group-by=host', `--tag=${tag}`, RETRY_LOCK, ...flags];
@@ -155,6 +155,7 @@ export class Restic {
       ...source,
       operation,
       prefix,
+      allowsVanishedFiles,
       usesFiles: !source.input,
       args: [...args, ...source.args],
     });
