@@ -79,7 +79,7 @@ check('promise 8: a restored cluster writes nothing to the target until it is re
   const restore = (...args: string[]) => runTroupe(['restore', '--recovery-file', file, '--target', moved, ...args]);
   await t.throwsAsync(restore('--data', data), { message: /has a cluster already/ });
   await t.throwsAsync(restore('--data', copy, '--at', '2001-01-01T00:00:00Z'), { message: /the oldest is from/ });
-  t.log(await restore('--data', copy));
+  await restore('--data', copy);
   t.like((await policyOf(copy)).spec, { suspend: true, target: moved });
   t.regex((await backup(copy, 'enable', '--recovery-file', file, '--keep', '9')).stdout, /suspended/);
   t.deepEqual(list(), before);

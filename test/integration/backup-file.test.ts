@@ -51,8 +51,8 @@ test.serial(
       '--encryption-provider-config',
       path.relative('.', keys),
       '--no-dashboard',
-      '--tls-san',
-      'a.test',
+      '--service-account-issuer',
+      'https://a.test',
     );
     const acknowledged = ['first'];
     await create(data, 'first');

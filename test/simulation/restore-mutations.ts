@@ -1,6 +1,20 @@
 /** Mutations of the rules for what a restore has lost. */
 const rules: readonly (readonly [name: string, module: string, test: string, find: string, replace: string])[] = [
   [
+    'a surviving volume is replaced',
+    'cli/commands/restore/plan-recovery.js',
+    'unit/cli/commands/restore/plan-recovery',
+    'state.mayHave(name, directory)',
+    'false',
+  ],
+  [
+    'a volume is restored twice',
+    'cli/commands/restore/plan-recovery.js',
+    'unit/cli/commands/restore/plan-recovery',
+    '!== lastTransferOf(volume)',
+    '=== undefined',
+  ],
+  [
     'a removal is not recorded',
     'fleet/state/fleet-records.js',
     'integration/returning-machine',

@@ -1,4 +1,4 @@
-import { type Check, CLUSTER_PROGRAMS } from '../check.js';
+import { type Check, CLUSTER_PROGRAMS, tests } from '../check.js';
 
 export const fleetChecks: readonly Check[] = [
   {
@@ -57,6 +57,18 @@ export const fleetChecks: readonly Check[] = [
     minutes: 10,
     args: ['1'],
     short: { minutes: 4, args: ['1', '--upgrades', '--simulated'] },
+  },
+  {
+    name: 'disaster',
+    about:
+      "Lab machines are destroyed, and the manual's commands restore PostgreSQL from a real S3 server. Also a drill, a surviving worker, and `troupe backup enable`",
+    run: tests('--timeout=30m', 'test/backups/policy.test.ts', 'test/backups/disaster.test.ts'),
+    env: { TROUPE_TEST_BACKUPS: '1' },
+    programs: [...CLUSTER_PROGRAMS, 'postgresql'],
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['cli/commands/backup', 'cli/commands/restore', 'features/backups/cluster', 'fleet/backup'],
+    minutes: 10,
+    short: { minutes: 3, args: ['--match=promise 8*', '--match=a single node*'] },
   },
   {
     name: 'operations',
