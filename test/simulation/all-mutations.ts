@@ -25,6 +25,7 @@ import { agingMutations } from './aging/aging-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
 import { type TestedMutation, testedMutations } from './tested-mutations.js';
 import { healingMutations } from './healing/healing-mutations.js';
+import { backupMutations } from './backups/backup-mutations.js';
 
 export type JudgedMutation = (Mutation & { readonly by: SimulationKind }) | (TestedMutation & { readonly by: 'test' });
 
@@ -44,6 +45,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...storeMutations.map((mutation) => ({ ...mutation, by: 'stores' as const })),
   ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),
   ...helmMutations.map((mutation) => ({ ...mutation, by: 'helm' as const })),
+  ...backupMutations.map((mutation) => ({ ...mutation, by: 'backups' as const })),
   ...deviceMutations.map((mutation) => ({ ...mutation, by: 'devices' as const })),
   ...shareMutations.map((mutation) => ({ ...mutation, by: 'shares' as const })),
   ...federationMutations.map((mutation) => ({ ...mutation, by: 'federation' as const })),

@@ -13,7 +13,7 @@ import {
   type CrashPoint,
   SimControlPlane,
 } from '../../simulator/cluster/sim-control-plane.js';
-import { SimMachine } from './sim-machine.js';
+import { type MachineParts, SimMachine } from './sim-machine.js';
 import type { SimProcess } from '../../simulator/world/sim-process.js';
 import type { SeededRandom } from '../../simulator/world/seeded-random.js';
 import { SimBus } from '../../simulator/world/sim-bus.js';
@@ -163,10 +163,10 @@ export class Cluster {
     this.#operator.clock.after(10 + this.#random.next() * this.#random.pick([50, 1_000, 8_000]), () => this.begin());
   }
 
-  addMachine(): SimMachine {
+  addMachine(parts?: MachineParts): SimMachine {
     const number = ++this.#machinesMade;
     const name = `node-${number}`;
-    const machine = new SimMachine(name, this.world, this.#bus, this.#network, `10.0.0.${number}`);
+    const machine = new SimMachine(name, this.world, this.#bus, this.#network, `10.0.0.${number}`, parts);
     machine.onEvicted = (pod) => this.faults.count('evicted for its disk', `${pod} on ${name}`);
     this.machines.set(machine.name, machine);
     machine.runtime.watch((event) => this.places.seen(machine.name, event));

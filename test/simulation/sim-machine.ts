@@ -3,6 +3,7 @@ import type { Bus } from '../../bus/bus.js';
 import type { ClaimHost } from '../../node-agent/claims/claim-host.js';
 import { MemoryAgentState } from '../../node-agent/node/agent-state.js';
 import type { HousekeepingContext, Housekeeping } from '../../node-agent/node/lazy-housekeeping.js';
+import type { NodeAgentDependencies } from '../../node-agent/node/agent-dependencies.js';
 import { NodeAgent } from '../../node-agent/node/node-agent.js';
 import type { MachineGauge } from '../../node-agent/housekeeping/machine-gauge.js';
 import { NodeHousekeeping } from '../../node-agent/housekeeping/node-housekeeping.js';
@@ -37,6 +38,8 @@ const THRESHOLDS = parseThresholds('memory.available<100Mi,nodefs.available<10%,
 /** Shorter than the recovery phase, by whose end nodes must have no taints. */
 const TOLD_MS = 60_000;
 
+export type MachineParts = Partial<Pick<NodeAgentDependencies, 'volumes' | 'createBackups'>>;
+
 export class SimMachine {
   readonly hardware: SimProcess;
   readonly runtime: DiskRuntime;
@@ -63,6 +66,7 @@ export class SimMachine {
     private readonly bus: { of(life: SimProcess): Bus },
     private readonly network: SimulatedNetwork,
     readonly address: string,
+    private readonly parts: MachineParts = {},
   ) {
     this.hardware = world.life(`machine ${name}`);
     const random = world.random(`machine ${name}`);
@@ -115,7 +119,8 @@ export class SimMachine {
       bus: this.bus.of(life),
       runtime: life.scoped(this.runtime),
       transport: life.scoped(new SimulatedTransport(this.network)),
-      volumes: life.scoped(this.#volumes),
+      volumes: life.scoped(this.parts.volumes ?? this.#volumes),
+      createBackups: this.parts.createBackups,
       dataStore: life.scoped(this.#state),
       claimHost: this.claimHostOf?.(life),
       clock: life.clock,

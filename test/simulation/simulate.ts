@@ -27,6 +27,7 @@ interface Options {
   readonly aging?: true;
   readonly stalls?: true;
   readonly helm?: true;
+  readonly backups?: true;
   readonly devices?: true;
   readonly shares?: true;
   readonly federation?: true;
@@ -57,6 +58,7 @@ const values = new Command('npm run simulate --')
   .option('--aging', 'Simulate 400 days of expiry and renewal')
   .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
+  .option('--backups', 'Simulate backups, restores and moves of a volume while agents and the control plane are killed')
   .option('--devices', 'Like --full, with pods that compete for devices through ResourceClaims')
   .option('--shares', 'Simulate fair shares, gang reservations and ScoringPolicies on three hosts')
   .option('--federation', 'Simulate a hub and its members under crashes, partitions and a restore from an old backup')
@@ -97,6 +99,7 @@ const kind: SimulationKind =
       'stores',
       'sinks',
       'helm',
+      'backups',
       'reconnects',
       'aging',
       'stalls',

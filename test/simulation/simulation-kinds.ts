@@ -15,6 +15,7 @@ import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
 import { runHealingSimulation } from './healing/run-healing-simulation.js';
+import { runBackupSimulation } from './backups/run-backup-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -38,6 +39,7 @@ export interface SeedReport {
  * - `stores`: like `hosts`, with types that move between two store servers.
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
+ * - `backups`: a single-process cluster whose database is backed up, restored and moved.
  * - `devices`: like `full`, with pods that compete for devices through ResourceClaims.
  * - `shares`: three complete control planes with fair shares, gang reservations and ScoringPolicies.
  * - `federation`: a single-process hub, and the agents of modelled members.
@@ -57,6 +59,7 @@ export type SimulationKind =
   | 'stores'
   | 'sinks'
   | 'helm'
+  | 'backups'
   | 'devices'
   | 'shares'
   | 'federation'
@@ -76,6 +79,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   stores: (seed) => runHostSimulation(seed, true),
   sinks: runSinkSimulation,
   helm: runHelmSimulation,
+  backups: runBackupSimulation,
   devices: runDeviceSimulation,
   shares: runShareSimulation,
   federation: runFederationSimulation,

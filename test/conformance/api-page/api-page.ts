@@ -1,4 +1,6 @@
 /** Renders the page that compares the served API with Kubernetes v1.37. It has no side effects. */
+import { backupDefinitions } from '../../../schemas/backups/backup-definitions.js';
+import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
 import { helmDefinitions } from '../../../schemas/helm/helm-definitions.js';
 import { type ApiRow, verbNames } from './stable-api.js';
 
@@ -70,12 +72,13 @@ version. These differences are intentional:
 type Described = Readonly<Record<string, { readonly type: string; readonly description: string }>>;
 
 /** Lists the fields of each type's spec, as its CRD describes them. */
-function helmSection(): string {
-  const tables = helmDefinitions.map(({ spec: { names, versions } }) => {
+function bundleSection(definitions: readonly CustomResourceDefinition[], manual: string): string {
+  const tables = definitions.map(({ spec: { names, versions } }) => {
     const schema = versions[0]!.schema!.openAPIV3Schema as {
       description: string;
-      properties: { spec: { properties: Described } };
+      properties: { spec?: { properties: Described } };
     };
+    if (!schema.properties.spec) return `### ${names.kind}\n\n${schema.description}`;
     const rows = Object.entries(schema.properties.spec.properties).map(
       ([name, { type, description }]) => `| \`${name}\` | ${type} | ${description} |`,
     );
@@ -89,9 +92,8 @@ function helmSection(): string {
       ...rows,
     ].join('\n');
   });
-  const intro =
-    'These namespaced custom resources are installed on first use. See [HelmChart objects](../guides/helm-charts.md).';
-  return ['## helm.troupe.dev/v1', intro, ...tables].join('\n\n');
+  const intro = `These custom resources are installed on first use. See ${manual}.`;
+  return [`## ${definitions[0]!.spec.group}/v1`, intro, ...tables].join('\n\n');
 }
 
 export function apiPage(stable: readonly ApiRow[], served: readonly ApiRow[]): string {
@@ -112,7 +114,9 @@ serves. ${rows.length - wanting} of ${rows.length} rows match Kubernetes. An emp
 
 ${sections.join('\n\n')}
 
-${helmSection()}
+${bundleSection(helmDefinitions, '[HelmChart objects](../guides/helm-charts.md)')}
+
+${bundleSection(backupDefinitions, '[Backup and restore](../operations/backup-and-restore.md)')}
 
 ${openApiSection}
 `;

@@ -1,0 +1,75 @@
+/** The mutations of backups and transfers. */
+import type { Mutation } from '../mutations.js';
+import type { TestedMutation } from '../tested-mutations.js';
+
+type Rule = readonly [name: string, module: string, find: string, replace: string];
+
+const [PHASES, STEPS, PLAN] = ['controller/transfer-phases', 'node/transfer-steps', 'controller/plan-transfer'];
+
+const simulated: readonly Rule[] = [
+  ['a transfer does not wait for the writers', PHASES, 'holds.every(', 'holds.some('],
+  ["a move's last upload trusts timestamps", PHASES, 'readsAll: isLast', 'readsAll: false'],
+  ['the old copy stays in place', PHASES, 'this.#end(one.oldNode, one, true)', 'this.#end(one.oldNode, one, false)'],
+  ['undoing discards the old copy', PHASES, 'this.#end(one.oldNode, one, false)', 'this.#end(one.oldNode, one, true)'],
+  ['a switch installs again after its end', PHASES, 'await this.#objects.isSwitched(one)', 'false'],
+  ['a pod stays on the old node', 'controller/transfer-objects', 'pod.spec.nodeName === one.oldNode', 'false'],
+  [
+    'a move leaves the other claims of its pod',
+    PLAN,
+    'planMove(views, [...named, ...siblings]',
+    'planMove(views, named',
+  ],
+  [
+    'a deleted transfer is not undone',
+    'controller/transfer-reconciler',
+    'await setFinalizer(work, transfer, true);',
+    '',
+  ],
+  ['a late request outlives its transfer', STEPS, 'this.#ended().includes(keyOf(step))', 'false'],
+  ['a late end affects a volume that has returned', STEPS, 'if (this.#holds(step)) {', 'if (true) {'],
+  ['any download is installed', STEPS, 'record.fetched.snapshotId === snapshotId', 'true'],
+  ['a run is complete without a claim', 'controller/backup-runner', "outcome.result === 'Failed'", 'false'],
+  ['a listed snapshot expires', 'controller/retention', '!snapshots.some(', '![].some('],
+];
+
+const tested: readonly Rule[] = [
+  [
+    'a restored cluster writes to the target',
+    'controller/backup-target',
+    'spec.installation !== installation',
+    'false',
+  ],
+  [
+    'a restored cluster continues a transfer',
+    'controller/transfer-reconciler',
+    'if (transfer.status.installation !==',
+    'if (false && 0 !==',
+  ],
+  [
+    'a silent node counts as lost',
+    'controller/backup-views',
+    'node.taints.some(',
+    '[{ key: "node.kubernetes.io/out-of-service" }].some(',
+  ],
+  [
+    "a claim can name another's volume",
+    'controller/backup-views',
+    'volume.spec.claimRef?.uid !== claim.metadata.uid',
+    'false',
+  ],
+  ['a copy prunes its original', 'controller/catalogs', 'repository.startsWith(repositoriesOf(key))', 'true'],
+  ['a pod without a controller is evicted', PLAN, '!controllerOf(pod)', 'false'],
+];
+
+const toMutation = ([name, module, find, replace]: Rule): Mutation => ({
+  name: `backups: ${name}`,
+  module: `features/backups/${module}.js`,
+  find,
+  replace,
+});
+
+export const backupMutations: readonly Mutation[] = simulated.map(toMutation);
+export const testedBackupMutations: readonly TestedMutation[] = tested.map((rule) => ({
+  ...toMutation(rule),
+  test: 'simulation/backup-stories',
+}));

@@ -1,0 +1,129 @@
+/** Nodes with the real job table and transfer steps, on modelled disks and with a modelled restic. */
+import { JobTable } from '../../../features/backups/node/job-table.js';
+import { TransferSteps } from '../../../features/backups/node/transfer-steps.js';
+import type { AgentBackups, AgentView } from '../../../node-agent/node/agent-features.js';
+import { sleep } from '../../../runtime/process/clock.js';
+import type { BackupJob, JobKind, JobRequest, JobResult } from '../../../schemas/messages/backup-jobs.js';
+import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
+import type { Cluster } from '../cluster.js';
+import { type Content, SimVolumeDisk } from './sim-volume-disk.js';
+
+type Handlers = { [K in JobKind]: (request: JobRequest<K>, signal: AbortSignal) => Promise<JobResult<K>> };
+
+export class SimBackupNodes {
+  readonly disks = new Map<string, SimVolumeDisk>();
+  /** The snapshots in the target, by ID. */
+  readonly bucket = new Map<string, { repository: string; tag: string; value: number }>();
+  readonly jobs: (BackupJob & { node: string })[] = [];
+  installation = 'first';
+  /** Scales the chance of each fault. */
+  roughness = 0;
+  readonly #tables = new Map<string, JobTable>();
+  readonly #random: SeededRandom;
+  #lastId = 0;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly count: (fault: string) => void,
+  ) {
+    this.#random = cluster.world.random('backup nodes');
+  }
+
+  add(): void {
+    const volumes = new SimVolumeDisk();
+    const { name } = this.cluster.addMachine({ volumes, createBackups: (agent) => this.#open(agent, volumes) });
+    this.disks.set(name, volumes);
+  }
+
+  #open(agent: AgentView, disk: SimVolumeDisk): AgentBackups {
+    const { clock, nodeName: node } = agent;
+    const change = async (effect: () => unknown) => {
+      await sleep(clock, this.#random.between(1, 30));
+      effect();
+      this.#maybeCrash(node);
+      await sleep(clock, 1);
+    };
+    const steps = new TransferSteps(disk.forTransfers(agent, change), clock);
+    const handlers = this.#handlersOf(agent, disk, steps);
+    const recovered = Promise.all([...disk.entries.keys()].map((name) => steps.recover(name)));
+    const table = new JobTable(clock, async (job, { signal }) => {
+      await recovered;
+      this.jobs.push({ ...job, node });
+      this.cluster.world.trace.add(`${node} runs the job ${job.kind}`);
+      this.#maybeRepeat(node, job);
+      return handlers[job.kind](job.request as never, signal);
+    });
+    this.#tables.set(node, table);
+    return {
+      start: async () => {},
+      poll: (job) => table.poll(job),
+      cancel: async (id) => table.cancel(id),
+      stop: () => table.stop(),
+    };
+  }
+
+  #handlersOf({ clock, nodeName }: AgentView, { entries }: SimVolumeDisk, steps: TransferSteps): Handlers {
+    const transmit = async (signal: AbortSignal) => {
+      this.#maybeCrash(nodeName);
+      await sleep(clock, this.#random.between(100, 3_000), signal);
+      if (this.#occurs('target failure', 0.03)) throw new Error('the target is unreachable');
+      return null;
+    };
+    const store = (repository: string, tag: string, value: number) => {
+      const id = String(++this.#lastId).padStart(64, '0');
+      this.bucket.set(id, { repository, tag, value });
+      return { id, bytes: 1 };
+    };
+    return {
+      identify: async () => ({ installation: this.installation }),
+      checkTarget: (_, signal) => transmit(signal),
+      saveCluster: ({ tag }, signal) => transmit(signal).then(() => store('cluster', tag, 0)),
+      forget: async ({ snapshots }, signal) => {
+        for (const [id, { repository, tag }] of this.bucket)
+          if (snapshots.some((one) => one.repository === repository && one.tag === tag)) this.bucket.delete(id);
+        return transmit(signal);
+      },
+      snapshot: async ({ volumes, tag, readsAll }, signal) => {
+        // A live copy that trusts timestamps is torn.
+        const values = volumes.map(({ volume, method }) =>
+          method === 'Live' && !readsAll ? -1 : (entries.get(volume) as Content).value,
+        );
+        await transmit(signal);
+        return volumes.map(({ access }, i) => store(access.repository, tag, values[i]!));
+      },
+      fetch: (step, signal) =>
+        steps.fetch(step, async (name) => {
+          entries.set(name, { value: -1 });
+          await transmit(signal);
+          entries.set(name, { value: step.snapshot ? this.bucket.get(step.snapshot.id)!.value : 0 });
+          return name;
+        }),
+      hold: (step) => steps.hold(step),
+      install: (step) => steps.install(step),
+      end: (step) => steps.end(step),
+    };
+  }
+
+  #maybeCrash(node: string): void {
+    if (this.#occurs('control plane crash', 0.02)) this.cluster.arm('step', this.#random.between(1, 60));
+    if (!this.#occurs('agent crash', 0.03)) return;
+    const machine = this.cluster.machines.get(node)!;
+    machine.crashAgent();
+    machine.hardware.clock.after(this.#random.pick([100, 1_000, 5_000, 70_000]), () => machine.startAgent());
+  }
+
+  /** As from a controller that was paused, and has lost its shard meanwhile. */
+  #maybeRepeat(node: string, job: BackupJob): void {
+    if (!('transfer' in job.request) || !this.#occurs('late request', 0.2)) return;
+    const machine = this.cluster.machines.get(node)!;
+    machine.hardware.clock.after(this.#random.between(1, this.#random.pick([15_000, 60_000])), () => {
+      if (machine.hasAgent) void this.#tables.get(node)!.poll({ ...job, id: `${job.id}+` });
+    });
+  }
+
+  #occurs(fault: string, chance: number): boolean {
+    const occurs = this.#random.chance(chance * this.roughness);
+    if (occurs) this.count(fault);
+    return occurs;
+  }
+}
