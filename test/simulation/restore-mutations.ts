@@ -88,8 +88,8 @@ const rules: readonly (readonly [name: string, module: string, test: string, fin
     'a bound volume counts as unknown',
     'runtime/services/known-volumes.js',
     'unit/features/problems/finder/restore-findings',
-    'names.has(volume) ||',
-    '',
+    'isHere(byName.get(volume))',
+    'false',
   ],
   [
     'an unknown volume cannot be undeleted',

@@ -6,6 +6,7 @@ import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
+import { nodeJobMutations } from './node-job-mutations.js';
 
 export interface TestedMutation extends Mutation {
   /** Relative to `test/`, without `.test.ts`. */
@@ -37,6 +38,7 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: '0',
   },
   ...restoreMutations,
+  ...nodeJobMutations,
   { ...VIEWS, name: 'a large view is filled in one turn', find: '?? FILL_AT_ONCE_MAX', replace: '?? Infinity' },
   { ...VIEWS, name: 'filling a view undoes a change', find: 'this.#source.get(entry.key) === entry', replace: 'true' },
   {

@@ -7,6 +7,10 @@ import { FLEET_LABEL } from '../../../../../schemas/fleet/machine-record.js';
 import type { NodeQueryOpen } from '../../../../../schemas/messages/node-queries.js';
 import { SITE_LABEL } from '../../../../../schemas/sites/site.js';
 import { namespaces, startStage } from '../../../../harness/stage.js';
+import { DIRECTORY_NODES, DIRECTORY_PROVISIONER } from '../../../../../schemas/kinds/storage/directory-volumes.js';
+import { PROVISIONED_BY } from '../../../../../schemas/kinds/storage/volume-annotations.js';
+import { knownVolumes } from '../../../../../runtime/services/known-volumes.js';
+import type { CacheEntry } from '../../../../../runtime/views/resource-cache.js';
 
 const aVolume = (name: string, path: string) => ({
   apiVersion: 'v1',
@@ -49,4 +53,11 @@ test('lost machines and volumes are problems, and a site is not asked at each se
   t.deepEqual(await commands(), expected);
   await clock.advance(60_000);
   t.deepEqual([await commands(), await commands('nodes'), queries], [expected, [], 1]);
+});
+
+test('the copy that a lost node has kept of a restored volume is unknown', (t) => {
+  const annotations = { [PROVISIONED_BY]: DIRECTORY_PROVISIONER, [DIRECTORY_NODES]: 'new' };
+  const object = { metadata: { annotations }, spec: { local: { path: '/claimed-volumes/shop_db_pvc-1' } } };
+  const isKnown = knownVolumes([{ name: 'pvc-1', object } as unknown as CacheEntry], [{ uid: '1' } as CacheEntry]);
+  t.deepEqual([isKnown('pvc-1', 'new'), isKnown('pvc-1', 'lost')], [true, false]);
 });
