@@ -14,11 +14,12 @@ const PACKAGES = [
   ['apparmor', 'ca-certificates', 'kmod', 'tini', 'xz-utils'], // The engine runs these.
   ['curl', 'e2fsprogs', 'git', 'openssl', 'procps'],
   ['nfs-common', 'nfs-kernel-server', 'systemd'], // Their tests are skipped without them.
+  ['openssh-client'], // For the check of SFTP targets.
 ].flat();
 
 /** Programs that often come from elsewhere, or that are links which no package lists. */
 const PROGRAMS =
-  /^(node(js)?|np[mx]|go|helm[34]?|(docker|containerd|ip6?tables|which).*|ctr|runc|busybox|g?awk|policy-rc\.d)$/;
+  /^(node(js)?|np[mx]|go|helm[34]?|micromamba|(docker|containerd|ip6?tables|which).*|ctr|runc|busybox|g?awk|policy-rc\.d)$/;
 
 const queryPackages = (...args: readonly string[]): string[] =>
   (spawnSync('dpkg-query', args, { encoding: 'utf8', maxBuffer: 64 * 1_024 * 1_024 }).stdout ?? '').split('\n');

@@ -97,10 +97,10 @@ test('restic 0.17 and later are accepted', (t) => {
   );
 });
 
-skipIf(onPath('bzip2') ? undefined : 'needs bzip2')(
+skipIf(onPath('busybox') ? undefined : 'needs BusyBox')(
   'a download is installed only with the pinned checksum',
   async (t) => {
-    const archive = execFileSync('bzip2', { input: '#!/bin/sh\necho restic 0.18.1\n' });
+    const archive = execFileSync('busybox', ['bzip2'], { input: '#!/bin/sh\necho restic 0.18.1\n' });
     const server = createServer(({ url = '' }, response) =>
       response.end(/^\/restic_0\.18\.1_\w+\.bz2$/.test(url) ? archive : ''),
     );
