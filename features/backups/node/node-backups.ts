@@ -8,6 +8,7 @@ import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/m
 import type { NodeContext } from '../../feature.js';
 import { Staging } from '../snapshot/staging.js';
 import { takeSnapshots } from '../snapshot/take-snapshots.js';
+import { clusterJobs } from './cluster-jobs.js';
 import { downloadVolume } from './download-volume.js';
 import type { JobContext, JobDisk, JobHandler } from './job-context.js';
 import { type JobControl, JobTable } from './job-table.js';
@@ -29,6 +30,7 @@ export class NodeBackups {
     snapshot: takeSnapshots,
     hold: (step) => this.#transfers.hold(step),
     install: (step) => this.#transfers.install(step),
+    ...clusterJobs,
     // A transfer to a simulated node has begun nothing, and must be able to end.
     end: async (step) => (this.agent.volumes.builtIn ? this.#transfers.end(step) : null),
   };
