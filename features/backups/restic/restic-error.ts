@@ -34,6 +34,7 @@ const BY_EXIT_CODE: Readonly<Record<number, ResticFailure>> = {
 };
 /** The first match counts: a failure of the target also makes restic report data as missing. */
 const BY_OUTPUT: readonly (readonly [ResticFailure, RegExp])[] = [
+  ['missing', /bucket does not exist/],
   ['password', /wrong password/],
   ['full', /no space left|quota exceeded|QuotaExceeded|StorageFull|minimum free|insufficient storage/i],
   ['untrusted', /x509:|Host key verification failed/],

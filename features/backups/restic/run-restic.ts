@@ -142,7 +142,7 @@ class ResticRun {
     if (line.includes('operation successful after')) this.#errors.length = 0;
     if (!line.includes('retrying after')) return;
     const error = this.#explain(1, [line]);
-    if (LONG_RETRY.test(line) || ['full', 'denied', 'untrusted'].includes(error.reason)) this.#stop(error);
+    if (LONG_RETRY.test(line) || ['missing', 'full', 'denied', 'untrusted'].includes(error.reason)) this.#stop(error);
   }
 
   /** Rejects if restic makes no progress while a second restic cannot reach the target either. */
