@@ -1,18 +1,14 @@
 /** Debian's OpenSSH server on the loopback address, with keys of its own. It serves only SFTP. Needs root. */
 import { execFileSync, spawn } from 'node:child_process';
-import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
+import { BACKUP_PROGRAMS } from '../../tools/test-runner/test-backup-programs.js';
 import { freePort } from '../harness/nats-server.js';
-
-const unpacked = path.resolve(import.meta.dirname, '..', '..', 'openssh-server');
-const find = (pattern: string): string[] => globSync(path.join(unpacked, pattern));
 
 /** The target is `directory/target`. */
 export async function startSftpServer(directory: string) {
-  mkdirSync(unpacked, { recursive: true });
-  if (find('usr/sbin/sshd').length === 0)
-    await unpackPackage(unpacked, { name: 'openssh-server', suite: machineSuite()!, withDependencies: true });
+  const unpacked = path.resolve(await BACKUP_PROGRAMS.sshd(), '../../..');
+  const find = (pattern: string): string[] => globSync(path.join(unpacked, pattern));
   const read = (name: string): string => readFileSync(path.join(directory, name), 'utf8');
   for (const name of ['host', 'user'])
     execFileSync('ssh-keygen', ['-qt', 'ed25519', '-N', '', '-f', name], { cwd: directory });

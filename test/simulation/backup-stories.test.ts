@@ -212,3 +212,19 @@ story('the schedule starts runs, and settings that cannot work are refused', asy
     message: /immutable/,
   });
 });
+
+story('a retained volume keeps its data if its claim is deleted while a move switches', async (t, rig) => {
+  const [volume, from, to] = [rig.volumeOf('log'), rig.nodeOf('log'), rig.otherNodes()[0]!];
+  await rig.write('PATCH', `/api/v1/persistentvolumes/${volume}`, {
+    spec: { persistentVolumeReclaimPolicy: 'Retain' },
+  });
+  await rig.write('DELETE', '/apis/apps/v1/namespaces/default/deployments/db');
+  const request = await rig.request('VolumeTransfer', { action: 'Move', claims: BOTH, node: to });
+  while (request.read()?.['status']?.phase !== 'Switching') await rig.client.sleep(2);
+  rig.cluster.machines.get(to)!.crashAgent();
+  await rig.write('DELETE', `${CORE}/persistentvolumeclaims/log`);
+  await rig.until('the claim is gone', () => !rig.volumeOf('log'));
+  rig.cluster.machines.get(to)!.startAgent();
+  await request.ended();
+  t.true(rig.nodes.disks.get(from)!.entries.has(volume));
+});

@@ -27,5 +27,12 @@ export const nodeJobMutations = [
   mounts('a lost node mounts its old copy', '!builtIn.nodes', 'false && !builtIn.nodes'),
   table('two jobs work on one volume', 'earlier.map(', '[].map('),
   table("a transfer's end cancels a backup", 'other.owner !== owner', 'false'),
+  {
+    name: 'node jobs: a volume that did not move goes to the trash',
+    module: 'features/backups/controller/transfer-phases.js',
+    test: 'simulation/backup-stories',
+    find: 'this.#end(one.oldNode, one, hasMoved)',
+    replace: 'this.#end(one.oldNode, one, true)',
+  },
   known("a lost node's copy is not reported", '.includes(node)', '.length'),
 ];

@@ -19,7 +19,7 @@ const PACKAGES = [
 
 /** Programs that often come from elsewhere, or that are links which no package lists. */
 const PROGRAMS =
-  /^(node(js)?|np[mx]|go|helm[34]?|micromamba|(docker|containerd|ip6?tables|which).*|ctr|runc|busybox|g?awk|policy-rc\.d)$/;
+  /^(node(js)?|np[mx]|go|helm[34]?|restic|weed|(docker|containerd|ip6?tables|which).*|ctr|runc|busybox|g?awk|policy-rc\.d)$/;
 
 const queryPackages = (...args: readonly string[]): string[] =>
   (spawnSync('dpkg-query', args, { encoding: 'utf8', maxBuffer: 64 * 1_024 * 1_024 }).stdout ?? '').split('\n');

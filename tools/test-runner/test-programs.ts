@@ -1,6 +1,7 @@
 /** The programs that tests and checks start, which are found or else unpacked below build/. */
 import path from 'node:path';
 import type { Progress } from '../../server/process/progress.js';
+import { BACKUP_PROGRAMS } from './test-backup-programs.js';
 import { ensureChromium } from './test-chromium.js';
 import { ensureKubectl } from './test-kubectl.js';
 import { ensureFaketime, type TestServer, unpackServer } from './test-servers.js';
@@ -8,7 +9,7 @@ import { ensureFaketime, type TestServer, unpackServer } from './test-servers.js
 export const QUICK_PROGRAMS = ['kubectl', 'nats-server', 'redis-server', 'faketime'] as const;
 export const ALL_PROGRAMS = [...QUICK_PROGRAMS, 'strace', 'haproxy', 'nginx', 'postgresql', 'chromium'] as const;
 
-export type Program = (typeof ALL_PROGRAMS)[number];
+export type Program = (typeof ALL_PROGRAMS)[number] | keyof typeof BACKUP_PROGRAMS;
 
 export interface Programs {
   readonly binaries: string[];
@@ -34,7 +35,9 @@ export async function providePrograms(names: readonly Program[], progress: Progr
   return programs;
 }
 
-function provide(name: Program, progress: Progress): Promise<TestServer> {
+async function provide(name: Program, progress: Progress): Promise<TestServer> {
+  if (name === 'restic' || name === 'weed' || name === 'sshd')
+    return { kind: 'found', binary: await BACKUP_PROGRAMS[name]() };
   const directory = path.resolve(import.meta.dirname, '..', '..', name === 'faketime' ? 'libfaketime' : name);
   if (name === 'kubectl') return ensureKubectl(directory, progress);
   if (name === 'faketime') return ensureFaketime(directory, progress);

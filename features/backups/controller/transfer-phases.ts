@@ -67,8 +67,11 @@ export class TransferPhases {
     await this.#objects.evictStrays();
     // The new node comes first, so that the pods start even if the old one is down.
     for (const one of this.#volumes) await this.#end(this.#node, one, false);
-    for (const one of this.#volumes)
-      if (one.oldNode && one.oldNode !== this.#node) await this.#end(one.oldNode, one, true);
+    for (const one of this.#volumes) {
+      // The volume of a claim that was deleted meanwhile has not moved, and may have to be retained.
+      const hasMoved = await this.#objects.isSwitched(one);
+      if (one.oldNode && one.oldNode !== this.#node) await this.#end(one.oldNode, one, hasMoved);
+    }
     await this.#expireUploads();
     const names = this.#volumes.map(({ claim, snapshot }) =>
       this.#isMove ? claim : `${claim} ${snapshot ? `as of ${snapshot.time}` : 'as an empty volume'}`,

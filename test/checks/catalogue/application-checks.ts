@@ -23,6 +23,17 @@ export const applicationChecks: readonly Check[] = [
     short: { minutes: 2, args: ['1', 'guestbook'] },
   },
   {
+    name: 'backup-kills',
+    about:
+      'The agents, restic, the S3 server and the control plane are killed at each step of a backup, a restore and a move. No row is lost, the pod runs again, and the next run succeeds. `move/` or `/restic` selects cases',
+    run: ['test/backups/kills/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['features/backups/controller', 'features/backups/node'],
+    minutes: 25,
+    short: { minutes: 3, args: ['backup/pause/agent', 'restore/download/restic', 'move/switch/control-plane'] },
+  },
+  {
     name: 'backup-methods',
     about:
       'Through a real S3 server, PostgreSQL, SQLite and a writer that uses `mmap` restore correctly ten times (`TROUPE_BACKUP_ROUNDS`), and a live copy of PostgreSQL does not (`consistency`). Each method on `docker` and `containerd`, also with `-v2` for cgroup v2, and as `non-root`. Memory, pause and speed with 5 GB (`many-files`, which needs 30 GB of disk) and a `large-database`',
@@ -32,6 +43,19 @@ export const applicationChecks: readonly Check[] = [
     covers: ['features/backups/snapshot', 'node-agent/cgroups'],
     minutes: 20,
     short: { minutes: 2, args: ['consistency'], env: { TROUPE_BACKUP_ROUNDS: '1' } },
+  },
+  {
+    name: 'backup-targets',
+    about:
+      'The real restic with a directory, S3 and SFTP, and with a wrong password, a full disk, a damaged repository and an unreachable bucket. Also an agent without root',
+    run: tests('--timeout=10m', 'test/backups/targets.test.ts', 'test/backups/without-root.test.ts'),
+    env: { TROUPE_TEST_BACKUPS: '1' },
+    programs: ['restic', 'weed', 'sshd'],
+    needs: ['root', 'Debian', 'micromamba'],
+    partsNeed: ['Docker'],
+    covers: ['features/backups/node', 'features/backups/restic'],
+    minutes: 5,
+    short: { minutes: 1, args: ['--match=files return*'] },
   },
   {
     name: 'compose',

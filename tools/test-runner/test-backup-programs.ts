@@ -1,0 +1,32 @@
+/** Provides the programs of the backup checks. They are fetched first, because the tests have no network. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { findRestic } from '../../features/backups/restic/find-restic.js';
+import { findExecutable } from '../../server/dependencies/inspect-dependency.js';
+import { machineSuite, unpackPackage } from '../debian-package.js';
+
+const build = path.resolve(import.meta.dirname, '..', '..');
+
+function fromCondaForge(program: string, release: string): string {
+  const prefix = path.join(build, `conda-${program}`);
+  const file = path.join(prefix, 'bin', program);
+  if (!existsSync(file)) execFileSync('micromamba', ['create', '-qy', '-p', prefix, '-c', 'conda-forge', release]);
+  return file;
+}
+
+/** Each returns the executable. */
+export const BACKUP_PROGRAMS = {
+  async restic(): Promise<string> {
+    const found = await findRestic();
+    return 'path' in found ? found.path : fromCondaForge('restic', 'restic=0.18.1');
+  },
+  weed: (): string => findExecutable('weed') ?? fromCondaForge('weed', 'seaweedfs=4.18'),
+  async sshd(): Promise<string> {
+    const name = 'openssh-server';
+    const [directory, file] = [path.join(build, name), path.join(build, name, 'usr/sbin/sshd')];
+    mkdirSync(directory, { recursive: true });
+    if (!existsSync(file)) await unpackPackage(directory, { name, suite: machineSuite()!, withDependencies: true });
+    return file;
+  },
+};
