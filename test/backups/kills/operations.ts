@@ -91,7 +91,8 @@ export class Operations {
       before.some((row) => !rows.includes(row)),
       'the restore has replaced nothing',
     );
-    this.#replaced = all.difference(new Set(rows));
+    this.#replaced = all;
+    for (const row of rows) all.delete(row);
     assertHasRows('the trash', findEntries(this.lab.machines, '.deleted-*').flatMap(rowsIn), [...this.#replaced]);
   }
 

@@ -49,5 +49,6 @@ export const findEntries = (machines: readonly LabMachine[], pattern: string): s
   globSync(machines.map((one) => one.fileIn(`var/lib/troupe-machine/node/claimed-volumes/${pattern}`)));
 
 export function assertHasRows(what: string, found: readonly string[], expected: readonly string[]): void {
-  assert.equal(new Set(expected).difference(new Set(found)).size, 0, `${what} lacks acknowledged rows`);
+  const rows = new Set(found);
+  assert.equal(expected.filter((row) => !rows.has(row)).length, 0, `${what} lacks acknowledged rows`);
 }
