@@ -63,6 +63,8 @@ check('enable changes only what is given, never the key, and nothing if it fails
   t.is(first.id, id);
   t.true((await first.readIndex()).namespaces.includes('default'));
   t.is((await first.readNamespace('default'))[0]!.kind, 'Namespace');
+  rmSync(target, { recursive: true });
+  await t.throwsAsync(enable('--keep', '3d'), { message: /is empty or not mounted/ });
   await enable(`${target}2`);
   await awaitBackups(data, 1);
 });

@@ -131,6 +131,14 @@ story("a silent node's volume is restored elsewhere only once the node is remove
   );
 });
 
+story('a recovery never supersedes the volume of a node that has returned', async (t, rig) => {
+  const [old, [node]] = [rig.nodeOf('data'), rig.otherNodes()];
+  contentOf(rig, 'data').value = 7;
+  t.is(await restore(rig, { node, onlyIfLost: true }), `Failed: node ${old} has returned, and keeps its volumes`);
+  t.deepEqual([rig.nodeOf('data'), contentOf(rig, 'data').value], [old, 7]);
+  t.regex(await restore(rig, { node: old, onlyIfLost: true }), /^Complete/);
+});
+
 story('a refused transfer evicts no pod', async (t, rig) => {
   const [tainted, free] = rig.otherNodes();
   const [{ metadata: before }] = rig.all('pods') as [ReturnType<BackupRig['all']>[0]];

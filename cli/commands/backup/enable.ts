@@ -7,6 +7,7 @@ import type { ClusterClient } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { ensureInstallation, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import {
+  assertSameTarget,
   POLICY_PATH,
   requirePolicy,
   SECRET_PATH,
@@ -67,6 +68,8 @@ export async function enable(options: EnableOptions): Promise<void> {
     await write({ targetId: 'unknown', installation }, 'All');
     await writeSecret(client, access, 'All');
     const restic = openClusterRepository(access, await requireRestic(new Progress(), options.yes));
+    // Otherwise a change of the schedule would start over below an empty mount point.
+    if (before && options.target === undefined) await assertSameTarget(restic, before);
     const targetId = await prepareTarget(restic, access, options.recoveryFile);
     const snapshots = await listClusterSnapshots(restic, targetId);
     await writeSecret(client, access);

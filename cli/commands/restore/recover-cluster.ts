@@ -90,6 +90,8 @@ async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: Re
   const inScratch = (name: string) => path.join(scratch, LAYOUT.root, name);
   try {
     await progress.step(`Downloading the backup of ${snapshot.time}`, () => snapshot.download(inScratch('')));
+    if (!existsSync(inScratch(LAYOUT.backup)))
+      throw new Error(`the backup of ${snapshot.time} is incomplete: choose an earlier one with --at`);
     const { metadata } = await verifyBackup<AnyMetadata>(inScratch(LAYOUT.backup));
     const cluster: LocalCluster =
       'fleet' in metadata

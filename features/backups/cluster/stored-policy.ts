@@ -46,6 +46,6 @@ export async function assertSameTarget(restic: Restic, { spec }: BackupPolicy): 
   const id = await restic.id();
   if (id !== spec.targetId)
     throw new Error(
-      `the backup target ${id ? 'was replaced' : 'is empty or not mounted'}: bring it back, or run \`troupe backup enable\` again to start over`,
+      `the backup target ${id ? 'was replaced' : 'is empty or not mounted'}: bring it back, or run \`troupe backup enable TARGET\` to start over`,
     );
 }

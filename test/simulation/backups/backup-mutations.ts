@@ -62,6 +62,7 @@ const tested: readonly Rule[] = [
     'volume.spec.claimRef?.uid !== claim.metadata.uid',
     'false',
   ],
+  ['a recovery supersedes a returned node', 'controller/transfer-reconciler', 'spec.onlyIfLost', 'false'],
   ['a copy prunes its original', 'controller/catalogs', 'repository.startsWith(repositoriesOf(key))', 'true'],
   ['a pod without a controller is evicted', PLAN, '!controllerOf(pod)', 'false'],
 ];
