@@ -83,10 +83,10 @@ async function main(names: readonly string[], load: LoadCase): Promise<boolean> 
 }
 
 export async function runCases(known: readonly string[], load: LoadCase): Promise<void> {
-try {
-  if (!(await main(selectParts(known, process.argv.slice(2)), load))) process.exitCode = 1;
-} catch (error) {
-  progress.print(`troupe: ${describe(error)}`);
-  process.exitCode = 1;
-}
+  try {
+    if (!(await main(selectParts(known, process.argv.slice(2)), load))) process.exitCode = 1;
+  } catch (error) {
+    progress.print(`troupe: ${describe(error)}`);
+    process.exitCode = 1;
+  }
 }

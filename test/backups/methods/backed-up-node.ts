@@ -41,10 +41,20 @@ export class BackedUpNode {
     writeFileSync(`${directory}/s3.env`, s3.envFile);
     const files = ['--env-file', `${directory}/s3.env`, '--recovery-file', `${directory}/recovery`];
     // No result may depend on the machine's speed or on the time of day.
-    const policy = ['--pause-limit', '60s', '--schedule', `0 0 1 ${((new Date().getUTCMonth() + 6) % 12) + 1} *`, '--keep', '50'];
+    const policy = [
+      '--pause-limit',
+      '60s',
+      '--schedule',
+      `0 0 1 ${((new Date().getUTCMonth() + 6) % 12) + 1} *`,
+      '--keep',
+      '50',
+    ];
     await runTroupe(['backup', 'enable', s3.target, ...files, ...policy, '--data', troupe.dataDirectory], troupe.owner);
     const node = new BackedUpNode(machine, s3, restic);
-    await until(() => node.kubectl.get('backupruns -A'), ({ items }: { items: Backup[] }) => items.some(hasEnded));
+    await until(
+      () => node.kubectl.get('backupruns -A'),
+      ({ items }: { items: Backup[] }) => items.some(hasEnded),
+    );
     return node;
   }
 
@@ -52,11 +62,19 @@ export class BackedUpNode {
   async run(workload: Omit<Workload, 'verify'>, container?: object): Promise<void> {
     const { name, run, count } = workload;
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '6Gi' } } };
-    await this.kubectl.apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec }, podOf(name, run, container));
+    await this.kubectl.apply(
+      { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec },
+      podOf(name, run, container),
+    );
     const poll = () => this.exec(name, `until [ "$( (${count}) 2> /dev/null)" -gt 0 ]; do sleep 1; done`);
-    await this.kubectl.ok(`wait pod/${name} --for=condition=Ready`).then(poll).catch(async (error: Error) => {
-      throw new Error(`${error.message}\n${await this.kubectl.ok('events')}${(await this.kubectl.run(`logs ${name}`)).stdout}`);
-    });
+    await this.kubectl
+      .ok(`wait pod/${name} --for=condition=Ready`)
+      .then(poll)
+      .catch(async (error: Error) => {
+        throw new Error(
+          `${error.message}\n${await this.kubectl.ok('events')}${(await this.kubectl.run(`logs ${name}`)).stdout}`,
+        );
+      });
   }
 
   exec(pod: string, script: string): Promise<string> {
@@ -75,7 +93,9 @@ export class BackedUpNode {
   }
 
   async resultOf(request: string): Promise<BackupStatus> {
-    await this.kubectl.ok(`wait ${request} --for=jsonpath={.status.completionTime} --timeout=${LONG_MS / 1000}s`, { timeoutMs: LONG_MS });
+    await this.kubectl.ok(`wait ${request} --for=jsonpath={.status.completionTime} --timeout=${LONG_MS / 1000}s`, {
+      timeoutMs: LONG_MS,
+    });
     return (await this.kubectl.get(request)).status;
   }
 
@@ -102,7 +122,11 @@ export class BackedUpNode {
   /** Returns what is wrong with the claim's data, if anything, and deletes the claim. */
   async findDamage({ verify }: Workload, claim: string, writesMin: number): Promise<string | undefined> {
     await this.kubectl.apply(podOf(claim, `exec 2>&1; ${verify}`));
-    const pod = await until<Pod>(() => this.kubectl.get(`pod ${claim}`), ({ status }) => isTerminalPhase(status?.phase), LONG_MS);
+    const pod = await until<Pod>(
+      () => this.kubectl.get(`pod ${claim}`),
+      ({ status }) => isTerminalPhase(status?.phase),
+      LONG_MS,
+    );
     const lines = (await this.kubectl.ok(`logs ${claim}`)).trim().split('\n');
     await this.kubectl.ok(`delete pod,pvc ${claim}`);
     if (pod.status?.phase !== 'Succeeded') return lines.slice(-8).join('\n');

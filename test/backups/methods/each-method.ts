@@ -11,11 +11,16 @@ import { mapped } from './workloads.js';
 
 export async function checkEachMethod(context: PlatformContext, kind: MachineKind): Promise<void> {
   const node = await BackedUpNode.start(context, kind);
-  const step = (title: string, work: (node: BackedUpNode) => Promise<void>) => context.progress.step(title, () => work(node));
+  const step = (title: string, work: (node: BackedUpNode) => Promise<void>) =>
+    context.progress.step(title, () => work(node));
   const livenessProbe = { exec: { command: ['/bin/true'] }, periodSeconds: 1, timeoutSeconds: 60, failureThreshold: 1 };
   await node.run(mapped, { livenessProbe });
-  await step('promise 1: a paused writer restores correctly', async () => assert.deepEqual(await node.roundTrip([mapped]), []));
-  context.note(`paused for ${(await node.lastSnapshot('mapped')).pauseMs} ms through ${freezerOf(node, await uidOf(node))}`);
+  await step('promise 1: a paused writer restores correctly', async () =>
+    assert.deepEqual(await node.roundTrip([mapped]), []),
+  );
+  context.note(
+    `paused for ${(await node.lastSnapshot('mapped')).pauseMs} ms through ${freezerOf(node, await uidOf(node))}`,
+  );
   await step('promise 2: the agent thaws at its start', thawsAtStart);
   await step('Live tolerates files that vanish', toleratesVanishing);
   await step('Command stores a whole dump or nothing', storesWholeDumps);
@@ -67,7 +72,8 @@ async function storesWholeDumps(node: BackedUpNode): Promise<void> {
   };
   await node.setMethod('mapped', 'Command');
   const { repository } = await node.lastSnapshot('mapped');
-  const countSnapshots = async () => Number(await node.withRestic(repository, 'restic list --no-lock snapshots | wc -l'));
+  const countSnapshots = async () =>
+    Number(await node.withRestic(repository, 'restic list --no-lock snapshots | wc -l'));
   const before = await countSnapshots();
   assert.match((await node.resultOf(await start('seq 99999; echo refused >&2; exit 3'))).message!, /code 3: refused/);
   // The first run hangs halfway. The controller repeats the job after the crash.

@@ -48,7 +48,8 @@ export async function checkManyFiles(context: PlatformContext): Promise<void> {
   const residentMb = () => (Number(/VmRSS:\s*(\d+)/.exec(readFileSync(status, 'utf8'))![1]) * 1024) / 1e6;
   const samples = [residentMb()];
   const sampler = setInterval(() => samples.push(residentMb()), 100);
-  const readiness = () => node.kubectl.ok('get nodes -o jsonpath={..conditions[?(@.type=="Ready")][\'status\',\'lastTransitionTime\']}');
+  const readiness = () =>
+    node.kubectl.ok("get nodes -o jsonpath={..conditions[?(@.type==\"Ready\")]['status','lastTransitionTime']}");
   const before = await readiness();
   await compareWithRestic(context, node, manyFiles).finally(() => clearInterval(sampler));
   const growthMb = Math.max(...samples) - samples[0]!;
@@ -65,6 +66,8 @@ export async function checkLargeDatabase(context: PlatformContext): Promise<void
   await compareWithRestic(context, node, database);
   for (let round = 0; round < 2; round++) {
     const seconds = await secondsOf(() => node.backUp());
-    context.note(`next backup: ${seconds.toFixed(1)} s, paused for ${(await node.lastSnapshot(database.name)).pauseMs} ms`);
+    context.note(
+      `next backup: ${seconds.toFixed(1)} s, paused for ${(await node.lastSnapshot(database.name)).pauseMs} ms`,
+    );
   }
 }

@@ -40,7 +40,10 @@ export interface Machine {
   readonly entering: readonly string[];
 }
 
-export async function startMachine(context: PlatformContext, { runtime, hasCgroupV2, isUnprivileged }: MachineKind): Promise<Machine> {
+export async function startMachine(
+  context: PlatformContext,
+  { runtime, hasCgroupV2, isUnprivileged }: MachineKind,
+): Promise<Machine> {
   const setUp = hasCgroupV2 && !isUnifiedMount(CGROUP_MOUNT) ? SWITCH_TO_V2 : '';
   const directory = mkdtempSync('/var/tmp/troupe-methods-');
   context.teardown(async () => rmSync(directory, { recursive: true, force: true }));
@@ -52,7 +55,11 @@ export async function startMachine(context: PlatformContext, { runtime, hasCgrou
     await importTestImage(troupe, directory);
     return { troupe, directory, entering: machine.entering };
   }
-  const { engine, entering, stop } = await startTestEngine(undefined, { isolateMounts: true, isolateResolvers: true, setUp });
+  const { engine, entering, stop } = await startTestEngine(undefined, {
+    isolateMounts: true,
+    isolateResolvers: true,
+    setUp,
+  });
   context.teardown(stop);
   if (engine.kind === 'absent') throw new Error(engine.reason);
   await ensureTestImage(new Docker(dockerOptions(engine.docker)));

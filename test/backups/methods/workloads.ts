@@ -30,13 +30,19 @@ export const podOf = (name: string, script: string, container: object = {}): obj
     command: ['/bin/sh', '-ec', PRELUDE + script],
     container: {
       ...container,
-      volumeMounts: [{ name: 'data', mountPath: '/data' }, ...mounted.map((mountPath, i) => ({ name: `host-${i}`, mountPath, readOnly: true }))],
+      volumeMounts: [
+        { name: 'data', mountPath: '/data' },
+        ...mounted.map((mountPath, i) => ({ name: `host-${i}`, mountPath, readOnly: true })),
+      ],
     },
     pod: {
       restartPolicy: 'Never',
       terminationGracePeriodSeconds: 0,
       securityContext: { runAsUser: 65_534 },
-      volumes: [{ name: 'data', persistentVolumeClaim: { claimName: name } }, ...mounted.map((one, i) => ({ name: `host-${i}`, hostPath: { path: one } }))],
+      volumes: [
+        { name: 'data', persistentVolumeClaim: { claimName: name } },
+        ...mounted.map((one, i) => ({ name: `host-${i}`, hostPath: { path: one } })),
+      ],
     },
   });
 
