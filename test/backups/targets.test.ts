@@ -86,6 +86,21 @@ check('promise 6: plain restic restores a volume with the recovery key alone', a
   t.is(list('out/data'), list('data'));
 });
 
+check('a second restore follows changes of hard links and of file types', async (t) => {
+  const { directory, data, sh, list, restic } = await aTarget(t);
+  await restic.ensure();
+  for (const change of [
+    'ln -sfn ../../target link',
+    'rm -r hard link empty; cp -p a hard; ln sparse empty; mkdir link',
+    'ln -f a hard',
+    ':',
+  ]) {
+    sh(`cd data; ${change}`);
+    await restic.restore((await restic.backUpDirectory(data, { tag })).id, join(directory, 'out'));
+    t.is(list('out/data'), list('data'));
+  }
+});
+
 check('a failed stream and a full disk store nothing, and the next backup succeeds', async (t) => {
   const { data, sh, restic } = await aTarget(t);
   sh('mkdir target; mount -t tmpfs -o size=1m small target');

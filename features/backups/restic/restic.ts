@@ -116,7 +116,14 @@ export class Restic {
   /** Makes `directory` equal to the snapshot, or to `ID:/subdirectory`, and verifies it. Writes nothing to the target. */
   async restore(snapshot: string, directory: string): Promise<void> {
     const flags = ['--verify', '--delete', '--sparse', '--no-lock', '--json', `--target=${directory}`];
-    await this.#run({ operation: 'restore from', args: ['restore', ...flags, '--', snapshot], usesFiles: true });
+    // restic leaves existing hard links joined, or corrupts them, if the snapshot has them as separate files.
+    const prefix = ['sh', '-ec', '[ ! -d "$0" ] || find "$0" ! -type d -links +1 -delete; exec "$@"', directory];
+    await this.#run({
+      operation: 'restore from',
+      prefix,
+      args: ['restore', ...flags, '--', snapshot],
+      usesFiles: true,
+    });
   }
 
   /** Writes a file, or a directory as a tar archive. Does not end `output`. */
@@ -132,7 +139,11 @@ export class Restic {
       .map(({ id }) => id);
     // An interrupted run may have removed the snapshots but not their data.
     const args = ids.length > 0 ? ['forget', '--prune', ...ids] : ['prune'];
-    await this.#run({ operation: 'prune', args: [...args, '--quiet', RETRY_LOCK] });
+    await this.#run({ operation: 'prune', args: [...args, '--quiet', RETRY_LOCK] }).catch(async (error: unknown) => {
+      // A killed restic leaves an exclusive lock, which only this machine can recognize as stale.
+      if (error instanceof ResticError && error.reason === 'other') await this.unlock().catch(() => {});
+      throw error;
+    });
   }
 
   /** Checks the structure, and with `readsData` every checksum. Takes no lock, so a concurrent prune can fail it. */

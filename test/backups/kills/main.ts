@@ -15,7 +15,7 @@ import { ensureServer } from '../../../tools/test-runner/test-servers.js';
 import { ensureTestImage } from '../../harness/images.js';
 import { until } from '../../harness/kubectl-session.js';
 import { lastLogLines, mustRunOn, parseJoinToken } from '../../harness/machine-commands.js';
-import { clientOf, create, runClient, sees } from '../../operations/scenario.js';
+import { clientOf, create, sees } from '../../operations/scenario.js';
 import { provideRestic } from '../programs.js';
 import { S3Server } from '../s3-server.js';
 import { DEADLINE_MS, type Operation, Operations, RECOVERY_FILE } from './operations.js';
@@ -69,6 +69,16 @@ const s3 = await S3Server.start({
 });
 const inLab = (command: RegExp): string[] => findBelow([m1.pid!, m2.pid!], command);
 
+/** The volume starts on the worker, whose stale locks the control-plane node cannot recognize. */
+async function setCordoned(unschedulable: boolean): Promise<void> {
+  const client = await clientOf(lab);
+  await client.json('PATCH', '/api/v1/nodes/m1', {
+    body: { spec: { unschedulable } },
+    contentType: 'application/merge-patch+json',
+  });
+  client.close();
+}
+
 async function install(): Promise<void> {
   await lab.ready();
   for (const docker of lab.machines.map((machine) => new Docker(machine.docker))) {
@@ -88,7 +98,7 @@ async function install(): Promise<void> {
     '--keep=1',
     '--schedule=0 0 29 2 *',
   );
-  await runClient(m1, 'cordon', 'm1');
+  await setCordoned(true);
   await create(m1, WRITER);
 }
 
@@ -120,7 +130,7 @@ async function attempt(operations: Operations, { step, victim }: (typeof cases)[
 
 async function runCases(operations: Operations): Promise<void> {
   await operations.awaitWrites();
-  await runClient(m1, 'uncordon', 'm1');
+  await setCordoned(false);
   assert.match(await operations.run('backup'), /^Complete/);
   for (const one of cases)
     await progress.step(one.name, async () => {

@@ -68,6 +68,12 @@ test('an incomplete snapshot is a failure', async (t) => {
   await t.throwsAsync(restic.backUpDirectory(tmpdir(), { tag: 't' }), { message: /could not be read/ });
 });
 
+test('the lock of a killed prune is removed at once', async (t) => {
+  const { restic, executable } = aScript(t, 'echo $2 >> "$0.log"; echo []; [ $2 != prune ] || kill -9 $$');
+  await t.throwsAsync(restic.forget(['t']), { message: /killed by signal 9/ });
+  t.regex(readFileSync(`${executable}.log`, 'utf8'), /prune\nunlock\n$/);
+});
+
 test('restic may retry briefly, but not for minutes', async (t) => {
   const retry = (delay: string) => `echo 'Save(<lock/1>) returned error, retrying after ${delay}: dial tcp' >&2`;
   await aScript(t, `${retry('45.1ms')}; ${retry('12.45s')}`).restic.ensure();
