@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, statfsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { startCopier, withoutSymlinks } from '../../../../../features/backups/snapshot/scripts.js';
@@ -103,4 +103,16 @@ onLinux('a volume that disappears is an error, not an empty copy', async (t) => 
   await run('measure', 'prepare');
   sh('mv volume trash', '.');
   await t.throwsAsync(copier.request('capture'), { message: /is missing$/ });
+});
+
+/** ext4, XFS, Btrfs and F2FS. */
+const hasReliableTimes = [0xef53, 0x58465342, 0x9123683e, 0xf2f52010].includes(statfsSync('/var/tmp').type);
+
+onLinux('where timestamps are reliable, the second pass skips an unchanged file in a renamed directory', async (t) => {
+  const { sh, run } = await setUp(t, 'mkdir old; echo data > old/file');
+  await pause(SETTLED_MS);
+  await run('measure', 'prepare');
+  sh('mv old new; echo mark | tee ../staging/.contents/*');
+  await run('capture', 'build');
+  t.is(sh('cat new/file', 'staging/volume'), hasReliableTimes ? 'mark\n' : 'data\n');
 });
