@@ -45,6 +45,8 @@ export type TransferPhase = 'Copying' | 'Stopping' | 'Switching' | 'Complete' | 
 
 export interface VolumeTransferStatus {
   readonly phase?: TransferPhase;
+  /** When the phase began, until the transfer has ended. */
+  readonly phaseTime?: string;
   /** One line: the progress, the result or the cause of the failure. */
   readonly message?: string;
   readonly installation?: string;

@@ -73,7 +73,8 @@ export function planNextRun({ spec, status = {} }: BackupPolicy, nowMs: number):
 }
 
 async function tidyRuns({ client, clock }: BackupWork, runs: readonly Backup[]): Promise<void> {
-  for (const own of Map.groupBy(runs, ({ metadata }) => metadata.namespace).values()) {
+  // Those of the cluster count apart: a refused retry would be created again at once.
+  for (const own of Map.groupBy(runs, ({ metadata, spec }) => spec.allNamespaces || metadata.namespace).values()) {
     for (const run of own.filter(hasEnded).slice(0, -ENDED_KEPT))
       await unlessGone(client.delete(BACKUP_TYPE, keyOfObject(run), { preconditions: { uid: run.metadata.uid } }));
     let waiting = own.filter(({ status }) => status?.phase === 'Pending').length;

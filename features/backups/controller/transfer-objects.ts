@@ -15,9 +15,11 @@ import {
   type PersistentVolumeClaim,
   type Pod,
 } from '../../../schemas/meta/object.js';
-import { BackupError } from './backup-error.js';
+import { BackupError, causeOf } from './backup-error.js';
 import { type BackupWork, locate, podsOf } from './backup-views.js';
 import { throwRefusal } from './catalogs.js';
+import { withAnnotations } from '../../../actors/controllers/storage/volume-binding.js';
+import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 
 export class TransferObjects {
   constructor(
@@ -56,6 +58,22 @@ export class TransferObjects {
   async isSwitched({ volume }: TransferVolume): Promise<boolean> {
     const stored = await this.work.client.read(VOLUMES, volume);
     return stored?.object.metadata.annotations?.[LAST_TRANSFER] === this.transfer.metadata.uid;
+  }
+
+  /** False if the claim was deleted before the switch. Under the policy Retain, the old copy is then still the volume. */
+  async hasLeft(one: TransferVolume): Promise<boolean> {
+    return (await this.isSwitched(one)) || !(await this.work.client.read(VOLUMES, one.volume));
+  }
+
+  /** For `troupe volume list`, whose users may not read PersistentVolumes. A refusal does not hold up the transfer. */
+  async noteNode(one: TransferVolume): Promise<void> {
+    const claim = await this.readClaim(one);
+    if (!claim) return;
+    const change = (stored: PersistentVolumeClaim) =>
+      withAnnotations(stored, { [SELECTED_NODE]: this.transfer.status!.node! });
+    await unlessGone(this.work.client.update(CLAIMS, this.keyOf(one), claim.metadata.uid, change))
+      .catch(throwRefusal)
+      .catch(causeOf);
   }
 
   /** Points the claim's PersistentVolume to the installed directory. */

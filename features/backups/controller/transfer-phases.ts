@@ -68,7 +68,9 @@ export class TransferPhases {
     // The new node comes first, so that the pods start even if the old one is down.
     for (const one of this.#volumes) await this.#end(this.#node, one, false);
     for (const one of this.#volumes)
-      if (one.oldNode && one.oldNode !== this.#node) await this.#end(one.oldNode, one, true);
+      if (one.oldNode && one.oldNode !== this.#node)
+        await this.#end(one.oldNode, one, await this.#objects.hasLeft(one));
+    for (const one of this.#volumes) await this.#objects.noteNode(one);
     await this.#expireUploads();
     const names = this.#volumes.map(({ claim, snapshot }) =>
       this.#isMove ? claim : `${claim} ${snapshot ? `as of ${snapshot.time}` : 'as an empty volume'}`,

@@ -121,12 +121,13 @@ async function writeStatus(
   transfer: VolumeTransfer,
   change: VolumeTransferStatus,
 ): Promise<void> {
-  const ending = hasEnded({ status: change }) && { completionTime: formatTime(clock.now()) };
+  const time = formatTime(clock.now());
+  const times = hasEnded({ status: change }) ? { completionTime: time } : change.phase && { phaseTime: time };
   await client.updateStatus<VolumeTransfer>(
     VOLUME_TRANSFER_TYPE,
     keyOfObject(transfer),
     transfer.metadata.uid,
-    ({ status }) => (status?.phase === transfer.status?.phase ? { ...status, ...change, ...ending } : undefined),
+    ({ status }) => (status?.phase === transfer.status?.phase ? { ...status, ...change, ...times } : undefined),
   );
 }
 

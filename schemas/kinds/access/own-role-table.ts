@@ -11,7 +11,7 @@ backup-controller
   create,delete,get,list,patch,update,watch backup.troupe.dev:backuppolicies,backupruns,volumebackups,volumetransfers
   patch,update backup.troupe.dev:backuppolicies/status,backupruns/status,volumebackups/status,volumetransfers/status
   create,get,list,update,watch :persistentvolumes
-  create,delete,get,list,watch :persistentvolumeclaims
+  create,delete,get,list,update,watch :persistentvolumeclaims
   delete,get,list,watch :pods
   create :pods/eviction
   patch,update :pods/status
