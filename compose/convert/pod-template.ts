@@ -11,6 +11,7 @@ import { type Placement, type PlannedService, schedulingOf } from './placement.j
 import { podNetworkOf } from './pod-network.js';
 import { convertLabels, metadataOf, nonEmpty } from './scope.js';
 import { podSecurityOf } from './security.js';
+import { BACKUP_COMMAND } from '../../schemas/backups/volume-backup.js';
 
 /** Changes with the pod's variables and files, and so replaces the pod. */
 const CONTENT_HASH = 'stack.troupe.dev/content-hash';
@@ -36,8 +37,8 @@ export function podTemplateOf(
   const all = [main, ...steps];
   const secrets = all.flatMap(({ secret }) => secret ?? []);
 
-  const labels = convertLabels(scope, service.labels, at('labels'));
-  const annotations = convertLabels(scope, service.annotations, at('annotations'));
+  const labels = convertLabels(scope, service.labels, at('labels'), [BACKUP_COMMAND]);
+  const annotations = convertLabels(scope, service.annotations, at('annotations'), [BACKUP_COMMAND]);
   const metadata = metadataOf(scope, {
     labels: { ...labels.labels, ...membershipLabels(membershipsOf(project, service)) },
     annotations: {

@@ -91,17 +91,26 @@ export const projectScopeOf = ({ loaded, project, facts, namespace, names, notic
 const RESERVED =
   /(^|(?<!^simulated)\.)troupe\.dev\/|^app\.kubernetes\.io\/(name|instance|managed-by)$|^batch\.kubernetes\.io\/|^(pod-template-(hash|generation)|controller-(uid|revision-hash)|job-name)$/;
 
-/** Converts Docker labels. Those whose value Kubernetes does not accept in a label become annotations. */
+/**
+ * Converts Docker labels. Those whose value Kubernetes does not accept in a label become annotations, and so do
+ * `settings`, the keys of Troupe's own that are allowed here.
+ */
 export function convertLabels(
   { notices }: ProjectScope,
   given: Strings | undefined,
   path: KeyPath,
+  settings: readonly string[] = [],
 ): Required<Metadata> {
+  const isLabel = ([key, value]: readonly [string, string]) =>
+    !settings.includes(key) && labelValue(value).length === 0;
   const usable = sortedEntries(given).filter(
-    ([key]) => (qualifiedName(key).length === 0 && !RESERVED.test(key)) || notices.warn('label', [...path, key]),
+    ([key]) =>
+      settings.includes(key) ||
+      (qualifiedName(key).length === 0 && !RESERVED.test(key)) ||
+      notices.warn('label', [...path, key]),
   );
   return {
-    labels: Object.fromEntries(usable.filter(([, value]) => labelValue(value).length === 0)),
-    annotations: Object.fromEntries(usable.filter(([, value]) => labelValue(value).length > 0)),
+    labels: Object.fromEntries(usable.filter(isLabel)),
+    annotations: Object.fromEntries(usable.filter((entry) => !isLabel(entry))),
   };
 }

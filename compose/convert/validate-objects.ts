@@ -13,6 +13,7 @@ import { checkDurations, INT32_MAX } from './commands.js';
 import type { Manifest } from './conversion.js';
 import type { PlannedService } from './placement.js';
 import type { ServiceScope } from './scope.js';
+import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 
 const KINDS = new Map<string, KindDefinition>(
   [deployment, daemonSet, job, persistentVolumeClaim].map((kind) => [kind.kind, kind]),
@@ -83,6 +84,7 @@ export function validateObjects({ scope, mounts }: PlannedService, workload: Man
   }
   for (const { object, path } of mounts.values()) {
     if (object?.kind !== 'PersistentVolumeClaim') continue;
+    for (const { message } of checkOwnMetadata(object as KubeObject).errors) refuse([...path, 'labels'], message);
     const { storage } = (object.spec as { resources: { requests: { storage: string } } }).resources.requests;
     if (!isQuantity(storage)) refuse([...path, 'x-storage-size'], 'must be a quantity, such as 20Gi');
     else for (const { field, message } of errorsOf(object)) refuse(path, `${field}: ${message}`);

@@ -7,6 +7,7 @@ import type { PlannedMount } from './planned-mount.js';
 import { isGlobal, replicasOf } from './run-mode.js';
 import { convertLabels, entryOf, manifestOf, type Metadata, projectScopeOf, type ServiceScope } from './scope.js';
 import { planTmpfs } from './tmpfs.js';
+import { BACKUP_METHOD } from '../../schemas/backups/volume-backup.js';
 
 /** The default StorageClass does not enforce it. */
 export const DEFAULT_SIZE = '1Gi';
@@ -87,7 +88,7 @@ function planSource(scope: ServiceScope, owner: string, mount: Mount, path: KeyP
   if (volume.driver && volume.driver !== 'local')
     return scope.notices.refuse('volume-driver', ['volumes', key, 'driver'], `the driver ${volume.driver}`);
   if (Object.keys(volume.driver_opts ?? {}).length > 0) return planWithOptions(scope, key, volume, path);
-  const own = convertLabels(scope, volume.labels, ['volumes', key, 'labels']);
+  const own = convertLabels(scope, volume.labels, ['volumes', key, 'labels'], [BACKUP_METHOD]);
   return { ...planClaim(scope, uniqueName(volume.name), path, volume, own), path: ['volumes', key] };
 }
 

@@ -9,10 +9,10 @@ const EMPTY: ObjectList<never> = { items: [], isTruncated: false };
 
 /** Listing such a type would install the CRD on a cluster that has never used it. Counting does not. */
 export function useBundledList<T>(
-  resource: Resource,
+  resource: Resource | undefined,
   options: Pick<ListOptions, 'namespaces' | 'limit'>,
 ): Live<ObjectList<T>> {
-  const count = useWindow({ resource, namespaces: options.namespaces, limit: 0 });
+  const count = useWindow(resource && { resource, namespaces: options.namespaces, limit: 0 });
   const list = useList<T>(count.data?.total ? resource : undefined, options);
   return count.data?.total ? list : { ...count, data: count.data && EMPTY };
 }

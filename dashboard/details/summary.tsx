@@ -13,6 +13,7 @@ import { itemsOf, podSpecOf } from './references.js';
 import { PodList, Relations } from './relations.js';
 import { Section } from './section.js';
 import { usePrinted } from './use-printed.js';
+import { BackupSection } from './claim-backup.js';
 
 /** Columns that the header or another section shows. */
 const SHOWN_ELSEWHERE = new Set(['Name', 'Age', 'Created At', 'Status', 'Containers', 'Images', 'Node', 'Data']);
@@ -48,6 +49,7 @@ export function Summary({ target }: { target: Target }): ReactElement {
       </div>
       {podSpecOf(object) && <Containers object={object} />}
       {(kind.type === 'configmaps' || kind.type === 'secrets') && <DataEntries target={target} />}
+      {kind.type === 'persistentvolumeclaims' && <BackupSection claim={object} />}
       <PodList target={target} />
       <Conditions conditions={itemsOf<Condition>(object['status']?.conditions)} />
       <Relations target={target} />

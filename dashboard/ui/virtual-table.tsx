@@ -12,6 +12,7 @@ export interface VirtualColumn<T> {
   /** The least width. Spare room goes mostly to the widest columns. */
   readonly widthPx: number;
   readonly align?: 'right';
+  readonly isUnsortable?: boolean;
   readonly cell: (row: T) => ReactNode;
 }
 
@@ -186,7 +187,7 @@ function Header<T>({
   const order = sort?.id === id ? (sort.isDescending ? 'descending' : 'ascending') : undefined;
   return (
     <div role="columnheader" aria-sort={order} data-align={align} title={description}>
-      {onSort ? (
+      {onSort && !column.isUnsortable ? (
         <button type="button" onClick={() => onSort({ id, isDescending: order === 'ascending' })}>
           <span className="truncate">
             <Text>{header}</Text>

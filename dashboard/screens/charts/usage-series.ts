@@ -1,5 +1,6 @@
 /** Turns usage history into the series of a chart. */
 import type { UsageHistory, UsageHistoryList, UsageInterval } from '../../../schemas/monitoring/usage-history.js';
+import { formatBytes, shortNumber } from '../../../schemas/text/format-bytes.js';
 
 export type Values = (number | null)[];
 
@@ -19,14 +20,9 @@ export interface Metric {
 
 /** The theme has this many colors. */
 const SERIES_MAX = 6;
-const short = (value: number): string => String(Number(value.toPrecision(value < 1_000 ? 3 : 4)));
 
-export function formatBytes(bytes: number): string {
-  const power = Math.max(0, Math.min(5, Math.floor(Math.log2(bytes) / 10)));
-  return `${short(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'][power]}`;
-}
-
-const formatCores = (cores: number): string => (cores > 0 && cores < 1 ? `${short(cores * 1_000)}m` : short(cores));
+const formatCores = (cores: number): string =>
+  cores > 0 && cores < 1 ? `${shortNumber(cores * 1_000)}m` : shortNumber(cores);
 
 const trafficOf = ({ receivedBytes, sentBytes = 0, seconds }: UsageInterval): number | undefined =>
   receivedBytes === undefined || seconds === 0 ? undefined : (receivedBytes + sentBytes) / seconds;

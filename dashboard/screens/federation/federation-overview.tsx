@@ -13,7 +13,7 @@ import { Page, Stack } from '../../ui/page.js';
 import { Empty } from '../../ui/states.js';
 import type { Column } from '../../ui/table.js';
 import { plural } from '../../ui/text.js';
-import { formatBytes } from '../charts/usage-series.js';
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import {
   coresText,
   fraction,

@@ -16,7 +16,7 @@ import { Empty, ErrorState, Loading, Notice } from '../../ui/states.js';
 import { Status, type Tone } from '../../ui/status.js';
 import type { Column } from '../../ui/table.js';
 import { plural, Text } from '../../ui/text.js';
-import { formatBytes } from '../charts/usage-series.js';
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { BREADCRUMB, coresText, MemberStatus, Message } from './federation-text.js';
 import { PagedCard } from '../paged-card.js';
 import { LIST_MAX, type Member, PROFILES, useMembers, WORKS } from './use-federation.js';

@@ -8,7 +8,7 @@ import { useWindow } from '../../data/use-window.js';
 import { Stat, Stats } from '../../ui/card.js';
 import { Meter } from '../../ui/meter.js';
 import { visibleText } from '../../ui/text.js';
-import { formatBytes } from '../charts/usage-series.js';
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 
 const CORDONED = 'Ready,SchedulingDisabled';
 

@@ -53,6 +53,9 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   ControllersOff: 'Controllers off',
   SetAside: 'Set aside',
   CheckFailed: 'Cannot be checked',
+  VolumeTransferStuck: 'Restore or move stuck',
+  BackupFailing: 'Backup failing',
+  BackupOverdue: 'Backup overdue',
   ManifestFailed: 'Manifest file not applied',
 };
 

@@ -15,6 +15,7 @@ import { BulkActions } from './bulk-actions.js';
 import { titleOf } from './kind-picker.js';
 import { useColumns } from './use-columns.js';
 import type { Rows } from './use-rows.js';
+import { useBackupColumn } from '../../details/claim-backup.js';
 
 interface Props {
   readonly kind: Kind;
@@ -48,6 +49,7 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
   const cursor = useCursor(shown);
   const selection = useSelection();
   const columns = useColumns(window, isWide, kind.namespaced && window.scope.namespaces?.length !== 1);
+  const backupColumn = useBackupColumn(kind, window.scope.namespaces);
   useEffect(cursor.reset, [selectionId, sort.id, sort.isDescending]);
   useEffect(selection.clear, [selectionId]);
 
@@ -69,7 +71,7 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
     <>
       <VirtualTable
         label={titleOf(kind)}
-        columns={columns}
+        columns={backupColumn ? columns.toSpliced(2, 0, backupColumn) : columns}
         rows={shown.rows}
         offset={shown.offset}
         total={shown.total}

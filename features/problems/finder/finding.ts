@@ -39,7 +39,9 @@ export interface Finding {
   readonly log?: LogSource | undefined;
   /** It is normal while a pod of the same owner is terminating, and so about to free its resources. */
   readonly mayAwaitTermination?: boolean;
-  readonly unless?: (lookup: Lookup, list: ListLookup) => Promise<boolean>;
+  /** A cluster-scoped type that reports the same. The finding is for the searches that do not include that type. */
+  readonly standsInFor?: string;
+  readonly unless?: (lookup: Lookup, list: ListLookup, nowMs: number) => Promise<boolean>;
 }
 
 /** The fields that the conditions of all kinds share. */

@@ -156,7 +156,8 @@ async function reportsOf(
     const { reason, sinceMs, graceMs = 0, untilMs = Number.POSITIVE_INFINITY } = finding;
     if (nowMs < sinceMs + graceMs || nowMs > untilMs || reports.some((report) => report.finding.reason === reason))
       continue;
-    if (await finding.unless?.(scope.lookup, scope.listLookup)) continue;
+    if (finding.standsInFor && (await scope.includes(finding.standsInFor, undefined))) continue;
+    if (await finding.unless?.(scope.lookup, scope.listLookup, nowMs)) continue;
     const event = finding.event && (await scope.eventOf(entry, finding.event, nowMs));
     if (finding.event?.isRequired && event === undefined) continue;
     const { object, namespace, name } = entry;

@@ -67,7 +67,7 @@ export class ProblemScope {
     return this.kinds.byType(type) && this.#cacheOf(type);
   }
 
-  readonly lookup: Lookup = async (type, key) => (await this.#cacheOf(type)).get(key)?.object;
+  readonly lookup: Lookup = async (type, key) => (await this.load(type))?.get(key)?.object;
   readonly listLookup: ListLookup = async (type, namespace) => (await this.#cacheOf(type)).list(namespace);
 
   /** Follows controller references as far as the user may read them. */

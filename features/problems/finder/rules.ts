@@ -12,6 +12,7 @@ import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from '
 import { findInStatefulSet, findReplicaFailure } from './workload-findings.js';
 import { findInNetworkPolicy, findUnservedService } from './network-findings.js';
 import { findInFormerMachine, isFormerMachine } from './machine-findings.js';
+import { findInBackupPolicy, findInTransfer, findInVolumeBackup } from './backup-findings.js';
 
 export interface Rule {
   readonly type: string;
@@ -70,6 +71,9 @@ export const rules: readonly Rule[] = [
   { type: 'placements.troupe.dev', find: findInPlacement },
   { type: 'manifestfiles.troupe.dev', find: findInManifestFile },
   { type: 'helmcharts.helm.troupe.dev', find: findInHelmChart },
+  { type: 'backuppolicies.backup.troupe.dev', find: findInBackupPolicy },
+  { type: 'volumebackups.backup.troupe.dev', find: findInVolumeBackup },
+  { type: 'volumetransfers.backup.troupe.dev', find: findInTransfer },
   { type: 'logsinks.troupe.dev', find: (sink) => sinkRules.flatMap((rule) => rule(sink)) },
   {
     type: 'alertreceivers.troupe.dev',

@@ -13,6 +13,7 @@ import {
   REMOTE,
   serviceOf,
   sharedOf,
+  templateOf,
   web,
 } from './converted.js';
 
@@ -149,4 +150,17 @@ test('NFS volumes, tmpfs and shm_size need no claim', async (t) => {
     { nfs: { server: '192.0.2.9', path: '/export' } },
     { emptyDir: { medium: 'Memory', sizeLimit: '16Mi' } },
   ]);
+});
+
+test('the labels for backups become annotations of the claim and of the pod', async (t) => {
+  const conversion = await convert(
+    web(
+      'volumes: [db:/db], labels: {backup.troupe.dev/command: pg_dumpall}',
+      'volumes: {db: {labels: {backup.troupe.dev/method: Command}}}',
+    ),
+  );
+  t.like(sharedOf(conversion, 'PersistentVolumeClaim')[0]!.metadata.annotations, {
+    'backup.troupe.dev/method': 'Command',
+  });
+  t.like(templateOf(conversion).metadata!.annotations, { 'backup.troupe.dev/command': 'pg_dumpall' });
 });

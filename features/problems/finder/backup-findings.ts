@@ -1,0 +1,91 @@
+/** Finds failing and overdue backups, and the transfers that keep their pods from starting. Pure. */
+import { BACKUP_POLICY_TYPE, type BackupPolicy, POLICY_NAME } from '../../../schemas/backups/backup-policy.js';
+import type { VolumeBackup } from '../../../schemas/backups/volume-backup.js';
+import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
+import { parseSchedule } from '../../../schemas/kinds/batch/cron-schedule.js';
+import { keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
+import { type Finding, type Lookup, MINUTE, sentence, timeOr } from './finding.js';
+
+/** A backup may take its schedule's interval, within these bounds. */
+const GRACE_MIN_MS = 60 * MINUTE;
+const GRACE_MAX_MS = 360 * MINUTE;
+
+/** Uses only the schedule, so that a dead controller cannot hide an overdue backup. */
+function nextBackup({ spec }: BackupPolicy, lastMs: number): { dueMs: number; graceMs: number } {
+  const schedule = parseSchedule(spec.schedule);
+  if (typeof schedule === 'string') throw new Error(`invalid schedule: ${schedule}`);
+  const after = (ms: number): number => schedule.next(ms, spec.timeZone ?? 'UTC') ?? ms;
+  const dueMs = after(lastMs);
+  return { dueMs, graceMs: Math.min(Math.max(after(dueMs) - dueMs, GRACE_MIN_MS), GRACE_MAX_MS) };
+}
+
+export function findInBackupPolicy(object: KubeObject): Finding[] {
+  const policy = object as BackupPolicy;
+  const { lastSuccessTime, failure } = policy.status ?? {};
+  const { dueMs, graceMs } = nextBackup(policy, timeOr(object, lastSuccessTime));
+  const fix = (advice: string) =>
+    policy.spec.suspend
+      ? {
+          advice: 'Backups are suspended. Resume them, unless another cluster writes to the target.',
+          command: 'troupe backup resume',
+        }
+      : { advice, command: 'troupe backup now' };
+  const overdue: Finding = {
+    reason: 'BackupOverdue',
+    sinceMs: lastSuccessTime ? dueMs : timeOr(object),
+    graceMs,
+    cause: lastSuccessTime
+      ? `The last complete backup is from ${lastSuccessTime}.`
+      : 'No backup has been complete yet.',
+    ...fix('Start a backup, which shows why it fails or waits.'),
+  };
+  if (!failure) return [overdue];
+  const cause = `The last backup failed: ${sentence(failure.message)}`;
+  const advice = fix('Fix the cause. The backup is retried every hour.');
+  return [{ reason: 'BackupFailing', sinceMs: timeOr(object, failure.time), cause, ...advice }, overdue];
+}
+
+export function findInVolumeBackup(object: KubeObject): Finding[] {
+  const { result, message, time, claimUid } = (object as VolumeBackup).status ?? {};
+  const [key, sinceMs] = [keyOfObject(object), timeOr(object, time)];
+  const common = { sinceMs, command: `troupe backup now -n ${object.metadata.namespace}` };
+  /** Undefined if the record has outlived its claim or the policy. */
+  const findPolicy = async (lookup: Lookup): Promise<BackupPolicy | undefined> =>
+    (await lookup('persistentvolumeclaims', key))?.metadata.uid === claimUid
+      ? ((await lookup(BACKUP_POLICY_TYPE, POLICY_NAME)) as BackupPolicy | undefined)
+      : undefined;
+  const failing: Finding = {
+    ...common,
+    reason: 'BackupFailing',
+    cause: `The last backup of the claim failed: ${sentence(message)}`,
+    advice: 'Fix the cause, and start a backup.',
+    unless: async (lookup) => !(await findPolicy(lookup)),
+  };
+  const overdue: Finding = {
+    ...common,
+    reason: 'BackupOverdue',
+    cause: `The last backup of the claim is from ${time}.`,
+    advice: 'Start a backup, which shows why it fails or waits.',
+    standsInFor: BACKUP_POLICY_TYPE,
+    async unless(lookup, _list, nowMs) {
+      const policy = await findPolicy(lookup);
+      const next = policy && nextBackup(policy, sinceMs);
+      return !next || nowMs < next.dueMs + next.graceMs;
+    },
+  };
+  return result === 'Failed' ? [failing] : result === 'BackedUp' ? [overdue] : [];
+}
+
+export function findInTransfer(object: KubeObject): Finding[] {
+  const { spec, status } = object as VolumeTransfer;
+  if (status?.phase !== 'Switching' && status?.phase !== 'Undoing') return [];
+  return [
+    {
+      reason: 'VolumeTransferStuck',
+      sinceMs: timeOr(object, status.phaseTime),
+      graceMs: 2 * MINUTE,
+      cause: `The ${spec.action.toLowerCase()} is still ${status.phase}, so pods may be unable to start: ${sentence(status.message)}`,
+      advice: 'Bring its nodes back. If one is lost for good, remove it with `troupe machines remove`.',
+    },
+  ];
+}

@@ -1,0 +1,30 @@
+/** What `troupe backup list` and the dashboard report about a claim. Pure. */
+import type { VolumeBackupStatus, VolumeSnapshot } from './volume-backup.js';
+
+export interface ClaimBackup {
+  readonly state: NonNullable<VolumeBackupStatus['result']> | 'NoBackup' | 'Deleted';
+  /** Why the state is not `BackedUp`. */
+  readonly message?: string | undefined;
+  /** Absent if the snapshots are of an earlier claim with the same name. */
+  readonly last?: VolumeSnapshot | undefined;
+  /** Those that can be restored, the oldest first. */
+  readonly snapshots: readonly VolumeSnapshot[];
+}
+
+/** `claim` is undefined for a deleted one. Only administrators know the current target's ID. */
+export function summarizeBackup(
+  claim: { readonly uid: string; readonly creationTimestamp?: string } | undefined,
+  { result, message, claimUid, snapshots: all = [] }: VolumeBackupStatus = {},
+  targetId = all.at(-1)?.targetId,
+): ClaimBackup {
+  const snapshots = all.filter((one) => one.targetId === targetId);
+  const last = snapshots.at(-1);
+  if (!claim) return { state: 'Deleted', message: 'the claim was deleted', last, snapshots };
+  const none = (cause: string): ClaimBackup => ({ state: 'NoBackup', message: cause, snapshots });
+  if (!result || claimUid !== claim.uid)
+    return none(last ? 'the snapshots are of an earlier claim with this name' : 'no backup has included it yet');
+  if (result === 'BackedUp')
+    return last ? { state: result, last, snapshots } : none('its snapshots are in an earlier target');
+  const isOwn = last && last.time >= (claim.creationTimestamp ?? '');
+  return { state: result, message, last: isOwn ? last : undefined, snapshots };
+}

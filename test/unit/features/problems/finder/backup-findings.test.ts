@@ -1,0 +1,70 @@
+import test from 'ava';
+import {
+  ProblemFinder,
+  type ProblemFinderDependencies,
+} from '../../../../../features/problems/finder/problem-finder.js';
+
+const START = '2026-03-01T03:00:00Z';
+
+const anEntry = (kind: string, namespace: string | undefined, name: string, rest: object = {}) => {
+  const metadata = { namespace, name, uid: name, creationTimestamp: START };
+  return { ...metadata, ties: metadata, object: { kind, metadata, spec: {}, ...rest } };
+};
+type Objects = Record<string, ReturnType<typeof anEntry>>;
+
+const policy = (status: object, spec: object = {}): Objects => ({
+  backuppolicies: anEntry('BackupPolicy', undefined, 'default', { spec: { schedule: '0 3 * * *', ...spec }, status }),
+});
+const claim = (result: string, claimUid = 'db'): Objects => ({
+  persistentvolumeclaims: anEntry('PersistentVolumeClaim', 'shop', 'db', { status: { phase: 'Bound' } }),
+  volumebackups: anEntry('VolumeBackup', 'shop', 'db', { status: { result, claimUid, time: START } }),
+});
+
+/** No controller runs: only the time passes. */
+async function problemsAfter(hours: number, objects: Objects, isAdministrator = true): Promise<string[]> {
+  const all: Objects = { ...objects, namespaces: anEntry('Namespace', undefined, 'shop') };
+  const entryOf = (type: string) => all[type.split('.')[0]!];
+  const finder = new ProblemFinder({
+    caches: {
+      of: async (type: string) => ({ fresh() {}, list: () => [entryOf(type) ?? []].flat(), get: () => entryOf(type) }),
+    },
+    kinds: { byType: (type: string) => entryOf(type) && { type, namespaced: entryOf(type)!.namespace !== undefined } },
+    clock: { now: () => Date.parse(START) + hours * 3_600_000 },
+  } as unknown as ProblemFinderDependencies);
+  const { problems } = await finder.find({ mayList: async (_, namespace) => isAdministrator || namespace === 'shop' });
+  return problems.map(({ problem }) => `${problem.reason} ${problem.owner.name}`);
+}
+
+test("promise 4: a failed backup is a problem, also for the users of the claim's namespace", async (t) => {
+  const failed = policy({ failure: { time: START, message: 'the disk is full' } });
+  t.deepEqual(await problemsAfter(0, { ...failed, ...claim('Failed') }), ['BackupFailing default', 'BackupFailing db']);
+  t.deepEqual(await problemsAfter(0, { ...failed, ...claim('Failed') }, false), ['BackupFailing db']);
+  t.deepEqual(await problemsAfter(0, { ...failed, ...claim('Failed', 'earlier') }, false), []);
+  t.deepEqual(await problemsAfter(0, claim('Failed')), []);
+});
+
+test('promise 4: a backup becomes overdue without a controller, and while backups are suspended', async (t) => {
+  for (const suspend of [false, true]) {
+    const objects = { ...policy({ lastSuccessTime: START }, { suspend }), ...claim('BackedUp') };
+    for (const isAdministrator of [true, false]) {
+      t.deepEqual(await problemsAfter(29, objects, isAdministrator), []);
+      t.deepEqual(await problemsAfter(31, objects, isAdministrator), [
+        `BackupOverdue ${isAdministrator ? 'default' : 'db'}`,
+      ]);
+    }
+  }
+  t.deepEqual(await problemsAfter(7, policy({})), ['BackupOverdue default']);
+});
+
+test('a transfer is stuck if it stays in Switching or Undoing, however long it copied', async (t) => {
+  const transfer = (phase: string): Objects => ({
+    volumetransfers: anEntry('VolumeTransfer', 'shop', 'move', {
+      spec: { action: 'Move' },
+      status: { phase, phaseTime: '2026-03-01T08:00:00Z' },
+    }),
+  });
+  t.deepEqual(await problemsAfter(6, transfer('Copying')), []);
+  t.deepEqual(await problemsAfter(5, transfer('Switching')), []);
+  for (const phase of ['Switching', 'Undoing'])
+    t.deepEqual(await problemsAfter(6, transfer(phase)), ['VolumeTransferStuck move']);
+});
