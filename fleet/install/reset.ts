@@ -56,7 +56,9 @@ export async function reset({ fleet: file, yes, dryRun }: ResetOptions): Promise
   const loses = hasStore ? `all objects of cluster ${fleet.cluster}` : "this machine's pods and volumes";
   const claims = made.folders.flatMap((data) => claimsWithVolumes(path.join(data, 'node')));
   if (claims.length > 0)
-    progress.print(`Warning: a reset deletes the data of these PersistentVolumeClaims for good: ${claims.join(', ')}.`);
+    progress.print(
+      `Warning: a reset deletes the data of these PersistentVolumeClaims for good: ${claims.join(', ')}. While the machine is in the cluster, \`${commandLine('machines', ['drain', fleet?.machine ?? 'NAME', '--move-volumes'])}\` moves them.`,
+    );
   const plan = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}.`;
   if (dryRun) return progress.print(`${plan}\nNo changes were made (--dry-run).`);
   if (!yes) {

@@ -29,8 +29,11 @@ export interface DrainOptions extends MachinesOptions {
   readonly dryRun?: boolean;
 }
 
+/** Prints where the nodes' volumes will go, and returns the function that moves them. Throws if they cannot move. */
+type PlanMoves = (nodes: readonly string[], client: ClusterClient) => Promise<() => Promise<void>>;
+
 /** Idempotent, even after an interruption. */
-export async function drainMachine(name: string, options: DrainOptions): Promise<void> {
+export async function drainMachine(name: string, options: DrainOptions, planMoves?: PlanMoves): Promise<void> {
   const progress = new Progress();
   const directory = new FleetDirectory(options.fleet);
   const drained = await withCluster(options, async (records, client) => {
@@ -42,7 +45,10 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     const around = await getControlPlaneOf(machine, records, options);
     if (around?.hasFailover) await assertCanDrain(name, options);
     const nodes = nodesOf(machine);
-    const hasClaims = await warnOfLocalClaims(machine, client, 'Their pods stay Pending until it is uncordoned');
+    const effect = 'Their pods stay Pending until it is uncordoned';
+    const moveVolumes = await planMoves?.(nodes, client);
+    let hasClaims =
+      !moveVolumes && (await warnOfLocalClaims(machine, client, `${effect}. To move them, add --move-volumes`));
     const pods = await podsToEvict(nodes, client);
     const bare = pods.filter(isUnmanaged).map(keyOfObject);
     if (bare.length > 0 && !options.force)
@@ -52,6 +58,11 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
       progress.print(`Warning: these pods lose their emptyDir or ephemeral volumes: ${scratch.join(', ')}.`);
     if (options.dryRun) return undefined;
     await setCordoned(nodes, true, client);
+    if (moveVolumes) {
+      // Before the evictions, so that the pods run during the copy.
+      await moveVolumes();
+      hasClaims = await warnOfLocalClaims(machine, client, effect);
+    }
     await progress.step(`Evicting pods from ${name}`, () => evictAllPods(nodes, client, progress));
     await setNonVotingLeaving(name, true, records);
     return { controlPlane: around, nonVoting: machine.nonVoting, hasClaims };
@@ -67,7 +78,9 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     controlPlane && isFixedPrimary(name, controlPlane)
       ? `${name} is drained, but it runs the only Redis primary: while it is off, writes fail and pods are not replaced`
       : `${name} is drained and can be shut down`;
-  const volumes = hasClaims ? ' Its volumes were not moved: do not reset it while you need their data.' : '';
+  const volumes = hasClaims
+    ? ` ${planMoves ? 'Some' : 'Its'} volumes were not moved: do not reset it while you need their data.`
+    : '';
   progress.print(
     `${verdict}.${volumes} To schedule pods on it again, run \`${followUpLine('machines', ['uncordon', name])}\`.`,
   );

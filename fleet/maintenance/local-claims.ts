@@ -6,6 +6,7 @@ import { isReachable } from '../../schemas/meta/node-terms.js';
 import type { Node, PersistentVolume } from '../../schemas/meta/object.js';
 import { Progress } from '../../server/process/progress.js';
 import { confirm, isInteractive } from '../../server/process/prompt.js';
+import { commandLine, followUpLine } from '../../server/process/command-line.js';
 
 export interface AbandonOptions {
   readonly abandonVolumes?: boolean;
@@ -56,8 +57,8 @@ export async function confirmAbandon(
   client: ClusterClient,
   { abandonVolumes, dryRun }: AbandonOptions,
 ): Promise<boolean> {
-  const effect =
-    'Their data is not moved, their pods cannot run without it, and a reset of the machine deletes its built-in volumes';
+  const move = followUpLine('machines', ['drain', machine.name, '--move-volumes']);
+  const effect = `Their data is not moved, their pods cannot run without it, and a reset of the machine deletes its built-in volumes. Move them first with \`${move}\`, or if the machine is lost, use \`${commandLine('volume', ['restore', '--node'])}\` afterwards`;
   const mustAsk = (await warnOfLocalClaims(machine, client, effect)) && !abandonVolumes && isInteractive();
   if (!dryRun && (!mustAsk || (await confirm('Abandon these volumes?', false)))) return true;
   new Progress().print(`No changes were made${dryRun ? ' (--dry-run)' : ''}.`);

@@ -24,6 +24,7 @@ import { modeFinding } from './files.js';
 import { bad, type Finding, warn, ok } from '../../../schemas/findings/finding.js';
 import { flagFindings } from './flags.js';
 import { requestAnonymously } from './anonymous-request.js';
+import { backupFindings } from './backups.js';
 
 const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...flags]);
 const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the data directory)';
@@ -91,6 +92,7 @@ async function apiFindings(directory: FleetDirectory): Promise<Finding[]> {
     return [
       ...(await accessFindings(client, anonymous.status, setCommand)),
       ...certificateFindings(client, anonymous.certificate, renew),
+      ...(await backupFindings(client)),
     ];
   } finally {
     client.close();

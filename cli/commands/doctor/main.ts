@@ -16,6 +16,7 @@ import { type Flags, flagFindings } from './flags.js';
 import { requestAnonymously } from './anonymous-request.js';
 import { serverFindings } from './servers.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
+import { backupFindings } from './backups.js';
 
 export interface DoctorOptions {
   readonly data?: string;
@@ -60,6 +61,7 @@ export async function runDoctor(options: DoctorOptions): Promise<void> {
       ...fileFindings(directory),
       ...dependencyFindings(runtimeProgramsOf(directory)),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
+      ...(await backupFindings(client)),
       ...(await dataPathFindings(client)),
     ];
     report(findings, output, ' To change flags, stop the cluster first; its data is kept.');

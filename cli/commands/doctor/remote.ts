@@ -3,6 +3,7 @@ import { ClusterClient, type ConnectOptions, ServerError } from '../../../client
 import { type Finding, ok, warn } from '../../../schemas/findings/finding.js';
 import type { FindingList } from '../../../schemas/findings/finding-list.js';
 import { dataPathFindings } from './data-path.js';
+import { backupFindings } from './backups.js';
 
 /** Throws one line if the API is unreachable. */
 export async function remoteFindings(
@@ -11,9 +12,9 @@ export async function remoteFindings(
 ): Promise<Finding[]> {
   const client = await ClusterClient.connect(options, { retry: 'throttled' });
   try {
-    const security = isDataPathOnly ? [] : await securityFindings(client);
+    const settings = isDataPathOnly ? [] : [...(await securityFindings(client)), ...(await backupFindings(client))];
     const dataPath = await dataPathFindings(client, options.node);
-    return [...security, ...(dataPath.length > 0 ? dataPath : [ok('data path', 'simulated nodes carry no traffic')])];
+    return [...settings, ...(dataPath.length > 0 ? dataPath : [ok('data path', 'simulated nodes carry no traffic')])];
   } finally {
     client.close();
   }

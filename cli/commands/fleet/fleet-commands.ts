@@ -258,10 +258,10 @@ function addMachines(program: Command): void {
     .argument('<name>', 'Machine name')
     .option('--force', 'Also evict pods that no controller will recreate', false)
     .option('--dry-run', 'Name the data that would be affected, without changing anything')
-    .addHelpText('after', examples('machines', ['drain m2']))
-    .action(async (name, options) =>
-      (await import('../../../fleet/maintenance/drain-machine.js')).drainMachine(name, options),
-    );
+    .option('--move-volumes', 'First move its built-in volumes to other nodes; needs backups to be enabled')
+    .option('--to <node>', 'Where to move the volumes (default: suitable nodes in the same site)')
+    .addHelpText('after', examples('machines', ['drain m2', 'drain m2 --move-volumes']))
+    .action(async (name, options) => (await import('./drain.js')).drain(name, options));
   withAdminFlags(machines.command('uncordon'))
     .description('Allow pods on a drained machine again')
     .argument('<name>', 'Machine name')

@@ -1,0 +1,41 @@
+/** `troupe backup dump`. */
+import { summarizeBackup } from '../../../schemas/backups/claim-backup.js';
+import { findSnapshot, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
+import { parseTime } from '../../../schemas/meta/time.js';
+import { stderr } from '../../../server/process/terminal.js';
+import { withClient } from '../addon/addon-client.js';
+import { backupsOfNamespace, type OpenTarget, openTarget, recordsIn, type TargetOptions } from './open-target.js';
+import { parseClaim } from './parse-claim.js';
+import { readBackups } from './read-backups.js';
+
+export async function dump(key: string, options: TargetOptions): Promise<void> {
+  const claim = parseClaim(key);
+  if (process.stdout.isTTY) throw new Error('a dump is not written to a terminal: redirect it to a file or a pipe');
+  const target = await openTarget(options);
+  const snapshot = await chooseSnapshot(target, claim, options);
+  if (!snapshot)
+    throw new Error(
+      `claim ${key} has no backup${options.at ? ` from ${options.at} or earlier` : ''}: see \`troupe backup list\``,
+    );
+  const isDump = snapshot.method === 'Command';
+  stderr.line(`Writing ${isDump ? 'the dump' : 'a tar archive'} of ${key} from ${snapshot.time}.`);
+  await target.open(snapshot.repository).dump(snapshot.id, isDump ? '/dump' : '/', process.stdout);
+}
+
+async function chooseSnapshot(
+  target: OpenTarget,
+  { namespace, name }: { namespace: string; name: string },
+  options: TargetOptions,
+): Promise<VolumeSnapshot | undefined> {
+  const atMs = options.at === undefined ? undefined : parseTime(options.at);
+  if (options.recoveryFile === undefined) {
+    const { claims } = await withClient(options, (client) => readBackups(client, namespace));
+    return findSnapshot(claims.find(({ claim }) => claim === name)?.snapshots ?? [], atMs);
+  }
+  // Not limited to `at`, because a claim's snapshot is older than the first one of the cluster that lists it.
+  for await (const { objects } of backupsOfNamespace(target, namespace)) {
+    const found = findSnapshot(summarizeBackup(undefined, recordsIn(objects).get(name), target.id).snapshots, atMs);
+    if (found) return found;
+  }
+  return undefined;
+}

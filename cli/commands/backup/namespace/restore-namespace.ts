@@ -1,0 +1,156 @@
+/** `troupe restore --namespace`: brings one namespace back into the running cluster. Safe to repeat. */
+import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import { findObject } from '../../../../client/find-object.js';
+import { pathOf, ResourceTypes } from '../../../../client/resource-types.js';
+import { requirePolicy } from '../../../../features/backups/cluster/stored-policy.js';
+import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
+import { dns1123Label } from '../../../../schemas/meta/names.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { followUpLine } from '../../../../server/process/command-line.js';
+import { confirm, isInteractive } from '../../../../server/process/prompt.js';
+import { stderr, stdout } from '../../../../server/process/terminal.js';
+import { withClient } from '../../addon/addon-client.js';
+import { findStoredTypes } from '../export-cluster.js';
+import { activeTransfers, followTransfer, progressPrinter } from '../follow-request.js';
+import { listItems } from '../list-items.js';
+import {
+  backupsOfNamespace,
+  type NamespaceBackup,
+  type OpenTarget,
+  openTarget,
+  type TargetOptions,
+} from '../open-target.js';
+import { findUnclaimedStorage } from '../unclaimed-storage.js';
+import { copyObjects, type Remarks } from './copied-objects.js';
+import { ObjectWriter } from './object-writer.js';
+import { RestoredClaims } from './restored-claims.js';
+import { CLAIM, isContent, nameOf, RECORD, selectRestored, typeOf } from './restored-objects.js';
+
+export interface NamespaceOptions extends TargetOptions {
+  readonly namespace: string;
+  readonly as?: string;
+  readonly node?: string;
+  readonly dryRun?: boolean;
+}
+
+/** Annotation on a Namespace until its restore is complete: `NAMESPACE TIME` of the backup. */
+const RESTORING = 'backup.troupe.dev/restoring';
+
+export async function restoreNamespace(options: NamespaceOptions): Promise<void> {
+  const { namespace: from, as: namespace = from } = options;
+  for (const name of [from, namespace])
+    if (dns1123Label(name).length > 0) throw new Error(`"${name}" is not a valid name for a namespace`);
+  await withClient(options, async (client) => {
+    const isCopy = namespace !== from;
+    const begun = await inspectNamespace(client, namespace, isCopy);
+    const target = await openTarget(options);
+    if ((await requirePolicy(client)).spec.targetId !== target.id)
+      throw new Error(
+        "the recovery file is not for this cluster's backup target, from which its nodes would restore the volumes",
+      );
+    const { snapshot, objects } = await chooseBackup(target, from, options.at ?? begun?.split(' ')[1]);
+    const mark = `${from} ${snapshot.time}`;
+    if (begun && begun !== mark)
+      throw new Error(
+        `namespace ${namespace} is partly restored from another backup (${begun}): finish that restore, or delete it`,
+      );
+    if (begun && !options.dryRun)
+      for (const one of await activeTransfers(client, namespace)) await followTransfer(client, one);
+    const types = await ResourceTypes.of(client);
+    const remarks: Remarks = {
+      notes: findUnclaimedStorage(objects).map(
+        ({ object, message }) => `${object} uses ${message}, which has no backup`,
+      ),
+      risks: (await snapshot.readIndex()).unlisted.map((type) => `the backup may lack the namespace's ${type}`),
+    };
+    const served = selectRestored(objects).filter((one) => {
+      const type = types.find(one.apiVersion, one.kind);
+      if (!type) remarks.risks.push(`${nameOf(one)} is left out: the cluster has no CRD for it in ${one.apiVersion}`);
+      return type;
+    });
+    const drafts = isCopy ? copyObjects(served, from, namespace, remarks) : served;
+    const writer = new ObjectWriter(client, types, namespace);
+    const claims = new RestoredClaims({ client, writer, objects, targetId: target.id, namespace, isCopy });
+    await claims.plan(
+      drafts.filter((one) => typeOf(one) === CLAIM),
+      options.node,
+      remarks,
+    );
+    stderr.line(
+      `The backup from ${snapshot.time} has ${drafts.length} objects to restore into namespace ${namespace}.`,
+    );
+    if (!(await mayProceed(remarks, options))) return;
+    stderr.line('After Ctrl-C or a failure, repeat this command to continue.');
+    await write(writer, claims, drafts, mark);
+    const undo =
+      namespace === 'default'
+        ? 'delete its objects'
+        : `run \`${followUpLine('k', ['delete', 'namespace', namespace])}\``;
+    stdout.line(`Restored namespace ${namespace} as of ${snapshot.time}. To undo this, ${undo}.`);
+  });
+}
+
+/** Returns the annotation of an unfinished restore. Throws if the namespace is in use. */
+async function inspectNamespace(client: ClusterClient, name: string, isCopy: boolean): Promise<string | undefined> {
+  const metadata = (await findObject(client, `/api/v1/namespaces/${name}`))?.metadata;
+  if (metadata?.deletionTimestamp) throw new Error(`namespace ${name} is being deleted: wait until it is gone`);
+  if (!metadata || metadata.annotations?.[RESTORING]) return metadata?.annotations?.[RESTORING];
+  for (const { type } of await findStoredTypes(client)) {
+    const found = (await listItems<KubeObject>(client, pathOf(type, name)))
+      .map((item) => ({ ...item, apiVersion: apiVersionOf(type), kind: type.kind }))
+      .find((one) => isContent(one) || (isCopy && typeOf(one) === RECORD));
+    if (found)
+      throw new Error(
+        `namespace ${name} is not empty: it has ${nameOf(found)}. Restore into a new one with --as, or only the data with \`troupe volume restore\``,
+      );
+  }
+  return undefined;
+}
+
+/** Skips the backups in which the namespace was already empty, was being deleted, or was being restored. */
+async function chooseBackup(target: OpenTarget, name: string, at: string | undefined): Promise<NamespaceBackup> {
+  for await (const backup of backupsOfNamespace(target, name, at)) {
+    const { deletionTimestamp, annotations } = backup.objects[0]!.metadata;
+    if (!deletionTimestamp && !annotations?.[RESTORING] && backup.objects.some(isContent)) return backup;
+  }
+  throw new Error(`no backup${at ? ` from ${at} or earlier` : ''} has objects in namespace ${name}`);
+}
+
+async function mayProceed({ notes, risks }: Remarks, { dryRun, yes }: NamespaceOptions): Promise<boolean> {
+  stderr.lines([...notes.map((line) => `Note: ${line}.`), ...risks.map((line) => `Warning: ${line}.`)]);
+  if (dryRun) stderr.line('No changes were made (--dry-run).');
+  else if (risks.length > 0 && !yes && !(isInteractive() && (await confirm('Restore anyway?', false))))
+    throw new Error('nothing was changed: pass --yes to accept these warnings');
+  return !dryRun;
+}
+
+async function write(
+  writer: ObjectWriter,
+  claims: RestoredClaims,
+  drafts: readonly KubeObject[],
+  mark: string,
+): Promise<void> {
+  const [namespace, show] = [drafts[0]!, progressPrinter()];
+  const annotations = { ...namespace.metadata.annotations, [RESTORING]: mark };
+  await writer.create({ ...namespace, metadata: { ...namespace.metadata, annotations } });
+  await claims.restore();
+  const refused = new Set<KubeObject>();
+  const noteRefusal = (draft: KubeObject) => (error: Error) => {
+    const line = `failed to restore ${nameOf(draft)}: ${error.message}`;
+    // Without these, pods would run unprotected, or get empty volumes and new passwords.
+    if (!(error instanceof ServerError) || /NetworkPolicy$|^PersistentVolumeClaim$|^Secret$/.test(draft.kind))
+      throw new Error(line);
+    stderr.line(line);
+    refused.add(draft);
+  };
+  for (const [i, draft] of drafts.entries()) {
+    show(`Creating objects: ${i} of ${drafts.length}`);
+    await writer.create(draft).catch(noteRefusal(draft));
+  }
+  for (const draft of drafts) await writer.link(draft).catch(noteRefusal(draft));
+  if (refused.size > 0)
+    throw new Error(
+      `${refused.size} of ${drafts.length} objects were refused: fix the causes, and repeat this command`,
+    );
+  await writer.patch(namespace, { metadata: { annotations: { [RESTORING]: null } } });
+}

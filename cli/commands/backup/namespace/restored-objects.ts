@@ -1,0 +1,104 @@
+/** Decides which objects of a namespace's backup are created again, and in which order. Pure. */
+import { isEphemeral } from '../../../../actors/controllers/storage/claim-note.js';
+import { COPY_OF_ANNOTATION } from '../../../../schemas/federation/site-copies.js';
+import { controllerOf, type KubeObject, type PersistentVolumeClaim } from '../../../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../../../schemas/meta/pod-phase.js';
+import { podSpecOf } from '../unclaimed-storage.js';
+
+export const CLAIM = 'PersistentVolumeClaim';
+export const RECORD = 'VolumeBackup.backup.troupe.dev';
+
+/** Records of the past, what controllers derive, and requests that must not be made twice. */
+const NEVER = [
+  'Event',
+  'Event.events.k8s.io',
+  'Lease.coordination.k8s.io',
+  'LeaseCandidate.coordination.k8s.io',
+  'ControllerRevision.apps',
+  'CSIStorageCapacity.storage.k8s.io',
+  'PodCertificateRequest.certificates.k8s.io',
+  'VolumeSnapshot.snapshot.storage.k8s.io',
+  'BackupRun.backup.troupe.dev',
+  'VolumeTransfer.backup.troupe.dev',
+  'HelmRollback.helm.troupe.dev',
+];
+const RECREATED_BY_OWNER = [
+  'Pod',
+  'ReplicaSet.apps',
+  'EndpointSlice.discovery.k8s.io',
+  'ResourceClaim.resource.k8s.io',
+];
+const FIRST = ['Namespace', 'ServiceAccount', 'Role.rbac.authorization.k8s.io'];
+/** Annotations about the old object's binding, revisions and UIDs. */
+const OUTDATED =
+  /^((pv|volume|volume\.beta)\.kubernetes\.io\/|volume\.troupe\.dev\/undelete$|deployment\.kubernetes\.io\/revision$|kubernetes\.io\/service-account\.uid$|quota\.troupe\.dev\/)/;
+
+const groupOf = ({ apiVersion }: KubeObject): string | undefined => apiVersion.split('/').at(-2);
+
+/** Such as `Pod` or `Deployment.apps`. */
+export const typeOf = (object: KubeObject): string => [object.kind, groupOf(object) ?? []].flat().join('.');
+export const nameOf = ({ kind, metadata }: KubeObject): string => `${kind}/${metadata.name}`;
+export const isCustom = (object: KubeObject): boolean => !/^\w*$|\.k8s\.io$/.test(groupOf(object) ?? '');
+
+export const withoutKeys = (entries: Readonly<Record<string, string>> = {}, keys: RegExp): Record<string, string> =>
+  Object.fromEntries(Object.entries(entries).filter(([key]) => !keys.test(key)));
+
+/** False for what a new namespace has too, and for what a restore neither brings back nor conflicts with. */
+export function isContent(object: KubeObject): boolean {
+  const { namespace, name } = object.metadata;
+  if ([...NEVER, 'Namespace', RECORD].includes(typeOf(object))) return false;
+  if (namespace === 'default' && name === 'kubernetes' && /^(Service|Endpoints|EndpointSlice)$/.test(object.kind))
+    return false;
+  return !['ServiceAccount/default', 'ConfigMap/kube-root-ca.crt'].includes(nameOf(object));
+}
+
+function isRestored(object: KubeObject, all: readonly KubeObject[]): boolean {
+  const [type, owner, { metadata, status }] = [typeOf(object), controllerOf(object), object];
+  // A claim that is being deleted stays in use for as long as its pod runs.
+  if (type === CLAIM) return !isEphemeral(object as PersistentVolumeClaim);
+  if (metadata.deletionTimestamp || metadata.annotations?.[COPY_OF_ANNOTATION]) return false;
+  if (owner && RECREATED_BY_OWNER.includes(type)) return false;
+  if (type === 'Pod') return !isTerminalPhase(status?.phase);
+  if (type === 'Job.batch') {
+    const conditions: { type: string; status: string }[] = status?.conditions ?? [];
+    return owner?.kind !== 'CronJob' && !conditions.some((one) => one.status === 'True' && one.type !== 'Suspended');
+  }
+  if (type === 'Endpoints' && all.some((one) => nameOf(one) === `Service/${metadata.name}` && one['spec'].selector))
+    return false;
+  return FIRST.includes(type) || isContent(object);
+}
+
+/**
+ * Pods find their policies and Secrets, and operators find what they had created, so that they generate no new
+ * passwords. A quota comes last, because it may be lower than what the namespace used.
+ */
+function rankOf(object: KubeObject): number {
+  if (FIRST.includes(typeOf(object))) return FIRST.indexOf(typeOf(object)) - FIRST.length;
+  if (object.kind.endsWith('NetworkPolicy')) return 0;
+  return object.kind === 'ResourceQuota' ? 3 : isCustom(object) ? 2 : podSpecOf(object) ? 1 : 0;
+}
+
+/** Removes what the cluster had assigned. The UID, owners and field managers stay for `ObjectWriter`. */
+function toDraft({ status: _, ...object }: KubeObject): KubeObject {
+  const annotations = withoutKeys(object.metadata.annotations, OUTDATED);
+  const draft = { ...structuredClone(object), metadata: { ...object.metadata, annotations } } as KubeObject;
+  const [type, { spec }] = [typeOf(draft), draft];
+  if (type === 'Service' && spec.clusterIP !== 'None') spec.clusterIP = spec.clusterIPs = undefined;
+  if (type === 'Pod') spec.nodeName = spec.ephemeralContainers = spec.priority = undefined;
+  if (type === CLAIM) spec.dataSource = spec.dataSourceRef = undefined;
+  if (type === 'Secret' && draft['type'] === 'kubernetes.io/service-account-token')
+    return { ...draft, data: undefined };
+  if (type === 'Job.batch' && !spec.manualSelector) {
+    spec.selector = undefined;
+    for (const { metadata } of [draft, spec.template])
+      metadata.labels = withoutKeys(metadata.labels, /controller-uid$/);
+  }
+  return draft;
+}
+
+/** The Namespace is the first. */
+export const selectRestored = (objects: readonly KubeObject[]): KubeObject[] =>
+  objects
+    .filter((object) => isRestored(object, objects))
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .map(toDraft);

@@ -1,0 +1,100 @@
+/** `troupe backup verify`: restores into scratch space, and compares checksums. Writes nothing to the target. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import path from 'node:path';
+import { ResticError } from '../../../features/backups/restic/restic-error.js';
+import { verifyBackup } from '../../../fleet/backup/backup-file.js';
+import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
+import { type ClaimBackup, summarizeBackup } from '../../../schemas/backups/claim-backup.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
+import { ClusterSnapshot, LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
+import { CLAIM, typeOf } from './namespace/restored-objects.js';
+import { type OpenTarget, openTarget, recordsIn, type TargetOptions } from './open-target.js';
+
+interface VerifyOptions extends TargetOptions {
+  readonly namespace?: string;
+  readonly scratch: string;
+}
+
+export async function verify(options: VerifyOptions): Promise<void> {
+  const scratch = createPrivateDirectory(path.resolve(options.scratch, 'troupe-verify'));
+  // One level down, so that no restored mode can open the private directory.
+  const directory = path.join(scratch, 'restored');
+  try {
+    const target = await openTarget(options);
+    const snapshot = await ClusterSnapshot.open(target.cluster, options.at);
+    stderr.line(
+      `Verifying the backup from ${snapshot.time} in ${scratch}. Ctrl-C stops this and removes the directory.`,
+    );
+    await snapshot.download(directory);
+    await verifyBackup(path.join(directory, LAYOUT.backup));
+    const claims = readClaims(directory, target.id, options.namespace);
+    await target.cluster.check({ readsData: true });
+    stdout.line("ok      the cluster's objects and keys");
+    const failed: string[] = [];
+    for (const [key, backup] of claims) {
+      remove(directory);
+      const [verdict, text] = await verifyClaim(target, key, backup, directory).catch((error: Error) => {
+        if (error instanceof ResticError && error.reason === 'unreachable') throw error;
+        return ['FAILED', error.message] as const;
+      });
+      if (verdict === 'FAILED') failed.push(key);
+      stdout.line(`${verdict.padEnd(8)}${key}: ${text}`);
+    }
+    if (failed.length > 0)
+      throw new Error(`the backup from ${snapshot.time} failed verification: ${failed.join(', ')}`);
+    stdout.line(`The backup from ${snapshot.time} is intact.`);
+  } finally {
+    remove(scratch);
+  }
+}
+
+/** Includes deleted claims, which can still be restored. */
+function readClaims(directory: string, targetId: string, only: string | undefined): [string, ClaimBackup][] {
+  const read = (...names: string[]) => readFileSync(path.join(directory, ...names), 'utf8').trimEnd();
+  const { namespaces }: SnapshotIndex = JSON.parse(read(LAYOUT.index));
+  if (only !== undefined && !namespaces.includes(only))
+    throw new Error(`this backup has no namespace ${only}: choose an earlier one with --at`);
+  return (only === undefined ? namespaces : [only]).flatMap((namespace) => {
+    const objects = read(LAYOUT.namespaces, `${namespace}.jsonl`)
+      .split('\n')
+      .map((line): KubeObject => JSON.parse(line));
+    const claims = new Map(
+      objects.filter((one) => typeOf(one) === CLAIM).map(({ metadata }) => [metadata.name, metadata]),
+    );
+    const records = recordsIn(objects);
+    return Array.from(new Set([...claims.keys(), ...records.keys()]), (name): [string, ClaimBackup] => [
+      `${namespace}/${name}`,
+      summarizeBackup(claims.get(name), records.get(name), targetId),
+    ]);
+  });
+}
+
+async function verifyClaim(
+  target: OpenTarget,
+  key: string,
+  { state, message, snapshots }: ClaimBackup,
+  directory: string,
+): Promise<[verdict: string, text: string]> {
+  const last = snapshots.at(-1);
+  if (!last) return [state === 'Failed' ? 'FAILED' : 'none', `no snapshot: ${message}`];
+  const { bavail, bsize } = statfsSync(path.dirname(directory));
+  if (bavail * bsize < last.bytes)
+    throw new Error(`not verified: it needs ${formatBytes(last.bytes)}. Choose a larger disk with --scratch`);
+  stderr.line(`  Restoring ${key}`);
+  await target.open(last.repository).restore(last.id, directory);
+  stderr.line(`  Reading all snapshots of ${key}`);
+  for (const repository of new Set(snapshots.map((one) => one.repository)))
+    await target.open(repository).check({ readsData: true });
+  const found = `${formatBytes(last.bytes)} from ${last.time}`;
+  if (state === 'Failed') return ['FAILED', `${found} are intact, but a later backup failed: ${message}`];
+  return ['ok', message ? `${found} (${message})` : found];
+}
+
+/** A volume may have read-only directories. `chmod -R` follows no links. */
+function remove(directory: string): void {
+  if (process.getuid?.() !== 0 && existsSync(directory)) execFileSync('chmod', ['-R', 'u+rwX', directory]);
+  rmSync(directory, { recursive: true, force: true });
+}
