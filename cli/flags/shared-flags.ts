@@ -1,6 +1,9 @@
 /** Flags and argument parsers that several commands share. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { withCluster } from './cluster-flags.js';
+import { FLEET_FILE } from '../../schemas/fleet/machines.js';
+import path from 'node:path';
+import { parseDirectory } from '../../server/flags/shared-flags.js';
 
 /** Adds the flags with which an administrator's command connects to the API or, with `--bus`, to NATS. */
 export function withOperatorFlags(command: Command): Command {
@@ -18,3 +21,12 @@ export function parseJsonFormat(text: string): string {
   if (text !== 'json') throw new InvalidArgumentError('The only supported format is json.');
   return text;
 }
+
+export const withFleetFlag = (command: Command): Command =>
+  command.option(
+    '--fleet <file>',
+    "Path to this machine's fleet file, which describes its cluster",
+    (text) => path.resolve(parseDirectory(text)),
+    FLEET_FILE,
+  );
+

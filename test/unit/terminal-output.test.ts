@@ -12,6 +12,7 @@ const ALLOWED: Readonly<Record<string, number>> = {
   'cli/commands/k/exec.ts': 3,
   'cli/commands/k/logs.ts': 1,
   // The user's own file, and the output of the user's own code.
+  'cli/commands/backup/dump.ts': 1,
   'cli/commands/fleet/show-settings.ts': 1,
   'cli/commands/extension/deploy-extension.ts': 1,
   // Pipes between Troupe's processes.

@@ -3,7 +3,8 @@ import type { Command } from 'commander';
 import { collectValues } from '../../../server/flags/access-flags.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
-import { withFleetFlag } from '../fleet/fleet-commands.js';
+import { withFleetFlag } from '../../flags/shared-flags.js';
+import { addClaimCommands } from './claim-commands.js';
 
 const withOwnCluster = (command: Command): Command =>
   withFleetFlag(command).option('--data-dir, --data <dir>', "Data directory of `troupe up` (default: this machine's fleet, or else ./.troupe)", parseDirectory);
@@ -28,6 +29,7 @@ export function addBackup(program: Command): void {
     .argument('<file>', 'File to create; it contains all secrets. Write ./list for a name that is also a command')
     .action(async (file, options) => (await import('./save-file.js')).saveFile(file, options));
   addPolicyCommands(backup);
+  addClaimCommands(backup, withCredentialFlags);
   withOwnCluster(backup.command('export-for-agent', { hidden: true })).action(async (options) =>
     (await import('./export-cluster.js')).exportCluster(options),
   );

@@ -31,7 +31,7 @@ export async function listClusterSnapshots(restic: Restic, targetId: string): Pr
 }
 
 export class ClusterSnapshot {
-  private constructor(
+  constructor(
     private readonly restic: Restic,
     readonly id: string,
     readonly time: string,

@@ -75,7 +75,7 @@ async function exportNamespaces(client: ClusterClient, directory: string): Promi
 const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`;
 
 /** Leaves out Events, metrics, aggregated APIs, and the bundled types that a request would install. */
-async function findStoredTypes(client: ClusterClient): Promise<{ type: ResourceType; hasWebhook: boolean }[]> {
+export async function findStoredTypes(client: ClusterClient): Promise<{ type: ResourceType; hasWebhook: boolean }[]> {
   const installed = new Map<string, { version: string | undefined; hasWebhook: boolean }>();
   for await (const { metadata, spec } of listPaged<CustomResourceDefinition>(client, '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'))
     installed.set(metadata.name, {

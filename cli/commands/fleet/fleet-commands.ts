@@ -10,7 +10,7 @@ import { addEncryptionFlag } from '../../../server/flags/encryption-flag.js';
 import { configOption } from '../../../server/flags/process-flags.js';
 import { isNodeSetting, processCommands, withSettings } from '../../../fleet/settings/setting-flags.js';
 import { withCluster, withKubeconfig } from '../../flags/cluster-flags.js';
-import { parseJsonFormat } from '../../flags/shared-flags.js';
+import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
 import { parseDirectory, integerUpTo, withCertificateYears } from '../../../server/flags/shared-flags.js';
 import { addRollout } from './rollout-commands.js';
 import { addStoreServers } from './store-commands.js';
@@ -245,7 +245,7 @@ function addMachines(program: Command): void {
     .option('--move-volumes', 'First move its built-in volumes to other nodes; needs backups to be enabled')
     .option('--to <node>', 'Where to move the volumes (default: suitable nodes in the same site)')
     .addHelpText('after', examples('machines', ['drain m2', 'drain m2 --move-volumes']))
-    .action(async (name, options) => (await import('./drain.js')).drain(name, options));
+    .action(async (name, options) => (await import('../volume/drain.js')).drain(name, options));
   withAdminFlags(machines.command('uncordon'))
     .description('Allow pods on a drained machine again')
     .argument('<name>', 'Machine name')
@@ -300,14 +300,6 @@ function addEnrolment(program: Command): void {
     .description('Join with the prepared token and retry until that succeeds, as the systemd unit does at boot')
     .action(async () => (await import('../../../fleet/enrolment/enrol.js')).enrol());
 }
-
-export const withFleetFlag = (command: Command): Command =>
-  command.option(
-    '--fleet <file>',
-    "Path to this machine's fleet file, which describes its cluster",
-    parseAbsolutePath,
-    FLEET_FILE,
-  );
 
 const withAdminFlags = (command: Command): Command =>
   withKubeconfig(withFleetFlag(command), 'Administrator kubeconfig (default: the one next to the fleet file)');

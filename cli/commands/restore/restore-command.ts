@@ -1,10 +1,11 @@
 /** Defines `troupe restore`. */
-import { type Command, InvalidArgumentError, Option } from 'commander';
-import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { durationMs } from '../../../server/process/durations.js';
 import { withCredentialFlags } from '../backup/backup-command.js';
+import { atOption } from '../backup/claim-commands.js';
 import { withSetupFlags, withVirtualIpFlags } from '../fleet/fleet-commands.js';
+import { restoreNamespaceOr, withNamespaceFlags } from './namespace-flags.js';
 import type { RecoverOptions } from './recover-cluster.js';
 
 const RECOVERY_FLAGS = ['--at', '--target', '--env-file', '--ca-file', '--ssh-key', '--ssh-known-hosts', '--wait-for-workers', '--skip-worker-volumes'];
@@ -17,9 +18,9 @@ export function addRestore(program: Command): void {
     .addOption(new Option('--no-start', 'Do not start a single-node cluster').conflicts('recoveryFile'))
     .option('--yes', 'Do not ask for confirmation')
     .option('--recovery-file <file>', 'Restore from the target that this file of `troupe backup enable` opens')
-    .option('--at <time>', 'Use the newest backup that is not after this time, such as 2027-01-31T12:00:00Z', parseAt)
+    .addOption(atOption())
     .option('--target <target>', 'The new address of the target, or a copy of it');
-  withCredentialFlags(restore)
+  withCredentialFlags(withNamespaceFlags(restore))
     .addOption(
       new Option('--wait-for-workers <duration>', 'How long workers get to reconnect before their volumes are restored on this machine')
         .argParser(durationMs)
@@ -31,7 +32,7 @@ export function addRestore(program: Command): void {
       'after',
       `\nFor a single-node cluster, --data defaults to ./.troupe, and --runtime to the backup's.\n${examples('restore', ['/var/backups/troupe --dry-run', '/var/backups/troupe', '--recovery-file shop.recovery'])}`,
     )
-    .action((file?: string) => runRestore(file, optionsOf(restore)));
+    .action((file?: string) => restoreNamespaceOr(restore, () => runRestore(file, optionsOf(restore))));
 }
 
 function optionsOf(command: Command): RecoverOptions {
@@ -51,9 +52,4 @@ async function runRestore(file: string | undefined, options: RecoverOptions): Pr
   if (file === undefined) return (await import('./recover-cluster.js')).recoverCluster(options);
   options.refuse(RECOVERY_FLAGS, 'needs --recovery-file');
   await (await import('./restore-file.js')).restoreFile(file, options);
-}
-
-function parseAt(text: string): string {
-  if (Number.isNaN(parseTime(text))) throw new InvalidArgumentError('Must be a time such as 2027-01-31T12:00:00Z.');
-  return formatTime(parseTime(text));
 }

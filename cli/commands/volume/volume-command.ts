@@ -1,9 +1,10 @@
 /** Defines `troupe volume`. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { timeoutOption } from '../addon/addon-command.js';
+import { atOption, withClusterOrFleet } from '../backup/claim-commands.js';
 
 const withDeletedClaim = (command: Command): Command =>
   withCluster(command)
@@ -16,7 +17,7 @@ export function addVolume(program: Command): void {
     .command('volume')
     .alias('volumes')
     .helpCommand(false)
-    .description('List persistent volumes, and bring back deleted ones')
+    .description('List, restore and move persistent volumes')
     .addHelpText('after', examples('volume', ['list', 'list --deleted', 'undelete shop/data']));
   withCluster(volume.command('list'))
     .alias('ls')
@@ -40,4 +41,24 @@ export function addVolume(program: Command): void {
     .option('--yes', 'Do not ask for confirmation')
     .addHelpText('after', examples('volume purge', ['shop/data']))
     .action(async (claim, options) => (await import('./purge.js')).purge(claim, options));
+  addTransfers(volume);
+}
+
+function addTransfers(volume: Command): void {
+  withClusterOrFleet(volume.command('restore'))
+    .description("Replace a claim's data with its backup and restart its pods, or create a deleted claim again")
+    .argument('<claims...>', 'Claims of one namespace, as NAMESPACE/CLAIM')
+    .addOption(atOption())
+    .option('--as <name>', 'Restore into a new claim with this name, and leave the original alone')
+    .option('--node <name>', "Restore on this node (default: the claim's); for administrators")
+    .addOption(new Option('--empty', 'Replace the data with an empty volume').conflicts(['at', 'as']))
+    .option('--yes', 'Do not ask for confirmation')
+    .addHelpText('after', examples('volume restore', ['shop/db', 'shop/db --at 2027-01-31T12:00:00Z --as db-copy']))
+    .action(async (claims, options) => (await import('./transfer.js')).restoreVolumes(claims, options));
+  withClusterOrFleet(volume.command('move'))
+    .description('Move a claim, and those that share its pods, to another node; for administrators')
+    .argument('<claim>', 'NAMESPACE/CLAIM')
+    .requiredOption('--to <node>', 'The new node')
+    .addHelpText('after', examples('volume move', ['shop/db --to m3']))
+    .action(async (claim, options) => (await import('./transfer.js')).moveVolume(claim, options));
 }

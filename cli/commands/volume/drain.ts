@@ -17,7 +17,7 @@ import { stderr } from '../../../server/process/terminal.js';
 import { activeTransfers, followTransfer } from '../backup/follow-request.js';
 import { ignoreCodes, listItems } from '../backup/list-items.js';
 import { type ClaimGroup, groupByPods, NodeChooser } from '../backup/node-chooser.js';
-import { moveClaim } from '../volume/transfer.js';
+import { moveClaim } from './transfer.js';
 
 const BUDGET_POLL_MS = 5_000;
 

@@ -1,0 +1,60 @@
+/** Defines `troupe backup now`, `list`, `verify` and `dump`, which work from any machine. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { ConnectOptions } from '../../../client/cluster-client.js';
+import { kubeconfigFiles } from '../../../client/kubeconfig-files.js';
+import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { formatTime, parseTime } from '../../../schemas/meta/time.js';
+import { examples } from '../../../server/process/command-line.js';
+import { withCluster } from '../../flags/cluster-flags.js';
+import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
+
+export const atOption = (): Option =>
+  new Option('--at <time>', 'Use the newest backup that is not after this time, such as 2027-01-31T12:00:00Z').argParser((text) => {
+    if (Number.isNaN(parseTime(text))) throw new InvalidArgumentError('Must be a time such as 2027-01-31T12:00:00Z.');
+    return formatTime(parseTime(text));
+  });
+
+/** Falls back to this machine's fleet, where `troupe backup enable` needs no kubeconfig either. */
+export function chooseKubeconfig({ kubeconfig, data, fleet }: ConnectOptions & { readonly fleet: string }): string | undefined {
+  if ((kubeconfig ?? data) !== undefined) return kubeconfig;
+  const own = path.join(path.dirname(fleet), 'admin.kubeconfig');
+  const hasOther = process.env['KUBECONFIG'] || kubeconfigFiles({}).some((file) => existsSync(file));
+  return fleet !== FLEET_FILE || (!hasOther && existsSync(own)) ? own : undefined;
+}
+
+export const withClusterOrFleet = (command: Command): Command =>
+  withCluster(withFleetFlag(command).hook('preAction', () => void command.setOptionValue('kubeconfig', chooseKubeconfig(command.opts()))));
+
+export function addClaimCommands(backup: Command, withCredentialFlags: (command: Command) => Command): void {
+  const withTarget = (command: Command): Command =>
+    withCredentialFlags(withClusterOrFleet(command))
+      .option('--recovery-file <file>', 'Take the key from this file, and use no cluster')
+      .option('--target <target>', 'The new address of the target, or a copy of it')
+      .addOption(atOption())
+      .option('--yes', 'Download restic without asking');
+  withClusterOrFleet(backup.command('now'))
+    .description('Start a backup, and wait for it')
+    .option('-n, --namespace <name>', "Back up only this namespace's claims")
+    .addHelpText('after', examples('backup now', ['', '-n shop']))
+    .action(async (options) => (await import('./now.js')).backUpNow(options));
+  withClusterOrFleet(backup.command('list'))
+    .description("Show each claim's last backup, or why it has none")
+    .argument('[claim]', 'Show all snapshots of this NAMESPACE/CLAIM')
+    .option('-n, --namespace <name>', 'Show only this namespace')
+    .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
+    .addHelpText('after', examples('backup list', ['', 'shop/db']))
+    .action(async (claim, options) => (await import('./list.js')).listBackups(claim, options));
+  withTarget(backup.command('verify'))
+    .description('Restore a backup into scratch space on this machine, and compare its checksums')
+    .option('-n, --namespace <name>', "Verify only this namespace's claims")
+    .option('--scratch <dir>', 'A directory with room for the largest volume', '/var/tmp')
+    .addHelpText('after', examples('backup verify', ['', '--recovery-file shop.recovery --scratch /mnt/spare']))
+    .action(async (options) => (await import('./verify.js')).verify(options));
+  withTarget(backup.command('dump'))
+    .description("Write a claim's snapshot to standard output: its command's output, or else a tar archive")
+    .argument('<claim>', 'NAMESPACE/CLAIM')
+    .addHelpText('after', examples('backup dump', ['shop/db > db.sql']))
+    .action(async (claim, options) => (await import('./dump.js')).dump(claim, options));
+}
