@@ -29,4 +29,3 @@ export const withFleetFlag = (command: Command): Command =>
     (text) => path.resolve(parseDirectory(text)),
     FLEET_FILE,
   );
-

@@ -86,6 +86,40 @@ story('promise 8: a restored cluster writes nothing to the target, but restores 
   t.deepEqual([...rig.nodes.bucket.keys()], before);
 });
 
+story(
+  'a move keeps a retained volume whose claim is deleted after the commit, and relabels the other claim',
+  async (t, rig) => {
+    const [old, node, volume] = [rig.nodeOf('log'), rig.otherNodes()[0]!, rig.volumeOf('log')];
+    await rig.write('PATCH', `/api/v1/persistentvolumes/${volume}`, {
+      spec: { persistentVolumeReclaimPolicy: 'Retain' },
+    });
+    await rig.write('DELETE', '/apis/apps/v1/namespaces/default/deployments/db');
+    await rig.until('the pod is gone', () => rig.all('pods').length === 0);
+    const request = await rig.request('VolumeTransfer', { action: 'Move', claims: BOTH, node });
+    while (!/Switching|Failed|Complete/.test(request.read()?.['status']?.phase)) await rig.client.sleep(5);
+    rig.cluster.machines.get(node)!.crashAgent();
+    await rig.write('DELETE', `${CORE}/persistentvolumeclaims/log`);
+    await rig.until('the claim is gone', () => !rig.volumeOf('log'));
+    rig.cluster.machines.get(node)!.startAgent();
+    t.like(await request.ended(), { phase: 'Complete' });
+    t.true(rig.nodes.disks.get(old)!.entries.has(volume));
+    t.is(
+      rig.get('persistentvolumeclaims', 'default/data')!.metadata.annotations!['volume.kubernetes.io/selected-node'],
+      node,
+    );
+  },
+);
+
+story("waiting backups of kube-system do not displace the cluster's", async (t, rig) => {
+  for (const [i, spec] of [{}, {}, {}, {}, { allNamespaces: true }].entries()) {
+    const run = { apiVersion: 'backup.troupe.dev/v1', kind: 'BackupRun', metadata: { name: `run-${i}` }, spec };
+    await rig.write('POST', `${API}/namespaces/kube-system/backupruns`, run);
+  }
+  const status = () => rig.own('backupruns', 'kube-system/run-4')?.['status'];
+  await rig.until('it ends', () => status()?.completionTime);
+  t.is(status().phase, 'Complete');
+});
+
 story('a transfer in a restored cluster does not replace newer data', async (t, rig) => {
   const request = await rig.request('VolumeTransfer', { action: 'Restore', claims: BOTH });
   await rig.until('it copies', () => request.read()?.['status']?.phase === 'Copying');

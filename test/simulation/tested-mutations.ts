@@ -6,6 +6,7 @@ import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
+import { backupCommandMutations } from './backups/command-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
 import { testedBackupMutations } from './backups/backup-mutations.js';
 
@@ -22,6 +23,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...pauseMutations,
   ...snapshotMutations,
   ...testedHealingMutations,
+  ...backupCommandMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
   { ...GAP_WAIT, name: 'the wait for gaps stays extended', find: 'nowMs + REMEMBER_MS', replace: 'Infinity' },
   { ...GAP_WAIT, name: 'the wait for gaps has no limit', find: ', WAIT_MAX_MS)', replace: ')' },

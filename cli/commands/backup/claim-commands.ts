@@ -11,13 +11,20 @@ import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat, withFleetFlag } from '../../flags/shared-flags.js';
 
 export const atOption = (): Option =>
-  new Option('--at <time>', 'Use the newest backup that is not after this time, such as 2027-01-31T12:00:00Z').argParser((text) => {
+  new Option(
+    '--at <time>',
+    'Use the newest backup that is not after this time, such as 2027-01-31T12:00:00Z',
+  ).argParser((text) => {
     if (Number.isNaN(parseTime(text))) throw new InvalidArgumentError('Must be a time such as 2027-01-31T12:00:00Z.');
     return formatTime(parseTime(text));
   });
 
 /** Falls back to this machine's fleet, where `troupe backup enable` needs no kubeconfig either. */
-export function chooseKubeconfig({ kubeconfig, data, fleet }: ConnectOptions & { readonly fleet: string }): string | undefined {
+export function chooseKubeconfig({
+  kubeconfig,
+  data,
+  fleet,
+}: ConnectOptions & { readonly fleet: string }): string | undefined {
   if ((kubeconfig ?? data) !== undefined) return kubeconfig;
   const own = path.join(path.dirname(fleet), 'admin.kubeconfig');
   const hasOther = process.env['KUBECONFIG'] || kubeconfigFiles({}).some((file) => existsSync(file));
@@ -25,7 +32,12 @@ export function chooseKubeconfig({ kubeconfig, data, fleet }: ConnectOptions & {
 }
 
 export const withClusterOrFleet = (command: Command): Command =>
-  withCluster(withFleetFlag(command).hook('preAction', () => void command.setOptionValue('kubeconfig', chooseKubeconfig(command.opts()))));
+  withCluster(
+    withFleetFlag(command).hook(
+      'preAction',
+      () => void command.setOptionValue('kubeconfig', chooseKubeconfig(command.opts())),
+    ),
+  );
 
 export function addClaimCommands(backup: Command, withCredentialFlags: (command: Command) => Command): void {
   const withTarget = (command: Command): Command =>

@@ -3,7 +3,8 @@ import { type ClusterClient, ServerError } from '../../../client/cluster-client.
 import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
 import { listAll } from './own-cluster.js';
 
-export const listItems = <T>(client: ClusterClient, path: string): Promise<T[]> => retryRequests(() => listAll<T>(client, path));
+export const listItems = <T>(client: ClusterClient, path: string): Promise<T[]> =>
+  retryRequests(() => listAll<T>(client, path));
 
 /** For `catch`. */
 export const ignoreCodes =

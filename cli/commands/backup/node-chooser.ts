@@ -44,7 +44,7 @@ export class NodeChooser {
     this.#candidates = nodes.map((node) => {
       const own = byNode.get(node.metadata.name) ?? [];
       return {
-        node: nodesView.project(node)!,
+        node: nodesView.project(node, node.metadata.name)!,
         allocatable: amountsOf(node.status?.allocatable),
         pods: own,
         claims: own.flatMap(claimsOf).length,

@@ -6,13 +6,31 @@ import { chooseKubeconfig } from '../backup/claim-commands.js';
 import type { NamespaceOptions } from '../backup/namespace/restore-namespace.js';
 
 const OWN = ['namespace', 'as', 'node', 'kubeconfig', 'context'];
-const SHARED = ['recoveryFile', 'at', 'target', 'envFile', 'caFile', 'sshKey', 'sshKnownHosts', 'data', 'fleet', 'yes', 'dryRun'];
+const SHARED = [
+  'recoveryFile',
+  'at',
+  'target',
+  'envFile',
+  'caFile',
+  'sshKey',
+  'sshKnownHosts',
+  'data',
+  'fleet',
+  'yes',
+  'dryRun',
+];
 
 export const withNamespaceFlags = (restore: Command): Command =>
-  withKubeconfig(restore, 'With --namespace: path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+  withKubeconfig(
+    restore,
+    'With --namespace: path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)',
+  )
     .option('-n, --namespace <name>', 'Restore only this namespace with its volumes, into the running cluster')
     .option('--as <name>', 'With --namespace: restore a copy with this name')
-    .option('--node <name>', 'With --namespace: put the volumes on this node (default: their old one, or a suitable one)');
+    .option(
+      '--node <name>',
+      'With --namespace: put the volumes on this node (default: their old one, or a suitable one)',
+    );
 
 /** Runs `restoreCluster` instead if no namespace is named. */
 export async function restoreNamespaceOr(command: Command, restoreCluster: () => Promise<void>): Promise<void> {
@@ -26,6 +44,7 @@ export async function restoreNamespaceOr(command: Command, restoreCluster: () =>
   const options = { ...given, kubeconfig: chooseKubeconfig(given) };
   setSelectedCluster(isGiven('namespace') ? clusterArguments(options) : []);
   if (!isGiven('namespace')) return restoreCluster();
-  if (command.args.length > 0) throw new Error('a backup file restores only the whole cluster: use --recovery-file with --namespace');
+  if (command.args.length > 0)
+    throw new Error('a backup file restores only the whole cluster: use --recovery-file with --namespace');
   await (await import('../backup/namespace/restore-namespace.js')).restoreNamespace(options);
 }

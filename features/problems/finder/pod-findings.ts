@@ -60,10 +60,10 @@ function findFailure(pod: Pod): Finding[] {
   const logged = failed && { log: logOf(pod, failed), command: `kubectl logs ${argumentsOf(pod)} -c ${failed.name}` };
   if (owner?.kind === 'Job') {
     // A Job retries, so its pod's failure matters only as the cause of the Job's own.
-    const unless: Finding['unless'] = async (lookup, list) => {
+    const unless: Finding['unless'] = async (lookup, list, nowMs) => {
       const job = await lookup('jobs.batch', keyOf(metadata.namespace, owner.name));
       const [failure] = job?.metadata.uid === owner.uid ? findJobFailure(job) : [];
-      return !failure || (await failure.unless?.(lookup, list)) === true;
+      return !failure || (await failure.unless?.(lookup, list, nowMs)) === true;
     };
     const advice = 'Read the log for the error. Then correct the Job, delete it and create it again.';
     return [{ reason: 'JobFailed', sinceMs, cause: `The Job has failed. ${cause}`, advice, unless, ...logged }];

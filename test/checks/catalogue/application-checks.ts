@@ -23,6 +23,19 @@ export const applicationChecks: readonly Check[] = [
     short: { minutes: 2, args: ['1', 'guestbook'] },
   },
   {
+    name: 'backup-commands',
+    about:
+      'With real restic: listing, verifying and dumping backups, restoring a volume and a namespace, and a drain that moves PostgreSQL',
+    run: tests('--timeout=30m', '--serial'),
+    args: ['test/backups/commands.test.ts', 'test/backups/drain.test.ts'],
+    env: { TROUPE_TEST_BACKUPS: '1' },
+    programs: [...CLUSTER_PROGRAMS, 'postgresql'],
+    needs: ['root', 'dockerd'],
+    covers: ['cli/commands/backup', 'cli/commands/volume'],
+    minutes: 6,
+    short: { minutes: 4, args: ['test/backups/commands.test.ts'] },
+  },
+  {
     name: 'backup-methods',
     about:
       'Through a real S3 server, PostgreSQL, SQLite and a writer that uses `mmap` restore correctly ten times (`TROUPE_BACKUP_ROUNDS`), and a live copy of PostgreSQL does not (`consistency`). Each method on `docker` and `containerd`, also with `-v2` for cgroup v2, and as `non-root`. Memory, pause and speed with 5 GB (`many-files`, which needs 30 GB of disk) and a `large-database`',

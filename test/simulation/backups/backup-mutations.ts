@@ -9,7 +9,7 @@ const [PHASES, STEPS, PLAN] = ['controller/transfer-phases', 'node/transfer-step
 const simulated: readonly Rule[] = [
   ['a transfer does not wait for the writers', PHASES, 'holds.every(', 'holds.some('],
   ["a move's last upload trusts timestamps", PHASES, 'readsAll: isLast', 'readsAll: false'],
-  ['the old copy stays in place', PHASES, 'this.#end(one.oldNode, one, true)', 'this.#end(one.oldNode, one, false)'],
+  ['the old copy stays in place', PHASES, 'await this.#objects.hasLeft(one)', 'false'],
   ['undoing discards the old copy', PHASES, 'this.#end(one.oldNode, one, false)', 'this.#end(one.oldNode, one, true)'],
   ['a switch installs again after its end', PHASES, 'await this.#objects.isSwitched(one)', 'false'],
   ['a pod stays on the old node', 'controller/transfer-objects', 'pod.spec.nodeName === one.oldNode', 'false'],

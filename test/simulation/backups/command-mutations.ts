@@ -1,0 +1,28 @@
+/** Mutations of what commands and problems make of backups. */
+import type { TestedMutation } from '../tested-mutations.js';
+
+const OBJECTS = 'unit/cli/commands/backup/namespace-objects';
+const RESTORED = { module: 'cli/commands/backup/namespace/restored-objects.js', test: OBJECTS };
+const COPIED = { module: 'cli/commands/backup/namespace/copied-objects.js', test: OBJECTS };
+const NODES = { module: 'cli/commands/backup/node-chooser.js', test: 'unit/cli/commands/backup/node-chooser' };
+const PROBLEMS = {
+  module: 'features/problems/finder/backup-findings.js',
+  test: 'unit/features/problems/finder/backup-findings',
+};
+const SUMMARY = { module: 'schemas/backups/claim-backup.js', test: 'unit/cli/commands/backup/coverage' };
+const OF_TRANSFER = { module: 'features/backups/controller/transfer-phases.js', test: 'simulation/backup-stories' };
+
+export const backupCommandMutations: readonly TestedMutation[] = [
+  { ...RESTORED, name: 'a finished Job runs again', find: '!conditions.some(', replace: '![].some(' },
+  { ...COPIED, name: "a copy gets the original's hosts", find: 'PUBLISHING.test(type)', replace: 'false' },
+  { ...COPIED, name: "a copy writes to the original's host path", find: 'spec.replicas = 0;', replace: '' },
+  { ...NODES, name: 'a volume leaves its site', find: 'one.node.site === from.node.site', replace: 'true' },
+  { ...PROBLEMS, name: 'only a failed backup is overdue', find: 'return [overdue];', replace: 'return [];' },
+  { ...SUMMARY, name: "an earlier claim's backup counts", find: 'claimUid !== claim.uid', replace: 'false' },
+  {
+    ...OF_TRANSFER,
+    name: 'a move discards a retained volume',
+    find: 'await this.#objects.hasLeft(one)',
+    replace: 'true',
+  },
+].map((one) => ({ ...one, name: `backup commands: ${one.name}` }));
