@@ -8,6 +8,7 @@ import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
+import { nodeJobMutations } from './node-job-mutations.js';
 import { testedBackupMutations } from './backups/backup-mutations.js';
 
 export interface TestedMutation extends Mutation {
@@ -42,6 +43,7 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: '0',
   },
   ...restoreMutations,
+  ...nodeJobMutations,
   ...testedBackupMutations,
   { ...VIEWS, name: 'a large view is filled in one turn', find: '?? FILL_AT_ONCE_MAX', replace: '?? Infinity' },
   { ...VIEWS, name: 'filling a view undoes a change', find: 'this.#source.get(entry.key) === entry', replace: 'true' },

@@ -60,11 +60,6 @@ export class TransferObjects {
     return stored?.object.metadata.annotations?.[LAST_TRANSFER] === this.transfer.metadata.uid;
   }
 
-  /** False if the claim was deleted before the switch. Under the policy Retain, the old copy is then still the volume. */
-  async hasLeft(one: TransferVolume): Promise<boolean> {
-    return (await this.isSwitched(one)) || !(await this.work.client.read(VOLUMES, one.volume));
-  }
-
   /** For `troupe volume list`, whose users may not read PersistentVolumes. A refusal does not hold up the transfer. */
   async noteNode(one: TransferVolume): Promise<void> {
     const claim = await this.readClaim(one);

@@ -22,7 +22,7 @@ export const backupCommandMutations: readonly TestedMutation[] = [
   {
     ...OF_TRANSFER,
     name: 'a move discards a retained volume',
-    find: 'await this.#objects.hasLeft(one)',
-    replace: 'true',
+    find: 'one, hasMoved);',
+    replace: 'one, true);',
   },
 ].map((one) => ({ ...one, name: `backup commands: ${one.name}` }));
