@@ -1,14 +1,17 @@
 /** The commands for claims and namespaces, on one real node with a directory as the target. The tests build on each other. */
+import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
 import Docker from 'dockerode';
+import { shellWord } from '../../schemas/text/shell-word.js';
 import { aDatabase } from '../harness/a-workload.js';
 import { ensureTestImage, TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { skipIf } from '../harness/skip-if.js';
 import {
+  commandOf,
   newDataDirectory,
   removeTroupe,
   runTroupe,
@@ -63,6 +66,18 @@ test.before(async () => {
   await troupe.kubectl
     .in('shop')
     .apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'password', ownerReferences } });
+  const [spec, size] = [{ storageClassName: '', accessModes: ['ReadWriteOnce'] }, { storage: '1Gi' }];
+  const named = { apiVersion: 'v1', metadata: { name: 'static' } };
+  await troupe.kubectl
+    .in('shop')
+    .apply(
+      { ...named, kind: 'PersistentVolume', spec: { ...spec, capacity: size, hostPath: { path: home } } },
+      {
+        ...named,
+        kind: 'PersistentVolumeClaim',
+        spec: { ...spec, resources: { requests: size }, volumeName: 'static' },
+      },
+    );
   await run('user add ann --out ~/ann');
   await shell('echo paid > /data/order');
   await k('wait job/migrate --for=condition=Complete --timeout=180s');
@@ -99,6 +114,9 @@ check('an editor restores a volume, and the printed steps undo that', async (t) 
   await t.throwsAsync(asEditor(`volume restore ${CLAIM} --at 2001-01-01T00:00:00Z`), {
     message: /has no backup from 2001/,
   });
+  const line = commandOf(['volume', 'restore', CLAIM, '--data', troupe.dataDirectory]).flat().map(shellWord).join(' ');
+  const declined = spawnSync('script', ['-qec', line, '/dev/null'], { input: 'n\n', encoding: 'utf8' });
+  t.regex(declined.stdout, /Replace the data of shop\/data-db-0 with its backup from .*nothing was changed/s);
   const output = await asEditor(`volume restore ${CLAIM}`);
   t.log(output);
   t.is(await shell('cat /data/order'), 'paid');
@@ -134,6 +152,7 @@ check('a restore of a namespace that is refused changes nothing, and a copy runs
   t.notRegex(await k('get namespaces'), /copy/);
   t.log(await run('restore --recovery-file ~/recovery --namespace shop --as default --yes'));
   t.is(await shell('cat /data/order', 'default'), 'paid');
+  t.is((await get('pvc static', 'default')).spec.volumeName, undefined);
   t.deepEqual((await get('ingress', 'default')).items, []);
 });
 
@@ -164,16 +183,18 @@ check('a deleted namespace comes back from an earlier backup, and a repeated res
   t.is(await shell('cat /data/order'), 'newer');
   t.is((await get('secret password')).metadata.ownerReferences[0].uid, (await get('sts db')).metadata.uid);
   t.is((await k('get jobs,ingresses -o name')).trim(), 'ingress.networking.k8s.io/web');
+  await k('wait pvc/static --for=jsonpath={.status.phase}=Bound --timeout=180s');
   await t.notThrowsAsync(run('stack deploy shop -c ~/compose.yaml'));
   await t.throwsAsync(restore(), { message: /is not empty/ });
 });
 
 check('verification needs no cluster, fails at a flipped byte, and leaves no scratch files', async (t) => {
+  await run('backup now -n other');
   await troupe.stop();
   mkdirSync(path.join(home, 'scratch'));
   const verify = (target: string) =>
     run(`backup verify --recovery-file ~/recovery --scratch ~/scratch --target ~/${target}`, '');
-  t.regex(await verify('target'), /ok +\w+\/data-db-0.*is intact/s);
+  t.regex(await verify('target'), /ok +shop\/data-db-0.*is intact/s);
   for (const [name, repository] of Object.entries({ objects: 'cluster', volume: `volumes/${CLAIM}/*` })) {
     cpSync(path.join(home, 'target'), path.join(home, name), { recursive: true });
     const file = globSync(path.join(home, name, repository, 'data/*/*'))[0]!;

@@ -18,6 +18,7 @@ import { activeTransfers, followTransfer } from '../backup/follow-request.js';
 import { ignoreCodes, listItems } from '../backup/list-items.js';
 import { type ClaimGroup, groupByPods, NodeChooser } from '../backup/node-chooser.js';
 import { moveClaim } from './transfer.js';
+import { readLocalClaims } from '../../../fleet/maintenance/local-claims.js';
 
 const BUDGET_POLL_MS = 5_000;
 
@@ -36,6 +37,13 @@ async function prepareMoves(client: ClusterClient, from: readonly string[], to?:
   if (planned.length > 0 && (await requirePolicy(client)).spec.suspend)
     throw new Error('volumes move through the backup target, but backups are suspended: run `troupe backup resume`');
   for (const { claims, node } of planned) stderr.line(`${claims.join(', ')} will move to node ${node}.`);
+  const left = (await readLocalClaims(from, client)).filter(
+    (key) => !planned.some(({ claims }) => claims.includes(key)),
+  );
+  if (left.length > 0)
+    stderr.line(
+      `Warning: these volumes will not move, as they are released, ephemeral or not built in: ${left.join(', ')}.`,
+    );
   return async () => {
     // Those of an interrupted drain.
     for (const transfer of planned.length > 0 ? await activeTransfers(client) : [])

@@ -48,7 +48,8 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
   const shown = useHeldRows(window, window.nowMs || selectionId, isPointing);
   const cursor = useCursor(shown);
   const selection = useSelection();
-  const columns = useColumns(window, isWide, kind.namespaced && window.scope.namespaces?.length !== 1);
+  const hasNamespace = kind.namespaced && window.scope.namespaces?.length !== 1;
+  const columns = useColumns(window, isWide, hasNamespace);
   const backupColumn = useBackupColumn(kind, window.scope.namespaces);
   useEffect(cursor.reset, [selectionId, sort.id, sort.isDescending]);
   useEffect(selection.clear, [selectionId]);
@@ -71,7 +72,7 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
     <>
       <VirtualTable
         label={titleOf(kind)}
-        columns={backupColumn ? columns.toSpliced(2, 0, backupColumn) : columns}
+        columns={backupColumn ? columns.toSpliced(hasNamespace ? 3 : 2, 0, backupColumn) : columns}
         rows={shown.rows}
         offset={shown.offset}
         total={shown.total}

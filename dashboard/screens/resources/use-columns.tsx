@@ -20,6 +20,7 @@ type Draft = Omit<VirtualColumn<WindowRow>, 'widthPx'> & { readonly text: (row: 
 const CHARACTER_PX = 7.4;
 /** The padding, and room for a status icon or the sort arrow. */
 const EXTRA_PX = 36;
+const STATUS_GAP_PX = 12;
 const WIDTH_PX_MAX = 340;
 const EMPTY = new Set(['', '<none>', '<unset>']);
 
@@ -96,9 +97,10 @@ export function useColumns(window: Window, isWide: boolean, hasNamespace: boolea
       ...window.rows.map((row) => text(row).length),
     );
     lengths.set(column.id, length);
+    const extraPx = EXTRA_PX + (column.id === STATUS.id ? STATUS_GAP_PX : 0);
     return {
       ...column,
-      widthPx: Math.round(Math.min(length * CHARACTER_PX + EXTRA_PX, WIDTH_PX_MAX, innerWidth * 0.5)),
+      widthPx: Math.round(Math.min(length * CHARACTER_PX + extraPx, WIDTH_PX_MAX, innerWidth * 0.5)),
     };
   });
 }

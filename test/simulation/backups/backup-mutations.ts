@@ -16,7 +16,7 @@ const simulated: readonly Rule[] = [
     'this.#end(one.oldNode, one, false)',
   ],
   ['undoing discards the old copy', PHASES, 'this.#end(one.oldNode, one, false)', 'this.#end(one.oldNode, one, true)'],
-  ['a switch installs again after its end', PHASES, 'await this.#objects.isSwitched(one)', 'false'],
+  ['a switch installs again after its end', PHASES, '(await this.#objects.isSwitched(one))', 'false'],
   ['a pod stays on the old node', 'controller/transfer-objects', 'pod.spec.nodeName === one.oldNode', 'false'],
   [
     'a move leaves the other claims of its pod',
