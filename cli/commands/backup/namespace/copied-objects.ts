@@ -65,7 +65,8 @@ function renameSubjects({ subjects = [] }: KubeObject, from: string, to: string)
   }
 }
 
-function mentions({ metadata: _, ...content }: KubeObject, hosts: readonly string[]): boolean {
+function mentions(object: KubeObject, hosts: readonly string[]): boolean {
+  const { metadata: _, ...content } = object;
   const values: string[] = content.kind === 'Secret' ? Object.values(content['data'] ?? {}) : [];
   const text = JSON.stringify(content) + values.map((value) => Buffer.from(value, 'base64').toString()).join('\n');
   return hosts.some((host) => text.includes(host));

@@ -79,7 +79,8 @@ function rankOf(object: KubeObject): number {
 }
 
 /** Removes what the cluster had assigned. The UID, owners and field managers stay for `ObjectWriter`. */
-function toDraft({ status: _, ...object }: KubeObject): KubeObject {
+function toDraft(stored: KubeObject): KubeObject {
+  const { status: _, ...object } = stored;
   const annotations = withoutKeys(object.metadata.annotations, OUTDATED);
   const draft = { ...structuredClone(object), metadata: { ...object.metadata, annotations } } as KubeObject;
   const [type, { spec }] = [typeOf(draft), draft];
