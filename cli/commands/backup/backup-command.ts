@@ -3,8 +3,9 @@ import type { Command } from 'commander';
 import { collectValues } from '../../../server/flags/access-flags.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
+import { withFleetFlag } from '../../flags/shared-flags.js';
+import { addClaimCommands } from './claim-commands.js';
 import { Progress } from '../../../server/process/progress.js';
-import { withFleetFlag } from '../fleet/fleet-commands.js';
 
 const withOwnCluster = (command: Command): Command =>
   withFleetFlag(command).option(
@@ -36,6 +37,7 @@ export function addBackup(program: Command): void {
     .argument('<file>', 'File to create; it contains all secrets. Write ./list for a name that is also a command')
     .action(async (file, options) => (await import('./save-file.js')).saveFile(file, options));
   addPolicyCommands(backup);
+  addClaimCommands(backup, withCredentialFlags);
   backup
     .command('fetch-restic')
     .description('Download restic to this machine, and verify its checksum')

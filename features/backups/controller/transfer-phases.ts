@@ -72,6 +72,7 @@ export class TransferPhases {
       const hasMoved = await this.#objects.isSwitched(one);
       if (one.oldNode && one.oldNode !== this.#node) await this.#end(one.oldNode, one, hasMoved);
     }
+    for (const one of this.#volumes) await this.#objects.noteNode(one);
     await this.#expireUploads();
     const names = this.#volumes.map(({ claim, snapshot }) =>
       this.#isMove ? claim : `${claim} ${snapshot ? `as of ${snapshot.time}` : 'as an empty volume'}`,

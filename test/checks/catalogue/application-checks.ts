@@ -23,6 +23,19 @@ export const applicationChecks: readonly Check[] = [
     short: { minutes: 2, args: ['1', 'guestbook'] },
   },
   {
+    name: 'backup-commands',
+    about:
+      'With real restic: listing, verifying and dumping backups, restoring a volume and a namespace, and a drain that moves PostgreSQL',
+    run: tests('--timeout=30m', '--serial'),
+    args: ['test/backups/commands.test.ts', 'test/backups/drain.test.ts'],
+    env: { TROUPE_TEST_BACKUPS: '1' },
+    programs: [...CLUSTER_PROGRAMS, 'postgresql'],
+    needs: ['root', 'dockerd'],
+    covers: ['cli/commands/backup', 'cli/commands/volume'],
+    minutes: 6,
+    short: { minutes: 4, args: ['test/backups/commands.test.ts'] },
+  },
+  {
     name: 'backup-kills',
     about:
       'The agents, restic, the S3 server and the control plane are killed at each step of a backup, a restore and a move. No row is lost, the pod runs again, and the next run succeeds. `move/` or `/restic` selects cases',
