@@ -45,6 +45,8 @@ export function addOtherCommands(program: Command, word: string): void {
   addSupportBundle(program);
   addCerts(program);
   addBackup(program);
+  // Otherwise `backup` would take the flags of its subcommands.
+  if (word === 'backup') program.enablePositionalOptions();
   addRestore(program);
   addFleet(program);
   addSites(program);

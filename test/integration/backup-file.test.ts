@@ -83,6 +83,7 @@ test.serial('a restore in place needs consent, keeps the old store, and makes a 
   const first = installation();
   await create(data, 'kept');
   await troupe.crash(async () => void (await runTroupe(['backup', '--data', data, file])));
+  await t.throwsAsync(runTroupe(['backup', '--data', data, 'disable']), { message: /write \.\/disable for a file/ });
   await create(data, 'lost');
   const restore = (...flags: string[]) => runTroupe(['restore', file, '--data', data, ...flags]);
   await t.throwsAsync(restore(), { message: /is running: stop it, or add --yes/ });

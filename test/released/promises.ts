@@ -33,7 +33,9 @@ export function commandFacts(line: string): string[] {
       ...values.map((value) => `default ${value}`),
     ];
   });
-  return [usage, ...facts.map((fact) => `${usage}: ${fact}`)];
+  // An optional argument may still be given.
+  const given = usage.replace(/\[(?!options)(\w+)]$/, '<$1>');
+  return [...new Set([usage, given]), ...facts.map((fact) => `${usage}: ${fact}`)];
 }
 
 /** A default of one word is a value. In prose, the values are the words with digits, and a few names. */

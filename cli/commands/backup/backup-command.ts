@@ -26,15 +26,24 @@ export function addBackup(program: Command): void {
   const backup = program
     .command('backup')
     .helpCommand(false)
-    .usage('<file> | <command>')
+    .usage('[options] <file> | <command>')
+    .enablePositionalOptions()
+    .hook('preSubcommand', (own, command) => {
+      if (Object.keys(own.opts()).some((name) => own.getOptionValueSource(name) === 'cli'))
+        throw new Error(
+          `put the flags after "${command.name()}", or write ./${command.name()} for a file of that name`,
+        );
+    })
     .description('Back up the cluster to a file, or with its volumes on a schedule')
     .addHelpText(
       'after',
       examples('backup', ['/var/backups/troupe', 'enable /mnt/backups --recovery-file shop.recovery']),
     );
-  withOwnCluster(backup.command('save', { isDefault: true }))
-    .description('Write the objects and keys, but no volumes, to a file (the default command)')
-    .argument('<file>', 'File to create; it contains all secrets. Write ./list for a name that is also a command')
+  withOwnCluster(backup)
+    .argument(
+      '<file>',
+      'File to create, with all objects and secrets but no volumes. Write ./list for a name that is also a command',
+    )
     .action(async (file, options) => (await import('./save-file.js')).saveFile(file, options));
   addPolicyCommands(backup);
   addClaimCommands(backup, withCredentialFlags);

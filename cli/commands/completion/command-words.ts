@@ -32,14 +32,17 @@ export function flagsWithValue(contexts: readonly CompletionContext[]): string[]
   return [...new Set(flags.map(({ word }) => word))];
 }
 
-function subcommandsOf({ commands }: Command): Completion[] {
-  return commands.flatMap((each) =>
-    [each.name(), ...each.aliases()].map((word) => ({
-      word,
-      description: brief(each.description()),
-      takesValue: false,
-    })),
-  );
+function subcommandsOf(command: Command): Completion[] {
+  const visible = command.createHelp().visibleCommands(command);
+  return command.commands
+    .filter((each) => visible.includes(each))
+    .flatMap((each) =>
+      [each.name(), ...each.aliases()].map((word) => ({
+        word,
+        description: brief(each.description()),
+        takesValue: false,
+      })),
+    );
 }
 
 function choicesOf({ registeredArguments }: Command): Completion[] {
