@@ -115,6 +115,7 @@ async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: Re
       });
     };
     await restoreFile(inScratch(LAYOUT.backup), { ...options, beforeStart });
+    if (cluster.fleet && !options.dryRun) stdout.line("In a drill, run none of these on the original's machines.");
     return cluster;
   } finally {
     rmSync(scratch, { recursive: true });
