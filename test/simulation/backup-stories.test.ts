@@ -120,6 +120,16 @@ story("waiting backups of kube-system do not displace the cluster's", async (t, 
   t.is(status().phase, 'Complete');
 });
 
+story('a pod that could not return to its cordoned node starts as soon as its volumes have moved', async (t, rig) => {
+  await rig.write('PATCH', `/api/v1/nodes/${rig.nodeOf('data')}`, { spec: { unschedulable: true } });
+  t.regex(await move(rig), /^Complete/);
+  await rig.client.sleep(12_000);
+  t.deepEqual(
+    rig.all('pods').map(({ spec }) => spec.nodeName),
+    [rig.nodeOf('data')],
+  );
+});
+
 story('a transfer in a restored cluster does not replace newer data', async (t, rig) => {
   const request = await rig.request('VolumeTransfer', { action: 'Restore', claims: BOTH });
   await rig.until('it copies', () => request.read()?.['status']?.phase === 'Copying');

@@ -138,7 +138,7 @@ const stateOf = (claim: ClaimFacts | undefined): string =>
 /** True if the change may help a waiting pod. Binding a volume does not count: the claim's change wakes its pods. */
 function mayHelp(before: VolumeFacts | undefined, after: VolumeFacts): boolean {
   const isFree = ({ claim, isAvailable }: VolumeFacts) => claim === undefined && isAvailable;
-  return (
-    !before || (isFree(after) && !isFree(before)) || JSON.stringify(before.labels) !== JSON.stringify(after.labels)
-  );
+  // A restore or a move changes a built-in volume's node affinity.
+  const placeOf = ({ labels, terms }: VolumeFacts) => JSON.stringify([labels, terms]);
+  return !before || (isFree(after) && !isFree(before)) || placeOf(before) !== placeOf(after);
 }

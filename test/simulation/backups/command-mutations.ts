@@ -25,4 +25,11 @@ export const backupCommandMutations: readonly TestedMutation[] = [
     find: 'one, hasMoved);',
     replace: 'one, true);',
   },
+  {
+    ...OF_TRANSFER,
+    module: 'actors/scheduler/volumes/volume-waits.js',
+    name: 'a moved volume wakes no pod',
+    find: '[labels, terms]',
+    replace: '[labels]',
+  },
 ].map((one) => ({ ...one, name: `backup commands: ${one.name}` }));
