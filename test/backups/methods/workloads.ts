@@ -20,7 +20,7 @@ const libraries = globSync(`${unpacked}/{usr/,}lib/*-linux-gnu*`).join(':');
 const programs = [unpacked, ''].flatMap((root) => globSync(`${root}/usr/lib/postgresql/*/bin`));
 const mounted = ['/usr', '/lib', '/lib64', unpacked, path.dirname(process.execPath)].filter((one) => existsSync(one));
 
-export const PRELUDE = `cd /data; export PATH=/bin:${programs.join(':')}:/usr/bin:${path.dirname(process.execPath)}
+export const PRELUDE = `cd /data; export PATH=${path.dirname(process.execPath)}:/bin:${programs.join(':')}:/usr/bin
 export LD_LIBRARY_PATH=${libraries} PGDATA=/data/pg PGHOST=/tmp PGDATABASE=postgres\n`;
 
 /** The pod mounts the claim with its own name. */
