@@ -8,7 +8,7 @@ import type { GatewayOptions, GatewayServer } from '../gateway/gateway-server.js
 import type { QueryRoutes } from '../gateway/node-queries/query-routes.js';
 import type { RequestProxy } from '../gateway/proxy-port.js';
 import type { ContainerRuntime } from '../node-agent/containers/container-runtime.js';
-import type { StartAsRoot } from '../node-agent/containers/docker-root-process.js';
+import type { StartAsRoot } from '../runtime/process/root-process.js';
 import type { AgentFeatures } from '../node-agent/node/agent-features.js';
 import type { ReportDamage } from '../node-agent/offline/checkpoint-file.js';
 import type { ActorDefinition } from '../runtime/actor/actor.js';

@@ -4,9 +4,10 @@
  * engine is rootless or has its own mount namespace.
  */
 import { existsSync, realpathSync } from 'node:fs';
-import { PassThrough, type Readable, type Writable } from 'node:stream';
+import { PassThrough } from 'node:stream';
 import type { ContainerCreateOptions } from 'dockerode';
 import type { Clock } from '../../runtime/process/clock.js';
+import type { RootNeeds, RootProcess } from '../../runtime/process/root-process.js';
 import type { DockerAddress } from './docker-address.js';
 import { requestAttach } from './docker/attach-request.js';
 import { Engine } from './docker/engine.js';
@@ -22,22 +23,6 @@ export interface RootProcessOptions {
   readonly clusterId: string;
   readonly clock: Clock;
 }
-
-/** The subset of a child process that is needed here. The output streams end when the process exits. */
-export interface RootProcess {
-  readonly stdin: Writable;
-  readonly stdout: Readable;
-  readonly stderr: Readable;
-  kill(): void;
-}
-
-/** What a process needs beyond the machine's files and processes. */
-interface RootNeeds {
-  readonly hasNetwork?: boolean;
-  readonly capabilities?: readonly string[];
-}
-
-export type StartAsRoot = (command: readonly string[], needs?: RootNeeds) => Promise<RootProcess>;
 
 /** The host's executables and libraries are mounted, because the image has none. */
 const userland = ['/bin', '/sbin', '/lib', '/lib64', '/usr'];

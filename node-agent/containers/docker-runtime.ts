@@ -30,7 +30,7 @@ import {
 } from './container-runtime.js';
 import { arePodCgroupsCurrent, type PodCgroup } from '../cgroups/cgroup-shares.js';
 import type { DockerAddress } from './docker-address.js';
-import type { StartAsRoot } from './docker-root-process.js';
+import type { StartAsRoot } from '../../runtime/process/root-process.js';
 import { DockerContainers } from './docker/containers.js';
 import { LOG_FILES } from './docker/container-options.js';
 import { readCriLog } from './docker/cri-log.js';

@@ -7,12 +7,8 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { Timer } from '../../runtime/process/clock.js';
-import {
-  type RootProcess,
-  type RootProcessOptions,
-  type StartAsRoot,
-  startRootProcess,
-} from '../containers/docker-root-process.js';
+import type { RootProcess, StartAsRoot } from '../../runtime/process/root-process.js';
+import { type RootProcessOptions, startRootProcess } from '../containers/docker-root-process.js';
 import { VolumeError } from '../volumes/pod-volumes.js';
 import { performRootTask, type RootTask, type RootWork } from './root-tasks.js';
 import type { RootReply, RootRequest } from './root-worker.js';

@@ -16,8 +16,8 @@ import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { CgroupFreezer, FreezeExpiredError } from '../../node-agent/cgroups/cgroup-freezer.js';
 import { CGROUP_MOUNT, isUnifiedMount } from '../../node-agent/cgroups/cgroup-tree.js';
-import type { StartAsRoot } from '../../node-agent/containers/docker-root-process.js';
-import { startDetached } from '../../node-agent/root-work/root-script.js';
+import type { StartAsRoot } from '../../runtime/process/root-process.js';
+import { startDetached } from '../../runtime/process/root-script.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { waitFor } from '../harness/deadlines.js';
 import { asRoot } from '../harness/skip-if.js';
@@ -65,8 +65,8 @@ function startPod(t: ExecutionContext, mount: string) {
 function startAgent(t: ExecutionContext, mount: string, pod: ReturnType<typeof startPod>, limitMs: number) {
   const script = `
     import { writeFileSync } from 'node:fs';
-    import { CgroupFreezer } from '${import.meta.resolve('../../node-agent/cgroups/cgroup-freezer.js')}';
-    import { startDetached } from '${import.meta.resolve('../../node-agent/root-work/root-script.js')}';
+    const { CgroupFreezer } = await import(${JSON.stringify(import.meta.resolve('../../node-agent/cgroups/cgroup-freezer.js'))});
+    const { startDetached } = await import(${JSON.stringify(import.meta.resolve('../../runtime/process/root-script.js'))});
     writeFileSync('${pod.top}/cgroup.procs', '0');
     const hang = () => { writeFileSync(1, 'frozen'); process.kill(process.pid, 'SIGSTOP'); };
     const freezer = new CgroupFreezer(startDetached, { monotonic: () => 0 }, '${pod.record}', '${mount}');

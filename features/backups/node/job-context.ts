@@ -1,5 +1,5 @@
 /** What the handlers of backup jobs get. */
-import type { StartAsRoot } from '../../../node-agent/containers/docker-root-process.js';
+import type { StartAsRoot } from '../../../runtime/process/root-process.js';
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
 import type { RootWork } from '../../../node-agent/root-work/root-tasks.js';
 import type { JobKind, JobRequest, JobResult, RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';

@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
-import type { StartAsRoot } from '../../../node-agent/containers/docker-root-process.js';
+import type { StartAsRoot } from '../../../runtime/process/root-process.js';
 import type { StartProcess } from '../restic/start-process.js';
 
 /** Its input closes when the agent dies. */

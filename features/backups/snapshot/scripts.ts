@@ -1,6 +1,6 @@
 /** The Perl scripts of snapshots, ready to run. */
-import type { StartAsRoot } from '../../../node-agent/containers/docker-root-process.js';
-import { RootScript } from '../../../node-agent/root-work/root-script.js';
+import type { StartAsRoot } from '../../../runtime/process/root-process.js';
+import { RootScript } from '../../../runtime/process/root-script.js';
 import { sources } from './perl/sources.mjs';
 
 const sourceOf = (name: keyof typeof sources): string => sources['system-calls.pl'] + sources[name];

@@ -2,8 +2,8 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CgroupFreezer } from '../../../node-agent/cgroups/cgroup-freezer.js';
-import type { StartAsRoot } from '../../../node-agent/containers/docker-root-process.js';
-import { runShell } from '../../../node-agent/root-work/root-script.js';
+import type { StartAsRoot } from '../../../runtime/process/root-process.js';
+import { runShell } from '../../../runtime/process/root-script.js';
 import { STAGING, withPrefix } from '../../../node-agent/volumes/directory-names.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 

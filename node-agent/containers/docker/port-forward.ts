@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { RuntimeError } from '../container-runtime.js';
-import type { RootProcess, StartAsRoot } from '../docker-root-process.js';
+import type { RootProcess, StartAsRoot } from '../../../runtime/process/root-process.js';
 import { dialFirst } from '../forward.js';
 
 export interface ForwardTarget {

@@ -6,7 +6,7 @@ import type { LoginSource } from '../../../node-agent/containers/node-logins.js'
 import type { PodInterfaces } from '../../../node-agent/containers/pod-interfaces.js';
 import type { RootWork } from '../../../node-agent/root-work/root-tasks.js';
 import type { MachineDependencies, RealMachineOptions } from '../machine.js';
-import type { StartAsRoot } from '../../../node-agent/containers/docker-root-process.js';
+import type { StartAsRoot } from '../../../runtime/process/root-process.js';
 
 export interface DriverDependencies extends Owner, LoginSource, Pick<MachineDependencies, 'clock' | 'logger'> {
   readonly interfaces: PodInterfaces | undefined;

@@ -8,9 +8,9 @@ import type { BackupOptions } from '../../../../../features/backups/restic/resti
 import { DisturbedError, whilePaused } from '../../../../../features/backups/snapshot/pause-pods.js';
 import { takeSnapshots } from '../../../../../features/backups/snapshot/take-snapshots.js';
 import type { CgroupFreezer } from '../../../../../node-agent/cgroups/cgroup-freezer.js';
-import type { StartAsRoot } from '../../../../../node-agent/containers/docker-root-process.js';
+import type { StartAsRoot } from '../../../../../runtime/process/root-process.js';
 import type { AgentView } from '../../../../../node-agent/node/agent-features.js';
-import { startDetached } from '../../../../../node-agent/root-work/root-script.js';
+import { startDetached } from '../../../../../runtime/process/root-script.js';
 import { ForegroundClock } from '../../../../../runtime/process/clock.js';
 import type { BackupMethod } from '../../../../../schemas/backups/volume-backup.js';
 import { onLinux } from '../../../../harness/skip-if.js';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import type { RootProcess, StartAsRoot } from '../containers/docker-root-process.js';
+import type { RootProcess, StartAsRoot } from './root-process.js';
 
 /** For an agent that is root. Signals to the agent's process group do not reach the process. */
 export const startDetached: StartAsRoot = async ([file, ...args]) => {
