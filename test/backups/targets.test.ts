@@ -157,7 +157,12 @@ check('a download takes sparse files and dumps, but no symbolic link and not too
   const root = join(directory, 'disk');
   const download = async (path: string, name: string, least = '10%'): Promise<string> => {
     const context = {
-      agent: { nodeName: 'n', clock, options: { evictionHard: { 'nodefs.available': least } } },
+      agent: {
+        nodeName: 'n',
+        clock,
+        runtime: { info: async () => ({}) },
+        options: { evictionHard: { 'nodefs.available': least } },
+      },
       signal: new AbortController().signal,
       disk: () => ({ root, asRoot: performRootTask }),
       openRestic: async (_: RepositoryAccess, options: Partial<ResticOptions>) => open(access, options),

@@ -265,18 +265,28 @@ story('the schedule starts runs, and settings that cannot work are refused', asy
   });
 });
 
-story('a retained volume keeps its data if its claim is deleted while a move switches', async (t, rig) => {
-  const [volume, from, to] = [rig.volumeOf('log'), rig.nodeOf('log'), rig.otherNodes()[0]!];
-  await rig.write('PATCH', `/api/v1/persistentvolumes/${volume}`, {
-    spec: { persistentVolumeReclaimPolicy: 'Retain' },
-  });
-  await rig.write('DELETE', '/apis/apps/v1/namespaces/default/deployments/db');
-  const request = await rig.request('VolumeTransfer', { action: 'Move', claims: BOTH, node: to });
-  while (request.read()?.['status']?.phase !== 'Switching') await rig.client.sleep(2);
-  rig.cluster.machines.get(to)!.crashAgent();
-  await rig.write('DELETE', `${CORE}/persistentvolumeclaims/log`);
-  await rig.until('the claim is gone', () => !rig.volumeOf('log'));
-  rig.cluster.machines.get(to)!.startAgent();
-  await request.ended();
-  t.true(rig.nodes.disks.get(from)!.entries.has(volume));
+story('all volumes stay on the old node if the new one is lost between their switches', async (t, rig) => {
+  const [old, node] = [rig.nodeOf('data'), rig.otherNodes()[0]!];
+  const request = await rig.request('VolumeTransfer', { action: 'Move', claims: BOTH, node });
+  while (rig.nodeOf('data') === old) await rig.client.sleep(1);
+  rig.cluster.loseMachine(node);
+  await rig.write('DELETE', `/api/v1/nodes/${node}`);
+  t.like(await request.ended(), { phase: 'Failed', message: `node ${node} was lost` });
+  t.deepEqual(CLAIMS.map(rig.nodeOf), [old, old]);
+  await rig.until('it runs', () => rig.all('pods').some(({ status }) => status.phase === 'Running'));
+});
+
+story('a move does not part a pod from its other data on the node', async (t, rig) => {
+  const deploy = async (spec: object) => {
+    await rig.write('PATCH', '/apis/apps/v1/namespaces/default/deployments/db', { spec: { template: { spec } } });
+    await rig.client.sleep(20_000);
+  };
+  const [spec, hostPath] = [podSpecOf([...CLAIMS, 'files']), { path: '/srv/files' }];
+  await deploy({ ...spec, volumes: [...podSpecOf(CLAIMS).volumes, { name: 'files', hostPath }] });
+  t.regex(await move(rig), /^Failed: .* writes to the host path .srv.files/);
+  const volume = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath };
+  await rig.write('POST', '/api/v1/persistentvolumes', { metadata: { name: 'files' }, spec: volume });
+  await rig.createClaim('files', { storageClassName: '', volumeName: 'files' });
+  await deploy(spec);
+  t.regex(await move(rig), /^Failed: the same pods need claim default.files/);
 });

@@ -22,6 +22,7 @@ import {
   podsOf,
   withSiblings,
 } from './backup-views.js';
+import { isReachable } from '../../../schemas/meta/node-terms.js';
 
 interface TransferPlan {
   readonly node: string;
@@ -57,6 +58,11 @@ function planMove(views: BackupViews, claims: readonly ObjectKey[], node: string
   }
   const target = views.nodes.get(node)!;
   if (target.unschedulable) throw new BackupError(`node ${node} is cordoned: uncordon it, or choose another node`);
+  for (const key of withSiblings(views, claims).filter((one) => !claims.includes(one))) {
+    const { nodeAffinity, hostPath } = views.volumes.get(views.claims.get(key)?.spec.volumeName ?? '')?.spec ?? {};
+    if (hostPath || !isReachable(nodeAffinity?.required?.nodeSelectorTerms, target))
+      throw new BackupError(`the same pods need claim ${key}, whose volume is not built in and cannot move`);
+  }
   for (const pod of podsOf(views, claims).filter(({ metadata }) => !metadata.deletionTimestamp)) {
     if (pod.spec.nodeName) assertReplaceable(pod);
     if (!placementOf({ spec: { ...pod.spec, nodeName: undefined } }, target).starts)

@@ -10,6 +10,7 @@ import {
   controllerOf,
   keyOf,
   keyOfObject,
+  type KubeObject,
   type ObjectKey,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -20,6 +21,7 @@ import { type BackupWork, locate, podsOf } from './backup-views.js';
 import { throwRefusal } from './catalogs.js';
 import { withAnnotations } from '../../../actors/controllers/storage/volume-binding.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
+import { writableStorageOf } from '../../../schemas/kinds/pod/writable-storage.js';
 
 export class TransferObjects {
   constructor(
@@ -77,24 +79,8 @@ export class TransferObjects {
     const node = (await client.read('nodes', this.transfer.status!.node!))?.object;
     if (!node) throw new BackupError('the new node was deleted');
     const mark = { [LAST_TRANSFER]: this.transfer.metadata.uid };
-    const existing = await client.read(VOLUMES, name);
-    if (existing) {
-      const { local, nodeAffinity } = directoryVolume(claim, { name, node, path, annotations: {} })['spec'];
-      await client.update<PersistentVolume>(
-        VOLUMES,
-        name,
-        existing.object.metadata.uid,
-        ({ metadata, spec, ...rest }) => ({
-          ...rest,
-          metadata: {
-            ...metadata,
-            annotations: { ...metadata.annotations, ...mark, [DIRECTORY_NODES]: node.metadata.name },
-          },
-          spec: { ...spec, local, nodeAffinity },
-        }),
-      );
-      return;
-    }
+    const existing = (await client.read(VOLUMES, name))?.object;
+    if (existing) return this.#relocate(existing, claim, node, path, mark);
     const { storageClassName } = claim.spec;
     const storageClass = storageClassName ? (await client.read(CLASSES, storageClassName))?.object : undefined;
     const annotations = {
@@ -104,6 +90,49 @@ export class TransferObjects {
     };
     const reclaimPolicy = storageClass?.['reclaimPolicy'];
     await client.create(VOLUMES, directoryVolume(claim, { name, node, path, annotations, reclaimPolicy }));
+  }
+
+  /** Only while the new node has released none of the volumes, so that the old copy is still current. */
+  async switchBack(one: TransferVolume): Promise<void> {
+    const { client } = this.work;
+    if (!one.oldNode || !(await this.isSwitched(one))) return;
+    const [claim, node, volume] = await Promise.all([
+      this.readClaim(one),
+      client.read('nodes', one.oldNode),
+      client.read(VOLUMES, one.volume),
+    ]);
+    if (!claim || !node || !volume) return;
+    const mark = { [LAST_TRANSFER]: `${this.transfer.metadata.uid}-undone` };
+    // The agent finds the directory by its name, whatever the data directory in the path.
+    await this.#relocate(volume.object, claim, node.object, volume.object['spec'].local.path, mark);
+  }
+
+  async #relocate(
+    { metadata: { name, uid } }: KubeObject,
+    claim: PersistentVolumeClaim,
+    node: KubeObject,
+    path: string,
+    mark: Readonly<Record<string, string>>,
+  ): Promise<void> {
+    const { local, nodeAffinity } = directoryVolume(claim, { name, node, path, annotations: {} })['spec'];
+    const added = { ...mark, [DIRECTORY_NODES]: node.metadata.name };
+    await this.work.client.update<PersistentVolume>(VOLUMES, name, uid, ({ metadata, spec, ...rest }) => ({
+      ...rest,
+      metadata: { ...metadata, annotations: { ...metadata.annotations, ...added } },
+      spec: { ...spec, local, nodeAffinity },
+    }));
+  }
+
+  /** Throws BackupError if the pod's replacement would lack data, or if a budget keeps it from stopping. */
+  async assertMovable(summary: Pod): Promise<void> {
+    const pod = (await this.work.client.read('pods', keyOfObject(summary)))?.object as Pod | undefined;
+    if (!pod || pod.metadata.deletionTimestamp) return;
+    const path = writableStorageOf(pod).find((one) => one.startsWith('/'));
+    if (path)
+      throw new BackupError(
+        `pod ${pod.metadata.name} writes to the host path ${path}, which would not move: copy it yourself, and scale the workload down for the move`,
+      );
+    await this.evict(pod, true);
   }
 
   /** A move is a voluntary disruption. Throws BackupError if a budget forbids it. */

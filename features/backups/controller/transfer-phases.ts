@@ -40,7 +40,7 @@ export class TransferPhases {
   /** Copies while the pods run. Dry runs come first, so that a refusal does not waste the copy. */
   async copy(): Promise<VolumeTransferStatus> {
     for (const one of this.#volumes) if (!one.oldNode) await this.#objects.createClaim(one, true);
-    if (this.#isMove) for (const pod of this.#pods()) await this.#objects.evict(pod, true);
+    if (this.#isMove) for (const pod of this.#pods()) await this.#objects.assertMovable(pod);
     for (const one of this.#volumes) await this.#fetch(this.#isMove ? await this.#upload(one, false) : one);
     return { phase: 'Stopping', message: 'Stopping the pods' };
   }
@@ -61,7 +61,10 @@ export class TransferPhases {
     for (const one of this.#volumes) {
       const claim = await this.#objects.readClaim(one);
       if (!claim || (await this.#objects.isSwitched(one))) continue;
-      if (this.#isLost(this.#node)) return { phase: 'Undoing', message: `node ${this.#node} was lost` };
+      if (this.#isLost(this.#node)) {
+        for (const other of this.#volumes) await this.#objects.switchBack(other);
+        return { phase: 'Undoing', message: `node ${this.#node} was lost` };
+      }
       await this.#objects.switchVolume(one, claim, await this.#install(one));
     }
     await this.#objects.evictStrays();

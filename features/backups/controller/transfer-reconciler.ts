@@ -24,6 +24,8 @@ const FINALIZER = 'backup.troupe.dev/transfer';
 /** The second keeps one user from occupying all places. */
 const COPYING_MAX = 8;
 const COPYING_PER_NAMESPACE_MAX = 4;
+/** Each is planned again at every retry. */
+const WAITING_PER_NAMESPACE_MAX = 100;
 const RETRY_MS = 2_000;
 /** Far longer than a scheduler's view of the PersistentVolume can be behind. */
 const STRAYS_MS = 120_000;
@@ -68,7 +70,11 @@ async function begin(work: BackupWork, transfer: VolumeTransfer): Promise<Outcom
   if (transfer.spec.action === 'Move') await assertMayWrite(work);
   const plan = planTransfer(views, transfer);
   const copying = itemsOf(views.transfers).filter(({ status }) => status?.phase === 'Copying');
-  const own = copying.filter(({ metadata }) => metadata.namespace === transfer.metadata.namespace);
+  const isOwn = ({ metadata }: VolumeTransfer) => metadata.namespace === transfer.metadata.namespace;
+  const own = copying.filter(isOwn);
+  const waiting = itemsOf(views.transfers).filter((one) => isOwn(one) && one.status && !one.status.phase);
+  if (!transfer.status && waiting.length >= WAITING_PER_NAMESPACE_MAX)
+    throw new BackupError(`${waiting.length} transfers of this namespace are waiting already: try again later`);
   if (plan.volumes.length === 0)
     await writeStatus(work, transfer, { phase: 'Complete', message: `The data is on node ${plan.node} already` });
   else if (copying.length >= COPYING_MAX || own.length >= COPYING_PER_NAMESPACE_MAX)

@@ -1,21 +1,17 @@
 /** Restores a snapshot beside the volumes, and stops before the node would evict pods for lack of space. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { chmod, lstat, mkdir, statfs } from 'node:fs/promises';
+import { chmod, lstat, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { leastOf, type Signal } from '../../../node-agent/housekeeping/thresholds.js';
-import { sleep } from '../../../runtime/process/clock.js';
 import type { JobRequest } from '../../../schemas/messages/backup-jobs.js';
 import type { JobContext } from './job-context.js';
+import { SpareSpace } from '../snapshot/spare-space.js';
 
 type Source = JobRequest<'fetch'>['snapshot'];
 
 /** Holds an empty volume, or the file of a dump. */
 const NEW_VOLUME = 'data';
-const SPACE_POLL_MS = 200;
-/** What restic may write between two polls. A small disk reserves a fraction instead. */
-const MARGIN = { bytes: 256e6, inodes: 10_000, fraction: 0.02 };
 
 /** Implements `Download`. */
 export async function downloadVolume(snapshot: Source, name: string, context: JobContext): Promise<string> {
@@ -41,7 +37,8 @@ async function restore({ id, access }: NonNullable<Source>, directory: string, c
     throw new Error(
       `snapshot ${id.slice(0, 8)} is not a volume: it must have exactly one directory or file at its top`,
     );
-  const spare = await spareBytes(context);
+  const space = await SpareSpace.of(context.disk().root, context.agent);
+  const spare = Math.max(0, (await space.free()).bytes);
   const shortage = new Error(
     `the disk of node ${context.agent.nodeName} is too full for a copy of ${Math.ceil(bytes / 1e6)} MB (${Math.floor(spare / 1e6)} MB are free above its eviction threshold): free space or inodes, or choose another node`,
   );
@@ -50,11 +47,7 @@ async function restore({ id, access }: NonNullable<Source>, directory: string, c
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const isDump = top!.type === 'file';
   const entry = isDump ? await createVolume(directory, context) : top!.name;
-  const watch = async (): Promise<never> => {
-    while ((await spareBytes(context)) > 0) await sleep(context.agent.clock, SPACE_POLL_MS, stop.signal);
-    throw shortage;
-  };
-  void watch().catch((error: unknown) => stop.abort(error));
+  void space.watch(stop.signal).catch(() => stop.abort(shortage));
   try {
     await restic.restore(id, isDump ? join(directory, entry) : directory);
     return entry;
@@ -72,16 +65,4 @@ async function createVolume(directory: string, context: JobContext): Promise<str
   await mkdir(join(directory, NEW_VOLUME), { recursive: true, mode: 0o700 });
   await chmod(join(directory, NEW_VOLUME), 0o777);
   return NEW_VOLUME;
-}
-
-/** The bytes that can be written without disk pressure; 0 if inodes are short. */
-async function spareBytes(context: JobContext): Promise<number> {
-  const { bavail, blocks, bsize, ffree, files } = await statfs(context.disk().root);
-  const thresholds = context.agent.options?.evictionHard ?? {};
-  const reserve = (signals: readonly Signal[], capacity: number, margin: number): number =>
-    Math.max(...signals.map((signal) => leastOf({ signal, least: thresholds[signal] ?? '0' }, capacity))) +
-    Math.min(margin, capacity * MARGIN.fraction);
-  // The images are usually on the same disk.
-  if (files > 0 && ffree < reserve(['nodefs.inodesFree', 'imagefs.inodesFree'], files, MARGIN.inodes)) return 0;
-  return Math.max(0, bavail * bsize - reserve(['nodefs.available', 'imagefs.available'], blocks * bsize, MARGIN.bytes));
 }

@@ -5,7 +5,7 @@ import { BACKUP_METHOD } from '../../../schemas/backups/volume-backup.js';
 import type { JobContext } from '../node/job-context.js';
 import { DisturbedError, type LocalVolume, whilePaused } from './pause-pods.js';
 import { startCopier } from './scripts.js';
-import { StagingSpace } from './staging-space.js';
+import { SpareSpace } from './spare-space.js';
 import { Staging } from './staging.js';
 
 export interface LocalCopy {
@@ -66,7 +66,7 @@ class CopyAttempt {
   async #copy(): Promise<number | undefined> {
     this.context.progress('copying on the node');
     await this.#staging.create();
-    const space = await StagingSpace.of(this.#staging.path, this.context.agent);
+    const space = await SpareSpace.of(this.#staging.path, this.context.agent);
     const paths = this.volumes.map(({ path }) => path);
     const copier = await startCopier(this.#staging.start, this.#staging.path, paths);
     this.#signal.addEventListener('abort', () => void copier.kill(), { once: true });

@@ -33,11 +33,12 @@ const simulated: readonly Rule[] = [
   ['a late request outlives its transfer', STEPS, 'this.#ended().includes(keyOf(step))', 'false'],
   ['a late end affects a volume that has returned', STEPS, 'if (this.#holds(step)) {', 'if (true) {'],
   ['any download is installed', STEPS, 'record.fetched.snapshotId === snapshotId', 'true'],
-  ['a run is complete without a claim', 'controller/backup-runner', "outcome.result === 'Failed'", 'false'],
   ['a listed snapshot expires', 'controller/retention', '!snapshots.some(', '![].some('],
 ];
 
 const tested: readonly Rule[] = [
+  ['a run is complete without a claim', 'controller/backup-runner', "outcome.result === 'Failed'", 'false'],
+  ['a volume stays on a lost new node', PHASES, 'await this.#objects.switchBack(other)', 'void other'],
   [
     'a restored cluster writes to the target',
     'controller/backup-target',

@@ -1,4 +1,4 @@
-/** Keeps a local copy from causing disk pressure, under which the agent would evict pods. */
+/** Keeps a local copy or a download from causing disk pressure, under which the agent would evict pods. */
 import { stat, statfs } from 'node:fs/promises';
 import { leastOf, type Signal } from '../../../node-agent/housekeeping/thresholds.js';
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
@@ -15,23 +15,23 @@ const MARGIN: Space = { bytes: 512 * 1024 * 1024, inodes: 20_000 };
 /** For small disks. */
 const MARGIN_FRACTION_MAX = 0.05;
 
-export class StagingSpace {
+export class SpareSpace {
   private constructor(
     private readonly directory: string,
     private readonly agent: AgentView,
     private readonly disks: readonly ('nodefs' | 'imagefs')[],
   ) {}
 
-  static async of(directory: string, agent: AgentView): Promise<StagingSpace> {
+  static async of(directory: string, agent: AgentView): Promise<SpareSpace> {
     const { imageDirectory = directory } = await agent.runtime.info();
     const own = await stat(directory);
     const images = await stat(imageDirectory).catch(() => own);
-    return new StagingSpace(directory, agent, own.dev === images.dev ? ['nodefs', 'imagefs'] : ['nodefs']);
+    return new SpareSpace(directory, agent, own.dev === images.dev ? ['nodefs', 'imagefs'] : ['nodefs']);
   }
 
   /** Throws unless this much is free. */
   async require({ bytes, inodes }: Space): Promise<void> {
-    const free = await this.#free();
+    const free = await this.free();
     const shortage = (needed: string, left: number) =>
       new Error(`a local copy needs ${needed}, but the node can spare only ${Math.max(0, Math.floor(left))}`);
     if (bytes > free.bytes) throw shortage(`${Math.ceil(bytes / 1e6)} MB`, free.bytes / 1e6);
@@ -42,12 +42,12 @@ export class StagingSpace {
   async watch(signal: AbortSignal): Promise<never> {
     for (;;) {
       await sleep(this.agent.clock, POLL_MS, signal);
-      const { bytes, inodes } = await this.#free();
+      const { bytes, inodes } = await this.free();
       if (bytes < 0 || inodes < 0) throw new Error("the node's disk became too full for a local copy");
     }
   }
 
-  async #free(): Promise<Space> {
+  async free(): Promise<Space> {
     const { bsize, blocks, bavail, files, ffree } = await statfs(this.directory);
     return {
       bytes: bavail * bsize - this.#reserved('available', blocks * bsize, MARGIN.bytes),
