@@ -19,6 +19,7 @@ const ALLOWED: Readonly<Record<string, number>> = {
   'cli/commands/node-container/main.ts': 2,
   'node-agent/containers/docker/port-forward.ts': 4,
   'node-agent/root-work/root-worker.ts': 1,
+  'features/backups/node/start-contained.ts': 1,
   'features/helm/runner/chart-worker.ts': 3,
   // Text that is already printable.
   'sdk/process/line-logger.ts': 1,

@@ -379,7 +379,7 @@ test('a PVC resolves to the path of its volume, and the data outlives the pod', 
   const { disk, root } = await aDisk(t);
   const storage = await mkdtemp(join(tmpdir(), 'troupe-storage-'));
   t.teardown(() => rm(storage, { recursive: true }));
-  const sources = aSource({ volume: { spec: { local: { path: storage } } } });
+  const sources = aSource({ volume: { metadata: { name: 'pv' }, spec: { local: { path: storage } } } });
   await writeFile(join(await prepared(disk, aPod(claimed), sources), 'kept'), 'x');
   // The volume can no longer be looked up, but restarting containers keep the same path.
   t.is(await readFile(join(await prepared(disk, aPod(claimed)), 'kept'), 'utf8'), 'x');
