@@ -73,7 +73,10 @@ function startAgent(t: ExecutionContext, mount: string, pod: ReturnType<typeof s
     await freezer.whileFrozen(['${pod.parent}'], ${limitMs}, hang);`;
   const agent = spawn(process.execPath, ['--input-type=module', '-e', script], { detached: true });
   const exited = once(agent, 'exit');
-  t.teardown(async () => void (await Promise.all([agent.kill('SIGKILL'), exited])));
+  t.teardown(async () => {
+    agent.kill('SIGKILL');
+    await exited;
+  });
   return Promise.race([once(agent.stdout, 'data'), exited]).then(() => agent);
 }
 

@@ -11,7 +11,12 @@ const PROBES = { module: 'node-agent/probes/pod-probes.js', test: 'unit/node-age
 const FREEZER = { module: 'node-agent/cgroups/cgroup-freezer.js', test: 'integration/cgroup-freezer' };
 
 export const snapshotMutations: readonly TestedMutation[] = [
-  { ...COPY, name: 'volume snapshot: timestamps are trusted on tmpfs', find: '0xef53,', replace: '0x01021994,' },
+  {
+    ...COPY,
+    name: 'volume snapshot: timestamps are trusted on tmpfs',
+    find: '0xef53,',
+    replace: '0xef53, 0x01021994,',
+  },
   {
     ...COPY,
     name: 'volume snapshot: changed files are not copied again',

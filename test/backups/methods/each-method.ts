@@ -61,7 +61,7 @@ async function toleratesVanishing(node: BackedUpNode): Promise<void> {
     'mapped',
     `perl -e 'until (-e "/tmp/stop") { $n = int rand 500; rmdir $n or mkdir $n; unlink "f$n" or open F, ">f$n" }'`,
   );
-  await Promise.all([churn, node.backUp().finally(() => node.exec('mapped', 'touch /tmp/stop'))]);
+  await Promise.all([churn, node.backUp().then(() => node.exec('mapped', 'touch /tmp/stop'))]);
   assert.doesNotMatch(node.machine.troupe.log(), /through a local copy/);
 }
 

@@ -25,7 +25,7 @@ function dump(chunks: readonly string[], code: number | undefined, clock = new M
 }
 
 test('a dump is the standard output up to the marker, however it is split', async (t) => {
-  t.is(await dump([...'a <en row<end>'], 0), 'a <en row');
+  t.is(await dump('a <en row<end>'.split(''), 0), 'a <en row');
   t.is(await dump(['x'.repeat(200_000), 'y<end>late', 'r'], 0), `${'x'.repeat(200_000)}y`);
 });
 

@@ -29,7 +29,10 @@ function setUp(t: ExecutionContext) {
   const start: StartAsRoot = async (command) => {
     const child = await startDetached(command.join().includes('MS_NOSYMFOLLOW') ? ['false'] : command);
     const stdin = new Transform({
-      transform: (line, _, done) => done(void hooks.onRequest(String(line).trim()), line),
+      transform: (line, _, done) => {
+        hooks.onRequest(String(line).trim());
+        done(null, line);
+      },
     });
     stdin.pipe(child.stdin).on('error', () => {});
     return { stdin, stdout: child.stdout, stderr: child.stderr, kill: () => child.kill() };
@@ -122,7 +125,7 @@ function pausing(canFreeze = true) {
   const pods = [podOf('a', 'db'), podOf('b', 'other')];
   const agent = { pods: () => pods, machine: { cgroupDriver: 'systemd' } } as unknown as AgentView;
   const whileFrozen: CgroupFreezer['whileFrozen'] = (parents, _, work) => work().then(() => calls.push(...parents));
-  const freezer = { canFreeze: (_: string) => canFreeze, whileFrozen } as CgroupFreezer;
+  const freezer = { canFreeze: (_parent: string) => canFreeze, whileFrozen } as CgroupFreezer;
   const run = (work = (): unknown => 0) =>
     whilePaused(agent, freezer, [{ ...volume, path: '/v' }], 1, async () => void work());
   return { calls, pods, podOf, run };
