@@ -10,6 +10,7 @@ import { type HostPath, prepareHostPath } from '../volumes/host-path.js';
 import { isMounted, mountHugePages, mountTmpfs, unmountBelow } from '../volumes/mounts.js';
 import { mountNfs } from '../volumes/nfs.js';
 import type { MoveTask } from '../volumes/move-directory.js';
+import { removeTree } from '../volumes/untrusted-tree.js';
 
 export type RootTask =
   /** Applies an fsGroup recursively. */
@@ -70,6 +71,8 @@ export async function performRootTask(task: RootTask): Promise<void> {
       return unmountBelow(task.path);
     case 'remove':
       await unmountBelow(task.path);
+      // `rm` takes memory for each file. It gets only what is left, and reports why that cannot be removed.
+      await removeTree(task.path).catch(() => {});
       return rm(task.path, { recursive: true, force: true });
     case 'kill':
       return killExecuted(task);
