@@ -54,8 +54,9 @@ check('enable changes only what is given, never the key, and nothing if it fails
   const other = (await startTroupe(t)).dataDirectory;
   for (const name of [file, `${file}2`])
     await t.throwsAsync(backup(other, 'enable', target, '--recovery-file', name), { message: /another cluster/ });
-  await backup(data, 'disable');
-  await enable();
+  t.regex((await backup(data, 'disable')).stdout, /--keep 5,2d\./);
+  await t.throwsAsync(enable(), { message: /default retention could delete: specify --keep/ });
+  await enable('--keep', '5,2d');
   await awaitBackups(data, 2);
   const restic = openClusterRepository(readRecoveryFile(file), await provideRestic());
   const { id, time } = (await policyOf(data)).status!.snapshots![0]!;
@@ -65,6 +66,8 @@ check('enable changes only what is given, never the key, and nothing if it fails
   t.is((await first.readNamespace('default'))[0]!.kind, 'Namespace');
   rmSync(target, { recursive: true });
   await t.throwsAsync(enable('--keep', '3d'), { message: /is empty or not mounted/ });
+  t.regex((await enable(target)).stderr, /the earlier backups are not in this target/);
+  await awaitBackups(data, 1);
   await enable(`${target}2`);
   await awaitBackups(data, 1);
 });

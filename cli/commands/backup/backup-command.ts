@@ -44,7 +44,14 @@ export function addBackup(program: Command): void {
       '<file>',
       'File to create, with all objects and secrets but no volumes. Write ./list for a name that is also a command',
     )
-    .action(async (file, options) => (await import('./save-file.js')).saveFile(file, options));
+    .action(async (file, options) => {
+      const { checkFileName, saveFile } = await import('./save-file.js');
+      checkFileName(
+        file,
+        backup.commands.map((command) => command.name()),
+      );
+      await saveFile(file, options);
+    });
   addPolicyCommands(backup);
   addClaimCommands(backup, withCredentialFlags);
   backup

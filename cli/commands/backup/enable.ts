@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterClient } from '../../../client/cluster-client.js';
+import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
 import { ensureInstallation, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import {
@@ -29,7 +29,7 @@ import { readContainerRecord } from '../../../server/node/container/container-re
 import { commandLine } from '../../../server/process/command-line.js';
 import { isWithin, nearestReal } from '../../../server/process/machine-directories.js';
 import { Progress } from '../../../server/process/progress.js';
-import { stdout } from '../../../server/process/terminal.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
 import { listAll, type OwnClusterOptions, ownClusterFlags, requireOwnCluster } from './own-cluster.js';
 import { type PolicyFlags, policyChanges } from './policy-flags.js';
@@ -72,6 +72,10 @@ export async function enable(options: EnableOptions): Promise<void> {
     if (before && options.target === undefined) await assertSameTarget(restic, before);
     const targetId = await prepareTarget(restic, access, options.recoveryFile);
     const snapshots = await listClusterSnapshots(restic, targetId);
+    if (!before && options.keep === undefined && snapshots[0])
+      throw new Error(
+        `${access.target} has backups since ${snapshots[0].time}, which the default retention could delete: specify --keep, such as 5,7d,4w,6m`,
+      );
     await writeSecret(client, access);
     const isNew = targetId !== before?.spec.targetId;
     // A backup without the catalog would expire snapshots of volumes that older cluster snapshots need.
@@ -84,6 +88,10 @@ export async function enable(options: EnableOptions): Promise<void> {
     if (spec.suspend || spec.installation !== installation)
       stdout.line(`They are suspended until you run ${command('resume')}.`);
     else if (isNew) stdout.line(`The first one starts now; ${command('list')} shows its result.`);
+    if (isNew && before?.spec.target === spec.target && snapshots.length === 0)
+      stderr.line(
+        'Warning: the earlier backups are not in this target. If its disk is not mounted, mount it and repeat this command.',
+      );
     if (cluster.fleet && spec.target.startsWith('/')) stdout.line('Every node must have the same share mounted there.');
     stdout.line(
       `Keep a copy of ${options.recoveryFile} away from the cluster, and secret. Nothing else can decrypt the backups.`,
@@ -91,9 +99,12 @@ export async function enable(options: EnableOptions): Promise<void> {
   });
 }
 
-function createPolicy(client: ClusterClient, spec: object, dryRun?: 'All'): Promise<unknown> {
+export function createPolicy(client: ClusterClient, spec: object, dryRun?: 'All'): Promise<unknown> {
   const body = { apiVersion: BACKUP_API_VERSION, kind: 'BackupPolicy', metadata: { name: POLICY_NAME }, spec };
-  return client.json('POST', path.dirname(POLICY_PATH), { body, query: { dryRun } });
+  return client.json('POST', path.dirname(POLICY_PATH), { body, query: { dryRun } }).catch((error: unknown) => {
+    if (!(error instanceof ServerError && error.status.code === 404)) throw error;
+    throw new Error('the running control plane has no scheduled backups: finish its upgrade, or restart `troupe up`');
+  });
 }
 
 /** The cluster's values come before the file's, which may be an old copy. A key is never replaced. */

@@ -46,6 +46,12 @@ export function policyChanges(flags: PolicyFlags, before: readonly SiteLimit[], 
   };
 }
 
+/** The value of `--keep` that sets this retention. */
+export const formatKeep = (keep: Retention): string =>
+  Object.entries(UNITS)
+    .flatMap(([unit, name]) => (keep[name] ? `${keep[name]}${unit}` : []))
+    .join();
+
 function parseKeep(text: string): Record<string, number | null> {
   const keep: Record<string, number | null> = Object.fromEntries(Object.values(UNITS).map((name) => [name, null]));
   for (const part of text.split(',')) {

@@ -17,6 +17,7 @@ import { SystemRandom } from '../../../runtime/process/random.js';
 import {
   BACKUP_NAMESPACE,
   BACKUP_SECRET,
+  type BackupPolicy,
   RECOVERY_KEY,
   type Snapshot,
 } from '../../../schemas/backups/backup-policy.js';
@@ -24,6 +25,7 @@ import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
 import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
+import { formatKeep } from './policy-flags.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 
 const contentType = 'application/merge-patch+json';
@@ -89,9 +91,11 @@ export async function resume(options: OwnClusterOptions & { readonly yes?: boole
 /** Keeps the Secret, which may be the last copy of the key. */
 export const disable = (options: OwnClusterOptions): Promise<void> =>
   withOwnClient(requireOwnCluster(options), async (client) => {
-    if (!(await findObject(client, POLICY_PATH))) return void stdout.line('Backups are not enabled.');
+    const policy = await findObject<BackupPolicy>(client, POLICY_PATH);
+    if (!policy) return void stdout.line('Backups are not enabled.');
     await client.json('DELETE', POLICY_PATH);
     stdout.line(
       `Backups are disabled. The target keeps all snapshots, and the Secret ${BACKUP_NAMESPACE}/${BACKUP_SECRET} keeps the key and the credentials.`,
     );
+    stdout.line(`To enable them again with the same retention, pass --keep ${formatKeep(policy.spec.keep)}.`);
   });

@@ -37,17 +37,28 @@ function readText(flag: string, file: string): string {
   }
 }
 
+const isText = (value: unknown): boolean => typeof value === 'string';
+
 export function readRecoveryFile(file: string): RecoveryFile {
   const text = readText('--recovery-file', file);
+  let cause = 'it is not a JSON object';
   try {
     const { format, cluster, target, recoveryKey, credentials } = JSON.parse(text);
-    const texts: unknown[] = [cluster, target, recoveryKey, ...Object.values(credentials)];
-    if (format === FORMAT && recoveryKey && texts.every((value) => typeof value === 'string'))
-      return { cluster, target, recoveryKey, credentials };
+    const invalid = Object.entries({
+      format: format === FORMAT,
+      cluster: isText(cluster),
+      target: isText(target),
+      recoveryKey: recoveryKey && isText(recoveryKey),
+      credentials: credentials && Object.values(credentials).every(isText),
+    }).find(([, isValid]) => !isValid);
+    if (!invalid) return { cluster, target, recoveryKey, credentials };
+    cause = `its field "${invalid[0]}" is missing or invalid`;
   } catch {
     // The parser's message would quote the key.
   }
-  throw new Error(`${file} is damaged, or is not a recovery file of \`troupe backup enable\`: use another file`);
+  throw new Error(
+    `${file} is damaged, or is not a recovery file of \`troupe backup enable\`: ${cause}. Correct it, or use another copy`,
+  );
 }
 
 export function writeRecoveryFile(file: string, content: RecoveryFile): void {

@@ -9,6 +9,7 @@ import { flagAliases, settingCatalog } from '../../../fleet/settings/setting-fla
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { readSeenGeneration } from '../../../runtime/snapshots/seen-generation.js';
 import type { SettingValues } from '../../../schemas/fleet/settings.js';
+import { nearestWord } from '../../../schemas/nearest-word.js';
 import { defineUp } from '../../../server/flags/process-flags.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
 import { networkFile } from '../../../server/node/machine-network.js';
@@ -16,12 +17,26 @@ import { machineFiles } from '../../../server/node/persisted-machine.js';
 import { displayPath } from '../../../server/process/command-line.js';
 import { readLastStart } from '../../../server/process/last-start.js';
 import { Progress } from '../../../server/process/progress.js';
+import { isInteractive } from '../../../server/process/prompt.js';
 import { runningCluster } from '../../../server/process/run-file.js';
+import { stderr } from '../../../server/process/terminal.js';
 import { troupeVersion } from '../../../server/process/version.js';
 import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
 
 /** These apply to one start only, or are in machine.json. */
 const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|nodes|node-shapes)$/;
+
+/** The commands that other backup tools have. */
+const GUESSED = ['create', 'delete', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
+
+/** A mistyped command would write all secrets to a file. Scripts may rely on such a name, so they only get a warning. */
+export function checkFileName(name: string, commands: readonly string[], refuses = isInteractive()): void {
+  const meant = /^[a-z-]+$/i.test(name) ? nearestWord(name.toLowerCase(), commands) : undefined;
+  if (!meant && !GUESSED.includes(name)) return;
+  const message = `"${name}" is not a command: see \`troupe backup ${meant ?? '--help'}\`, or write ./${name} for a file of that name`;
+  if (refuses) throw new Error(message);
+  stderr.line(`Warning: ${message}.`);
+}
 
 export async function saveFile(name: string, options: OwnClusterOptions): Promise<void> {
   const [cluster, file, progress] = [requireOwnCluster(options), path.resolve(name), new Progress()];

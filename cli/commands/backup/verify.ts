@@ -6,7 +6,7 @@ import { ResticError } from '../../../features/backups/restic/restic-error.js';
 import { verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { type ClaimBackup, summarizeBackup } from '../../../schemas/backups/claim-backup.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
+import { type KubeObject, splitKey } from '../../../schemas/meta/object.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { ClusterSnapshot, LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
@@ -72,7 +72,7 @@ function readClaims(directory: string, targetId: string, only: string | undefine
   });
 }
 
-async function verifyClaim(
+export async function verifyClaim(
   target: OpenTarget,
   key: string,
   { state, message, snapshots }: ClaimBackup,
@@ -84,13 +84,30 @@ async function verifyClaim(
   if (bavail * bsize < last.bytes)
     throw new Error(`not verified: it needs ${formatBytes(last.bytes)}. Choose a larger disk with --scratch`);
   stderr.line(`  Restoring ${key}`);
-  await target.open(last.repository).restore(last.id, directory);
+  await target
+    .open(last.repository)
+    .restore(last.id, directory)
+    .catch((error: unknown) => {
+      if (state !== 'Deleted' || !(error instanceof ResticError && error.reason === 'missing')) throw error;
+      const { namespace, name } = splitKey(key);
+      throw new Error(
+        `the claim was deleted, and its snapshots are gone from the target. If that is intended, run \`kubectl delete volumebackup ${name} -n ${namespace}\` and a new backup`,
+      );
+    });
   stderr.line(`  Reading all snapshots of ${key}`);
-  for (const repository of new Set(snapshots.map((one) => one.repository)))
+  const stored = new Set<string>();
+  for (const repository of new Set(snapshots.map((one) => one.repository))) {
     await target.open(repository).check({ readsData: true });
+    for (const { id } of await target.open(repository).snapshots()) stored.add(id);
+  }
   const found = `${formatBytes(last.bytes)} from ${last.time}`;
   if (state === 'Failed') return ['FAILED', `${found} are intact, but a later backup failed: ${message}`];
-  return ['ok', message ? `${found} (${message})` : found];
+  const text = message ? `${found} (${message})` : found;
+  // Not a failure: an older or restored catalog lists snapshots that have expired since.
+  const gone = snapshots.filter(({ id }) => !stored.has(id)).map(({ time }) => time);
+  return gone.length > 0
+    ? ['warning', `${text}, but these earlier snapshots have expired or were deleted: ${gone.join(', ')}`]
+    : ['ok', text];
 }
 
 /** A volume may have read-only directories. `chmod -R` follows no links. */

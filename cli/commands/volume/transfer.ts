@@ -42,7 +42,7 @@ export async function restoreVolumes(keys: readonly string[], options: RestoreOp
       const remove = `run \`${followUpLine('k', ['delete', 'pvc', claim, '-n', namespace])}\``;
       stdout.line(
         oldNode
-          ? `Unless node ${oldNode} is lost, it keeps the replaced data of ${claim} for 24 hours. To undo this, scale the workload to 0, ${remove}, and undelete the volume other than ${volume} that \`${followUpLine('volume', ['list', '--deleted', '-n', namespace])}\` shows.`
+          ? `Unless node ${oldNode} is lost, it keeps the replaced data of ${claim} for 24 hours. To undo this, scale the workload to 0, ${remove}, and undelete its most recently deleted volume other than ${volume} that \`${followUpLine('volume', ['list', '--deleted', '-n', namespace])}\` shows.`
           : `To undo this, ${remove}.`,
       );
     }

@@ -20,6 +20,13 @@ export const backupCommandMutations: readonly TestedMutation[] = [
   { ...PROBLEMS, name: 'only a failed backup is overdue', find: 'return [overdue];', replace: 'return [];' },
   { ...SUMMARY, name: "an earlier claim's backup counts", find: 'claimUid !== claim.uid', replace: 'false' },
   {
+    module: 'cli/commands/backup/verify.js',
+    test: 'unit/cli/commands/backup/mistakes',
+    name: 'a missing snapshot is verified',
+    find: '!stored.has(id)',
+    replace: 'false',
+  },
+  {
     ...OF_TRANSFER,
     name: 'a move discards a retained volume',
     find: 'one, hasMoved);',

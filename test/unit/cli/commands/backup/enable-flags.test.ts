@@ -58,7 +58,9 @@ test('a recovery file is private, survives Windows editors, and is never quoted 
     t.deepEqual(readRecoveryFile(file), saved);
   }
   writeFileSync(file, text.replace('"the-key', 'the-key'));
-  t.notRegex(t.throws(() => readRecoveryFile(file), { message: /is damaged/ }).message, /the-key/);
+  t.notRegex(t.throws(() => readRecoveryFile(file), { message: /is damaged.*not a JSON object/ }).message, /the-key/);
+  writeFileSync(file, text.replace('the-key', ''));
+  t.throws(() => readRecoveryFile(file), { message: /field "recoveryKey" is missing or invalid/ });
 });
 
 test('new variables replace the old ones, and another kind of target gets no old credentials', (t) => {

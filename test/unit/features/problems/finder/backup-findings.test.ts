@@ -1,8 +1,11 @@
 import test from 'ava';
+import { createAlertPoster } from '../../../../../features/problems/alerts/alert-poster.js';
 import {
   ProblemFinder,
   type ProblemFinderDependencies,
 } from '../../../../../features/problems/finder/problem-finder.js';
+import type { AlertReceiver } from '../../../../../schemas/monitoring/alert-receiver.js';
+import { ManualClock } from '../../../../harness/manual-clock.js';
 
 const START = '2026-03-01T03:00:00Z';
 
@@ -21,16 +24,20 @@ const claim = (result: string, claimUid = 'db'): Objects => ({
 });
 
 /** No controller runs: only the time passes. */
-async function problemsAfter(hours: number, objects: Objects, isAdministrator = true): Promise<string[]> {
+function clusterAfter(hours: number, objects: Objects): ProblemFinderDependencies {
   const all: Objects = { ...objects, namespaces: anEntry('Namespace', undefined, 'shop') };
   const entryOf = (type: string) => all[type.split('.')[0]!];
-  const finder = new ProblemFinder({
+  return {
     caches: {
       of: async (type: string) => ({ fresh() {}, list: () => [entryOf(type) ?? []].flat(), get: () => entryOf(type) }),
     },
     kinds: { byType: (type: string) => entryOf(type) && { type, namespaced: entryOf(type)!.namespace !== undefined } },
-    clock: { now: () => Date.parse(START) + hours * 3_600_000 },
-  } as unknown as ProblemFinderDependencies);
+    clock: Object.assign(new ManualClock(), { now: () => Date.parse(START) + hours * 3_600_000 }),
+  } as unknown as ProblemFinderDependencies;
+}
+
+async function problemsAfter(hours: number, objects: Objects, isAdministrator = true): Promise<string[]> {
+  const finder = new ProblemFinder(clusterAfter(hours, objects));
   const { problems } = await finder.find({ mayList: async (_, namespace) => isAdministrator || namespace === 'shop' });
   return problems.map(({ problem }) => `${problem.reason} ${problem.owner.name}`);
 }
@@ -54,6 +61,23 @@ test('promise 4: a backup becomes overdue without a controller, and while backup
     }
   }
   t.deepEqual(await problemsAfter(7, policy({})), ['BackupOverdue default']);
+});
+
+test('promise 4: failing and overdue backups are posted to an AlertReceiver', async (t) => {
+  const deliver = async (hours: number, objects: Objects): Promise<string> => {
+    let received = '';
+    await createAlertPoster({
+      ...clusterAfter(hours, objects),
+      async call(_to, { body }) {
+        received += body;
+        return { status: 200, body: '' };
+      },
+    }).post({ metadata: { name: 'on-call', uid: '1' }, spec: { type: 'Webhook' } } as AlertReceiver);
+    return received;
+  };
+  t.regex(await deliver(0, policy({ failure: { time: START, message: 'disk is full' } })), /BackupFailing.*is full/);
+  t.regex(await deliver(31, policy({ lastSuccessTime: START })), /BackupOverdue/);
+  t.is(await deliver(1, policy({ lastSuccessTime: START })), '');
 });
 
 test('a transfer is stuck if it stays in Switching or Undoing, however long it copied', async (t) => {
