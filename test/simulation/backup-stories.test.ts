@@ -284,6 +284,9 @@ story('a move does not part a pod from its other data on the node', async (t, ri
   const [spec, hostPath] = [podSpecOf([...CLAIMS, 'files']), { path: '/srv/files' }];
   await deploy({ ...spec, volumes: [...podSpecOf(CLAIMS).volumes, { name: 'files', hostPath }] });
   t.regex(await move(rig), /^Failed: .* writes to the host path .srv.files/);
+  const file = { name: 'files', hostPath: { path: '/srv/db', type: 'FileOrCreate' } };
+  await deploy({ ...spec, volumes: [...podSpecOf(CLAIMS).volumes, file] });
+  t.regex(await move(rig), /^Failed: .* writes to the host path .srv.db/);
   const volume = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath };
   await rig.write('POST', '/api/v1/persistentvolumes', { metadata: { name: 'files' }, spec: volume });
   await rig.createClaim('files', { storageClassName: '', volumeName: 'files' });

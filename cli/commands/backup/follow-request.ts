@@ -33,7 +33,12 @@ export async function createRequest<T extends Request>(
   return retryRequests(
     async () =>
       (await client.json<T>('POST', path, { body }).catch(ignoreCodes(409))) ?? client.get<T>(`${path}/${name}`),
-  );
+  ).catch((error: Error) => {
+    if (prefix !== 'restore' || !error.message.includes(`namespaces "${namespace}" not found`)) throw error;
+    throw new Error(
+      `namespace ${namespace} does not exist: restore it with its volumes by running \`${followUpLine('restore', ['--namespace', namespace])}\``,
+    );
+  });
 }
 
 /** Returns the complete request. Throws one line that begins with `operation`, such as `the backup`. */

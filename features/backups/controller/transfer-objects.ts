@@ -127,7 +127,11 @@ export class TransferObjects {
   async assertMovable(summary: Pod): Promise<void> {
     const pod = (await this.work.client.read('pods', keyOfObject(summary)))?.object as Pod | undefined;
     if (!pod || pod.metadata.deletionTimestamp) return;
-    const path = writableStorageOf(pod).find((one) => one.startsWith('/'));
+    // Without their type, single files count too, such as an SQLite database.
+    const volumes = pod.spec.volumes?.map((one) =>
+      one.hostPath?.type?.startsWith('File') ? { ...one, hostPath: { path: one.hostPath.path } } : one,
+    );
+    const path = writableStorageOf({ ...pod, spec: { ...pod.spec, volumes } }).find((one) => one.startsWith('/'));
     if (path)
       throw new BackupError(
         `pod ${pod.metadata.name} writes to the host path ${path}, which would not move: copy it yourself, and scale the workload down for the move`,

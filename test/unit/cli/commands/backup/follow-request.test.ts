@@ -33,3 +33,10 @@ test('a lost response does not create a second request', async (t) => {
   t.is(await createRequest<Backup>({ json, get: async () => run } as unknown as ClusterClient, 'shop', {}), run);
   t.is(bodies.size, 1);
 });
+
+test('the restore of a volume in a deleted namespace names the command that works', async (t) => {
+  const json = () => Promise.reject(new ServerError({ code: 404, message: 'namespaces "shop" not found' }));
+  await t.throwsAsync(createRequest({ json } as unknown as ClusterClient, 'shop', { action: 'Restore', claims: [] }), {
+    message: /restore --namespace shop/,
+  });
+});
