@@ -68,16 +68,14 @@ test.before(async () => {
     .apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'password', ownerReferences } });
   const [spec, size] = [{ storageClassName: '', accessModes: ['ReadWriteOnce'] }, { storage: '1Gi' }];
   const named = { apiVersion: 'v1', metadata: { name: 'static' } };
-  await troupe.kubectl
-    .in('shop')
-    .apply(
-      { ...named, kind: 'PersistentVolume', spec: { ...spec, capacity: size, hostPath: { path: home } } },
-      {
-        ...named,
-        kind: 'PersistentVolumeClaim',
-        spec: { ...spec, resources: { requests: size }, volumeName: 'static' },
-      },
-    );
+  await troupe.kubectl.in('shop').apply(
+    { ...named, kind: 'PersistentVolume', spec: { ...spec, capacity: size, hostPath: { path: home } } },
+    {
+      ...named,
+      kind: 'PersistentVolumeClaim',
+      spec: { ...spec, resources: { requests: size }, volumeName: 'static' },
+    },
+  );
   await run('user add ann --out ~/ann');
   await shell('echo paid > /data/order');
   await k('wait job/migrate --for=condition=Complete --timeout=180s');

@@ -5,15 +5,13 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import type { ExecutionContext } from 'ava';
 import Docker from 'dockerode';
-import { Progress } from '../../server/process/progress.js';
 import { routerAddress } from '../../tools/lab/addresses.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { ensureServer } from '../../tools/test-runner/test-servers.js';
 import { makeServerImages } from '../conformance/charts/server-images.js';
 import { installCommand, promptedCommandsOf } from '../harness/manual.js';
 import { eventually } from '../operations/machine-shell.js';
-import { provideRestic } from './programs.js';
+import { provideEtcd, provideRestic } from './programs.js';
 import { S3Server } from './s3-server.js';
 
 export const PAGE = 'operations/backup-and-restore.md';
@@ -87,14 +85,7 @@ export async function startLab(
   t: ExecutionContext,
   machines: number,
 ): Promise<[Operator, Operator, Operator, Operator]> {
-  const etcd = await ensureServer(
-    'etcd',
-    path.resolve(import.meta.dirname, '../../etcd'),
-    new Progress(),
-    'etcd-server',
-  );
-  if (etcd.kind === 'absent') throw new Error(etcd.reason);
-  const executableDirectories = [etcd.binary, await provideRestic()].map((file) => path.dirname(file));
+  const executableDirectories = [await provideEtcd(), await provideRestic()].map((file) => path.dirname(file));
   const lab = await BareLab.start({ machines, hasEngine: true, executableDirectories, onPowerChange: () => {} });
   t.teardown(() => lab.stop());
   const s3 = await S3Server.start({

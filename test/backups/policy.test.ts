@@ -88,7 +88,8 @@ check('promise 8: a restored cluster writes nothing to the target until it is re
   t.like((await policyOf(copy)).spec, { suspend: true, target: moved });
   t.regex((await backup(copy, 'enable', '--recovery-file', file, '--keep', '9')).stdout, /suspended/);
   t.deepEqual(list(), before);
-  await backup(copy, 'resume');
+  t.regex((await backup(copy, 'resume')).stdout, /retention is raised to 9,7d,4w,6m/);
+  t.like((await policyOf(copy)).spec.keep, { last: 9, monthly: 6 });
   await awaitBackups(copy, 2);
   await restore('--data', copy);
   t.falsy((await policyOf(copy)).spec.suspend);

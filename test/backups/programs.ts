@@ -13,3 +13,4 @@ export async function provideRestic(): Promise<string> {
 }
 
 export const provideWeed = BACKUP_PROGRAMS.weed;
+export const provideEtcd = (): Promise<string> => BACKUP_PROGRAMS.etcd();

@@ -5,6 +5,8 @@ import path from 'node:path';
 import { findRestic } from '../../features/backups/restic/find-restic.js';
 import { findExecutable } from '../../server/dependencies/inspect-dependency.js';
 import { machineSuite, unpackPackage } from '../debian-package.js';
+import { ensureServer } from './test-servers.js';
+import { Progress } from '../../server/process/progress.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
 
@@ -22,6 +24,11 @@ export const BACKUP_PROGRAMS = {
     return 'path' in found ? found.path : fromCondaForge('restic', 'restic=0.18.1');
   },
   weed: (): string => findExecutable('weed') ?? fromCondaForge('weed', 'seaweedfs=4.18'),
+  async etcd(): Promise<string> {
+    const found = await ensureServer('etcd', path.join(build, 'etcd'), new Progress(), 'etcd-server');
+    if (found.kind === 'absent') throw new Error(found.reason);
+    return found.binary;
+  },
   async sshd(): Promise<string> {
     const name = 'openssh-server';
     const [directory, file] = [path.join(build, name), path.join(build, name, 'usr/sbin/sshd')];

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { accessTo, CLUSTER_REPOSITORY, type TargetAccess } from '../../../features/backups/restic/repository-access.js';
 import { Restic } from '../../../features/backups/restic/restic.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
-import type { Snapshot } from '../../../schemas/backups/backup-policy.js';
+import type { Retention, Snapshot } from '../../../schemas/backups/backup-policy.js';
 import { findSnapshot } from '../../../schemas/backups/volume-backup.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
@@ -16,6 +16,7 @@ export interface SnapshotIndex {
   readonly namespaces: readonly string[];
   /** The types that the namespaces' files may lack. The backup file has them. */
   readonly unlisted: readonly string[];
+  readonly keep: Retention;
 }
 
 export const openClusterRepository = (access: TargetAccess, executable: string): Restic =>

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { pathOf, type ResourceType, ResourceTypes } from '../../../client/resource-types.js';
 import { statePath } from '../../../features/backups/cluster/local-cluster.js';
-import { withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
+import { requirePolicy, withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
 import { scanDirectory } from '../../../features/manifests/scan-directory.js';
 import { backup } from '../../../fleet/backup/backup.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
@@ -69,7 +69,7 @@ async function exportNamespaces(client: ClusterClient, directory: string): Promi
       if (!(error instanceof ServerError && (hasWebhook || error.status.code === 404))) throw error;
       unlisted.push(nameOf(type));
     }
-  return { namespaces: [...namespaces], unlisted };
+  return { namespaces: [...namespaces], unlisted, keep: (await requirePolicy(client)).spec.keep };
 }
 
 const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`;

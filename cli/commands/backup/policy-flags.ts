@@ -52,6 +52,10 @@ export const formatKeep = (keep: Retention): string =>
     .flatMap(([unit, name]) => (keep[name] ? `${keep[name]}${unit}` : []))
     .join();
 
+/** Keeps what either keeps. */
+export const mergeKeep = (a: Retention, b: Retention): Retention =>
+  Object.fromEntries(Object.values(UNITS).map((name) => [name, Math.max(a[name] ?? 0, b[name] ?? 0)]));
+
 function parseKeep(text: string): Record<string, number | null> {
   const keep: Record<string, number | null> = Object.fromEntries(Object.values(UNITS).map((name) => [name, null]));
   for (const part of text.split(',')) {

@@ -23,9 +23,9 @@ import {
 } from '../../../schemas/backups/backup-policy.js';
 import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
+import { ClusterSnapshot, listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
 import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
-import { formatKeep } from './policy-flags.js';
+import { formatKeep, mergeKeep } from './policy-flags.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 
 const contentType = 'application/merge-patch+json';
@@ -64,6 +64,14 @@ export async function adoptSnapshots(client: ClusterClient, found: readonly Snap
   });
 }
 
+/** A cluster that was restored from an earlier backup must not delete what a later retention has kept. */
+async function adoptRetention(client: ClusterClient, { spec }: BackupPolicy, newest: ClusterSnapshot): Promise<void> {
+  const keep = mergeKeep(spec.keep, (await newest.readIndex()).keep);
+  if (formatKeep(keep) === formatKeep(spec.keep)) return;
+  await patchPolicy(client, { keep });
+  stdout.line(`The retention is raised to ${formatKeep(keep)}, to keep what the backup of ${newest.time} kept.`);
+}
+
 export const suspend = (options: OwnClusterOptions): Promise<void> =>
   withOwnClient(requireOwnCluster(options), async (client) => {
     await requirePolicy(client);
@@ -80,7 +88,10 @@ export async function resume(options: OwnClusterOptions & { readonly yes?: boole
       return void stdout.line('Backups are not suspended.');
     const restic = openClusterRepository(access, await requireRestic(new Progress(), options.yes));
     await assertSameTarget(restic, policy);
-    await adoptSnapshots(client, await listClusterSnapshots(restic, policy.spec.targetId));
+    const snapshots = await listClusterSnapshots(restic, policy.spec.targetId);
+    const newest = policy.spec.installation !== installation && snapshots.at(-1);
+    if (newest) await adoptRetention(client, policy, new ClusterSnapshot(restic, newest.id, newest.time));
+    await adoptSnapshots(client, snapshots);
     await patchPolicy(client, { suspend: null, installation });
     stdout.line(`Backups to ${access.target} are resumed, and one starts now.`);
     if (policy.spec.installation !== installation)

@@ -11,12 +11,11 @@ import { Progress } from '../../../server/process/progress.js';
 import { routerAddress } from '../../../tools/lab/addresses.js';
 import { BareLab } from '../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';
-import { ensureServer } from '../../../tools/test-runner/test-servers.js';
 import { ensureTestImage } from '../../harness/images.js';
 import { until } from '../../harness/kubectl-session.js';
 import { lastLogLines, mustRunOn, parseJoinToken } from '../../harness/machine-commands.js';
 import { clientOf, create, sees } from '../../operations/scenario.js';
-import { provideRestic } from '../programs.js';
+import { provideEtcd, provideRestic } from '../programs.js';
 import { S3Server } from '../s3-server.js';
 import { DEADLINE_MS, type Operation, Operations, RECOVERY_FILE } from './operations.js';
 import { bytesWrittenBy, findBelow, isFrozen, killAll } from './processes.js';
@@ -58,9 +57,7 @@ for (const filter of filters)
   );
 
 const progress = new Progress();
-const etcd = await ensureServer('etcd', path.resolve(import.meta.dirname, '../../../etcd'), progress, 'etcd-server');
-if (etcd.kind === 'absent') throw new Error(etcd.reason);
-const executableDirectories = [etcd.binary, await provideRestic()].map((file) => path.dirname(file));
+const executableDirectories = [await provideEtcd(), await provideRestic()].map((file) => path.dirname(file));
 const lab = await BareLab.start({ machines: 2, hasEngine: true, executableDirectories, onPowerChange: () => {} });
 const [m1, m2] = lab.machines as [LabMachine, LabMachine];
 const s3 = await S3Server.start({

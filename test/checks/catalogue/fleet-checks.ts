@@ -64,7 +64,7 @@ export const fleetChecks: readonly Check[] = [
       "Lab machines are destroyed, and the manual's commands restore PostgreSQL from a real S3 server. Also a drill, a surviving worker, and `troupe backup enable`",
     run: tests('--timeout=30m', 'test/backups/policy.test.ts', 'test/backups/disaster.test.ts'),
     env: { TROUPE_TEST_BACKUPS: '1' },
-    programs: [...CLUSTER_PROGRAMS, 'postgresql', 'restic', 'weed'],
+    programs: [...CLUSTER_PROGRAMS, 'postgresql', 'restic', 'weed', 'etcd'],
     needs: ['root', 'dockerd', 'micromamba'],
     covers: ['cli/commands/backup', 'cli/commands/restore', 'features/backups/cluster', 'fleet/backup'],
     minutes: 10,
