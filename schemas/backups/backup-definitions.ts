@@ -156,6 +156,7 @@ export const backupDefinitions: readonly CustomResourceDefinition[] = [
           }),
         },
         node: name('Where the claims will be. Needs the permission to update PersistentVolumes.'),
+        leaveHostPaths: flag('Moves although the pods write to host paths, which stay behind.'),
         onlyIfLost: flag('Fails if another node that has one of the volumes is not lost, or returns meanwhile.'),
         at: time('Restores the newest snapshots that are not after this time.'),
       },

@@ -30,6 +30,8 @@ export interface VolumeTransferSpec {
   readonly at?: string;
   /** Fails if another node that has one of the volumes is not lost, or returns before `Switching`. */
   readonly onlyIfLost?: boolean;
+  /** Moves although the pods write to host paths, which stay behind. */
+  readonly leaveHostPaths?: boolean;
 }
 
 export interface TransferVolume {

@@ -81,15 +81,23 @@ async function confirmReplacement(
   };
 }
 
-export async function moveVolume(key: string, options: ConnectOptions & { readonly to: string }): Promise<void> {
+export async function moveVolume(
+  key: string,
+  options: ConnectOptions & { readonly to: string; readonly leaveHostPaths?: boolean },
+): Promise<void> {
   parseClaim(key);
-  await withClient(options, (client) => moveClaim(client, key, options.to));
+  await withClient(options, (client) => moveClaim(client, key, options.to, options.leaveHostPaths));
 }
 
 /** Also moves the claims that share a pod with it. */
-export async function moveClaim(client: ClusterClient, key: string, node: string): Promise<void> {
+export async function moveClaim(
+  client: ClusterClient,
+  key: string,
+  node: string,
+  leaveHostPaths?: boolean,
+): Promise<void> {
   const { namespace, name } = parseClaim(key);
-  const { status } = await runTransfer(client, namespace, { action: 'Move', claims: [{ name }], node });
+  const { status } = await runTransfer(client, namespace, { action: 'Move', claims: [{ name }], node, leaveHostPaths });
   const oldNode = status?.volumes?.[0]?.oldNode;
   const undo = oldNode ? ` To undo this, run \`${followUpLine('volume', ['move', key, '--to', oldNode])}\`.` : '';
   stdout.line(`${status?.message}.${undo}`);

@@ -59,6 +59,7 @@ function addTransfers(volume: Command): void {
     .description('Move a claim, and those that share its pods, to another node; for administrators')
     .argument('<claim>', 'NAMESPACE/CLAIM')
     .requiredOption('--to <node>', 'The new node')
+    .option('--leave-host-paths', 'Move although its pods write to host paths, which stay behind')
     .addHelpText('after', examples('volume move', ['shop/db --to m3']))
     .action(async (claim, options) => (await import('./transfer.js')).moveVolume(claim, options));
 }

@@ -132,9 +132,9 @@ export class TransferObjects {
       one.hostPath?.type?.startsWith('File') ? { ...one, hostPath: { path: one.hostPath.path } } : one,
     );
     const path = writableStorageOf({ ...pod, spec: { ...pod.spec, volumes } }).find((one) => one.startsWith('/'));
-    if (path)
+    if (path && !this.transfer.spec.leaveHostPaths)
       throw new BackupError(
-        `pod ${pod.metadata.name} writes to the host path ${path}, which would not move: copy it yourself, and scale the workload down for the move`,
+        `pod ${pod.metadata.name} writes to the host path ${path}, which would not move: if the pod can do without that data, use \`troupe volume move --leave-host-paths\``,
       );
     await this.evict(pod, true);
   }

@@ -47,7 +47,12 @@ export class Operations {
     const spec =
       operation === 'backup'
         ? {}
-        : { action: operation === 'move' ? 'Move' : 'Restore', claims: [{ name: CLAIM }], node: to.plan.name };
+        : {
+            action: operation === 'move' ? 'Move' : 'Restore',
+            claims: [{ name: CLAIM }],
+            node: to.plan.name,
+            leaveHostPaths: true,
+          };
     const path = `${API}/${kind.toLowerCase()}s`;
     let status = '';
     const watch = await client.open('GET', path, { query: { watch: 'true', fieldSelector: `metadata.name=${name}` } });
