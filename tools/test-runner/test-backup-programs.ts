@@ -5,7 +5,7 @@ import path from 'node:path';
 import { findRestic } from '../../features/backups/restic/find-restic.js';
 import { findExecutable } from '../../server/dependencies/inspect-dependency.js';
 import { machineSuite, unpackPackage } from '../debian-package.js';
-import { ensureServer } from './test-servers.js';
+import { unpackServer } from './test-servers.js';
 import { Progress } from '../../server/process/progress.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
@@ -25,7 +25,7 @@ export const BACKUP_PROGRAMS = {
   },
   weed: (): string => findExecutable('weed') ?? fromCondaForge('weed', 'seaweedfs=4.18'),
   async etcd(): Promise<string> {
-    const found = await ensureServer('etcd', path.join(build, 'etcd'), new Progress(), 'etcd-server');
+    const found = await unpackServer('etcd', path.join(build, 'etcd'), new Progress(), 'etcd-server');
     if (found.kind === 'absent') throw new Error(found.reason);
     return found.binary;
   },

@@ -77,6 +77,7 @@ export class Operations {
     assertHasRows('the volume', rowsIn(volume!), expected);
     const large = readFileSync(`${volume}/large`);
     assert.ok(large.equals((this.#large ??= large)), 'the large file has changed');
+    if (!disturb) assert.ok(isComplete, describe(ended));
     if (operation === 'backup') await this.#checkSnapshot(isComplete ? before : []);
     return describe(ended);
   }
