@@ -16,7 +16,8 @@ export interface SnapshotIndex {
   readonly namespaces: readonly string[];
   /** The types that the namespaces' files may lack. The backup file has them. */
   readonly unlisted: readonly string[];
-  readonly keep: Retention;
+  /** The policy's retention at that time. */
+  readonly keep?: Retention | undefined;
 }
 
 export const openClusterRepository = (access: TargetAccess, executable: string): Restic =>

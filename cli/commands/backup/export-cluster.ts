@@ -18,6 +18,7 @@ import { stdout } from '../../../server/process/terminal.js';
 import { LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
 import { listAll, listPaged, type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
 import { copyCluster } from './save-file.js';
+import { BACKUP_GROUP } from '../../../schemas/backups/backup-policy.js';
 
 /** Prints the directory, and removes it when the input closes. */
 export async function exportCluster(options: OwnClusterOptions): Promise<void> {
@@ -59,7 +60,8 @@ async function exportNamespaces(client: ClusterClient, directory: string): Promi
     namespaces.add(item.metadata.name);
     append(item.metadata.name, { ...item, apiVersion: 'v1', kind: 'Namespace' });
   }
-  for (const { type, hasWebhook } of await findStoredTypes(client))
+  const types = await findStoredTypes(client);
+  for (const { type, hasWebhook } of types)
     try {
       for await (const item of listPaged(client, pathOf(type, undefined)))
         if (namespaces.has(item.metadata.namespace!))
@@ -69,7 +71,9 @@ async function exportNamespaces(client: ClusterClient, directory: string): Promi
       if (!(error instanceof ServerError && (hasWebhook || error.status.code === 404))) throw error;
       unlisted.push(nameOf(type));
     }
-  return { namespaces: [...namespaces], unlisted, keep: (await requirePolicy(client)).spec.keep };
+  const isInstalled = types.some(({ type }) => type.group === BACKUP_GROUP);
+  const keep = isInstalled ? (await requirePolicy(client)).spec.keep : undefined;
+  return { namespaces: [...namespaces], unlisted, keep };
 }
 
 const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`;

@@ -53,7 +53,7 @@ export const formatKeep = (keep: Retention): string =>
     .join();
 
 /** Keeps what either keeps. */
-export const mergeKeep = (a: Retention, b: Retention): Retention =>
+export const mergeKeep = (a: Retention, b: Retention = {}): Retention =>
   Object.fromEntries(Object.values(UNITS).map((name) => [name, Math.max(a[name] ?? 0, b[name] ?? 0)]));
 
 function parseKeep(text: string): Record<string, number | null> {
