@@ -87,8 +87,8 @@ function addPolicyCommands(backup: Command): void {
     .addHelpText(
       'after',
       examples('backup enable', [
-        's3:https://s3.example.com/shop --env-file s3.env --recovery-file shop.recovery',
-        '--recovery-file shop.recovery --keep 14d,12m',
+        's3:https://HOST/shop --env-file s3.env --recovery-file recovery',
+        '--recovery-file recovery --keep 14d,12m',
       ]),
     )
     .action(async (target, options) => (await import('./enable.js')).enable({ ...options, target }));
