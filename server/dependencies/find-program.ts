@@ -14,7 +14,7 @@ export interface FoundProgram {
 export type ProgramSearch = FoundProgram | { readonly reason: string };
 
 export interface Program {
-  /** Of the executable. */
+  /** The executable's file name. */
   readonly name: string;
   readonly title: string;
   /** The environment variable that selects the directory of the download. */
