@@ -14,7 +14,7 @@ import { podSecurityOf } from './security.js';
 import { BACKUP_COMMAND } from '../../schemas/backups/volume-backup.js';
 
 /** Changes with the pod's variables and files, and so replaces the pod. */
-const CONTENT_HASH = 'stack.troupe.dev/content-hash';
+export const CONTENT_HASH = 'stack.troupe.dev/content-hash';
 /** Docker's default; Kubernetes' is 30. */
 const GRACE_SECONDS = 10;
 

@@ -127,7 +127,7 @@ export async function pushImages(
       throw new Error(`failed to push ${reference}: see docker's output above`);
 }
 
-const repositoryOf = (image: string): string => image.replace(/:[^:/]*$/, '');
+export const repositoryOf = (image: string): string => image.replace(/:[^:/]*$/, '');
 const referenceOf = (image: string, id: string): string =>
   `${repositoryOf(image)}:${id.replace(/^\w+:/, '').slice(0, ID_LENGTH)}`;
 const withTag = (image: string): string => (repositoryOf(image) === image ? `${image}:latest` : image);

@@ -1,5 +1,5 @@
 /** `stack deploy`: gathers facts, converts, plans, and only then writes. It can be repeated after any interruption. */
-import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import type { Pod } from '../../schemas/meta/object.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { buildImages, type BuildOptions, pushImages, imageNodeOf } from './build-images.js';
 import { isDistributed } from './claim-support.js';
@@ -15,11 +15,18 @@ import { applyStep, Rollout, type RolloutContext, type RolloutResult } from './r
 import { explainFailure } from './rollout-failure.js';
 import { ServiceObserver } from './service-observer.js';
 import { type Kind, namespaceManager, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
-import type { Reporter } from './stack-error.js';
-import { idOf, isDeployedBy, isExternal, selectorOf, serviceOf } from './stack-objects.js';
+import { type Reporter, StackError } from './stack-error.js';
+import { goesFirst, idOf, isDeployedBy, isExternal, selectorOf, serviceOf } from './stack-objects.js';
 import { type Survey, surveyCluster } from './survey.js';
 import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
+import { HistoryStore } from './history-store.js';
+import { ImageVolumes } from './image-volumes.js';
+import { collectOldBuilds } from './old-builds.js';
+import { keepEarlierContent } from './old-replica-sets.js';
+import { recordDeployment, recordResult, revertFailed, type UpdateRun } from './safe-update.js';
+import type { StackLock } from './stack-lock.js';
+import type { ImageFact } from '../convert/conversion.js';
 
 export interface DeployOptions extends BuildOptions, Naming {
   /** The user chose the namespace. */
@@ -38,6 +45,8 @@ export interface DeployPorts {
   readonly reporter: Reporter;
   /** Throws unless the deployment should go on. It may get the same doubts again. */
   readonly resolveDoubts: (doubts: readonly Doubt[]) => Promise<void>;
+  readonly lock: Pick<StackLock, 'acquire'>;
+  readonly rollbackLine: UpdateRun['rollbackLine'];
 }
 
 export interface DeployedService {
@@ -62,6 +71,7 @@ export async function deployStack(
 ): Promise<Deployed> {
   const { docker, reporter } = ports;
   const stack = loaded.project.name;
+  const isLocked = !options.dryRun && (await ports.lock.acquire());
   const survey = await surveyCluster(api, {
     ...options,
     stack,
@@ -82,14 +92,14 @@ export async function deployStack(
     ports,
   );
   if (options.forceRecreate) for (const { name } of conversion.services) recreated.add(name);
+  const known = { survey, pods: listed, images: new ImageVolumes() };
   const plan = await preparePlan(
     {
       api,
       loaded,
       options,
-      survey,
+      ...known,
       recreated,
-      pods: listed,
       convert: (imageVolumes) => (imageVolumes ? convert({ images, imageVolumes }) : conversion),
       pushImages: async () => (options.push ? pushImages(loaded, images, docker) : undefined),
     },
@@ -101,13 +111,40 @@ export async function deployStack(
       services: plan.services.map((one) => ({ name: one.name, change: changeOf(one, plan), addresses: [] })),
     };
 
+  if (plan.namespace) await api.apply(plan.namespace, false, namespaceManager(stack));
+  if (!isLocked) {
+    // The lock needs the namespace, and another command may have been faster.
+    if (!(await ports.lock.acquire())) throw new Error(`namespace ${api.namespace} is being deleted: deploy again`);
+    if ((await api.listAll(WORKLOAD_KINDS, selectorOf(stack))).length > 0)
+      return deployStack(api, loaded, options, ports);
+  }
+  const store = await HistoryStore.open(api, stack, survey.objects);
+  const run = { ...options, ...ports, api, stack, store, isDistributed: isDistributed(survey.namespace) };
+  const isRecorded = (await recordDeployment(plan, known, run)) !== undefined;
   await markExternal(api, stack, plan, survey);
   using watched = new WatchedObjects(api);
   await watchStack(watched, stack, plan, survey);
   const observer = new ServiceObserver(watched, loaded.project, docker, isDistributed(survey.namespace));
   const deadlineMs = performance.now() + options.timeoutMs;
-  const result = await carryOut(stack, plan, { api, watched, observer, reporter, deadlineMs, detach: options.detach });
+  const result = await carryOut(plan, { api, watched, observer, reporter, deadlineMs, detach: options.detach });
+  await recordResult(plan, result, run);
+  const names = plan.services.map(({ name }) => name);
+  // The logs are read first, because a rollback deletes their pods.
+  const failure = result.outcome === 'done' ? undefined : await explainFailure(api, stack, names, result);
+  const advice = failure ? await revertFailed(plan, result, isRecorded, run) : [];
+  await tidyUp(images, run);
+  if (failure) throw new StackError(failure.message, [...failure.details, ...advice]);
   return { plan, services: plan.services.map((service) => summarize(service, plan, result, watched)) };
+}
+
+/** The services do not depend on this, so a failure is only a warning. */
+async function tidyUp(built: ReadonlyMap<string, ImageFact>, run: UpdateRun): Promise<void> {
+  const { api, stack, store, reporter } = run;
+  const warn = (text: string) => (error: Error) => reporter.warn(`${text}: ${error.message}`);
+  if (store.refusal !== undefined) reporter.warn(`this deployment cannot be rolled back later: ${store.refusal}`);
+  else if (store.history.length > 0)
+    await keepEarlierContent(api, stack, store).catch(warn('`kubectl rollout undo` will not restore variables'));
+  await collectOldBuilds(built, run).catch(warn('failed to delete earlier builds'));
 }
 
 /** Records which of the stack's objects the file now only refers to. */
@@ -142,21 +179,14 @@ async function watchStack(watched: WatchedObjects, stack: string, plan: Plan, su
   ]);
 }
 
-/**
- * Removed workloads and Services go first, because a renamed service needs their ports and volumes. Other objects go
- * last, because the old pods use them.
- */
-async function carryOut(stack: string, plan: Plan, context: RolloutContext): Promise<RolloutResult> {
+async function carryOut(plan: Plan, context: RolloutContext): Promise<RolloutResult> {
   const { api, watched, reporter, deadlineMs } = context;
-  const goesFirst = ({ kind }: KubeObject) => [...WORKLOAD_KINDS, 'Service'].includes(kind);
-  if (plan.namespace) await api.apply(plan.namespace, false, namespaceManager(stack));
   const first = plan.pruned.filter(goesFirst);
   if (first.length > 0) reporter.progress(`removing ${first.map(idOf).join(', ')}`);
   await watched.delete(first, deadlineMs);
   await Promise.all(plan.shared.map((step) => applyStep(context, step)));
   const result = await new Rollout(plan.services, context).run();
-  const names = plan.services.map(({ name }) => name);
-  if (result.outcome !== 'done') throw await explainFailure(api, stack, names, result);
+  if (result.outcome !== 'done') return result;
   await Promise.all(plan.pruned.filter((object) => !goesFirst(object)).map((object) => api.delete(object)));
   return result;
 }

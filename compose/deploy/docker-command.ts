@@ -34,6 +34,8 @@ interface Inspected {
 export interface Docker {
   /** Shows the command's output on stderr. Resolves with whether it succeeded. Throws if it cannot be started. */
   run(call: DockerCall): Promise<boolean>;
+  /** Returns the command's output. Throws if it fails. */
+  read(args: readonly string[]): Promise<string>;
   /** Returns undefined if the image is missing. Throws if the engine is unavailable. */
   inspect(image: string): Promise<LocalImage | undefined>;
 }
@@ -47,10 +49,14 @@ export const dockerCommand: Docker = {
     return code === 0;
   },
 
+  async read(args) {
+    const { code, output, errors } = await capture(args);
+    if (code !== 0) throw new Error(`docker ${args.slice(0, 2).join(' ')} failed: ${errors.trim().split('\n').at(-1)}`);
+    return output;
+  },
+
   async inspect(image) {
-    const child = spawn('docker', ['image', 'inspect', '--', image], { stdio: ['ignore', 'pipe', 'pipe'] });
-    const closed = once(child, 'close').catch(explainStartFailure);
-    const [[code], output, errors] = await Promise.all([closed, text(child.stdout), text(child.stderr)]);
+    const { code, output, errors } = await capture(['image', 'inspect', '--', image]);
     if (code !== 0 && /no such image/i.test(errors)) return undefined;
     if (code !== 0) throw new Error(`docker cannot inspect the image ${image}: ${errors.trim().split('\n').at(-1)}`);
     const [{ Id, RepoDigests, Config }] = JSON.parse(output) as [Inspected];
@@ -64,6 +70,13 @@ export const dockerCommand: Docker = {
     return { id: Id, repoDigests: RepoDigests ?? [], volumes: Object.keys(Config?.Volumes ?? {}), healthcheck };
   },
 };
+
+async function capture(args: readonly string[]): Promise<{ code: number | null; output: string; errors: string }> {
+  const child = spawn('docker', args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const closed = once(child, 'close').catch(explainStartFailure);
+  const [[code], output, errors] = await Promise.all([closed, text(child.stdout), text(child.stderr)]);
+  return { code, output, errors };
+}
 
 function explainStartFailure({ code, message }: NodeJS.ErrnoException): never {
   throw new Error(

@@ -8,14 +8,15 @@ import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { templateOf } from './stamp-workloads.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
+import { imageOf } from './template-references.js';
 
 type Workload = Manifest | KubeObject;
-
-const imageOf = (workload: Workload): string => templateOf(workload).spec!.containers[0]!.image!;
 
 export class ImageVolumes {
   readonly #byImage = new Map<string, readonly string[]>();
   readonly #failed = new Set<string>();
+  /** The images that this machine's Docker has. */
+  readonly local = new Set<string>();
 
   /** Undefined if the workload's image could not be inspected. */
   of(workload: Workload): readonly string[] | undefined {
@@ -33,6 +34,10 @@ export class ImageVolumes {
     return paths ? { [stackAnnotations.imageVolumes]: [imageOf(workload), ...paths].join('\n') } : {};
   }
 
+  learn(pathsByImage: ReadonlyMap<string, readonly string[]>): void {
+    for (const [image, paths] of pathsByImage) this.#byImage.set(image, paths);
+  }
+
   readRecords(workloads: readonly KubeObject[]): void {
     for (const { metadata } of workloads) {
       const [image, ...paths] = metadata.annotations?.[stackAnnotations.imageVolumes]?.split('\n') ?? [];
@@ -44,7 +49,9 @@ export class ImageVolumes {
     const inspections = [...new Set(workloads.map(imageOf))].map(async (image) => {
       // The user may not have access to Docker. A node then inspects the image.
       const local = await docker.inspect(image).catch(() => undefined);
-      if (local) this.#byImage.set(image, volumePathsOf(local.volumes));
+      if (!local) return;
+      this.local.add(image);
+      this.#byImage.set(image, volumePathsOf(local.volumes));
     });
     await Promise.all(inspections);
   }
@@ -60,9 +67,9 @@ export class ImageVolumes {
     const inspections = [...unknown].map(async ([image, workload]) => {
       reporter.progress(`inspecting ${image} on a node`);
       const result = await inspectOnNode(api, workload.metadata.name, templateOf(workload).spec!, deadlineMs);
-      if (typeof result !== 'string') return void this.#byImage.set(image, result);
+      if (Array.isArray(result)) return void this.#byImage.set(image, result);
       this.#failed.add(image);
-      reporter.warn(`cannot find the VOLUME paths of ${image}: ${result}`);
+      reporter.warn(`cannot find the VOLUME paths of ${image}: ${result.cause}`);
     });
     await Promise.all(inspections);
   }

@@ -15,6 +15,12 @@ const POLL_MS = 100;
 /** For Events that follow a pod's status, and for the service account of a new namespace. */
 const GRACE_MS = 5_000;
 
+export interface InspectionFailure {
+  readonly cause: string;
+  /** The node tried to get the image, and failed or ran out of time. */
+  readonly isPullFailure?: boolean;
+}
+
 function inspectionPod(workload: string, { containers, affinity, securityContext }: PodSpec): Manifest {
   const { name, image, imagePullPolicy, resources, securityContext: own } = containers[0]!;
   const spec = {
@@ -39,9 +45,12 @@ export async function inspectOnNode(
   workload: string,
   spec: PodSpec,
   deadlineMs: number,
-): Promise<string[] | string> {
-  const pod = await create(api, inspectionPod(workload, spec));
-  if (typeof pod === 'string') return pod;
+): Promise<string[] | InspectionFailure> {
+  // Without reservations, the pod fits beside the running version. A quota may require them.
+  const light = { ...spec, containers: [{ ...spec.containers[0]!, resources: undefined }] };
+  let pod = await create(api, inspectionPod(workload, light));
+  if (typeof pod === 'string' && spec.containers[0]!.resources) pod = await create(api, inspectionPod(workload, spec));
+  if (typeof pod === 'string') return { cause: pod };
   const listEvents = async () =>
     (await api.list('Event', { fieldSelector: `involvedObject.uid=${pod.metadata.uid}` })).items as Event[];
   try {
@@ -53,13 +62,17 @@ export async function inspectOnNode(
         return (await listEvents()).flatMap(({ message = '' }) => pathsInMessage(message));
       const { status } = ((await api.find('Pod', pod.metadata.name)) ?? {}) as Partial<Pod>;
       const { reason = '', message = reason } = status?.containerStatuses?.[0]?.state?.waiting ?? {};
-      if (/Err|BackOff|Invalid/.test(reason)) return message;
+      if (/Err|BackOff|Invalid/.test(reason)) return { cause: message, isPullFailure: /Image/.test(reason) };
       const isStuck =
         conditionOf(status?.conditions, 'PodScheduled')?.status === 'False' ||
         events.some((event) => event.reason === 'FailedCreatePodSandBox');
       if (isStuck || status?.phase !== 'Pending') endMs = Math.min(endMs, performance.now() + GRACE_MS);
     }
-    return (await listEvents()).findLast(({ type }) => type === 'Warning')?.message ?? 'no node reported them';
+    const events = await listEvents();
+    const has = (wanted: string) => events.some(({ reason }) => reason === wanted);
+    if (has('Pulling') && !has('Pulled'))
+      return { cause: 'the pull takes longer than the --timeout', isPullFailure: true };
+    return { cause: events.findLast(({ type }) => type === 'Warning')?.message ?? 'no node reported on the image' };
   } finally {
     await api.delete(pod).catch(ignoring(403));
   }

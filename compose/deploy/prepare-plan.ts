@@ -5,7 +5,7 @@ import type { Conversion, Facts } from '../convert/conversion.js';
 import type { LoadedProject } from '../project.js';
 import { imageNodeOf } from './build-images.js';
 import type { DeployOptions, DeployPorts } from './deploy-stack.js';
-import { ImageVolumes } from './image-volumes.js';
+import type { ImageVolumes } from './image-volumes.js';
 import { checkArgument, findDoubts, listOtherStacks, type Surroundings } from './other-projects.js';
 import { mountedIds, type Plan, planDeployment, STAND_IN } from './plan.js';
 import { isUnchanged } from './plan-step.js';
@@ -17,6 +17,7 @@ import type { Survey } from './survey.js';
 import { claimData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
 import { type ClaimSupport, findClaimSupport, isDistributed } from './claim-support.js';
 import { claimsByPath, findLeftData } from './left-data.js';
+import { pullFirst } from './pull-first.js';
 
 export interface PlanInput {
   readonly api: StackApi;
@@ -24,6 +25,8 @@ export interface PlanInput {
   readonly options: DeployOptions;
   readonly survey: Survey;
   readonly pods: readonly Pod[];
+  /** Gets what is found out about the images. */
+  readonly images: ImageVolumes;
   /** The services to restart regardless of changes. */
   readonly recreated: ReadonlySet<string>;
   readonly convert: (imageVolumes?: Facts['imageVolumes']) => Conversion;
@@ -33,11 +36,10 @@ export interface PlanInput {
 
 /** Throws StackError for refusals. A dry run writes nothing. */
 export async function preparePlan(input: PlanInput, { docker, reporter, resolveDoubts }: DeployPorts): Promise<Plan> {
-  const { api, loaded, options, survey } = input;
+  const { api, loaded, options, survey, images } = input;
   const stack = loaded.project.name;
   const own = survey.objects.filter((object) => isWorkload(object) && belongsTo(stack, object) && serviceOf(object));
   const workloads = [...own, ...input.convert().services.map(({ workload }) => workload)];
-  const images = new ImageVolumes();
   // A tag may name another image by now.
   if (!options.forceRecreate) images.readRecords(own);
   const [others] = await Promise.all([
@@ -65,7 +67,15 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
 
   await input.pushImages();
   const deadlineMs = performance.now() + options.timeoutMs;
-  if (!isDistributed(survey.namespace) && workloads.some((workload) => !images.of(workload))) {
+  const changed = plan.services
+    .filter(({ workloadStep }) => !isUnchanged(workloadStep))
+    .map(({ workload }) => workload);
+  const hasImage = (node: string, image: string) => node === imageNodeOf(survey.cluster) && images.local.has(image);
+  // The nodes of sites pull in advance by themselves.
+  const pods = isDistributed(survey.namespace) ? [] : input.pods;
+  const pulled = await pullFirst(changed, { api, pods, hasImage, deadlineMs, reporter });
+  images.learn(pulled);
+  if (pulled.size > 0 || (!isDistributed(survey.namespace) && workloads.some((workload) => !images.of(workload)))) {
     if (survey.tenancy === 'new') await api.apply(plan.namespace!, false, namespaceManager(stack));
     await images.inspectOnNodes(api, workloads, deadlineMs, reporter);
     ({ plan, unclaimed } = await planChecked(survey.objects));

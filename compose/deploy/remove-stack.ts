@@ -22,6 +22,8 @@ import { ImageVolumes } from './image-volumes.js';
 import { INSPECTION } from './inspect-on-node.js';
 import { claimData, discardData, findUnclaimedData, type UnclaimedData } from './unclaimed-data.js';
 import { findClaimSupport, isDistributed } from './claim-support.js';
+import { lockName } from './stack-lock.js';
+import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
 
 export interface RemoveOptions {
   readonly volumes: boolean;
@@ -61,6 +63,9 @@ export async function removeStack(
   if (found.length === 0) return undefined;
   const ownNamespace = found.find(({ kind }) => kind === 'Namespace');
   const deleted = found.filter(({ kind }) => kind !== 'Namespace' && (volumes || kind !== CLAIM));
+  deleted.push(
+    ...(await api.listAll(['Secret', 'ConfigMap'], { labelSelector: `${stackLabels.history}=${toLabelValue(stack)}` })),
+  );
   await Promise.all(deleted.map((object) => api.delete(object, true)));
 
   const workloads = found.filter(isWorkload);
@@ -101,7 +106,7 @@ export async function removeStack(
   if (!ownNamespace || keptClaims.length > 0) return { deleted, keptClaims, foreign: [] };
   // Nodes give data without a claim only to pods of the same Namespace object.
   const foreign = [
-    ...(await findForeign(api, deleted)),
+    ...(await findForeign(api, stack, deleted)),
     ...(volumes ? [] : [...unclaimed.map(describeData), ...unknown]),
   ];
   if (foreign.length > 0) return { deleted, keptClaims, foreign };
@@ -171,7 +176,7 @@ async function deleteInOrder(
 }
 
 /** Lists what deleting the namespace would destroy besides the stack. A type that cannot be listed counts too. */
-async function findForeign(api: StackApi, deleted: readonly KubeObject[]): Promise<string[]> {
+async function findForeign(api: StackApi, stack: string, deleted: readonly KubeObject[]): Promise<string[]> {
   const { all } = await ResourceTypes.of(api.client);
   const deletable = all.filter(
     ({ namespaced, verbs }) => namespaced && verbs.includes('list') && verbs.includes('delete'),
@@ -179,7 +184,7 @@ async function findForeign(api: StackApi, deleted: readonly KubeObject[]): Promi
   const types = new Map(
     deletable.filter(({ kind }) => kind !== 'Event').map((type) => [`${type.plural}.${type.group}`, type]),
   );
-  const own = new Set(deleted.map(idOf));
+  const own = new Set([...deleted.map(idOf), `Lease/${lockName(stack)}`]);
   const isDerived = ({ kind, metadata }: KubeObject) =>
     kind === 'Endpoints'
       ? own.has(`Service/${metadata.name}`)

@@ -27,7 +27,6 @@ export async function explainFailure(
   return new StackError(`stack ${stack} ${verdict}${causes.length > 0 ? ': ' : ''}${causes.join('; ')}`, [
     ...logs.flat(),
     ...(skipped.length > 0 ? [`Not deployed: ${skipped.join(', ')}`] : []),
-    'Nothing was rolled back. Correct the problem, then deploy again.',
   ]);
 }
 

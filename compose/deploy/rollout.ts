@@ -59,6 +59,8 @@ export class Rollout {
       for (const service of this.services) this.#observe(service);
       const outcome = this.#outcome() ?? (performance.now() > deadlineMs ? 'timeout' : undefined);
       if (outcome) this.#warnOfVolumes();
+      // A late write must not overtake a rollback.
+      if (outcome) await Promise.all(this.#writes);
       if (outcome) return { states: this.#states, restarted: this.#restarted, outcome };
       for (const service of this.services) {
         if (this.#begun.has(service.name) || !service.dependsOn.every((one) => this.#isMet(one))) continue;

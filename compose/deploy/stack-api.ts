@@ -14,6 +14,7 @@ const COLLECTIONS = {
   ConfigMap: ['/api/v1', 'configmaps'],
   PersistentVolumeClaim: ['/api/v1', 'persistentvolumeclaims'],
   ResourceQuota: ['/api/v1', 'resourcequotas'],
+  Lease: ['/apis/coordination.k8s.io/v1', 'leases'],
   StorageClass: ['/apis/storage.k8s.io/v1', 'storageclasses'],
   Deployment: ['/apis/apps/v1', 'deployments'],
   ReplicaSet: ['/apis/apps/v1', 'replicasets'],
@@ -60,6 +61,9 @@ export const ignoring =
 
 /** Methods throw as `ClusterClient` does. Without a namespace, lists cover all namespaces. */
 export class StackApi {
+  /** Rejects if the write must not be sent. `in` does not pass it on. */
+  beforeWrite: (() => Promise<void>) | undefined;
+
   constructor(
     readonly client: ClusterClient,
     readonly namespace?: string,
@@ -82,10 +86,11 @@ export class StackApi {
     return { apiVersion, kind, path: `${this.pathOf(kind)}?${queryText(query)}&` };
   }
 
-  /** Adds `kind` to the items, which the server omits. */
+  /** Adds `apiVersion` and `kind` to the items, which the server omits. */
   async list(kind: Kind, query?: Call['query']): Promise<ObjectList> {
     const { items, metadata } = await this.request<ObjectList>('GET', this.pathOf(kind), { query });
-    return { items: items.map((item) => ({ ...item, kind })), metadata };
+    const { apiVersion } = this.collectionOf(kind, query);
+    return { items: items.map((item) => ({ ...item, apiVersion, kind })), metadata };
   }
 
   async listAll(kinds: readonly Kind[], query?: Call['query']): Promise<KubeObject[]> {
@@ -133,6 +138,7 @@ export class StackApi {
 
   /** The request must be idempotent. */
   async request<T>(method: string, where: string, call?: Call): Promise<T> {
+    if (method !== 'GET') await this.beforeWrite?.();
     const { slots } = this;
     if (slots.free > 0) slots.free--;
     else await new Promise<void>((resolve) => slots.waiting.push(resolve));

@@ -30,6 +30,12 @@ export const isSiteCopy = ({ metadata }: KubeObject): boolean =>
 
 export const isWorkload = ({ kind }: Described): boolean => WORKLOAD_KINDS.includes(kind as Kind);
 
+/**
+ * Removed workloads and Services go first, because a renamed service needs their ports and volumes. Other objects go
+ * last, because the old pods use them.
+ */
+export const goesFirst = (object: KubeObject): boolean => isWorkload(object) || object.kind === 'Service';
+
 /** Returns the name of the Compose service as the file spells it, or undefined for an object that services share. */
 export const serviceOf = ({ metadata }: Described): string | undefined =>
   metadata.annotations?.[stackAnnotations.service] ?? metadata.labels?.[stackLabels.service];

@@ -6,6 +6,8 @@ export const stackLabels = {
   stack: 'stack.troupe.dev/name',
   /** `toLabelValue` of the Compose service's name, on its workload, pods, Services and own Secrets. */
   service: 'stack.troupe.dev/service',
+  /** The stack's name, on its revisions and on the copies of earlier Secrets and ConfigMaps, which lack `stack`. */
+  history: 'stack.troupe.dev/history',
 } as const;
 
 export const stackAnnotations = {

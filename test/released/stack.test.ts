@@ -23,4 +23,11 @@ replay('stack', "a stack keeps its data, and a deleted pod's logs are searchable
   writeFileSync(file, readFileSync(file, 'utf8').replace('MODE: first', 'MODE: second'));
   await cluster.troupe(`stack deploy -c ${COMPOSE_FILE}`);
   t.is(await inService('echo $MODE; cat /data/orders /cache/orders'), 'second\nnamed\nimage\n');
+
+  // The second rollback returns to the release's own template, which had no claim for the image's VOLUME.
+  await inService('echo later >> /cache/orders');
+  for (let i = 0; i < 2; i++) {
+    await cluster.troupe('stack rollback --yes shop');
+    t.is(await inService('echo $MODE; cat /data/orders /cache/orders'), 'first\nnamed\nimage\nlater\n');
+  }
 });

@@ -1,15 +1,20 @@
 /** `troupe stack deploy`. */
+import path from 'node:path';
 import { type Deployed, deployStack } from '../../../compose/deploy/deploy-stack.js';
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { addressesText } from './addresses-text.js';
 import { findUsualName, loadStack, type ProjectOptions } from './load.js';
-import { type ClusterOptions, reporter, reportingFailure, shortList, withApi } from './stack-session.js';
+import { type ClusterOptions, reporter, reportingFailure, shortList } from './stack-session.js';
 import type { Doubt } from '../../../compose/deploy/other-projects.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { columnsOf } from '../../output/table.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { keepDataOutOfBuilds } from './data-out-of-builds.js';
+import { withLock } from './locked-session.js';
+import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
+import { followUpLine } from '../../../server/process/command-line.js';
 
 interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly detach: boolean;
@@ -40,8 +45,16 @@ export const deploy = (name: string | undefined, flags: DeployFlags): Promise<vo
     };
     const ports = { docker: dockerCommand, reporter, resolveDoubts: doubtResolver(flags) };
     const options = { ...flags, ...naming, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
-    await withApi(stack, flags, async (api) => {
-      const deployed = await deployStack(api, loaded, options, ports);
+    if (build && !flags.dryRun)
+      await keepDataOutOfBuilds(
+        loaded.project,
+        requireKubeconfigFiles(flags).map((file) => path.dirname(file)),
+        reporter,
+      );
+    const rollbackLine = (services: readonly string[]) =>
+      followUpLine('stack', ['rollback', ...(namespace ? ['-n', namespace] : []), '-p', stack, ...services]);
+    await withLock(stack, flags, async (api, lock) => {
+      const deployed = await deployStack(api, loaded, options, { ...ports, lock, rollbackLine });
       printChanges(deployed, flags.dryRun);
       const where = `in namespace ${api.namespace}`;
       if (flags.dryRun) stdout.line(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);

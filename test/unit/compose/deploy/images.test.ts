@@ -24,6 +24,7 @@ function portsWith(images: (name: string) => LocalImage | undefined = () => BUIL
   const warnings: string[] = [];
   const docker: Docker = {
     run: async (call) => calls.push(call) > 0 && call.args[0] !== failing,
+    read: async () => '',
     inspect: async (name) => images(name),
   };
   return { docker, reporter: { progress() {}, warn: (line: string) => void warnings.push(line) }, calls, warnings };

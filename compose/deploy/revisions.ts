@@ -1,0 +1,116 @@
+/** A stack's history: for each deployment, the earlier state of the objects that it changed. Pure. */
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { Manifest } from '../convert/conversion.js';
+import { FIELD_MANAGER } from './stack-api.js';
+import { idOf, isWorkload, serviceOf } from './stack-objects.js';
+import { referencedIds } from './template-references.js';
+
+export interface Change {
+  /** Such as `Deployment/web`. Never a claim. */
+  readonly id: string;
+  /** Undefined for an object that services share. */
+  readonly service: string | undefined;
+  /** Undefined if the deployment created the object. */
+  readonly before: Manifest | undefined;
+  /** The workload had a ready pod. */
+  readonly wasServing?: boolean;
+  /** The workload's image was a build that has been deleted since. */
+  readonly isCollected?: boolean;
+}
+
+export interface Revision {
+  readonly number: number;
+  readonly deployedAt: string;
+  /** Empty if the deployment failed and undid itself. */
+  readonly changes: readonly Change[];
+  /** The services whose new version the deployment did not see working. */
+  readonly unproven: readonly string[];
+}
+
+/** Newest first. */
+export type History = readonly Revision[];
+
+export const REVISIONS_MAX = 10;
+const GENERATED_KEY = /^(kubectl\.kubernetes\.io\/restartedAt|(batch\.kubernetes\.io\/)?(controller-uid|job-name))$/;
+
+type Strings = Readonly<Record<string, string>>;
+interface ManagedFields {
+  readonly manager?: string;
+  readonly fieldsV1?: { readonly 'f:metadata'?: Readonly<Record<string, object>> };
+}
+
+const pick = (map: Strings | undefined, keeps: (key: string) => boolean): Strings =>
+  Object.fromEntries(Object.entries(map ?? {}).filter(([key]) => keeps(key)));
+
+/** Leaves out what the cluster and other tools have added, so that applying the result does not take that over. */
+export function manifestOf({ metadata, status: _, ...content }: KubeObject): Manifest {
+  const own = (metadata.managedFields as ManagedFields[] | undefined)?.find(({ manager }) => manager === FIELD_MANAGER);
+  const ownOf = (place: 'labels' | 'annotations') =>
+    pick(metadata[place], (key) => !own || `f:${key}` in (own.fieldsV1?.['f:metadata']?.[`f:${place}`] ?? {}));
+  const manifest = structuredClone(content);
+  const { kind, spec } = manifest;
+  if (kind === 'Job') delete spec.selector;
+  if (spec?.template)
+    for (const place of ['labels', 'annotations'])
+      spec.template.metadata[place] = pick(spec.template.metadata[place], (key) => !GENERATED_KEY.test(key));
+  if (kind === 'Service' && spec.clusterIP !== 'None') {
+    for (const key of ['clusterIP', 'clusterIPs', 'healthCheckNodePort']) delete spec[key];
+    for (const port of spec.ports ?? []) delete port.nodePort;
+  }
+  return { ...manifest, metadata: { name: metadata.name, labels: ownOf('labels'), annotations: ownOf('annotations') } };
+}
+
+export function changeOf(object: Manifest | KubeObject, live: KubeObject | undefined): Change {
+  const { availableReplicas, numberAvailable, ready } = live?.['status'] ?? {};
+  const wasServing = (availableReplicas ?? numberAvailable ?? ready) > 0;
+  return { id: idOf(object), service: serviceOf(object), before: live && manifestOf(live), wasServing };
+}
+
+export const servicesOf = (changes: readonly Change[]): string[] => [
+  ...new Set(changes.flatMap(({ service }) => service ?? [])),
+];
+
+export const earlierWorkloads = (changes: readonly Change[]): Manifest[] =>
+  changes.flatMap(({ before }) => (before && isWorkload(before) ? before : []));
+
+/** The changes of these services, and those of the shared objects that their earlier versions may need. */
+export function changesFor({ changes }: Revision, services: readonly string[]): Change[] {
+  if (servicesOf(changes).every((name) => services.includes(name))) return [...changes];
+  const own = changes.filter(({ service }) => services.includes(service ?? ''));
+  const used = new Set(earlierWorkloads(own).flatMap(referencedIds));
+  const shared = changes.filter(
+    ({ id, service, before }) => !service && (used.has(id) || before?.kind === 'NetworkPolicy'),
+  );
+  return [...shared, ...own];
+}
+
+/** The shared changes remain as long as those of another service do. */
+export function without(revision: Revision, services: readonly string[]): Revision {
+  const changes = revision.changes.filter(({ service }) => !services.includes(service ?? ''));
+  const unproven = revision.unproven.filter((name) => !services.includes(name));
+  return { ...revision, changes: servicesOf(changes).length > 0 ? changes : [], unproven };
+}
+
+/**
+ * Adds a deployment. A version that never worked is no target of a rollback, so the new revision takes over what came
+ * before it. `isWorking` tells whether a service works now.
+ */
+export function withDeployment(
+  history: History,
+  changes: readonly Change[],
+  isWorking: (service: string) => boolean,
+  deployedAt: string,
+): History {
+  const merged = new Map(changes.map((change) => [change.id, change]));
+  let open = servicesOf(changes);
+  const earlier = history.map((revision) => {
+    const failed = open.filter((name) => revision.unproven.includes(name) && !isWorking(name));
+    open = open.filter((name) => !servicesOf(revision.changes).includes(name));
+    if (failed.length === 0) return revision;
+    for (const change of changesFor(revision, failed)) merged.set(change.id, change);
+    return without(revision, failed);
+  });
+  const number = (history[0]?.number ?? 0) + 1;
+  const added = { number, deployedAt, changes: [...merged.values()], unproven: servicesOf(changes) };
+  return [added, ...earlier.filter((revision) => revision.changes.length > 0)].slice(0, REVISIONS_MAX);
+}

@@ -1,0 +1,138 @@
+/**
+ * Lets one command at a time change a stack, with a Lease. A waiting command measures the Lease's age with its own
+ * clock, so the clocks of different machines need not agree.
+ */
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { formatMicroTime } from '../../schemas/meta/time.js';
+import { uniqueName } from '../../schemas/stacks/object-names.js';
+import { hasCode, ignoring, type StackApi } from './stack-api.js';
+import type { Reporter } from './stack-error.js';
+
+interface Timer {
+  cancel(): void;
+}
+
+export interface LockOptions {
+  /** Unique, and shown to those who wait. */
+  readonly holder: string;
+  readonly timeoutMs: number;
+  readonly clock: { now(): number; monotonic(): number; after(ms: number, work: () => void): Timer };
+  readonly reporter: Reporter;
+}
+
+const LEASE_MS = 15_000;
+/** The rest of the Lease is for writes that are on their way. */
+const VALID_MS = 8_000;
+const RENEW_MS = 3_000;
+const POLL_MS = 250;
+
+export const lockName = (stack: string): string => `stack.${uniqueName(stack)}`;
+
+export class StackLock {
+  readonly #api: StackApi;
+  #lease: KubeObject | undefined;
+  #validUntilMs = 0;
+  #renewal: Promise<void> | undefined;
+  #timer: Timer | undefined;
+  #isReleased = false;
+
+  /** Once the lock is lost or released, `api` sends no more writes. */
+  constructor(
+    api: StackApi,
+    private readonly stack: string,
+    private readonly options: LockOptions,
+  ) {
+    this.#api = api.in(api.namespace);
+    api.beforeWrite = () => this.#confirm();
+  }
+
+  /** Waits for other commands. Returns false if the namespace does not exist or is being deleted. Idempotent. */
+  async acquire(): Promise<boolean> {
+    try {
+      if (!this.#lease) await this.#take();
+      return true;
+    } catch (error) {
+      if (!hasCode(error, 403, 404)) throw error;
+      if (error.status.code === 404 || error.message.includes('being terminated')) return false;
+      // Earlier releases needed no Leases, and their accounts must keep working.
+      this.options.reporter.warn(`another command could change the stack at the same time: ${error.status.message}`);
+      return true;
+    }
+  }
+
+  /** Never rejects, because a Lease that remains only delays the next command. */
+  async release(): Promise<void> {
+    this.#isReleased = true;
+    this.#timer?.cancel();
+    await this.#renewal?.catch(() => undefined);
+    if (!this.#lease) return;
+    const { name, uid, resourceVersion } = this.#lease.metadata;
+    const call = { body: { preconditions: { uid, resourceVersion } }, retry: 'never', silenceMs: RENEW_MS } as const;
+    await this.#api.client.json('DELETE', this.#api.pathOf('Lease', name), call).catch(() => undefined);
+  }
+
+  async #take(): Promise<void> {
+    const { clock, holder, reporter, timeoutMs } = this.options;
+    const deadlineMs = clock.monotonic() + timeoutMs;
+    let seen: { readonly version: string; readonly atMs: number } | undefined;
+    for (;;) {
+      const lease = await this.#api.find('Lease', lockName(this.stack));
+      const other: string | undefined = lease?.['spec']?.holderIdentity;
+      if (lease && lease.metadata.resourceVersion !== seen?.version) {
+        if (!seen) reporter.progress(`waiting for ${other}, which is changing stack ${this.stack}`);
+        seen = { version: lease.metadata.resourceVersion, atMs: clock.monotonic() };
+      }
+      const isFree = !lease || other === holder || clock.monotonic() >= seen!.atMs + LEASE_MS;
+      if (isFree && (await this.#write(lease))) return this.#keep();
+      if (clock.monotonic() >= deadlineMs)
+        throw new Error(
+          `${other ?? 'another command'} is still changing stack ${this.stack}: try again when it has ended`,
+        );
+      await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
+    }
+  }
+
+  /** Returns false if the Lease is not `before` anymore. */
+  async #write(before: KubeObject | undefined): Promise<boolean> {
+    const { clock, holder } = this.options;
+    const startMs = clock.monotonic();
+    const metadata = before?.metadata ?? { name: lockName(this.stack) };
+    const spec = {
+      holderIdentity: holder,
+      leaseDurationSeconds: LEASE_MS / 1_000,
+      renewTime: formatMicroTime(clock.now()),
+    };
+    const body = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec };
+    const written = await this.#api
+      .request<KubeObject>(before ? 'PUT' : 'POST', this.#api.pathOf('Lease', before?.metadata.name), { body })
+      .catch(before ? ignoring(404, 409) : ignoring(409));
+    if (written) [this.#lease, this.#validUntilMs] = [written, startMs + VALID_MS];
+    return written !== undefined;
+  }
+
+  /** A failed renewal is repeated before the next write, which then reports it. */
+  #keep(): void {
+    const next = () => this.#keep();
+    if (!this.#isReleased) this.#timer = this.options.clock.after(RENEW_MS, () => void this.#renew().then(next, next));
+  }
+
+  #renew(): Promise<void> {
+    const renew = async () => {
+      // A conflict may come from an earlier renewal whose response was lost.
+      for (let lease = this.#lease; lease?.['spec']?.holderIdentity === this.options.holder; ) {
+        if (await this.#write(lease)) return;
+        lease = await this.#api.find('Lease', lockName(this.stack));
+      }
+      this.#validUntilMs = 0;
+      throw new Error(
+        `another command has taken over stack ${this.stack}, so this one stopped: check the stack, then repeat it`,
+      );
+    };
+    return (this.#renewal ??= renew().finally(() => (this.#renewal = undefined)));
+  }
+
+  async #confirm(): Promise<void> {
+    if (this.#isReleased) throw new Error('the command was interrupted');
+    if (this.#lease && this.options.clock.monotonic() >= this.#validUntilMs) await this.#renew();
+  }
+}

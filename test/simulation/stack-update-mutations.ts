@@ -1,0 +1,28 @@
+/** Mutations of the rules that make a stack's updates safe. They run in a command, which no simulation includes. */
+import type { TestedMutation } from './tested-mutations.js';
+
+const inFile = (name: string, test = 'integration/stack-updates') => ({ module: `compose/deploy/${name}.js`, test });
+const LOCK = inFile('stack-lock', 'unit/compose/deploy/stack-lock');
+
+export const stackUpdateMutations: readonly TestedMutation[] = [
+  { ...LOCK, name: 'a stack command writes after it lost the lock', find: 'await this.#renew();', replace: ';' },
+  { ...LOCK, name: 'a stack command takes a renewed lock', find: '!== seen?.version', replace: '&& !seen' },
+  {
+    ...inFile('pull-first'),
+    name: 'a stack is updated after a failed pull',
+    find: 'failures.find(Boolean)',
+    replace: 'undefined',
+  },
+  {
+    ...inFile('safe-update'),
+    name: 'a stack rolls back a service with data',
+    find: '.some(writesData)',
+    replace: '.length < 0',
+  },
+  {
+    ...inFile('revisions'),
+    name: 'a stack rolls back to a failed version',
+    find: '!isWorking(name)',
+    replace: 'false',
+  },
+];
