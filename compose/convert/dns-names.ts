@@ -1,9 +1,16 @@
-/** Creates the headless Services through which services find each other by name, on any port. */
+/** Creates the Services through which services find each other by name, on any port. */
 import { ALIASES_MAX, aliasError, aliasesText, DNS_ALIASES } from '../../schemas/stacks/dns-aliases.js';
 import type { KeyPath } from '../project.js';
 import type { Manifest } from './conversion.js';
 import { type Membership, membershipsOf } from './networks.js';
 import { manifestOf, selectorOf, type ServiceScope } from './scope.js';
+import {
+  ADDRESS_SERVICE,
+  replicaPrefixOf,
+  SINGLE_REPLICA,
+  TASKS_PREFIX,
+} from '../../schemas/stacks/service-address.js';
+import { addressServiceOf, listedPortsOf } from './service-address.js';
 
 interface DnsName {
   readonly name: string;
@@ -71,17 +78,60 @@ function checkSharedNames(all: readonly Named[]): void {
   }
 }
 
-function headlessService({ scope, memberships, names }: Named): Manifest {
+/** The names that Docker derives, the most useful first. */
+function derivedNames({ scope: { name, service, project, mode, at }, memberships, names }: Named): DnsName[] {
+  const onNetworks = (some: readonly Omit<DnsName, 'path'>[]) =>
+    memberships.flatMap(({ key, network }) =>
+      some.flatMap((one) =>
+        (one.network ?? key) === key ? { name: `${one.name}.${network.name}`, network: key } : [],
+      ),
+    );
+  const length = service.container_name ? 0 : Math.min(mode.replicas, ALIASES_MAX);
+  const prefix = replicaPrefixOf(project.name, name);
+  return [
+    { name: TASKS_PREFIX + name },
+    ...onNetworks([{ name }]),
+    ...Array.from({ length }, (_, i) => ({ name: `${prefix}${i + 1}` })),
+    ...onNetworks(names.filter((one) => !one.name.toLowerCase().startsWith(prefix))),
+  ].flatMap((one) => (aliasError(one.name) ? [] : { ...one, path: at() }));
+}
+
+function aliasAnnotationsOf(memberships: readonly Membership[], names: readonly DnsName[]): Record<string, string> {
   const text = (list: readonly DnsName[]) => aliasesText(list.map(({ name }) => name));
   const shared = memberships
     .filter(({ isShared }) => isShared)
     .map(({ key, label }) => [label, text(names.filter(({ network = key }) => network === key))] as const);
-  const annotations = { [DNS_ALIASES]: text(names), ...Object.fromEntries(shared) };
-  if (Object.values(annotations).join(',').split(',').length > ALIASES_MAX)
-    scope.notices.refuse('too-many', scope.at('networks'), `${ALIASES_MAX} DNS names over all its networks`);
+  return { [DNS_ALIASES]: text(names), ...Object.fromEntries(shared) };
+}
+
+/** Derived names get the room that the file's own names leave. */
+function aliasesOf(named: Named): Record<string, string> {
+  const { scope, memberships } = named;
+  const names = [...named.names];
+  const fits = (list: readonly DnsName[]) =>
+    Object.values(aliasAnnotationsOf(memberships, list)).join(',').split(',').length <= ALIASES_MAX;
+  if (fits(names)) {
+    for (const name of derivedNames(named).slice(0, 2 * ALIASES_MAX)) if (fits([...names, name])) names.push(name);
+  } else scope.notices.refuse('too-many', scope.at('networks'), `${ALIASES_MAX} DNS names over all its networks`);
+  return aliasAnnotationsOf(memberships, names);
+}
+
+function servicesOf(named: Named): Manifest[] {
+  const { scope } = named;
+  const address = addressServiceOf(scope);
+  const annotations = {
+    ...aliasesOf(named),
+    [SINGLE_REPLICA]: String(scope.mode.replicas <= 1 && scope.mode.kind !== 'DaemonSet'),
+    ...(address && { [ADDRESS_SERVICE]: address.metadata.name }),
+  };
   // Compose resolves a name as soon as its container runs, healthy or not.
-  const spec = { clusterIP: 'None', publishNotReadyAddresses: true, selector: selectorOf(scope) };
-  return manifestOf(scope, 'Service', scope.objectName, { spec }, { annotations });
+  const spec = {
+    clusterIP: 'None',
+    publishNotReadyAddresses: true,
+    selector: selectorOf(scope),
+    ports: listedPortsOf(scope),
+  };
+  return [manifestOf(scope, 'Service', scope.objectName, { spec }, { annotations }), ...(address ? [address] : [])];
 }
 
 /** A service without a network has no name. */
@@ -93,5 +143,5 @@ export function headlessServices(scopes: readonly ServiceScope[]): Manifest[] {
     return { scope, memberships, names: namesOf(scope, memberships, linked.get(scope.name) ?? []) };
   });
   checkSharedNames(all);
-  return all.map(headlessService);
+  return all.flatMap(servicesOf);
 }

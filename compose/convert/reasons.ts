@@ -12,7 +12,7 @@ export const WARNINGS = {
   'restart-timing': "ignored, because restarts follow Kubernetes' back-off",
   'always-restarted': 'the service runs as a %s, so it is restarted after every exit',
   'stop-first': 'the old container stops first, because the new one could not run beside it on its node',
-  'virtual-ip': "the service's name resolves to the addresses of its pods, not to a virtual IP",
+  'endpoint-mode': 'ignored, because it is neither vip nor dnsrr',
   'pull-schedule': 'the image is pulled only if the node lacks it',
   'file-owner': 'ignored, because the file belongs to root',
   'file-mode': "the file is readable by all of the container's users, because it belongs to root",

@@ -55,8 +55,7 @@ function jobSpec({ service, mode, notices, at }: ServiceScope, template: PodTemp
 
 export function workloadOf(planned: PlannedService, template: PodTemplateSpec): Manifest {
   const { scope } = planned;
-  const { service, mode, notices, at } = scope;
-  if (service.deploy?.endpoint_mode === 'vip') notices.warn('virtual-ip', at('deploy', 'endpoint_mode'));
+  const { service, mode, at } = scope;
   const spec = mode.kind === 'Job' ? jobSpec(scope, template) : serverSpec(planned, template);
   const own = convertLabels(scope, service.deploy?.labels, at('deploy', 'labels'));
   return manifestOf(scope, mode.kind, scope.objectName, { spec }, own);

@@ -11,7 +11,7 @@ import { mountedIds, type Plan, type ServicePlan } from './plan.js';
 import { isUnchanged } from './plan-step.js';
 import { preparePlan } from './prepare-plan.js';
 import { type PullPolicy, refreshImages } from './refresh-images.js';
-import { applyStep, Rollout, type RolloutContext, type RolloutResult } from './rollout.js';
+import { applyShared, Rollout, type RolloutContext, type RolloutResult } from './rollout.js';
 import { explainFailure } from './rollout-failure.js';
 import { ServiceObserver } from './service-observer.js';
 import { type Kind, namespaceManager, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
@@ -20,6 +20,7 @@ import { idOf, isDeployedBy, isExternal, selectorOf, serviceOf } from './stack-o
 import { type Survey, surveyCluster } from './survey.js';
 import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
+import { isRetrofit } from './address-steps.js';
 
 export interface DeployOptions extends BuildOptions, Naming {
   /** The user chose the namespace. */
@@ -153,7 +154,7 @@ async function carryOut(stack: string, plan: Plan, context: RolloutContext): Pro
   const first = plan.pruned.filter(goesFirst);
   if (first.length > 0) reporter.progress(`removing ${first.map(idOf).join(', ')}`);
   await watched.delete(first, deadlineMs);
-  await Promise.all(plan.shared.map((step) => applyStep(context, step)));
+  await applyShared(context, plan.shared);
   const result = await new Rollout(plan.services, context).run();
   const names = plan.services.map(({ name }) => name);
   if (result.outcome !== 'done') throw await explainFailure(api, stack, names, result);
@@ -177,7 +178,11 @@ function changeOf({ name, steps, workloadStep }: ServicePlan, { shared, pruned }
   const prunedOwn = pruned.filter((object) => serviceOf(object) === name);
   const hadWorkload = prunedOwn.some(({ kind }) => WORKLOAD_KINDS.includes(kind as Kind));
   if (workloadStep.action === 'create' && !hadWorkload) return 'created';
-  const own = [workloadStep, ...steps, ...shared.filter(({ object }) => serviceOf(object) === name)];
+  const own = [
+    workloadStep,
+    ...steps,
+    ...shared.filter((step) => serviceOf(step.object) === name && !isRetrofit(step)),
+  ];
   if (prunedOwn.length > 0 || own.some((step) => !isUnchanged(step) && step.action !== 'rerun')) return 'updated';
   return workloadStep.action === 'rerun' ? 'restarted' : 'unchanged';
 }

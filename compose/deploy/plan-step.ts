@@ -7,6 +7,7 @@ import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
 import { hasCondition, isTerminating } from './stack-objects.js';
 import { JOB_HASH, PROJECT_DIRECTORY, templateOf } from './stamp-workloads.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
+import { lacksRoom } from './address-steps.js';
 
 export interface Step {
   readonly object: Manifest;
@@ -50,7 +51,9 @@ async function actionFor(
   mustComplete: boolean,
 ): Promise<Step['action']> {
   if (!live) {
-    await api.apply(object, true);
+    await api.apply(object, true).catch((error: unknown) => {
+      if (!lacksRoom(object, error)) throw error;
+    });
     return 'create';
   }
   // A claim is never replaced, and keeps the size and class that it has.

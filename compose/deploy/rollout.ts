@@ -7,6 +7,8 @@ import type { ServiceObserver, ServiceState } from './service-observer.js';
 import type { StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import type { WatchedObjects } from './watched-objects.js';
+import { isAddressService, lacksRoom } from './address-steps.js';
+import { serviceOf } from './stack-objects.js';
 
 export interface RolloutContext {
   readonly api: StackApi;
@@ -36,6 +38,17 @@ export async function applyStep({ api, watched, deadlineMs }: RolloutContext, st
   if (step.action === 'keep') return step.live!;
   if (step.action === 'replace' || step.action === 'rerun') await watched.delete([step.live!], deadlineMs);
   return api.apply(step.object);
+}
+
+/** Stable addresses come last, so that they use no quota that another Service needs. */
+export async function applyShared(context: RolloutContext, steps: readonly Step[]): Promise<void> {
+  const apply = (step: Step) =>
+    applyStep(context, step).catch((error: unknown) => {
+      if (!lacksRoom(step.object, error)) throw error;
+      context.reporter.warn(`${serviceOf(step.object)} gets a new address with each update: ${error.message}`);
+    });
+  await Promise.all(steps.filter(({ object }) => !isAddressService(object)).map(apply));
+  await Promise.all(steps.filter(({ object }) => isAddressService(object)).map(apply));
 }
 
 export class Rollout {

@@ -11,6 +11,7 @@ import {
   type ServiceEndpoint,
   type NodeLocation,
 } from './choose-endpoints.js';
+import { allPortsFrontend } from './all-ports.js';
 
 /**
  * The source of a frontend, in order of precedence: an external address never displaces one that the cluster allocated.
@@ -74,6 +75,7 @@ export function frontendsOf(
   slices: readonly EndpointSliceItem[],
   node: NodeNetworkContext,
 ): Frontend[] {
+  if (service.allPorts) return service.clusterIPs.map((address) => allPortsFrontend(address, slices));
   const { balancerIPs = [], nodeIPs = [], externalIPs = [], sourceRanges } = service;
   // Another node's address is left to that node, where a host process may be using the port.
   const served = nodeIPs.flatMap((address) =>

@@ -12,6 +12,7 @@ import { dnsLimits } from './dns-limits.js';
 import type { FeedItems } from './feed-records.js';
 import { recordTypes, responseCodes } from './message-format.js';
 import type { DnsAnswer } from './records.js';
+import { type DnsClient, isOwnPod, serviceSeenBy } from './stack-names.js';
 
 type Client = Pick<ObjectMeta, 'namespace' | 'labels'>;
 
@@ -51,6 +52,14 @@ export class AliasAnswerer {
     return this.deps.aliases.items.size > 0 && this.#ownersOf(this.#wanted(name).alias).length > 0;
   }
 
+  /** Whether a stack's pod looks up its own Service, for which it gets another answer than other clients. */
+  isOwnName(name: string, clientAddress: string): boolean {
+    const { alias, namespace = '' } = this.#wanted(name);
+    const service = this.deps.records.service(namespace, alias);
+    const client = service?.stackNames && this.deps.podAt(clientAddress);
+    return client !== undefined && isOwnPod(service!, client);
+  }
+
   /**
    * Returns undefined if the name is no alias for this client. Applications that start together look each other up
    * before the endpoints have reached this node, and many exit on NXDOMAIN or cache it. Such a query is therefore held
@@ -66,7 +75,8 @@ export class AliasAnswerer {
     try {
       for (;;) {
         const client = podAt(clientAddress);
-        const answer = client && this.#merge(this.#servicesFor(wanted, client), name, type);
+        const answer =
+          client && this.#merge(this.#servicesFor(wanted, client), name, type, { ...client, address: clientAddress });
         const isFinal = client !== undefined && answer?.code !== responseCodes.nameError;
         if (isFinal || clock.monotonic() >= deadlineMs) return answer;
         await sleep(clock, dnsLimits.holdPollMs);
@@ -117,9 +127,23 @@ export class AliasAnswerer {
     return found !== false && found?.code === responseCodes.noError;
   }
 
+  #recordsFor(client: DnsClient, alias: string): ClusterRecords {
+    const { records } = this.deps;
+    return {
+      service(namespace, name) {
+        const service = records.service(namespace, name);
+        return service && serviceSeenBy(client, alias, service);
+      },
+      hasNamespace: (name) => records.hasNamespace(name),
+      withAddress: (address) => records.withAddress(address),
+      serial: records.serial,
+    };
+  }
+
   /** Returns the records of all Services under the name that was asked for. */
-  #merge(owners: readonly Owner[], name: string, type: number): DnsAnswer | undefined {
-    const { records, zone } = this.deps;
+  #merge(owners: readonly Owner[], name: string, type: number, client: DnsClient): DnsAnswer | undefined {
+    const { zone } = this.deps;
+    const records = this.#recordsFor(client, this.#wanted(name).alias);
     const fullNames = new Set(owners.map(({ service, namespace }) => `${service}.${namespace}.svc.${zone.domain}`));
     const all = [...fullNames].map((full) => {
       const answer = answerOf(records, zone, full, type)!;

@@ -1,4 +1,5 @@
 /** What the cluster DNS knows about Services and their endpoints. */
+import type { StackNames } from '../../schemas/stacks/service-address.js';
 
 export interface NamedPort {
   /** Empty for a single unnamed port. */
@@ -24,6 +25,7 @@ export interface NamedService {
   readonly addresses: readonly string[];
   readonly ports: readonly NamedPort[];
   readonly externalName?: string;
+  readonly stackNames?: StackNames;
   readonly endpoints: readonly NamedEndpoint[];
 }
 

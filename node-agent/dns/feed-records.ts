@@ -29,6 +29,8 @@ export class FeedRecords implements ClusterRecords {
   constructor(
     private readonly feeds: RecordFeeds,
     private readonly now: () => number,
+    /** Whether this node forwards the stable addresses of stacks' services. */
+    private readonly routesServices: () => boolean = () => false,
   ) {
     this.#serial = this.#seconds();
     this.#slicesOf = new SlicesByService(() => feeds.ends.items);
@@ -45,7 +47,13 @@ export class FeedRecords implements ClusterRecords {
   service(namespace: string, name: string): NamedService | undefined {
     const key = `${namespace}/${name}`;
     const item = this.feeds.services.items.get(key);
-    return item && this.#named(key, item);
+    const named = item && this.#named(key, item);
+    const { stackNames } = item ?? {};
+    if (!named || !stackNames) return named;
+    const stable = this.feeds.services.items.get(`${namespace}/${stackNames.addressService ?? ''}`);
+    // As in Docker, a service without containers has no address.
+    const isStable = stable?.allPorts && named.endpoints.length > 0 && this.routesServices();
+    return { ...named, stackNames, ...(isStable && { addresses: stable.clusterIPs }) };
   }
 
   /**

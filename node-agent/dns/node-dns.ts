@@ -84,6 +84,7 @@ export class NodeDns {
     subscriptions: FeedSubscriptions,
     ingressAddressOf?: (name: string) => string | undefined,
     pods: () => Iterable<LocalPod> = () => [],
+    routesServices?: () => boolean,
   ): void {
     const { clock, domain, upstream } = this.deps;
     const feeds = {
@@ -91,7 +92,10 @@ export class NodeDns {
       ends: subscriptions.subscribe(endpointSliceFeed),
       namespaces: subscriptions.subscribe(namespaceFeed),
     };
-    const [zone, records] = [{ domain, addresses: [this.address] }, new FeedRecords(feeds, () => clock.now())];
+    const [zone, records] = [
+      { domain, addresses: [this.address] },
+      new FeedRecords(feeds, () => clock.now(), routesServices),
+    ];
     this.#resolver = new Resolver({
       zone,
       records,

@@ -24,7 +24,7 @@ import { questionOf } from './upstream-query.js';
 export interface ResolverDependencies {
   readonly zone: Zone;
   readonly records: ClusterRecords;
-  readonly aliases?: Pick<AliasAnswerer, 'knows' | 'answer'>;
+  readonly aliases?: Pick<AliasAnswerer, 'knows' | 'isOwnName' | 'answer'>;
   /** Whether `records` is known to be incomplete. Cluster names without an answer then get SERVFAIL. */
   readonly areRecordsMissing?: () => boolean;
   readonly forwarder: Pick<Forwarder, 'forward'>;
@@ -56,7 +56,7 @@ export class Resolver {
     const limitBytes = overTcp ? MESSAGE_BYTES_MAX : udpLimit(query);
     const { records, zone, aliases } = this.deps;
     let own = answerOf(records, zone, query.name, query.type) ?? clusterSetAnswer(records, zone, query);
-    if (own?.code !== responseCodes.noError && aliases?.knows(query.name))
+    if (aliases?.knows(query.name) && (own?.code !== responseCodes.noError || aliases.isOwnName(query.name, client)))
       own = (await aliases.answer(query.name, query.type, client)) ?? own;
     if (own?.answers.length === 0 && this.deps.areRecordsMissing?.()) return failureReply(query, 'silence');
     if (own && own.externalTarget === undefined)

@@ -12,6 +12,7 @@ import {
 import { type MachineRoute, routes6Of, routesOf } from './machine-routes.js';
 import type { ServiceDriver } from './services/service-driver.js';
 import { probeEndpoints } from './probe-endpoints.js';
+import { isAllPorts } from '../../networking/services/all-ports.js';
 
 export interface NetworkStatusSources extends NodeNetworkContext {
   readonly table: string;
@@ -49,7 +50,9 @@ export async function getNetworkStatus(question: NetworkQuery, sources: NetworkS
     taken,
     fronts: wanted.slice(0, reportedFrontendsMax),
     frontsInAll: all.length,
-    ...(question.service && { tried: await probeEndpoints(wanted.map(({ front }) => front)) }),
+    ...(question.service && {
+      tried: await probeEndpoints(wanted.flatMap(({ front }) => (isAllPorts(front) ? [] : front))),
+    }),
   };
 }
 

@@ -9,6 +9,7 @@ import { announcerOf, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
 import { IMPORT_LABEL, SOURCE_CLUSTER_LABEL } from '../multicluster/multicluster-service.js';
 import { ipText, parseIp } from '../go/ip-address.js';
 import type { NodeFeed } from './node-link-feeds.js';
+import { hasAllPorts, type StackNames, stackNamesOf } from '../stacks/service-address.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
 
@@ -41,6 +42,9 @@ export interface ServiceItem {
   readonly announcer?: string;
   /** The name of the multi-cluster Service for which this one was derived. */
   readonly imports?: string;
+  /** The cluster IPs are forwarded on every port and protocol, and `ports` is a placeholder. */
+  readonly allPorts?: true;
+  readonly stackNames?: StackNames;
 }
 
 export interface ServicePortItem {
@@ -87,7 +91,11 @@ export const serviceFeed: NodeFeed<ServiceItem> = {
   project: (service: KubeObject & Service) => {
     const item = service.spec && serviceItem(service.spec, service.status, announcerOf(service));
     const imports = service.metadata.labels?.[IMPORT_LABEL];
-    return item && imports ? { ...item, imports } : item;
+    if (item && imports) return { ...item, imports };
+    if (item?.type !== 'ClusterIP') return item;
+    const stackNames = stackNamesOf(service.metadata);
+    if (stackNames) return { ...item, stackNames };
+    return hasAllPorts(service.metadata) ? { ...item, allPorts: true } : item;
   },
 };
 

@@ -239,7 +239,12 @@ export async function startRealMachine(
   });
   damage.sendTo(agent);
   if (tunnel) localApi?.follow({ agent, tunnel, guarded, reportDamage: damage.report, deps });
-  dns?.serveFrom(agent.feeds, ingressProxy.addressFor, () => agent.pods);
+  dns?.serveFrom(
+    agent.feeds,
+    ingressProxy.addressFor,
+    () => agent.pods,
+    () => network?.taken !== undefined,
+  );
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
     const api = await openApiEndpoint(gateway, deps, tunnel);

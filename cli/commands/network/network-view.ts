@@ -3,6 +3,7 @@ import type { Frontend } from '../../../networking/services/frontends.js';
 import { reportedFrontendsMax, type NetworkStatus } from '../../../networking/services/network-status.js';
 import { columnsOf } from '../../output/table.js';
 import { outcomeTexts, type Step, type Trace } from '../../../networking/trace/trace-connection.js';
+import { isAllPorts } from '../../../networking/services/all-ports.js';
 
 const endpointsShownMax = 3;
 
@@ -32,7 +33,7 @@ function frontendLines({ fronts, frontsInAll }: NetworkStatus): string[] {
     .map(({ service, front }) => [
       service,
       front.kind,
-      `${front.address}:${front.port}/${front.protocol}`,
+      isAllPorts(front) ? `${front.address}:*` : `${front.address}:${front.port}/${front.protocol}`,
       endpointsText(front),
     ])
     .sort(([a = '', , one = ''], [b = '', , other = '']) => (`${a} ${one}` < `${b} ${other}` ? -1 : 1));

@@ -4,7 +4,7 @@
 #   FRONTEND ENDPOINT...   Deletes the UDP flows to this frontend that go to any other endpoint.
 #   left ENDPOINT...       Deletes the TCP connections to these removed endpoints whose first packet has been
 #                          unanswered for a second, or that are waiting for their last ACK.
-# Frontends and endpoints are written as ADDRESS:PORT.
+# Frontends and endpoints are written as ADDRESS:PORT. Port 0 stands for all ports.
 use strict;
 use Socket;
 
@@ -92,15 +92,17 @@ sub parse_tuple {
   };
 }
 
+sub any_port { return $_[0] =~ s/:\d+$/:0/r }
+
 sub is_stale {
   my ($flow) = @_;
   my ($original, $reply) = map { parse_tuple($flow->{$_}) } CTA_TUPLE_ORIG, CTA_TUPLE_REPLY;
   my $endpoint = $reply->{source};
   if ($original->{protocol} == PROTOCOL_UDP) {
-    my $endpoints = $endpoints_of{ $original->{destination} };
-    return $endpoints && !$endpoints->{$endpoint};
+    my $endpoints = $endpoints_of{ $original->{destination} } // $endpoints_of{ any_port($original->{destination}) };
+    return $endpoints && !$endpoints->{$endpoint} && !$endpoints->{ any_port($endpoint) };
   }
-  return 0 unless $original->{protocol} == PROTOCOL_TCP && $is_removed{$endpoint};
+  return 0 unless $original->{protocol} == PROTOCOL_TCP && ($is_removed{$endpoint} || $is_removed{ any_port($endpoint) });
   my $tcp = parse_attributes(parse_attributes($flow->{ +CTA_PROTOINFO })->{ +CTA_PROTOINFO_TCP });
   my $state = unpack 'C', $tcp->{ +CTA_PROTOINFO_TCP_STATE };
   return 1 if $state == TCP_CONNTRACK_LAST_ACK;

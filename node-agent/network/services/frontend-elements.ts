@@ -5,6 +5,7 @@ import { endpointText } from './stable-slots.js';
 import type { PickChain } from './pick-chains.js';
 import { digitOf } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
+import { isAllPorts } from '../../../networking/services/all-ports.js';
 
 /** Protocol names in nftables syntax. */
 const protocols = { TCP: 'tcp', UDP: 'udp', SCTP: 'sctp' } as const;
@@ -20,6 +21,7 @@ export const frontendKey = ({ address, protocol, port }: Pick<Frontend, 'address
  * reused.
  */
 export function elementsOf(frontend: Frontend, driver: ServiceDriver, numberOf: (end: string) => number): Elements {
+  if (isAllPorts(frontend)) return allPortsElements(frontend);
   const { ends, endsFromInside = [], affinitySeconds = 0, whenEmpty, sources = [] } = frontend;
   const [key, digit] = [frontendKey(frontend), digitOf(frontend.address)];
   const elements = new Map<string, string>();
@@ -41,6 +43,15 @@ export function elementsOf(frontend: Frontend, driver: ServiceDriver, numberOf: 
   return elements;
 }
 
+/** Without elements, the address is refused like any other of the Service range. IPVS is not involved. */
+function allPortsElements(frontend: Frontend): Elements {
+  const { address, ends } = frontend;
+  return new Map([
+    ...[...chainsOf(frontend, 'nftables')].map(([map, chain]) => [`${map} ${address}`, `goto ${chain}`] as const),
+    ...ends.map((end, slot) => [`host_ends${digitOf(address)} ${address} . ${slot}`, end.address] as const),
+  ]);
+}
+
 /** Drops ranges that are contained in others, because an nftables set rejects overlapping ranges. */
 function widest(sources: readonly string[]): readonly string[] {
   const ranges = [...new Set(sources)].flatMap((source) => parseIpRange(source) ?? []);
@@ -52,10 +63,12 @@ function widest(sources: readonly string[]): readonly string[] {
 
 /** Returns the chains that select the frontend's endpoints, keyed by the verdict map that jumps to each. */
 export function chainsOf(
-  { address, ends, endsFromInside = [], affinitySeconds }: Frontend,
+  { address, port, ends, endsFromInside = [], affinitySeconds }: Frontend,
   driver: ServiceDriver,
 ): ReadonlyMap<string, PickChain> {
   const [chains, digit] = [new Map<string, PickChain>(), digitOf(address)];
+  if (isAllPorts({ port }))
+    return ends.length > 0 ? chains.set(`hosts${digit}`, `host${digit}_${ends.length}`) : chains;
   const pick = `pick${digit}_${ends.length}` as const;
   const stick =
     digit === 4 ? (`stick4_${ends.length}_${affinitySeconds ?? 0}` as const) : (`stick6_${ends.length}` as const);

@@ -8,6 +8,7 @@ import { type FamilyDigit, frontendOf, type RuleFamily, ruleFamilies } from './r
 export type PickChain =
   | `pick${FamilyDigit}_${number}`
   | `inner${FamilyDigit}_${number}`
+  | `host${FamilyDigit}_${number}`
   | `stick4_${number}_${number}`
   | `stick6_${number}`;
 
@@ -18,6 +19,9 @@ export function rulesOf(chain: PickChain): readonly string[] {
   const [kind = '', count = '1', seconds = '0'] = chain.split('_');
   const family = ruleFamilies[kind.endsWith('6') ? 6 : 4];
   if (kind === 'stick4') return stickRules(count, seconds);
+  const { ip, digit } = family;
+  if (kind.startsWith('host'))
+    return [`ct mark set numgen random mod ${count}`, `dnat ${ip} to ${ip} daddr . ct mark map @host_ends${digit}`];
   const map = `${kind.startsWith('inner') ? 'inner_ends' : 'ends'}${family.digit}`;
   const number = kind === 'stick6' ? `jhash ip6 saddr mod ${count} seed ${SEED}` : `numgen random mod ${count}`;
   return [`ct mark set ${number}`, routeBy(family, map)];

@@ -86,6 +86,7 @@ export function lookupChains(families: readonly Family[]): string {
   const each = (lines: (family: Family) => readonly string[]) => families.flatMap(lines).join('\n    ');
   return `chain inside {
     ${each((family) => [`${frontendOf(family)} vmap @inner${family.digit}`, `${frontendOf(family)} vmap @fronts${family.digit}`])}
+    ${each(({ ip, digit }) => [`${ip} daddr vmap @hosts${digit}`])}
   }
   chain guard {
     ${each((family) => {
@@ -200,6 +201,8 @@ export function setsText({ digit, type, pods, podAddresses, services }: Family):
     `map ends${digit} { type ${frontend} . mark : ${end}; }`,
     `map inner${digit} { type ${frontend} : verdict; }`,
     `map inner_ends${digit} { type ${frontend} . mark : ${end}; }`,
+    `map hosts${digit} { type ${type} : verdict; }`,
+    `map host_ends${digit} { type ${type} . mark : ${type}; }`,
     `map empty${digit} { type ${frontend} : verdict; }`,
     `set ranged${digit} { type ${frontend}; }`,
     `set allowed${digit} { type ${frontend} . ${type}; flags interval; }`,

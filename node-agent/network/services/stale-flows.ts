@@ -10,6 +10,7 @@ import type { Frontend } from '../../../networking/services/frontends.js';
 import { runExecutable } from '../executables.js';
 import { sources } from '../perl/sources.mjs';
 import { frontendKey } from './frontend-elements.js';
+import { isAllPorts } from '../../../networking/services/all-ports.js';
 
 /**
  * How long a removed endpoint keeps being swept. Clients may have connected just before its removal, and a terminating
@@ -38,7 +39,7 @@ export class StaleFlows {
    */
   deleteStale(frontends: readonly Frontend[], left: readonly ServiceEndpoint[] = []): void {
     for (const frontend of frontends)
-      if (frontend.protocol === 'UDP') this.#waiting.set(frontendKey(frontend), frontend);
+      if (frontend.protocol === 'UDP' || isAllPorts(frontend)) this.#waiting.set(frontendKey(frontend), frontend);
     if (this.#waiting.size > 0 && !this.#isWorking) void this.#work();
     const untilMs = this.clock.monotonic() + LEFT_MS;
     const known = left.filter(({ address }) => !address.includes(':'));

@@ -13,6 +13,7 @@ import type { ServiceRules } from '../service-rules.js';
 import { ensureIpvsRouting, ensureIpvsSettings } from './ipvs-routing.js';
 import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } from './virtual-servers.js';
 import { SERVERS_FILE } from './ipvs-support.js';
+import { isAllPorts } from '../../../../networking/services/all-ports.js';
 
 export class IpvsServiceRules implements ServiceRules {
   readonly #frontends = new Map<string, Frontend>();
@@ -99,7 +100,7 @@ export class IpvsServiceRules implements ServiceRules {
   }
 }
 
-const isRouted = ({ address }: Frontend): boolean => digitOf(address) === 4;
+const isRouted = (frontend: Frontend): boolean => digitOf(frontend.address) === 4 && !isAllPorts(frontend);
 
 /** Returns the names of the virtual servers that this table sends traffic to, or none if the table does not exist. */
 export async function servedBy(table: string): Promise<readonly string[]> {

@@ -77,7 +77,7 @@ const warned: Cases = [
   ['restart-timing', web('deploy: {restart_policy: {delay: 5s}}')],
   ['always-restarted', web('restart: on-failure, ports: ["80:80"]')],
   ['stop-first', web('ports: ["127.0.0.1:80:80"], deploy: {update_config: {order: start-first}}')],
-  ['virtual-ip', web('deploy: {endpoint_mode: vip}')],
+  ['endpoint-mode', web('deploy: {endpoint_mode: other}')],
   ['pull-schedule', web('pull_policy: daily')],
   ['file-owner', web('secrets: [{source: s, uid: "5"}]', token)],
   ['file-mode', web('user: app, secrets: [{source: s, mode: 0400}]', token)],
