@@ -11,7 +11,7 @@ import { mountedIds, type Plan, type ServicePlan } from './plan.js';
 import { isUnchanged } from './plan-step.js';
 import { preparePlan } from './prepare-plan.js';
 import { type PullPolicy, refreshImages } from './refresh-images.js';
-import { applyStep, Rollout, type RolloutContext, type RolloutResult } from './rollout.js';
+import { applyShared, Rollout, type RolloutContext, type RolloutResult } from './rollout.js';
 import { explainFailure } from './rollout-failure.js';
 import { ServiceObserver } from './service-observer.js';
 import { type Kind, namespaceManager, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
@@ -27,6 +27,7 @@ import { keepEarlierContent } from './old-replica-sets.js';
 import { recordDeployment, recordResult, revertFailed, type UpdateRun } from './safe-update.js';
 import type { StackLock } from './stack-lock.js';
 import type { ImageFact } from '../convert/conversion.js';
+import { isRetrofit } from './address-steps.js';
 
 export interface DeployOptions extends BuildOptions, Naming {
   /** The user chose the namespace. */
@@ -184,7 +185,7 @@ async function carryOut(plan: Plan, context: RolloutContext): Promise<RolloutRes
   const first = plan.pruned.filter(goesFirst);
   if (first.length > 0) reporter.progress(`removing ${first.map(idOf).join(', ')}`);
   await watched.delete(first, deadlineMs);
-  await Promise.all(plan.shared.map((step) => applyStep(context, step)));
+  await applyShared(context, plan.shared);
   const result = await new Rollout(plan.services, context).run();
   if (result.outcome !== 'done') return result;
   await Promise.all(plan.pruned.filter((object) => !goesFirst(object)).map((object) => api.delete(object)));
@@ -207,7 +208,11 @@ function changeOf({ name, steps, workloadStep }: ServicePlan, { shared, pruned }
   const prunedOwn = pruned.filter((object) => serviceOf(object) === name);
   const hadWorkload = prunedOwn.some(({ kind }) => WORKLOAD_KINDS.includes(kind as Kind));
   if (workloadStep.action === 'create' && !hadWorkload) return 'created';
-  const own = [workloadStep, ...steps, ...shared.filter(({ object }) => serviceOf(object) === name)];
+  const own = [
+    workloadStep,
+    ...steps,
+    ...shared.filter((step) => serviceOf(step.object) === name && !isRetrofit(step)),
+  ];
   if (prunedOwn.length > 0 || own.some((step) => !isUnchanged(step) && step.action !== 'rerun')) return 'updated';
   return workloadStep.action === 'rerun' ? 'restarted' : 'unchanged';
 }
