@@ -265,6 +265,8 @@ export interface LoadedProject {
 }
 
 export interface LoadOptions {
+  /** Services that the command names, which enables their profiles. */
+  readonly services?: readonly string[];
   /** Absolute. Relative paths in these options start here, and so does the search for a default file. */
   readonly workingDirectory: string;
   /** The caller's variables, including `COMPOSE_FILE` and the like, and `HOME` for `~`. */

@@ -28,6 +28,8 @@ export interface DeployOptions extends BuildOptions, Naming {
   readonly pull: PullPolicy | undefined;
   readonly forceRecreate: boolean;
   readonly removeOrphans?: boolean;
+  /** Reduces the plan for the whole file to the services that the command names. */
+  readonly narrow?: (plan: Plan) => Plan;
   readonly detach: boolean;
   /** Counted from the first write, so builds are not limited. */
   readonly timeoutMs: number;
@@ -38,6 +40,8 @@ export interface DeployPorts {
   readonly reporter: Reporter;
   /** Throws unless the deployment should go on. It may get the same doubts again. */
   readonly resolveDoubts: (doubts: readonly Doubt[]) => Promise<void>;
+  /** Gets the final plan before any service is changed, also in a dry run. */
+  readonly prepareVolumes?: (plan: Plan) => Promise<void>;
 }
 
 export interface DeployedService {
@@ -95,6 +99,7 @@ export async function deployStack(
     },
     ports,
   );
+  await ports.prepareVolumes?.(plan);
   if (options.dryRun)
     return {
       plan,

@@ -16,6 +16,8 @@ export interface Step {
    */
   readonly action: 'create' | 'update' | 'replace' | 'rerun' | 'annotate' | 'keep';
   readonly live: KubeObject | undefined;
+  /** A merge patch that an `update` sends in place of `object`. */
+  readonly patch?: object;
 }
 
 const RECORDS = [stackAnnotations.imageVolumes, PROJECT_DIRECTORY];

@@ -112,7 +112,8 @@ async function planWithVolumes(
   const services = stampWorkloads(conversion.services, live, recreated, new Date().toISOString()).map((service) =>
     withRecords(service, { [PROJECT_DIRECTORY]: loaded.directory, ...images.recordOf(service.workload) }),
   );
-  const plan = await planDeployment(api, loaded, { ...conversion, services }, survey, options.removeOrphans);
+  const whole = await planDeployment(api, loaded, { ...conversion, services }, survey, options.removeOrphans);
+  const plan = options.narrow?.(whole) ?? whole;
   const changed = [
     ...plan.pruned.filter(isWorkload).map(serviceOf),
     ...plan.services.filter(({ workloadStep }) => !isUnchanged(workloadStep)).map(({ name }) => name),

@@ -12,7 +12,8 @@ import {
 } from './stack-api.js';
 import { type Reporter, StackError } from './stack-error.js';
 import { belongsTo, idOf, isDeployedBy, isExternal, isWorkload, selectorOf, serviceOf } from './stack-objects.js';
-import { DEPENDS_ON, templateOf } from './stamp-workloads.js';
+import { DEPENDS_ON } from '../../schemas/stacks/service-actions.js';
+import { templateOf } from './stamp-workloads.js';
 import { readNodes, untilDeleted } from './survey.js';
 import { WatchedObjects } from './watched-objects.js';
 import type { Manifest } from '../convert/conversion.js';

@@ -1,5 +1,6 @@
 /** Starts each service as soon as its dependencies allow, and waits until all are ready or one has failed. */
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { deployedPatch } from '../../schemas/stacks/service-actions.js';
 import type { ServiceDependency } from '../convert/conversion.js';
 import type { ServicePlan } from './plan.js';
 import type { Step } from './plan-step.js';
@@ -34,6 +35,7 @@ const REMINDER_MS = 15_000;
 /** Returns the object as it is afterwards. */
 export async function applyStep({ api, watched, deadlineMs }: RolloutContext, step: Step): Promise<KubeObject> {
   if (step.action === 'keep') return step.live!;
+  if (step.action === 'update' && step.patch) return api.patch(step.live!, step.patch);
   if (step.action === 'replace' || step.action === 'rerun') await watched.delete([step.live!], deadlineMs);
   return api.apply(step.object);
 }
@@ -97,6 +99,7 @@ export class Rollout {
     await Promise.all(steps.map((step) => applyStep(this.context, step)));
     if (workloadStep.action === 'replace') reporter.progress(`${name}: replacing its ${workloadStep.object.kind}`);
     let workload = await applyStep(this.context, workloadStep);
+    workload = await api.patch(workload, deployedPatch(workload));
     const stuck = observer.takeStuckPods(service, workload);
     if (stuck.length > 0) {
       this.#restarted.add(name);

@@ -114,6 +114,12 @@ export class StackApi {
     });
   }
 
+  /** Sends a merge patch, if there is one. Returns the object as it is afterwards. */
+  async patch(object: KubeObject, body: object | undefined): Promise<KubeObject> {
+    const call = { body, contentType: 'application/merge-patch+json' };
+    return body ? this.request('PATCH', this.pathOf(object.kind, object.metadata.name), call) : object;
+  }
+
   /** A dry run of creating the object under a generated name. */
   tryCreate(object: Manifest): Promise<KubeObject> {
     const { name, namespace: _, ...metadata } = object.metadata;

@@ -1,6 +1,7 @@
 /** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { isStopped } from '../../schemas/stacks/service-actions.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { describeExit } from './pod-state.js';
@@ -14,6 +15,8 @@ export interface StackSummary {
   readonly services: number;
   /** Services that have all their pods ready, or have completed. */
   readonly ready: number;
+  /** Services that `stack stop` has stopped. */
+  readonly stopped: number;
   readonly volumes: number;
   readonly createdAt: string;
 }
@@ -54,6 +57,7 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
       namespace: members[0]!.metadata.namespace!,
       services: workloads.length,
       ready: workloads.filter(isReady).length,
+      stopped: workloads.filter(isStopped).length,
       volumes: members.length - workloads.length,
       createdAt: members.map(({ metadata }) => metadata.creationTimestamp).toSorted()[0]!,
     };
@@ -61,6 +65,7 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
 }
 
 function isReady(workload: KubeObject): boolean {
+  if (isStopped(workload)) return false;
   const { readyReplicas, numberReady, ready } = workload['status'] ?? {};
   return (
     hasCondition(workload, 'Complete') || (readyReplicas ?? numberReady ?? ready ?? 0) >= (wantedPods(workload) ?? 1)
@@ -118,12 +123,13 @@ function describePod(pod: Pod): Pick<ContainerSummary, 'state' | 'status' | 'exi
 
 function summarizeWorkload(workload: KubeObject): ContainerSummary {
   const ended = ['Complete', 'Failed'].find((type) => hasCondition(workload, type));
-  const state = ended ? 'exited' : wantedPods(workload) === 0 ? 'stopped' : 'pending';
+  const state = ended ? 'exited' : isStopped(workload) || wantedPods(workload) === 0 ? 'stopped' : 'pending';
+  const lack = state === 'stopped' ? 'has no replicas' : 'has no pods';
   return {
     service: serviceOf(workload) ?? workload.metadata.name,
     image: templateOf(workload).spec?.containers[0]?.image ?? '',
     state,
-    status: ended?.toLowerCase() ?? (state === 'stopped' ? 'has no replicas' : 'has no pods'),
+    status: ended?.toLowerCase() ?? (isStopped(workload) ? 'stopped' : lack),
     ready: false,
     restarts: 0,
     createdAt: workload.metadata.creationTimestamp,

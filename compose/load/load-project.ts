@@ -34,7 +34,9 @@ export async function loadProject(options: LoadOptions, ports: LoadPorts): Promi
   const whole = addDefaults(topLevel.finish(merged, session)!, name, scope);
 
   const all = childOf(whole, 'services')!;
-  const disabled = entriesOf(mapEntries(all, (service) => (isEnabled(service, profiles) ? undefined : service)));
+  const named = (options.services ?? []).flatMap((key) => itemsOf(childOf(childOf(all, key), 'profiles')));
+  const active = [...profiles, ...named.map(textOf)];
+  const disabled = entriesOf(mapEntries(all, (service) => (isEnabled(service, active) ? undefined : service)));
   const enabled = new Map<string, Tree>();
   for (const [key, service] of entriesOf(all))
     if (!disabled.has(key)) enabled.set(key, await readVariableFiles(service, scope));

@@ -53,7 +53,8 @@ function aDatabase(t: ExecutionContext, troupe: TroupeProcess, name: string, vol
       );
     },
     async upService() {
-      t.regex(await stack.fails('up -d db'), /db is a service, but the argument names a stack/);
+      t.regex((await stack.ok('up db')).stdout, new RegExp(`^Deployed db of stack ${name} `, 'm'));
+      t.regex(await k.fails('get namespace db'), /NotFound/);
     },
     async deleteClaimsAndUndelete() {
       const claims = (await k.ok('get pvc -o jsonpath={.items[*].metadata.name}')).split(' ');

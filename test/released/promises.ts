@@ -33,9 +33,10 @@ export function commandFacts(line: string): string[] {
       ...values.map((value) => `default ${value}`),
     ];
   });
-  // An optional argument may still be given.
-  const given = usage.replace(/\[(?!options)(\w+)]$/, '<$1>');
-  return [...new Set([usage, given]), ...facts.map((fact) => `${usage}: ${fact}`)];
+  // An optional argument may still be given, and a last optional list may be left out.
+  const forms = [usage, usage.replace(/ \[\w+\.{3}]$/, '')];
+  const given = forms.map((form) => form.replaceAll(/\[(?!options)([\w.]+)]/g, '<$1>'));
+  return [...new Set([...forms, ...given]), ...facts.map((fact) => `${usage}: ${fact}`)];
 }
 
 /** A default of one word is a value. In prose, the values are the words with digits, and a few names. */

@@ -5,7 +5,10 @@ import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { addressesText } from './addresses-text.js';
 import { findUsualName, loadStack, type ProjectOptions } from './load.js';
-import { type ClusterOptions, reporter, reportingFailure, shortList, withApi } from './stack-session.js';
+import { narrowPlan, withDependencies, withScale } from '../../../compose/operate/select-services.js';
+import type { Plan } from '../../../compose/deploy/plan.js';
+import { resolveTarget } from './resolve-target.js';
+import { type ClusterOptions, checkServices, reporter, reportingFailure, shortList, withApi } from './stack-session.js';
 import type { Doubt } from '../../../compose/deploy/other-projects.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { columnsOf } from '../../output/table.js';
@@ -22,11 +25,32 @@ interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly push: boolean;
   readonly pull?: PullPolicy;
   readonly node?: string;
+  readonly deps: boolean;
+  readonly scale?: ReadonlyMap<string, number>;
 }
 
-export const deploy = (name: string | undefined, flags: DeployFlags): Promise<void> =>
+/** The name is undefined if it is left to `--project-name` or the file. */
+async function readArguments(
+  command: string,
+  words: readonly string[],
+  flags: DeployFlags,
+): Promise<{ name?: string; services: readonly string[] }> {
+  if (words.length === 0 || (words.length === 1 && words[0] === flags.projectName)) return { services: [] };
+  const { stack, services, local } = await resolveTarget(command, words, flags);
+  return { name: local ? undefined : stack, services };
+}
+
+/** `command` is `deploy` or `up`. */
+export const deploy = (command: string, words: readonly string[], flags: DeployFlags): Promise<void> =>
   reportingFailure(async () => {
-    const loaded = await loadStack(name, flags);
+    const { name, services } = await readArguments(command, words, flags);
+    const { scale = new Map<string, number>() } = flags;
+    const written = await loadStack(name, { ...flags, services });
+    checkServices(written.project.name, [...services, ...scale.keys()], Object.keys(written.project.services));
+    const loaded = withScale(written, scale);
+    const named = [...services, ...scale.keys()];
+    const chosen = flags.deps ? withDependencies(loaded.project, named) : named;
+    const narrow = services.length > 0 ? (plan: Plan) => narrowPlan(plan, chosen) : undefined;
     const stack = loaded.project.name;
     // An empty project would prune every service.
     if (Object.keys(loaded.project.services).length === 0)
@@ -39,12 +63,13 @@ export const deploy = (name: string | undefined, flags: DeployFlags): Promise<vo
       usualName: await findUsualName(name, loaded, flags),
     };
     const ports = { docker: dockerCommand, reporter, resolveDoubts: doubtResolver(flags) };
-    const options = { ...flags, ...naming, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
+    const options = { ...flags, ...naming, narrow, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
     await withApi(stack, flags, async (api) => {
       const deployed = await deployStack(api, loaded, options, ports);
       printChanges(deployed, flags.dryRun);
       const where = `in namespace ${api.namespace}`;
       if (flags.dryRun) stdout.line(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
+      else if (narrow) stdout.line(`Deployed ${shortList(services)} of stack ${stack} ${where}.`);
       else stdout.line(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
     });
   });

@@ -10,9 +10,11 @@ export interface ProjectOptions {
   readonly envFile?: readonly string[];
   readonly profile?: readonly string[];
   readonly projectDirectory?: string;
+  /** Enables the profiles of these services. */
+  readonly services?: readonly string[];
 }
 
-const load = (name: string | undefined, options: ProjectOptions): Promise<LoadedProject> =>
+export const loadQuietly = (name: string | undefined, options: ProjectOptions): Promise<LoadedProject> =>
   loadProject(
     {
       workingDirectory: userDirectory(),
@@ -22,6 +24,7 @@ const load = (name: string | undefined, options: ProjectOptions): Promise<Loaded
       projectDirectory: options.projectDirectory,
       envFiles: options.envFile,
       profiles: options.profile,
+      services: options.services,
     },
     localFiles,
   );
@@ -31,7 +34,7 @@ export async function loadStack(name: string | undefined, options: ProjectOption
   const { projectName = name } = options;
   if (name !== undefined && projectName !== name) throw new Error('the stack has two names: omit --project-name');
   if (projectName === '') throw new Error("the stack's name is empty: give a name, or omit the argument");
-  const loaded = await load(projectName, options);
+  const loaded = await loadQuietly(projectName, options);
   for (const { reason, ...position } of loaded.warnings) reporter.warn(new ComposeError(reason, position).message);
   return loaded;
 }
@@ -46,14 +49,6 @@ export async function findUsualName(
   // Standard input cannot be read twice.
   if (name === undefined || options.projectName || !services.includes(name) || options.file?.includes('-'))
     return undefined;
-  const usual = await load(undefined, options).catch(() => undefined);
+  const usual = await loadQuietly(undefined, options).catch(() => undefined);
   return usual?.project.name === name ? undefined : usual?.project.name;
-}
-
-/** The name of the project in the user's directory. */
-export async function defaultStackName(): Promise<string> {
-  const { project } = await load(undefined, {}).catch((error: Error) => {
-    throw new Error(`specify the stack's name, which cannot be taken from this directory: ${error.message}`);
-  });
-  return project.name;
 }

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { type LogLine, readLogs } from '../../../compose/deploy/stack-logs.js';
 import { serviceOf } from '../../../compose/deploy/stack-objects.js';
+import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, reporter, reportingFailure, requireContainers, withApi } from './stack-session.js';
 import { plainLogLine } from '../../output/plain-log-line.js';
 import { stdout } from '../../../server/process/terminal.js';
@@ -19,9 +20,9 @@ interface LogsFlags extends ClusterOptions {
 /** The random end of a pod's name, with its dash. */
 const SUFFIX_LENGTH = 6;
 
-export const logs = (name: string | undefined, services: readonly string[], flags: LogsFlags): Promise<void> =>
+export const logs = (words: readonly string[], flags: LogsFlags): Promise<void> =>
   reportingFailure(async () => {
-    const stack = name ?? (await (await import('./load.js')).defaultStackName());
+    const { stack, services } = await resolveTarget('logs', words, flags);
     // Following would otherwise go on after `| head` has exited.
     process.stdout.on('error', () => process.exit());
     await withApi(stack, flags, async (api) => {

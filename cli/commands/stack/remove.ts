@@ -3,6 +3,8 @@ import { removeStack } from '../../../compose/deploy/remove-stack.js';
 import { CLAIM } from '../../../compose/deploy/stack-api.js';
 import { serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { followUpLine } from '../../../server/process/command-line.js';
+import { checkOrigin, listWorkloads } from '../../../compose/operate/list-workloads.js';
+import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, missingStack, reporter, reportingFailure, shortList, withApi } from './stack-session.js';
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import { stdout } from '../../../server/process/terminal.js';
@@ -13,7 +15,17 @@ interface RemoveFlags extends ClusterOptions {
   readonly timeout: number;
 }
 
-export const remove = (stack: string, flags: RemoveFlags): Promise<void> =>
+export async function remove(words: readonly string[], flags: RemoveFlags): Promise<void> {
+  const { stack, services, local } = await resolveTarget('rm', words, flags);
+  if (services.length > 0)
+    throw new Error(
+      `rm removes a whole stack: use \`${followUpLine('stack', ['stop', '-p', stack, ...services])}\` for the service, or pass only -p ${services[0]} for a stack of that name`,
+    );
+  if (local) checkOrigin(await withApi(stack, flags, (api) => listWorkloads(api, stack)), local);
+  await removeNamed(stack, flags);
+}
+
+const removeNamed = (stack: string, flags: RemoveFlags): Promise<void> =>
   reportingFailure(() =>
     withApi(stack, flags, async (api) => {
       const announce = (volumes: readonly string[]) => {

@@ -25,6 +25,19 @@ const timeoutOption = (flags: string, description: string): Option =>
 const withNamespace = (command: Command, namespace = "Namespace of the stack (default: the stack's name)"): Command =>
   withCluster(command).option('-n, --namespace <name>', namespace);
 
+const NAME = 'Name of the stack (default: that of the Compose file in this directory)';
+const PROJECT_NAME = 'Name of the stack, in place of the argument';
+
+/** Adds what `resolveTarget` reads. */
+const withTarget = (command: Command): Command =>
+  withNamespace(command).argument('[name]', NAME).option('-p, --project-name <name>', PROJECT_NAME);
+
+function collectScale(text: string, earlier: ReadonlyMap<string, number> = new Map()): Map<string, number> {
+  const [, service, count] = /^([^=]+)=(\d{1,9})$/.exec(text) ?? [];
+  if (!service) throw new InvalidArgumentError('Must be SERVICE=REPLICAS, such as web=3.');
+  return new Map(earlier).set(service, Number(count));
+}
+
 function withProject(command: Command): Command {
   // Swarm's and Compose's flags fill one list, because the order of the files matters.
   const addFile = (file: string) => command.setOptionValue('file', collect(file, command.getOptionValue('file')));
@@ -33,7 +46,7 @@ function withProject(command: Command): Command {
     .option('-f, --file <file>', 'Compose file, or - for stdin; repeat to merge (default: compose.yaml)', collect)
     .option('-c, --compose-file <file>', 'Same as --file')
     .on('option:compose-file', addFile)
-    .option('-p, --project-name <name>', 'Same as the argument')
+    .option('-p, --project-name <name>', PROJECT_NAME)
     .option('--env-file <file>', 'File with variables for interpolation; can be repeated (default: .env)', collect)
     .option('--profile <name>', 'Profile to enable; can be repeated', collect)
     .option('--project-directory <dir>', "Base of relative paths (default: the first file's directory)");
@@ -48,14 +61,15 @@ export function addStack(program: Command): void {
     .addHelpText('after', examples('stack', ['deploy -c compose.yaml shop', 'ps shop', 'logs -f shop', 'rm shop']));
   addDeploy(stack);
   addInspection(stack);
-  withNamespace(stack.command('rm').alias('down'))
+  addControls(stack);
+  withTarget(stack.command('rm').alias('down'))
     .description("Remove a stack's services. Its volumes are kept")
-    .argument('<name>', 'Name of the stack')
+    .addOption(new Option('--remove-orphans').hideHelp()) // Compose's flag for what `rm` always does.
     .option('-v, --volumes', "Also delete the stack's volumes and their data", false)
     .option('--dry-run', 'Show what would be deleted', false)
     .addOption(timeoutOption('--timeout <duration>', 'How long to wait for the deletion'))
     .addHelpText('after', examples('stack rm', ['shop', '--volumes shop']))
-    .action(async (name, options) => (await import('./remove.js')).remove(name, options));
+    .action(async (_name, options, { args }) => (await import('./remove.js')).remove(args, options));
   withProject(stack.command('convert'))
     .description('Print the Kubernetes manifests for a Compose file, including its secrets. Needs no cluster')
     .option('-n, --namespace <name>', "Namespace of the objects (default: the stack's name)")
@@ -67,6 +81,13 @@ export function addStack(program: Command): void {
 function addDeploy(stack: Command): void {
   const deploy = withProject(stack.command('deploy').alias('up'))
     .description('Create or update a stack from Compose files, and wait until it is ready')
+    .argument('[services...]', 'Services to deploy, with their dependencies (default: all)')
+    .option('--no-deps', 'Leave the dependencies of the named services as they are')
+    .option(
+      '--scale <service=replicas>',
+      "Override a service's replicas until the next deployment; can be repeated",
+      collectScale,
+    )
     .option('-d, --detach', 'Return once the last service is applied, without waiting until it is ready', false)
     .addOption(timeoutOption('--wait-timeout, --timeout <duration>', 'How long to wait for the services'))
     .option('--dry-run', 'Check the stack with the cluster and show what would change', false)
@@ -90,25 +111,46 @@ function addDeploy(stack: Command): void {
   for (const flag of ['--build', '--wait']) deploy.addOption(new Option(flag).hideHelp());
   withNamespace(deploy, "Namespace to deploy into, which may exist (default: a new one with the stack's name)")
     .addHelpText('after', examples('stack deploy', ['', '-c compose.yaml -c compose.prod.yaml shop', '--dry-run shop']))
-    .action(async (name, options) => (await import('./deploy.js')).deploy(name, options));
+    .action(async (_name, _services, options) =>
+      (await import('./deploy.js')).deploy(stack.args[0]!, deploy.args, options),
+    );
+}
+
+function addControls(stack: Command): void {
+  const controls = [
+    ['stop', 'Stop services, dependents first. Their volumes are kept'],
+    ['start', 'Start stopped services and their dependencies, and wait until they are ready'],
+    [
+      'restart',
+      'Replace the containers of services, and wait until they are ready. Changes of the file are not applied',
+    ],
+  ] as const;
+  for (const [action, description] of controls)
+    withTarget(stack.command(action))
+      .description(description)
+      .argument('[services...]', `Services to ${action} (default: all)`)
+      .addOption(timeoutOption('--wait-timeout <duration>', 'How long to wait for the services'))
+      .addHelpText('after', examples(`stack ${action}`, ['', 'web', '-p shop web worker']))
+      .action(async (_name, _services, options, { args }) =>
+        (await import('./control.js')).control(action, args, options),
+      );
 }
 
 function addInspection(stack: Command): void {
-  const name = 'Name of the stack (default: that of the Compose file in this directory)';
   withNamespace(stack.command('ls').alias('list'), 'List only the stacks in this namespace')
     .description('List stacks')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('stack ls', ['', '-o json']))
     .action(async (options) => (await import('./status.js')).showStacks(options));
-  withNamespace(stack.command('ps'))
+  withTarget(stack.command('ps'))
     .description("List a stack's containers, with their status and published ports")
-    .argument('[name]', name)
+    .argument('[services...]', 'Services to show (default: all)')
+    .addOption(new Option('-a, --all').hideHelp())
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('stack ps', ['shop', 'shop -o json']))
-    .action(async (given, options) => (await import('./status.js')).showContainers(given, options));
-  withNamespace(stack.command('logs'))
+    .action(async (_name, _services, options, { args }) => (await import('./status.js')).showContainers(args, options));
+  withTarget(stack.command('logs'))
     .description("Print the logs of a stack's containers")
-    .argument('[name]', name)
     .argument('[services...]', 'Services to show (default: all)')
     .option('-f, --follow', 'Stream new lines, including those of containers that start later', false)
     .option('--tail <lines>', 'Number of most recent lines of each container (default: all)', (text) =>
@@ -118,7 +160,7 @@ function addInspection(stack: Command): void {
     .option('-t, --timestamps', 'Print the time of each line', false)
     .option('--no-log-prefix', "Omit the service's name")
     .addHelpText('after', examples('stack logs', ['shop', '-f --tail 20 shop web worker']))
-    .action(async (given, services, options) => (await import('./logs.js')).logs(given, services, options));
+    .action(async (_name, _services, options, { args }) => (await import('./logs.js')).logs(args, options));
   withNamespace(stack.command('exec'))
     .description("Run a command in a service's container. Flags go before the stack's name")
     .argument('<name>', 'Name of the stack')

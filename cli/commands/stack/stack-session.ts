@@ -40,15 +40,17 @@ export async function reportingFailure(work: () => Promise<void>): Promise<void>
 }
 
 /** Connects for the duration of `work`. The namespace is the one in `options`, or else the stack's own. */
-export async function withApi(
+export async function withApi<T>(
   stack: string | undefined,
   options: ClusterOptions,
-  work: (api: StackApi) => Promise<void>,
-): Promise<void> {
+  work: (api: StackApi) => Promise<T>,
+): Promise<T> {
   if (options.namespace === '') throw new Error('--namespace is empty: give a name, or omit the flag');
   const client = await ClusterClient.connect(options);
   try {
-    await work(new StackApi(client, options.namespace ?? (stack === undefined ? undefined : namespaceOf(stack))));
+    return await work(
+      new StackApi(client, options.namespace ?? (stack === undefined ? undefined : namespaceOf(stack))),
+    );
   } finally {
     client.close();
   }
@@ -74,9 +76,12 @@ export async function requireContainers(
 ): Promise<ContainerSummary[]> {
   const containers = await listContainers(api, stack);
   if (containers.length === 0) throw await missingStack(api, stack);
-  const known = [...new Set(containers.map(({ service }) => service))];
+  checkServices(stack, services, [...new Set(containers.map(({ service }) => service))]);
+  return containers;
+}
+
+export function checkServices(stack: string, services: readonly string[], known: readonly string[]): void {
   const unknown = services.find((service) => !known.includes(service));
   if (unknown !== undefined)
     throw new Error(`stack ${stack} has no service ${unknown}: its services are ${shortList(known)}`);
-  return containers;
 }

@@ -2,6 +2,7 @@
 import { listStacks, type StackSummary } from '../../../compose/deploy/stack-status.js';
 import { ageText } from '../../output/age-text.js';
 import { addressesText } from './addresses-text.js';
+import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, reportingFailure, requireContainers, withApi } from './stack-session.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
 import { columnsOf } from '../../output/table.js';
@@ -12,8 +13,12 @@ interface StatusFlags extends ClusterOptions {
 
 const ageOf = (time: string): string => ageText(Math.max(0, Date.now() - Date.parse(time)));
 
-const statusOf = ({ services, ready }: StackSummary): string =>
-  services === 0 ? 'removed' : ready === services ? 'ready' : 'not ready';
+function statusOf({ services, ready, stopped }: StackSummary): string {
+  if (services === 0) return 'removed';
+  if (ready + stopped < services) return 'not ready';
+  if (stopped === 0) return 'ready';
+  return ready === 0 ? 'stopped' : `${stopped} stopped`;
+}
 
 export const showStacks = (flags: StatusFlags): Promise<void> =>
   reportingFailure(() =>
@@ -33,11 +38,12 @@ export const showStacks = (flags: StatusFlags): Promise<void> =>
     }),
   );
 
-export const showContainers = (name: string | undefined, flags: StatusFlags): Promise<void> =>
+export const showContainers = (words: readonly string[], flags: StatusFlags): Promise<void> =>
   reportingFailure(async () => {
-    const stack = name ?? (await (await import('./load.js')).defaultStackName());
+    const { stack, services } = await resolveTarget('ps', words, flags);
     await withApi(stack, flags, async (api) => {
-      const containers = await requireContainers(api, stack);
+      const all = await requireContainers(api, stack, services);
+      const containers = all.filter(({ service }) => services.length === 0 || services.includes(service));
       if (flags.output === 'json') return stdout.json(containers);
       stdout.lines(
         columnsOf([
