@@ -6,6 +6,7 @@ import type { RestoredObject, RollbackPlan } from './rollback-plan.js';
 import type { StackApi } from './stack-api.js';
 import { goesFirst, idOf, isWorkload } from './stack-objects.js';
 import { withReferences } from './template-references.js';
+import { deployedPatch } from '../../schemas/stacks/service-actions.js';
 
 export interface RollbackContext {
   readonly api: StackApi;
@@ -35,7 +36,8 @@ export async function applyRollback(
   const objects = await Promise.all(plan.restored.map(withCopies));
   await remove([...plan.removed.filter(goesFirst), ...replaced]);
   await Promise.all(objects.filter((object) => !isWorkload(object)).map((object) => api.apply(object)));
-  const workloads = await Promise.all(objects.filter(isWorkload).map((object) => api.apply(object)));
+  const applied = await Promise.all(objects.filter(isWorkload).map((object) => api.apply(object)));
+  const workloads = await Promise.all(applied.map((workload) => api.patch(workload, deployedPatch(workload))));
   await Promise.all(plan.removed.filter((object) => !goesFirst(object)).map((object) => api.delete(object)));
   await store.save(plan.history);
   return workloads;

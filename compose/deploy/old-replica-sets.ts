@@ -53,7 +53,6 @@ async function giveCopies(api: StackApi, store: HistoryStore, set: KubeObject, o
   if (names.size === 0) return set;
   const changed = withReferences(set, (id) => names.get(id));
   const body = { metadata: { uid: set.metadata.uid }, spec: { template: { spec: templateOf(changed).spec } } };
-  const call = { body, contentType: 'application/merge-patch+json' };
-  await api.request('PATCH', api.pathOf('ReplicaSet', set.metadata.name), call).catch(ignoring(404, 409));
+  await api.patch(set, body).catch(ignoring(404, 409));
   return changed;
 }

@@ -4,6 +4,8 @@ import type { Manifest } from '../convert/conversion.js';
 import { FIELD_MANAGER } from './stack-api.js';
 import { idOf, isWorkload, serviceOf } from './stack-objects.js';
 import { referencedIds } from './template-references.js';
+import { startPatch } from '../../schemas/stacks/service-actions.js';
+import { applyMergePatch } from '../../schemas/patch/merge-patch.js';
 
 export interface Change {
   /** Such as `Deployment/web`. Never a claim. */
@@ -63,7 +65,10 @@ export function manifestOf({ metadata, status: _, ...content }: KubeObject): Man
 export function changeOf(object: Manifest | KubeObject, live: KubeObject | undefined): Change {
   const { availableReplicas, numberAvailable, ready } = live?.['status'] ?? {};
   const wasServing = (availableReplicas ?? numberAvailable ?? ready) > 0;
-  return { id: idOf(object), service: serviceOf(object), before: live && manifestOf(live), wasServing };
+  // A stop is no part of a version.
+  const start = live && isWorkload(live) ? startPatch(live) : undefined;
+  const before = live && manifestOf(applyMergePatch(live, start ?? {}) as KubeObject);
+  return { id: idOf(object), service: serviceOf(object), before, wasServing };
 }
 
 export const servicesOf = (changes: readonly Change[]): string[] => [

@@ -12,6 +12,7 @@ import { belongsTo, hasCondition, isTerminating, isWorkload, serviceOf } from '.
 import { writesData } from './template-references.js';
 import type { PlanInput } from './prepare-plan.js';
 import { isRetrofit } from './address-steps.js';
+import { formatTime } from '../../schemas/meta/time.js';
 
 export interface UpdateRun extends RollbackRun {
   /** The command line that rolls back these services, or the whole deployment. */
@@ -56,7 +57,7 @@ export async function recordDeployment(
 ): Promise<Revision | undefined> {
   const changes = changesOf(plan).map((change) => withImageVolumes(change, images));
   if (changes.length === 0 || !objects.some((one) => isWorkload(one) && belongsTo(stack, one))) return undefined;
-  await store.save(withDeployment(store.history, changes, (name) => isWorking(name, pods), new Date().toISOString()));
+  await store.save(withDeployment(store.history, changes, (name) => isWorking(name, pods), formatTime(Date.now())));
   return store.history[0];
 }
 
