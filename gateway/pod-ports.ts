@@ -17,6 +17,8 @@ export interface PodStreamCall {
   readonly user: User;
   /** The pod as it was read after the request was authorized. */
   readonly pod: CacheEntry;
+  /** The command has exec settings, and the user may use them. */
+  readonly allowsSettings?: boolean;
 }
 
 /** Implemented by gateway/streams. Errors are thrown as StatusErrors. */

@@ -16,6 +16,7 @@ import type { AdmissionPlugin, AdmissionRequest, WriteKind } from '../../runtime
 import { watchPresence } from '../derived-value.js';
 import { PodSecurityExemptions } from './pod-security-exemptions.js';
 import { existingPodWarnings } from './existing-pod-warnings.js';
+import { readExecSettings } from '../../schemas/stacks/exec-settings.js';
 
 const PREFIX = 'pod-security.kubernetes.io/';
 
@@ -69,12 +70,22 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
     return policyOf((await known.find('namespaces', object!.metadata.namespace!))?.labels, defaults).policy;
   }
 
+  /** A pod may be older than its namespace's level, and any user's name may stand for root. */
+  async function checkExec({ key, object }: AdmissionRequest): Promise<void> {
+    if (!readExecSettings(object!['command'] ?? [])?.user) return;
+    const [namespace = '', name = ''] = key.split('/');
+    const { enforce } = policyOf((await known.find('namespaces', namespace))?.labels, defaults).policy;
+    if (enforce.level !== 'restricted' || exemptions.hasNamespace(namespace)) return;
+    const reason = `violates PodSecurity "${textOf(enforce)}": exec as another user`;
+    throw new ForbiddenError({ group: '', resource: 'pods', name }, reason);
+  }
+
   return {
     name: 'PodSecurity',
     handles: (write) =>
       write.definition.type === 'namespaces'
         ? isWritten(write)
-        : hasPodTemplate(write) && (isStrict || (labelled.current ?? true)),
+        : (hasPodTemplate(write) || write.subresource === 'exec') && (isStrict || (labelled.current ?? true)),
     onChange: (listener) => labelled.onChange(listener),
     canSkip({ object }) {
       if (isStrict) return false;
@@ -85,6 +96,7 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
       const { definition, object, oldObject } = request;
       if (!object) return;
       if (definition.type === 'namespaces') return checkNamespace(request);
+      if (request.operation === 'CONNECT') return checkExec(request);
       const pod = definition.type === 'pods' ? object : templateIn(definition.type, object);
       const exemption = exemptions.of(request, pod);
       if (exemption !== undefined) return request.originator.annotate?.(`${PREFIX}exempt`, exemption);

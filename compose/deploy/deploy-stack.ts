@@ -110,7 +110,7 @@ export async function deployStack(
     },
     ports,
   );
-  await ports.prepareVolumes?.(plan);
+  if (options.dryRun) await ports.prepareVolumes?.(plan);
   if (options.dryRun)
     return {
       plan,
@@ -124,6 +124,7 @@ export async function deployStack(
     if ((await api.listAll(WORKLOAD_KINDS, selectorOf(stack))).length > 0)
       return deployStack(api, loaded, options, ports);
   }
+  await ports.prepareVolumes?.(plan);
   const store = await HistoryStore.open(api, stack, survey.objects);
   const run = { ...options, ...ports, api, stack, store, isDistributed: isDistributed(survey.namespace) };
   const isRecorded = (await recordDeployment(plan, known, run)) !== undefined;

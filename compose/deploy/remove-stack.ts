@@ -25,6 +25,8 @@ import { claimData, discardData, findUnclaimedData, type UnclaimedData } from '.
 import { findClaimSupport, isDistributed } from './claim-support.js';
 import { lockName } from './stack-lock.js';
 import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
+import { removeOneOffs } from '../operate/one-off-pod.js';
+import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
 
 export interface RemoveOptions {
   readonly volumes: boolean;
@@ -101,6 +103,7 @@ export async function removeStack(
       await discardData(api, unclaimed);
       for (const { metadata } of added) deleted.push(await api.request('GET', api.pathOf(CLAIM, metadata.name)));
     }
+    await removeOneOffs(api, stack, timeoutMs);
     await deleteInOrder(api, stack, deleted, deadlineMs, reporter);
   }
   const keptClaims = volumes ? [] : [...claims, ...added];
@@ -177,7 +180,11 @@ async function deleteInOrder(
 }
 
 /** Lists what deleting the namespace would destroy besides the stack. A type that cannot be listed counts too. */
-async function findForeign(api: StackApi, stack: string, deleted: readonly KubeObject[]): Promise<string[]> {
+async function findForeign(
+  api: StackApi,
+  stack: string,
+  deleted: readonly KubeObject[],
+): Promise<string[]> {
   const { all } = await ResourceTypes.of(api.client);
   const deletable = all.filter(
     ({ namespaced, verbs }) => namespaced && verbs.includes('list') && verbs.includes('delete'),
@@ -191,7 +198,10 @@ async function findForeign(api: StackApi, stack: string, deleted: readonly KubeO
       ? own.has(`Service/${metadata.name}`)
       : DERIVED_KINDS.includes(kind) && Boolean(metadata.ownerReferences?.length ?? metadata.labels?.[INSPECTION]);
   const isForeign = (object: KubeObject) =>
-    !own.has(idOf(object)) && !isDerived(object) && !AUTOMATIC.test(idOf(object));
+    object.metadata.labels?.[ONE_OFF_OF] !== stack &&
+    !own.has(idOf(object)) &&
+    !isDerived(object) &&
+    !AUTOMATIC.test(idOf(object));
   const found = [...types.values()].map(async (type) => {
     const list = await api.request<ObjectList>('GET', pathOf(type, api.namespace)).catch(ignoring(403, 404, 503));
     if (!list) return [`${type.plural}, which cannot be listed`];

@@ -26,7 +26,7 @@ export function readFirstArgument(facts: ArgumentFacts): 'stack' | 'service' | '
   if (command === 'rm' || command === 'down') {
     if (first === project || !isProjectDeployed) return 'stack';
   }
-  const wordsMin = command === 'exec' ? 3 : command === 'run' ? 2 : 1;
+  const wordsMin = command === 'exec' ? 3 : 1;
   if (!exists || words.length < wordsMin || (second !== undefined && !namesakeServices.includes(second)))
     return 'service';
   if (first !== project) return isProjectDeployed ? 'ambiguous' : 'stack';

@@ -99,13 +99,15 @@ export class StreamGateway implements PodStreams {
   }
 
   async #remoteCommand(subresource: 'exec' | 'attach', upgrade: Upgrade): Promise<void> {
-    const { request, query, pod, user } = upgrade.call;
+    const { request, query, pod, user, allowsSettings } = upgrade.call;
     const node = boundNodeOf(pod);
     const kind = upgradeKindOf(request);
     const options = streamOptionsOf(query, kind);
     const about = { ...targetOf(pod), container: containerOf(pod, query.get('container')), ...options };
     const open: StreamOpen =
-      subresource === 'exec' ? { kind: 'exec', command: commandOf(query), ...about } : { kind: 'attach', ...about };
+      subresource === 'exec'
+        ? { kind: 'exec', command: commandOf(query), ...about, ...(allowsSettings && { allowsSettings }) }
+        : { kind: 'attach', ...about };
     const openNode = () => this.#open(user, node, open);
     if (kind === 'websocket') {
       const protocol = chooseProtocol(request, kind, webSocketCommandProtocols);

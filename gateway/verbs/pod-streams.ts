@@ -8,6 +8,9 @@ import { admitUnstored } from './admit-unstored.js';
 import { connectOptions } from './connect-options.js';
 import { checkCreatePermission } from './create-permission.js';
 import { readEntry } from './get.js';
+import { readExecSettings } from '../../schemas/stacks/exec-settings.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { checkExecUser } from './check-exec-user.js';
 
 const CONNECT_KINDS = {
   exec: 'PodExecOptions',
@@ -35,7 +38,10 @@ export const podUpgrade =
     if (reason) throw reason;
     if (subresource !== 'log')
       await admitUnstored(call, 'CONNECT', connectOptions(CONNECT_KINDS[subresource], call.query));
-    await podStreams.upgrade(subresource, await podStreamCall(call), socket, head);
+    const target = await podStreamCall(call);
+    const settings = subresource === 'exec' ? readExecSettings(call.query.all('command')) : undefined;
+    if (settings?.user) await checkExecUser(call, target.pod.object as Pod);
+    await podStreams.upgrade(subresource, { ...target, allowsSettings: settings !== undefined }, socket, head);
   };
 
 /** Reached only without an Upgrade header. */

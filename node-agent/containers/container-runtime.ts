@@ -9,6 +9,7 @@ import type { LogOptions } from '../../schemas/messages/node-link.js';
 import type { Ulimit } from '../../schemas/stacks/container-options.js';
 import type { PodCgroup } from '../cgroups/cgroup-shares.js';
 import type { NetworkTraffic, Usage } from '../cgroups/usage.js';
+import type { ExecSettings } from '../../schemas/stacks/exec-settings.js';
 
 /** A kind of limit that the runtime accepts but discards. */
 export interface UnenforcedLimit {
@@ -412,12 +413,27 @@ export interface ContainerRuntime {
    */
   exec(
     id: string,
-    options: { command: readonly string[]; stdin: boolean; stdout: boolean; stderr: boolean; tty: boolean },
+    options: {
+      command: readonly string[];
+      /** A runtime that cannot apply them must throw. */
+      settings?: ExecSettings;
+      stdin: boolean;
+      stdout: boolean;
+      stderr: boolean;
+      tty: boolean;
+    },
     stream: BusStream,
   ): Promise<number>;
   attach(
     id: string,
-    options: { stdin: boolean; stdout: boolean; stderr: boolean; tty: boolean },
+    options: {
+      stdin: boolean;
+      stdout: boolean;
+      stderr: boolean;
+      tty: boolean;
+      /** Given for a container that starts only after this call. */
+      onAttached?: () => void;
+    },
     stream: BusStream,
   ): Promise<void>;
   /** Returns a container's log file, or undefined if the agent cannot read it. */

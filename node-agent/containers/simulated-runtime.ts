@@ -273,7 +273,13 @@ export class SimulatedRuntime implements ContainerRuntime {
     return simulatedExec(container.spec, container.behaviour.neverReady, command);
   }
 
-  async exec(id: string, options: { command: readonly string[] }, stream: BusStream): Promise<number> {
+  async exec(
+    id: string,
+    options: { command: readonly string[]; settings?: object },
+    stream: BusStream,
+  ): Promise<number> {
+    if (options.settings)
+      throw new RuntimeError('invalid', 'a simulated node cannot exec with a user, variables or a directory');
     const { exitCode, output } = simulatedExec(this.#running(id).spec, false, options.command);
     if (output) await stream.write(streamChannel.stdout, Buffer.from(output));
     return exitCode;

@@ -259,6 +259,11 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   async exec(id: string, options: Parameters<ContainerRuntime['exec']>[1], stream: BusStream): Promise<number> {
+    if (options.settings)
+      throw new RuntimeError(
+        'invalid',
+        'exec with a user, variables or a directory needs a node with Docker: use `troupe stack run`',
+      );
     return (await import('./streams.js')).exec(this.#client, id, options, stream);
   }
 

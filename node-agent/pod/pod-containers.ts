@@ -21,6 +21,7 @@ import { roundOf } from './restart-rounds.js';
 import { isCorrected, RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 import { terminationMessage } from './termination-message.js';
+import { awaitsAttach, untilAttached } from './await-attach.js';
 
 /** The pod worker that owns the containers. */
 export interface ContainersHost {
@@ -133,7 +134,8 @@ export class PodContainers {
         await this.services.applyPodCgroups(order.pod.metadata.uid);
       const id = await createContainer(this.services, order);
       if (id === undefined) return;
-      if (this.#host.terminating) return this.services.runtime.removeContainer(id);
+      const isAbandoned = awaitsAttach(this.services, order) && !(await untilAttached(this.services, order, id));
+      if (isAbandoned || this.#host.terminating) return this.services.runtime.removeContainer(id);
       await this.#startCreated(order, id);
     } catch (error) {
       if (!(error instanceof StartError)) throw error;

@@ -8,6 +8,8 @@ import type { ContainerRuntime } from '../containers/container-runtime.js';
 import { RuntimeError } from '../containers/container-runtime.js';
 import type { PodWorker } from './pod-worker.js';
 import { containerNamed, namesOfContainers, findTerminatedStatus } from './pod-facts.js';
+import { readExecSettings } from '../../schemas/stacks/exec-settings.js';
+import { findHeld } from './await-attach.js';
 
 type Find = (open: PodStreamOpen) => PodWorker | undefined;
 
@@ -50,12 +52,17 @@ async function serve(
     return runtime.portForward(sandbox.id, open.port, stream);
   }
   if (open.kind === 'logs') return runtime.logs(idForLogs(actor, open), open.options, stream);
-  const id = runningId(actor, open.container);
+  const held = open.kind === 'attach' ? findHeld(actor.uid, open.container) : undefined;
+  const id = held?.id ?? runningId(actor, open.container);
   if (open.kind === 'attach') {
-    await runtime.attach(id, open, stream);
+    await runtime.attach(id, { ...open, onAttached: held?.release }, stream);
     return writeStatus(stream, 0);
   }
-  await writeStatus(stream, await runtime.exec(id, open, stream));
+  const settings = open.allowsSettings ? readExecSettings(open.command) : undefined;
+  await writeStatus(
+    stream,
+    await runtime.exec(id, { ...open, command: settings?.command ?? open.command, settings }, stream),
+  );
 }
 
 function checkName(actor: PodWorker, name: string): void {

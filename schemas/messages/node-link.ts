@@ -359,6 +359,8 @@ export type PodStreamOpen =
       uid: string;
       container: string;
       command: string[];
+      /** The API server has authorized the settings that precede the command: schemas/stacks/exec-settings.ts. */
+      allowsSettings?: boolean;
       stdin: boolean;
       stdout: boolean;
       stderr: boolean;

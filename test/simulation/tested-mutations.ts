@@ -4,6 +4,7 @@
  */
 import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
+import { stackCommandMutations } from './stack-command-mutations.js';
 import { stackUpdateMutations } from './stack-update-mutations.js';
 import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
@@ -23,6 +24,7 @@ const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit'
 
 export const testedMutations: readonly TestedMutation[] = [
   ...pauseMutations,
+  ...stackCommandMutations,
   ...stackUpdateMutations,
   ...snapshotMutations,
   ...testedHealingMutations,

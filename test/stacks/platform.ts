@@ -24,6 +24,8 @@ export interface Platform {
 
 /** The command lines of Compose or of `troupe stack`. */
 export interface Tool {
+  /** Compose's own commands follow these words. */
+  readonly program: readonly string[];
   /** The label of containers whose value is the project's name. */
   readonly projectLabel: string;
   /** Returns once the services are ready. */

@@ -28,6 +28,7 @@ export function composeTool(): Tool {
   if (!program) throw new Error("Docker Compose 5 is not on the PATH; conda-forge's docker-compose will do");
   const compose = (project: StackProject) => [...program, '-p', project.name, ...selection('-f', project)];
   return {
+    program,
     projectLabel: 'com.docker.compose.project',
     deploy: (project, flags) => [...compose(project), 'up', '--wait', ...timeout, ...flags],
     exec: (project, service, command) => [...compose(project), 'exec', '-T', service, ...command],
@@ -39,6 +40,7 @@ export function composeTool(): Tool {
 const stack = [process.execPath, ...troupeProgram, 'stack'];
 
 export const troupeTool: Tool = {
+  program: stack,
   projectLabel: labels.podNamespace,
   deploy: (project, flags) => [...stack, 'deploy', ...selection('-c', project), ...timeout, ...flags, project.name],
   exec: ({ name }, service, command) => [...stack, 'exec', '-T', name, service, ...command],

@@ -18,6 +18,8 @@ import { keepDataOutOfBuilds } from './data-out-of-builds.js';
 import { withLock } from './locked-session.js';
 import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
 import { followUpLine } from '../../../server/process/command-line.js';
+import { prepareVolumes } from '../../../compose/operate/import-volumes.js';
+import type { LoadedProject } from '../../../compose/project.js';
 
 interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly detach: boolean;
@@ -30,6 +32,8 @@ interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly push: boolean;
   readonly pull?: PullPolicy;
   readonly node?: string;
+  readonly importVolumes?: boolean;
+  readonly importImage?: string;
   readonly deps: boolean;
   readonly scale?: ReadonlyMap<string, number>;
 }
@@ -57,35 +61,54 @@ export const deploy = (command: string, words: readonly string[], flags: DeployF
     const chosen = flags.deps ? withDependencies(loaded.project, named) : named;
     const narrow = services.length > 0 ? (plan: Plan) => narrowPlan(plan, chosen) : undefined;
     const stack = loaded.project.name;
-    // An empty project would prune every service.
-    if (Object.keys(loaded.project.services).length === 0)
-      throw new Error(
-        `stack ${stack} has no services to deploy${loaded.disabledServices.length > 0 ? ': pass --profile' : ''}`,
-      );
-    const { node, pull, build = true, timeout: timeoutMs, namespace } = flags;
-    const naming = {
-      isNamed: (name ?? flags.projectName ?? namespace) !== undefined,
-      usualName: await findUsualName(name, loaded, flags),
-    };
-    const ports = { docker: dockerCommand, reporter, resolveDoubts: doubtResolver(flags) };
-    const options = { ...flags, ...naming, narrow, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
-    if (build && !flags.dryRun)
-      await keepDataOutOfBuilds(
-        loaded.project,
-        requireKubeconfigFiles(flags).map((file) => path.dirname(file)),
-        reporter,
-      );
-    const rollbackLine = (services: readonly string[]) =>
-      followUpLine('stack', ['rollback', ...(namespace ? ['-n', namespace] : []), '-p', stack, ...services]);
-    await withLock(stack, flags, async (api, lock) => {
-      const deployed = await deployStack(api, loaded, options, { ...ports, lock, rollbackLine });
+    await deployProject(name, loaded, flags, narrow, (deployed, namespace) => {
       printChanges(deployed, flags.dryRun);
-      const where = `in namespace ${api.namespace}`;
+      const where = `in namespace ${namespace}`;
       if (flags.dryRun) stdout.line(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
       else if (narrow) stdout.line(`Deployed ${shortList(services)} of stack ${stack} ${where}.`);
       else stdout.line(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
     });
   });
+
+/** `name` is the stack's, if the command line has it. */
+export async function deployProject(
+  name: string | undefined,
+  loaded: LoadedProject,
+  flags: DeployFlags,
+  narrow: ((plan: Plan) => Plan) | undefined,
+  report: (deployed: Deployed, namespace: string) => void,
+): Promise<void> {
+  const stack = loaded.project.name;
+  // An empty project would prune every service.
+  if (Object.keys(loaded.project.services).length === 0)
+    throw new Error(
+      `stack ${stack} has no services to deploy${loaded.disabledServices.length > 0 ? ': pass --profile' : ''}`,
+    );
+  const { node, pull, build = true, timeout: timeoutMs, namespace } = flags;
+  const naming = {
+    isNamed: (name ?? flags.projectName ?? namespace) !== undefined,
+    usualName: await findUsualName(name, loaded, flags),
+  };
+  const ports = { docker: dockerCommand, reporter, resolveDoubts: doubtResolver(flags) };
+  const options = { ...flags, ...naming, narrow, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
+  if (build && !flags.dryRun)
+    await keepDataOutOfBuilds(
+      loaded.project,
+      requireKubeconfigFiles(flags).map((file) => path.dirname(file)),
+      reporter,
+    );
+  const rollbackLine = (services: readonly string[]) =>
+    followUpLine('stack', ['rollback', ...(namespace ? ['-n', namespace] : []), '-p', stack, ...services]);
+  await withLock(stack, flags, async (api, lock) => {
+    const deployed = await deployStack(api, loaded, options, {
+      ...ports,
+      lock,
+      rollbackLine,
+      prepareVolumes: (plan) => prepareVolumes(api, loaded.project, plan, options, ports),
+    });
+    report(deployed, api.namespace!);
+  });
+}
 
 function doubtResolver({ yes, dryRun }: DeployFlags): (doubts: readonly Doubt[]) => Promise<void> {
   const shown = new Set<string>();

@@ -1,32 +1,49 @@
 /** `troupe stack exec`. */
+import type { StackApi } from '../../../compose/deploy/stack-api.js';
+import { type ExecSettings, withExecSettings } from '../../../schemas/stacks/exec-settings.js';
 import { execInPod } from '../k/exec.js';
-import { type ClusterOptions, reportingFailure, requireContainers, withApi } from './stack-session.js';
+import { resolveTarget, type TargetOptions } from './resolve-target.js';
+import { reportingFailure, requireContainers, withApi } from './stack-session.js';
 
-interface ExecFlags extends ClusterOptions {
+export interface ProcessFlags extends TargetOptions, ExecSettings {
   readonly tty?: boolean;
-  readonly index: number;
+}
+
+export const wantsTerminal = ({ tty }: ProcessFlags): boolean =>
+  tty !== false && process.stdin.isTTY === true && process.stdout.isTTY === true;
+
+/** Returns all replicas, or that of `index`. Throws if there is none. */
+export async function findRunningPods(
+  api: StackApi,
+  stack: string,
+  service: string,
+  index: number | undefined,
+): Promise<string[]> {
+  const containers = (await requireContainers(api, stack, [service])).filter((one) => one.service === service);
+  const running = containers.filter(({ state }) => state === 'running').map(({ pod }) => pod!);
+  if (running.length === 0) throw new Error(`service ${service} is not running: ${containers[0]!.status}`);
+  if (index === undefined) return running;
+  const pod = running[index - 1];
+  if (pod === undefined) throw new Error(`--index must be from 1 to ${running.length} for service ${service}`);
+  return [pod];
 }
 
 /** Sets the exit code to the command's. */
 export const execInService = (
-  stack: string,
-  service: string,
-  words: readonly string[],
-  flags: ExecFlags,
+  args: readonly string[],
+  flags: ProcessFlags & { readonly index: number },
 ): Promise<void> =>
   reportingFailure(async () => {
+    const { stack, services } = await resolveTarget('exec', args, flags);
+    const [service = '', ...words] = services;
     const command = words[0] === '--' ? words.slice(1) : words;
-    const flag = [service, words[0]!].find((word) => word.startsWith('-') && word !== '--');
-    if (flag !== undefined)
-      throw new Error(`put ${flag} before the stack's name: all after it is the service and the command`);
-    if (command.length === 0) throw new Error('specify the command to run, such as sh');
+    const flag = services.slice(0, 2).find((word) => word.startsWith('-') && word !== '--');
+    if (flag !== undefined) throw new Error(`put ${flag} before the names: all after them is the command`);
+    if (command.length === 0)
+      throw new Error(`specify a service of stack ${stack} and the command to run, such as web sh`);
     await withApi(stack, flags, async (api) => {
-      const containers = (await requireContainers(api, stack, [service])).filter((one) => one.service === service);
-      const running = containers.filter(({ state }) => state === 'running');
-      if (running.length === 0) throw new Error(`service ${service} is not running: ${containers[0]!.status}`);
-      const pod = running[flags.index - 1]?.pod;
-      if (pod === undefined) throw new Error(`--index must be from 1 to ${running.length} for service ${service}`);
-      const tty = flags.tty !== false && process.stdin.isTTY === true && process.stdout.isTTY === true;
-      process.exitCode = await execInPod(api.client, api.pathOf('Pod', pod), command, { stdin: true, tty });
+      const [pod] = await findRunningPods(api, stack, service, flags.index);
+      const streams = { stdin: true, tty: wantsTerminal(flags) };
+      process.exitCode = await execInPod(api.client, api.pathOf('Pod', pod), withExecSettings(command, flags), streams);
     });
   });

@@ -38,15 +38,20 @@ function collectScale(text: string, earlier: ReadonlyMap<string, number> = new M
   return new Map(earlier).set(service, Number(count));
 }
 
-function withProject(command: Command): Command {
+const withProject = (command: Command): Command =>
+  withFiles(command, PROJECT_NAME).argument(
+    '[name]',
+    "Name of the stack (default: the file's `name`, or its directory's)",
+  );
+
+function withFiles(command: Command, projectName: string): Command {
   // Swarm's and Compose's flags fill one list, because the order of the files matters.
   const addFile = (file: string) => command.setOptionValue('file', collect(file, command.getOptionValue('file')));
   return command
-    .argument('[name]', "Name of the stack (default: the file's `name`, or its directory's)")
     .option('-f, --file <file>', 'Compose file, or - for stdin; repeat to merge (default: compose.yaml)', collect)
     .option('-c, --compose-file <file>', 'Same as --file')
     .on('option:compose-file', addFile)
-    .option('-p, --project-name <name>', PROJECT_NAME)
+    .option('-p, --project-name <name>', projectName)
     .option('--env-file <file>', 'File with variables for interpolation; can be repeated (default: .env)', collect)
     .option('--profile <name>', 'Profile to enable; can be repeated', collect)
     .option('--project-directory <dir>', "Base of relative paths (default: the first file's directory)");
@@ -62,6 +67,7 @@ export function addStack(program: Command): void {
   addDeploy(stack);
   addRollback(stack);
   addInspection(stack);
+  addProcesses(stack);
   addControls(stack);
   withTarget(stack.command('rm').alias('down'))
     .description("Remove a stack's services. Its volumes are kept")
@@ -99,6 +105,12 @@ function addDeploy(stack: Command): void {
     )
     .option('-y, --yes', "Deploy even if this replaces another project's service, or shares its data", false)
     .option('--no-build', "Use the images of earlier builds, or else pull each service's `image`")
+    .option('--import-volumes', "Copy the project's volumes from this machine's Docker into the stack's empty ones")
+    .addOption(
+      new Option('--import-image <image>', 'Image with sh and tar for that copy (default: busybox:1.37)').implies({
+        importVolumes: true,
+      }),
+    )
     .option('--push', 'Push built images to their registry, so that every node can run them', false)
     .addOption(
       new Option('--pull <policy>', "Pull images with this machine's Docker before replacing pods").choices([
@@ -174,18 +186,57 @@ function addInspection(stack: Command): void {
     .option('--no-log-prefix', "Omit the service's name")
     .addHelpText('after', examples('stack logs', ['shop', '-f --tail 20 shop web worker']))
     .action(async (_name, _services, options, { args }) => (await import('./logs.js')).logs(args, options));
-  withNamespace(stack.command('exec'))
-    .description("Run a command in a service's container. Flags go before the stack's name")
-    .argument('<name>', 'Name of the stack')
-    .argument('<service>', 'Name of the service')
-    .argument('<command...>', 'Command and its arguments')
+}
+
+/** As in Compose, a name alone passes on this process's variable, if it is set. */
+function collectVariable(text: string, earlier: readonly string[] = []): readonly string[] {
+  if (!/^[^=]/.test(text)) throw new InvalidArgumentError('Must be NAME=VALUE or NAME.');
+  if (text.includes('=')) return [...earlier, text];
+  return process.env[text] === undefined ? earlier : [...earlier, `${text}=${process.env[text]}`];
+}
+
+const withProcess = (command: Command): Command =>
+  command
     .passThroughOptions()
+    .option('-u, --user <user>', 'Run as this USER or USER:GROUP, by name or number')
+    .option('-e, --env <name=value>', 'Set a variable; can be repeated', collectVariable)
+    .option('-w, --workdir <dir>', 'Working directory in the container')
     .option('-T, --no-tty', 'Do not allocate a terminal (default: allocate one if this is a terminal)')
-    .option('--index <number>', 'Replica to use, from 1 for the oldest', parseCount, 1)
     .addOption(new Option('-i, --interactive').hideHelp())
-    .addOption(new Option('-t, --tty').hideHelp())
-    .addHelpText('after', examples('stack exec', ['shop web sh', '-T shop db psql -U postgres < dump.sql']))
-    .action(async (given, service, command, options) =>
-      (await import('./exec.js')).execInService(given, service, command, options),
+    .addOption(new Option('-t, --tty').hideHelp());
+
+function addProcesses(stack: Command): void {
+  withProcess(withTarget(stack.command('exec')))
+    .description("Run a command in a service's container. Flags go before the names")
+    .usage('[options] [name] <service> <command...>')
+    .argument('[service]', 'Name of the service')
+    .argument('[command...]', 'Command and its arguments')
+    .option('--index <number>', 'Replica to use, from 1 for the oldest', parseCount, 1)
+    .addHelpText('after', examples('stack exec', ['-u root web sh', '-T shop db psql -U postgres < dump.sql']))
+    .action(async (_name, _service, _command, options, { args }) =>
+      (await import('./exec.js')).execInService(args, options),
     );
+  withProcess(withNamespace(withFiles(stack.command('run'), NAME)))
+    .description('Run a command in a new container of a service, and exit with its code. Flags go before the service')
+    .argument('<service>', 'Name of the service')
+    .argument('[command...]', "Command and its arguments (default: the service's)")
+    .option('--rm', 'Delete the pod afterwards', false)
+    .option('--no-deps', "Do not deploy the service's dependencies")
+    .option('--entrypoint <command>', "Replace the image's entrypoint")
+    .option('--no-build', 'As for deploy')
+    .option('--push', 'As for deploy', false)
+    .option('--node <name>', 'As for deploy')
+    .option('-y, --yes', 'As for deploy', false)
+    .addOption(new Option('--build').hideHelp())
+    .addOption(timeoutOption('--wait-timeout, --timeout <duration>', 'How long to wait for the start'))
+    .addHelpText('after', examples('stack run', ['--rm web ./manage.py migrate', '-p shop --rm --no-deps web sh']))
+    .action(async (service, command, options) => (await import('./run.js')).run(service, command, options));
+  withNamespace(stack.command('cp'))
+    .description('Copy a file or directory to or from a running container that has sh and tar')
+    .argument('<source>', 'Local path, or SERVICE:PATH')
+    .argument('<destination>', 'SERVICE:PATH, or local path')
+    .option('-p, --project-name <name>', NAME)
+    .option('--index <number>', 'Replica to use, from 1 for the oldest (default: from the oldest, to all)', parseCount)
+    .addHelpText('after', examples('stack cp', ['db:/tmp/dump.sql .', './themes web:/srv']))
+    .action(async (source, destination, options) => (await import('./copy.js')).copy(source, destination, options));
 }

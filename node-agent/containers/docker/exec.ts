@@ -9,6 +9,7 @@ import { requestAttach } from './attach-request.js';
 import type { Engine } from './engine.js';
 import { FrameParser } from './frames.js';
 import { pump } from './pump.js';
+import type { ExecSettings } from '../../../schemas/stacks/exec-settings.js';
 
 const OUTPUT_BYTES_MAX = 16_384;
 const EXIT_POLL_MS = 10;
@@ -46,10 +47,10 @@ export class DockerExec {
   /** Resolves with the exit code. If the client disconnects, the process is killed. Throws RuntimeError. */
   async run(
     id: string,
-    options: Streams & { readonly command: readonly string[] },
+    options: Streams & { readonly command: readonly string[]; readonly settings?: ExecSettings },
     stream: BusStream,
   ): Promise<number> {
-    const exec = await this.create(id, options.command, options);
+    const exec = await this.create(id, options.command, options, options.settings);
     const socket = await this.start(exec, options);
     const onResize = (size: { w: number; h: number }) => exec.resize(size);
     const end = await pump(socket, stream, { tty: options.tty, stdin: options.stdin, onResize });
@@ -77,7 +78,7 @@ export class DockerExec {
   }
 
   /** Resolves when the container exits. Throws RuntimeError, also if the container had already exited. */
-  async attach(id: string, options: Streams, stream: BusStream): Promise<void> {
+  async attach(id: string, options: Streams & { readonly onAttached?: () => void }, stream: BusStream): Promise<void> {
     const container = this.engine.docker.getContainer(id);
     const found = await this.engine.call(() => container.inspect());
     const tty = found.Config.Tty;
@@ -85,6 +86,14 @@ export class DockerExec {
     const outputs = { stdout: options.stdout, stderr: options.stderr && !tty };
     const query = { stdin, ...outputs, detachKeys: NO_DETACHING };
     const socket = await this.engine.call((docker) => requestAttach(docker, id, query));
+    if (options.onAttached) {
+      options.onAttached();
+      return void (await pump(socket, stream, {
+        tty,
+        stdin,
+        onResize: (size) => this.resizeOnceStarted(container, size),
+      }));
+    }
     let isTooLate = false;
     this.closeIfExited(container, socket).then(
       (closed) => (isTooLate = closed),
@@ -96,6 +105,12 @@ export class DockerExec {
     const isYoung = this.clock.now() - Date.parse(found.State.StartedAt) < YOUNG_MS;
     if (end === 'output-ended' && !isReceived && isYoung) isTooLate ||= await this.hasLogOutput(container);
     if (isTooLate) throw new RuntimeError('not-found', `container ${found.Name.slice(1)} has exited`);
+  }
+
+  private async resizeOnceStarted(container: Container, size: object): Promise<void> {
+    for (let poll = 0; poll < EXIT_POLLS_MAX && (await container.inspect()).State.Status === 'created'; poll++)
+      await sleep(this.clock, EXIT_POLL_MS);
+    await container.resize(size);
   }
 
   /** Whether the container wrote output before the client attached. kubectl falls back to the log when attach fails. */
@@ -115,10 +130,18 @@ export class DockerExec {
     return true;
   }
 
-  private create(id: string, command: readonly string[], streams: Streams): Promise<Exec> {
+  private create(
+    id: string,
+    command: readonly string[],
+    streams: Streams,
+    { user, env, workdir }: ExecSettings = {},
+  ): Promise<Exec> {
     return this.engine.call((docker) =>
       docker.getContainer(id).exec({
         Cmd: [...command],
+        User: user,
+        Env: env && [...env],
+        WorkingDir: workdir,
         AttachStdin: streams.stdin,
         AttachStdout: streams.stdout || streams.tty,
         AttachStderr: streams.stderr && !streams.tty,

@@ -102,6 +102,16 @@ export const applicationChecks: readonly Check[] = [
     minutes: 5,
   },
   {
+    name: 'stack-sequences',
+    about:
+      'Twenty seeded sequences of ten edits and commands leave the same data and responses under Docker Compose and `troupe stack`. It also times the update of one service',
+    run: ['test/stacks/sequences/main.ts'],
+    programs: ['postgresql'],
+    needs: ['root', 'dockerd', 'Docker Compose'],
+    covers: ['cli/commands/stack', 'compose'],
+    minutes: 15,
+  },
+  {
     name: 'stacks',
     about:
       'Ten stacks give the same answers under `docker compose up` and `troupe stack deploy`, and three also on a lab of three machines. Their data survives a redeployment and `kill -9`. `queue --on troupe,lab` selects stacks and where they run',

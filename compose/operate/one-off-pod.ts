@@ -1,0 +1,120 @@
+/** A pod that lives for one command. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Event, KubeObject, Pod } from '../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import { ONE_OFF_OF, WAITING_FOR_ATTACH } from '../../schemas/stacks/one-off.js';
+import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
+import type { Manifest } from '../convert/conversion.js';
+import { describeExit, podState } from '../deploy/pod-state.js';
+import { ignoring, type Kind, type StackApi } from '../deploy/stack-api.js';
+import { WatchedObjects } from '../deploy/watched-objects.js';
+
+const TICK_MS = 250;
+/** A new namespace gets its service account in a moment. */
+const ACCOUNT_ATTEMPTS = 100;
+
+export class OneOffPod implements Disposable {
+  readonly #watched: WatchedObjects;
+  readonly #created: KubeObject[] = [];
+  readonly #firstSeenMs = new Map<string, number>();
+  readonly name: string;
+  readonly path: string;
+
+  constructor(
+    private readonly api: StackApi,
+    private readonly manifest: Manifest,
+  ) {
+    this.#watched = new WatchedObjects(api);
+    this.name = manifest.metadata.name;
+    this.path = api.pathOf('Pod', this.name);
+  }
+
+  /** `companions` are deleted with the pod. */
+  async create(companions: readonly Manifest[] = []): Promise<void> {
+    for (const object of companions) this.#created.push(await this.api.apply(object));
+    const pod = await this.#apply();
+    const { name, uid } = pod.metadata;
+    const owned = { metadata: { ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name, uid }] } };
+    const patches = this.#created.map((object) => this.api.patch(object, owned));
+    this.#created.unshift(pod);
+    await Promise.all([
+      ...patches,
+      this.#watched.watch('Pod', { fieldSelector: `metadata.name=${name}` }),
+      this.#watched.watch('Event', { fieldSelector: `involvedObject.uid=${uid}` }),
+    ]);
+  }
+
+  /** `held` means that the node starts the container once a client has attached. Throws if it cannot start. */
+  async untilStarted(timeoutMs: number): Promise<'held' | 'started'> {
+    for (; ; await this.#watched.changed(TICK_MS)) {
+      const [pod, events] = [this.#pod(), this.#watched.list<Event>('Event')];
+      const { running, terminated } = pod.status?.containerStatuses?.[0]?.state ?? {};
+      if (running ?? terminated) return 'started';
+      if (events.some(({ reason }) => reason === WAITING_FOR_ATTACH)) return 'held';
+      const known = { service: {}, inheritedCheck: () => undefined, earlierRestarts: undefined, isMakingRoom: false };
+      const { phase, detail } = podState(pod, { ...known, events, ageMs: (key) => this.#ageMs(key) });
+      if (phase === 'failed' || this.#ageMs('start') > timeoutMs)
+        throw new Error(`pod ${this.name} did not start: ${detail}`);
+    }
+  }
+
+  /** Waits for the container to exit. Throws if it could not run, or the pod is deleted. */
+  async exitCode(): Promise<number> {
+    for (; ; await this.#watched.changed(TICK_MS)) {
+      const { phase, message = phase, containerStatuses } = this.#pod().status ?? {};
+      const ended = containerStatuses?.[0]?.state?.terminated;
+      if (ended && /StartError|ContainerCannotRun/.test(ended.reason ?? ''))
+        throw new Error(`pod ${this.name} ${describeExit(ended)}`);
+      if (ended) return ended.exitCode;
+      if (isTerminalPhase(phase)) throw new Error(`pod ${this.name} failed: ${message}`);
+    }
+  }
+
+  /** Returns once the container has stopped. The pod goes first, because a companion may confine it. */
+  async remove(timeoutMs: number): Promise<void> {
+    for (const object of this.#created) await this.#watched.delete([object], performance.now() + timeoutMs);
+  }
+
+  [Symbol.dispose](): void {
+    this.#watched[Symbol.dispose]();
+  }
+
+  async #apply(): Promise<KubeObject> {
+    for (let attempt = 1; ; attempt++, await pause(TICK_MS)) {
+      try {
+        return await this.api.apply(this.manifest);
+      } catch (error) {
+        if (attempt === ACCOUNT_ATTEMPTS || !/service ?account .*not found/i.test((error as Error).message))
+          throw error;
+      }
+    }
+  }
+
+  #pod(): Pod {
+    const [pod] = this.#watched.list<Pod>('Pod');
+    if (!pod) throw new Error(`pod ${this.name} was deleted`);
+    return pod;
+  }
+
+  #ageMs(key: string): number {
+    if (!this.#firstSeenMs.has(key)) this.#firstSeenMs.set(key, performance.now());
+    return performance.now() - this.#firstSeenMs.get(key)!;
+  }
+}
+
+/** Deletes a stack's one-off pods, which would keep its volumes in use. `label` narrows them down. */
+export async function removeOneOffs(
+  api: StackApi,
+  stack: string,
+  timeoutMs: number,
+  label = ONE_OFF_OF,
+): Promise<void> {
+  const query = { labelSelector: `${ONE_OFF_OF}=${toLabelValue(stack)},${label}` };
+  using watched = new WatchedObjects(api);
+  for (const kind of ['Pod', 'Secret', 'NetworkPolicy'] satisfies Kind[]) {
+    const listed = await api.list(kind, query).catch(ignoring(403));
+    if (!listed?.items.length) continue;
+    await watched.watch(kind, query, listed);
+    await watched.delete(listed.items, performance.now() + timeoutMs);
+  }
+}
