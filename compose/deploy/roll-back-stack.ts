@@ -46,7 +46,14 @@ export async function rollBackStack(plan: RollbackPlan, run: RollbackRun): Promi
   const project = { name: stack, services: Object.fromEntries(plan.services.map(({ name }) => [name, service])) };
   const observer = new ServiceObserver(watched, project as Project, run.docker, run.isDistributed);
   const workloads = await applyRollback(plan, { api, store, remove: (objects) => watched.delete(objects, deadlineMs) });
-  return new Rollout(workloads.map(appliedService), { api, watched, observer, reporter, deadlineMs, detach }).run();
+  return await new Rollout(workloads.map(appliedService), {
+    api,
+    watched,
+    observer,
+    reporter,
+    deadlineMs,
+    detach,
+  }).run();
 }
 
 function appliedService(live: KubeObject): ServicePlan {

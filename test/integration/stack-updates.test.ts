@@ -154,11 +154,13 @@ on('deployments of one stack take turns, also the first ones', async (t, { troup
   t.is((await k.get('deployments')).items.length, 1);
   const slow = stack.start(
     'deploy -c - turns',
-    file({ web: app('slow', { annotations: { 'simulated.troupe.dev/start-delay': '1h' } }) }),
+    file({
+      web: app('slow', { healthcheck: { test: 'true' }, annotations: { 'simulated.troupe.dev/never-ready': 'true' } }),
+    }),
   );
   await slow.prints(/web: /);
   t.regex(await stack.fails('rm --timeout 1s turns'), /process \d+ on .* is still changing stack turns/);
-  const next = stack.start('deploy -c - turns', file({ other: app('next') }));
+  const next = stack.start('deploy -c - --timeout 50s turns', file({ other: app('next') }));
   await next.prints(/waiting for process/);
   t.is((await k.ok('get deployments -o name')).trim(), 'deployment.apps/web');
   await slow.stop('SIGINT');
