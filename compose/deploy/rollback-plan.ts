@@ -85,7 +85,7 @@ function planPart(
 ): Pick<RollbackPlan, 'services' | 'restored' | 'removed'> {
   const isWhole = isLast && without(revision, names).changes.length === 0;
   const all = changesFor(revision, names).filter(({ id }) => !live.has(id) || !isExternal(live.get(id)!));
-  const finished = all.filter(({ before, wasServing }) => before?.kind === 'Job' && !wasServing);
+  const finished = all.filter(({ wasFinished }) => wasFinished);
   const untouched = all.filter(({ id, service }) => !isWhole && !service && live.has(id));
   const changes = all.filter((change) => !finished.includes(change) && !untouched.includes(change));
   for (const change of changes) checkChange(stack, change, live);

@@ -91,7 +91,7 @@ on('a rollback undoes every kind of change, repeats no migration, and deletes no
           depends_on: { migrate: { condition: 'service_completed_successfully' } },
         }),
         agent: app(mode, { deploy: { mode: 'global' } }),
-        server: app(mode, { restart: 'no' }),
+        server: app(mode, { restart: 'no', annotations: { 'simulated.troupe.dev/exit-after': 'never' } }),
         ...services,
       },
       // More than one Secret holds.
