@@ -24,6 +24,21 @@ embedScripts('node-agent/ingress-proxy/haproxy/lua', '.lua');
 embedScripts('node-agent/network/perl', '.pl');
 embedScripts('node-agent/cgroups/perl', '.pl');
 embedScripts('features/backups/snapshot/perl', '.pl');
+embedScripts('node-agent/dns/standby/perl', '.pl');
+
+// The standby DNS server is embedded too, because it may start after an upgrade has replaced the files.
+const standby = await build({
+  entryPoints: [path.join(compiled, 'node-agent/dns/standby/standby-main.js')],
+  bundle: true,
+  minify: true,
+  platform: 'node',
+  target: 'node24',
+  write: false,
+});
+writeFileSync(
+  path.join(compiled, 'node-agent/dns/standby/program.mjs'),
+  `export const program = ${JSON.stringify(standby.outputFiles[0].text)};\n`,
+);
 
 /** The packages with which dockerode builds images and reaches Docker over SSH. Troupe does neither. */
 const unusedByDockerode = /^(@grpc\/grpc-js|@grpc\/proto-loader|protobufjs|tar-fs|@balena\/dockerignore|ssh2)$/;

@@ -1,26 +1,27 @@
 /**
  * The cluster DNS on one node. It listens on a local address, so pods query it without NAT rules, extra hops or the
  * control plane. It starts before the agent, which passes the address to pods, and begins answering once it has the
- * agent's feeds.
+ * agent's feeds. While there is no agent, a standby server answers on the same sockets.
  */
-import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { ServedHosts } from '../../networking/proxy/served-names.js';
+import { type Clock, sleep, type Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { aliasFeed, sharedNetworkFeed } from '../../schemas/messages/alias-feeds.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
+import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import { machineRoutes, findOverlappingNetwork } from '../network/machine-routes.js';
-import type { PodWorker } from '../pod/pod-worker.js';
-import { AliasAnswerer } from './alias-answerer.js';
-import { FeedRecords } from './feed-records.js';
-import { Forwarder } from './forwarder.js';
+import { clientsOf, type LocalPod, mayTakeOver, podAt } from './local-pods.js';
+import { createResolver } from './node-resolver.js';
 import { loadDnsAddress, saveDnsAddress } from './saved-address.js';
 import { OwnServer } from './own-server.js';
-import { Resolver } from './resolver.js';
-import { exchange } from './socket-exchange.js';
-import { ChosenServers, type UpstreamChoice } from './upstream-servers.js';
+import type { Resolver } from './resolver.js';
+import { DnsStandby, type StandbyDependencies } from './standby/dns-standby.js';
+import { callHolderIfAny } from './standby/earlier-holder.js';
+import type { UpstreamChoice } from './upstream-servers.js';
 
 export interface NodeDnsDependencies {
   readonly clock: Clock;
@@ -41,13 +42,24 @@ const FALLBACK_ADDRESSES = Array.from({ length: 16 }, (_, i) => `169.254.20.${i 
 
 /** How long the address can stay missing after a network manager has removed it. */
 const RESTORE_MS = 30_000;
+const TAKEOVER_POLL_MS = 50;
+const TAKEOVER_RETRY_MS = 5_000;
 
-type LocalPod = Pick<PodWorker, 'pod' | 'sandbox' | 'stopped'>;
+/** The host names that this node's ingress proxy serves, and the address at which pods reach them. */
+interface IngressNames {
+  readonly addressFor: (name: string) => string | undefined;
+  readonly isLoading: boolean;
+  readonly servedHosts: ServedHosts | undefined;
+}
 
 export class NodeDns {
   #resolver: Resolver | undefined;
   #server: OwnServer | undefined;
   #restoreTimer: Timer | undefined;
+  #standby: DnsStandby | undefined;
+  #started: Promise<void> | undefined;
+  #stopped: Promise<void> | undefined;
+  readonly #stopping = new AbortController();
 
   private constructor(
     private readonly deps: NodeDnsDependencies,
@@ -58,6 +70,9 @@ export class NodeDns {
   /** Rejects with advice for the user if no address can be bound. */
   static async open(deps: NodeDnsDependencies): Promise<NodeDns> {
     const { dataDirectory, address } = deps;
+    // This comes first, because a holder takes a read of the address file for the start of an older release.
+    const held = await callHolderIfAny(dataDirectory, 'address');
+    if (held !== undefined) return new NodeDns(deps, held);
     const before = await loadDnsAddress(dataDirectory); // Running pods have it in their resolv.conf.
     const routes = await machineRoutes();
     // Using an address from a host network would make its real owner unreachable from this machine.
@@ -69,7 +84,6 @@ export class NodeDns {
       try {
         dns.#server = await OwnServer.start(candidate, (...query) => dns.#reply(...query));
         await saveDnsAddress(dataDirectory, candidate);
-        dns.#restoreLater();
         return dns;
       } catch (error) {
         failure = error;
@@ -79,43 +93,87 @@ export class NodeDns {
     throw new Error(explainError(failure as NodeJS.ErrnoException));
   }
 
-  /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
-  serveFrom(
-    subscriptions: FeedSubscriptions,
-    ingressAddressOf?: (name: string) => string | undefined,
-    pods: () => Iterable<LocalPod> = () => [],
-  ): void {
-    const { clock, domain, upstream } = this.deps;
+  serveFrom(subscriptions: FeedSubscriptions, ingress: IngressNames, pods: () => Iterable<LocalPod>): void {
+    const { domain, upstream, address: serviceAddress } = this.deps;
     const feeds = {
       services: subscriptions.subscribe(serviceFeed),
       ends: subscriptions.subscribe(endpointSliceFeed),
       namespaces: subscriptions.subscribe(namespaceFeed),
+      aliases: subscriptions.subscribe(aliasFeed),
+      networks: subscriptions.subscribe(sharedNetworkFeed),
     };
-    const [zone, records] = [{ domain, addresses: [this.address] }, new FeedRecords(feeds, () => clock.now())];
-    this.#resolver = new Resolver({
+    const zone = { domain, addresses: [this.address] };
+    const areRecordsMissing = () => [feeds.services, feeds.ends, feeds.namespaces].some(({ isDamaged }) => isDamaged);
+    const areCurrent = () =>
+      !ingress.isLoading && Object.values(feeds).every(({ position }) => position !== INITIAL_POSITION);
+    this.#resolver = createResolver(this.deps, {
       zone,
-      records,
-      aliases: new AliasAnswerer({
-        clock,
+      serviceAddress,
+      upstream,
+      feeds,
+      podAt: (address) => podAt(pods(), address)?.pod.metadata,
+      areRecordsMissing,
+      ingressAddressOf: ingress.addressFor,
+    });
+    this.#started = this.#start((waitedMs) => mayTakeOver([...pods()], areCurrent(), waitedMs), {
+      feeds,
+      hasPods: () => [...pods()].length > 0,
+      settings: () => ({
         zone,
-        records,
-        aliases: subscriptions.subscribe(aliasFeed),
-        networks: subscriptions.subscribe(sharedNetworkFeed),
-        podAt: (address) => podAt(pods(), address)?.pod.metadata,
-      }),
-      areRecordsMissing: () => Object.values(feeds).some(({ isDamaged }) => isDamaged),
-      ingressAddressOf,
-      forwarder: new Forwarder({
-        ...this.deps,
-        exchange,
-        servers: new ChosenServers(clock, [this.deps.address, this.address], upstream),
+        serviceAddress,
+        servers: upstream?.servers ?? [],
+        stubs: [...(upstream?.stubs ?? [])],
+        clients: clientsOf([...pods()]),
+        ingress: ingress.servedHosts,
+        areRecordsMissing: areRecordsMissing(),
       }),
     });
   }
 
-  async stop(): Promise<void> {
+  /** Leaves new queries to the standby server, if the node has pods. Call it while the agent still knows them. */
+  async handOver(): Promise<void> {
+    if (this.#stopping.signal.aborted) return;
+    this.#stopping.abort();
+    await this.#started;
     this.#restoreTimer?.cancel();
-    await this.#server?.stop();
+    this.#stopped = (await this.#standby?.handOver()) ? this.#server?.server.drain() : this.#server?.stop();
+  }
+
+  async stop(): Promise<void> {
+    await this.handOver();
+    await this.#stopped;
+  }
+
+  /** An earlier agent's standby server is retired last, so this agent may die at any step. Never rejects. */
+  async #start(
+    isReady: (waitedMs: number) => boolean,
+    state: Pick<StandbyDependencies, 'feeds' | 'hasPods' | 'settings'>,
+  ): Promise<void> {
+    const isSuccessor = !this.#server;
+    if (isSuccessor) await this.#takeOver(isReady);
+    if (!this.#server) return;
+    this.#restoreLater();
+    const { descriptors } = this.#server.server;
+    this.#standby = new DnsStandby({ ...this.deps, ...state, address: this.address, ownsAddress: true, descriptors });
+    await this.#standby.start();
+    if (isSuccessor) await callHolderIfAny(this.deps.dataDirectory, 'retire');
+  }
+
+  async #takeOver(isReady: (waitedMs: number) => boolean): Promise<void> {
+    const [{ clock, logger, dataDirectory }, { signal }] = [this.deps, this.#stopping];
+    const pause = (ms: number) => sleep(clock, ms, signal).catch(() => {});
+    const startMs = clock.monotonic();
+    while (!signal.aborted && !isReady(clock.monotonic() - startMs)) await pause(TAKEOVER_POLL_MS);
+    while (!signal.aborted && !this.#server) {
+      try {
+        this.#server = await OwnServer.takeOver(dataDirectory, this.address, (...query) => this.#reply(...query));
+        await this.#server.restoreAddress();
+        await saveDnsAddress(dataDirectory, this.address);
+      } catch (error) {
+        logger.error({ error: (error as Error).message }, 'failed to take over DNS from the standby server');
+        await pause(TAKEOVER_RETRY_MS);
+      }
+    }
   }
 
   #restoreLater(): void {
@@ -140,14 +198,6 @@ export class NodeDns {
       return undefined;
     }
   }
-}
-
-/** Host-network pods share their address, and that of a stopped sandbox may have been given to another pod. */
-function podAt(pods: Iterable<LocalPod>, address: string): LocalPod | undefined {
-  for (const one of pods)
-    if (one.sandbox?.running && one.sandbox.ips.includes(address) && !one.stopped && !one.pod.spec.hostNetwork)
-      return one;
-  return undefined;
 }
 
 function explainError({ code, message }: NodeJS.ErrnoException): string {

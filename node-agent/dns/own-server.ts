@@ -15,7 +15,7 @@ export class OwnServer {
 
   private constructor(
     private readonly address: string,
-    private readonly server: DnsServer,
+    readonly server: DnsServer,
   ) {}
 
   /** Rejects with EADDRINUSE if another process has the address. */
@@ -29,6 +29,16 @@ export class OwnServer {
         if ((error as NodeJS.ErrnoException).code !== 'EADDRNOTAVAIL' || tries === TRIES) throw error;
       }
     }
+  }
+
+  /** Shares the sockets of an earlier agent's holder, or binds new ones if that has exited. */
+  static async takeOver(dataDirectory: string, address: string, reply: Reply): Promise<OwnServer> {
+    const { callHolder } = await import('./standby/call-holder.js');
+    const server = new DnsServer(reply);
+    if (await callHolder(dataDirectory, 'sockets', server)) return new OwnServer(address, server);
+    await server.stop();
+    await callHolder(dataDirectory, 'stop');
+    return OwnServer.start(address, reply);
   }
 
   /** Adds the address again if something has removed it. The sockets stay bound to it meanwhile. */

@@ -71,7 +71,8 @@ const files = ['/etc/resolv.conf', '/run/systemd/resolve/resolv.conf'];
 
 /** Uses the configured servers, or else the machine's, excluding the cluster's own DNS addresses. */
 export class ChosenServers implements UpstreamServers {
-  #servers: readonly UpstreamServer[] = [];
+  /** A promise, so that queries during the first read do not find an empty list and get NXDOMAIN. */
+  #servers: Promise<readonly UpstreamServer[]> = Promise.resolve([]);
   #readMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -85,7 +86,7 @@ export class ChosenServers implements UpstreamServers {
     if (chosen.length > 0) return chosen;
     if (this.clock.monotonic() - this.#readMs >= dnsLimits.settingsMs) {
       this.#readMs = this.clock.monotonic();
-      this.#servers = await this.#read();
+      this.#servers = this.#read();
     }
     return this.#servers;
   }

@@ -20,7 +20,7 @@ import { ingressProxyNodeFeed, isIngressProxyNode } from '../../schemas/messages
 import { INITIAL_POSITION } from '../../schemas/messages/node-link-feeds.js';
 import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
-import { servedNames } from '../../networking/proxy/served-names.js';
+import { type ServedHosts, servedHostsOf, servedNames } from '../../networking/proxy/served-names.js';
 import { SlicesByService } from '../../networking/services/slices-by-service.js';
 import { NO_SUCH_ADDRESS, findUnavailableAddresses } from './unavailable-addresses.js';
 import { type ProxyNodeContext, listenAddressesOf, podListenAddressesOf } from './haproxy/compile-table.js';
@@ -123,6 +123,14 @@ export class IngressProxyReconciler {
   listenOn(addresses: readonly string[]): void {
     this.deps = { ...this.deps, addresses };
     this.#wake();
+  }
+
+  get hasTable(): boolean {
+    return this.#table !== EMPTY;
+  }
+
+  get servedHosts(): ServedHosts {
+    return { address: this.#podsAddress, hosts: servedHostsOf(this.#table) };
   }
 
   /** The address at which pods reach a hostname that the proxy serves; undefined for other names. */

@@ -1,4 +1,5 @@
 /** Starts this node's ingress proxy, and loads its code, only once there is something to serve. */
+import type { ServedHosts } from '../../networking/proxy/served-names.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
@@ -113,6 +114,15 @@ export class LazyIngressProxy {
     const { addresses } = this.deps;
     const isFixed = addresses.some((one) => isWildcardHost(one) || one.startsWith('127.'));
     return this.#siteAddress === undefined || isFixed ? addresses : [...addresses, this.#siteAddress];
+  }
+
+  /** Whether the names that an earlier agent's proxy serves are still unknown. */
+  get isLoading(): boolean {
+    return this.isLeft && !this.#opened?.hasTable;
+  }
+
+  get servedHosts(): ServedHosts | undefined {
+    return this.#opened?.servedHosts;
   }
 
   /** The address at which pods reach a hostname that is served here; undefined for other names. */

@@ -74,11 +74,11 @@ export async function takeDown(
   removeRunFile(dataDirectory);
   if (keepPods)
     return `Pods keep running. \`${commandLine('up', dataFlag(dataDirectory))}\` manages them again, with the same or different flags.`;
-  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(dataDirectory);
   const cleanup = container
     ? new (await import('./container-node-cleanup.js')).ContainerNodeCleanup(container.docker, dataDirectory, progress)
     : new NodeCleanup(dataDirectory, progress);
   await cleanup.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
+  await (await import('../../node-agent/dns/stale-address.js')).removeStaleDnsAddress(dataDirectory);
   try {
     await cleanup.asRoot({ kind: 'unmount', path: path.join(dataDirectory, 'pods') });
     await cleanUpKubeletDirectory(dataDirectory, purge);

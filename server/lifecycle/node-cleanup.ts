@@ -8,6 +8,7 @@ import { performRootTask, type RootWork } from '../../node-agent/root-work/root-
 import { knownClusterId } from '../node/cluster-id.js';
 import { displayPath } from '../process/command-line.js';
 import { readPersistedMachine } from '../node/persisted-machine.js';
+import { callHolderIfAny } from '../../node-agent/dns/standby/earlier-holder.js';
 import { uninstallIngressProxy } from '../node/machine-ingress-proxy.js';
 import { removeFirewallOf } from '../node/machine-firewall.js';
 import { removeNetworkOf } from '../node/machine-network.js';
@@ -68,6 +69,7 @@ export class NodeCleanup {
     if (!kills)
       await (await import('./pod-shutdown.js')).terminatePods({ runtime, progress, dataDirectory, ownsArchive });
     const removed = await progress.step('Removing containers', () => runtime.removeAll((line) => progress.print(line)));
+    await callHolderIfAny(this.dataDirectory, 'stop');
     await uninstallIngressProxy(this.dataDirectory);
     await removeNetworkOf(this.dataDirectory, clusterId);
     await this.#removeFirewall(clusterId);

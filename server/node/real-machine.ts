@@ -239,7 +239,7 @@ export async function startRealMachine(
   });
   damage.sendTo(agent);
   if (tunnel) localApi?.follow({ agent, tunnel, guarded, reportDamage: damage.report, deps });
-  dns?.serveFrom(agent.feeds, ingressProxy.addressFor, () => agent.pods);
+  dns?.serveFrom(agent.feeds, ingressProxy, () => agent.pods);
   await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
     ingressProxy.openToPods(gateway);
     const api = await openApiEndpoint(gateway, deps, tunnel);
@@ -272,6 +272,7 @@ export async function startRealMachine(
     registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
       await dataPath?.stop();
+      await dns?.handOver();
       await agent.stop();
       await ingressProxy.stop();
       await exporter?.stop();
