@@ -11,6 +11,10 @@ export const OUTAGE_MS_MAX = 60_000;
 const RETRY_MAX_MS = 2_000;
 const FINAL_CODES = [400, 401, 403, 405];
 
+interface CommandFollower extends Pick<Follower, 'listener' | 'onVersion' | 'onError' | 'listed'> {
+  readonly outageMsMax?: number;
+}
+
 /**
  * Resolves when `signal` aborts. Rejects, as ClusterClient does, if the first list fails, the server refuses the watch
  * or an outage lasts too long. Also rejects with what the listener throws.
@@ -18,7 +22,7 @@ const FINAL_CODES = [400, 401, 403, 405];
 export function followInCommand(
   requests: ApiTransport,
   collection: Collection,
-  { listener, onVersion, onError, listed }: Pick<Follower, 'listener' | 'onVersion' | 'onError' | 'listed'>,
+  { listener, onVersion, onError, listed, outageMsMax = OUTAGE_MS_MAX }: CommandFollower,
   signal: AbortSignal = new AbortController().signal,
   clock: Clock = new ForegroundClock(),
 ): Promise<void> {
@@ -44,7 +48,7 @@ export function followInCommand(
       onError?.(error);
       outageStartMs ??= clock.monotonic();
       const isFinal = error instanceof StatusError && FINAL_CODES.includes(error.code);
-      if (isFinal || clock.monotonic() - outageStartMs > OUTAGE_MS_MAX) fail(error);
+      if (isFinal || clock.monotonic() - outageStartMs > outageMsMax) fail(error);
     },
   };
   return new Promise((resolve, reject) => {

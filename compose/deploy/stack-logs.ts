@@ -1,5 +1,8 @@
 /** `stack logs`: reads the logs of a stack's pods, and follows them across restarts and deployments. */
 import type { Readable } from 'node:stream';
+import { responseTimeMs } from '../../client/response-time.js';
+import { FOLLOW_OUTAGE_MS_MAX, LogPosition } from '../../schemas/logs/log-position.js';
+import { formatTime } from '../../schemas/meta/time.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { hasCode, type StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
@@ -54,8 +57,11 @@ export async function readLogs(api: StackApi, stack: string, options: LogOptions
 }
 
 interface Followed {
-  /** The time of the last line that was written. */
-  time?: string;
+  readonly position: LogPosition;
+  /** When the log was first opened. Without a line since, `--tail` must not apply again. */
+  openedTime?: string;
+  /** The container whose log was opened last. */
+  opened?: string;
   /** The container whose log was read to its end. */
   finished?: string;
   notBeforeMs: number;
@@ -69,25 +75,35 @@ async function followLogs(
   limits: Readonly<Record<string, string | undefined>>,
   output: LogOutput,
 ): Promise<never> {
-  using watched = new WatchedObjects(api);
+  using watched = new WatchedObjects(api, FOLLOW_OUTAGE_MS_MAX);
   await watched.watch('Pod', selectorOf(stack));
   const existing = new Set(watched.list('Pod').map(({ metadata }) => metadata.uid));
   let followed = new Map<string, Followed>();
   const follow = async (pod: Pod, entry: Followed) => {
     const { containerID, state } = containerOf(pod)!;
-    const after = entry.time;
     const isFirst = entry.notBeforeMs === 0 && existing.has(pod.metadata.uid);
-    const start = after ? { sinceTime: `${after.slice(0, 19)}Z` } : existing.has(pod.metadata.uid) ? limits : {};
+    const read = async (query: Readonly<Record<string, string>>, onOpen?: (timeMs: number) => void) => {
+      const after = entry.position.time || entry.openedTime;
+      const start = after ? { sinceTime: `${after.slice(0, 19)}Z` } : existing.has(pod.metadata.uid) ? limits : {};
+      entry.position.rewind();
+      for await (const line of linesOf(api, pod, { ...start, ...query }, onOpen))
+        if (entry.position.advance(line.time)) await output.write(line);
+    };
     entry.notBeforeMs = Number.POSITIVE_INFINITY;
     try {
-      for await (const line of linesOf(api, pod, { ...start, follow: 'true' })) {
-        if (after !== undefined && line.time <= after) continue;
-        entry.time = line.time;
-        await output.write(line);
-      }
+      // A container that exited during an outage has been replaced before its last lines were read. The pod's status
+      // may not show that yet.
+      if (entry.opened !== undefined && entry.opened !== entry.finished)
+        await read({ previous: 'true' }).catch((error: unknown) => {
+          if (!hasCode(error, 400, 404)) throw error;
+        });
+      await read({ follow: 'true' }, (timeMs) => {
+        entry.openedTime ??= formatTime(timeMs);
+        entry.opened = containerID;
+      });
       if (!state?.running) entry.finished = containerID;
     } catch (error) {
-      if (!entry.hasWarned && (isFirst || hasCode(error, 403)))
+      if (!entry.hasWarned && ((isFirst && !entry.opened) || hasCode(error, 403)))
         output.warn(`cannot read the log of pod ${pod.metadata.name}: ${(error as Error).message}`);
       entry.hasWarned = true;
     }
@@ -96,7 +112,9 @@ async function followLogs(
   for (; ; await watched.changed(RETRY_MS)) {
     const pods = watched.list<Pod>('Pod').filter(hasLog);
     if (pods.length > STREAMS_MAX) throw new Error(`cannot follow more than ${STREAMS_MAX} pods: name some services`);
-    followed = new Map(pods.map(({ metadata: { uid } }) => [uid, followed.get(uid) ?? { notBeforeMs: 0 }]));
+    followed = new Map(
+      pods.map(({ metadata: { uid } }) => [uid, followed.get(uid) ?? { notBeforeMs: 0, position: new LogPosition() }]),
+    );
     for (const pod of pods) {
       const entry = followed.get(pod.metadata.uid)!;
       if (entry.finished !== containerOf(pod)!.containerID && entry.notBeforeMs <= performance.now())
@@ -109,12 +127,13 @@ async function* linesOf(
   api: StackApi,
   pod: Pod,
   query: Readonly<Record<string, string | undefined>>,
+  onOpen?: (timeMs: number) => void,
 ): AsyncGenerator<LogLine> {
   const call = { query: { ...query, container: pod.spec.containers[0]!.name, timestamps: 'true' }, accept: '*/*' };
   let time = '';
-  for await (const line of splitLines(
-    await api.client.open('GET', `${api.pathOf('Pod', pod.metadata.name)}/log`, call),
-  )) {
+  const response = await api.client.open('GET', `${api.pathOf('Pod', pod.metadata.name)}/log`, call);
+  onOpen?.(responseTimeMs(response));
+  for await (const line of splitLines(response)) {
     const [prefix = '', stamp = time] = /^(\d{4}-\d\d-\d\dT\S+) /.exec(line) ?? [];
     time = stamp;
     yield { pod, time, text: line.slice(prefix.length) };

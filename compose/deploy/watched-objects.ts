@@ -14,7 +14,10 @@ export class WatchedObjects implements Disposable {
   readonly #closed = new AbortController();
   #failure: Error | undefined;
 
-  constructor(private readonly api: StackApi) {}
+  constructor(
+    private readonly api: StackApi,
+    private readonly outageMsMax = OUTAGE_MS_MAX,
+  ) {}
 
   /** Resolves once the objects are listed. `listed` is an earlier result of the same query. Call once for each kind. */
   async watch(kind: Kind, query: Call['query'] = {}, listed?: ObjectList): Promise<void> {
@@ -25,6 +28,7 @@ export class WatchedObjects implements Disposable {
       listed: { items, resourceVersion: metadata.resourceVersion ?? '' },
       listener: (key: string, object?: KubeObject) => (object ? objects.set(key, object) : objects.delete(key)),
       onVersion: () => this.wake(),
+      outageMsMax: this.outageMsMax,
     };
     const collection = this.api.collectionOf(kind, query);
     followInCommand(this.api.client.requests, collection, follower, this.#closed.signal)
@@ -44,7 +48,7 @@ export class WatchedObjects implements Disposable {
         this.#byKind.set(kind, new Map(items.map((item) => [keyOfObject(item), item])));
         listedAtMs = performance.now();
       } catch (error) {
-        if (hasCode(error, 401, 403) || performance.now() - listedAtMs > OUTAGE_MS_MAX) throw error;
+        if (hasCode(error, 401, 403) || performance.now() - listedAtMs > this.outageMsMax) throw error;
       }
     }
   }

@@ -48,6 +48,7 @@ export const problemReasons = {
   CertificateExpiring: ['CertificateExpiring', 'warning'],
   APIServiceDown: ['KubeAggregatedAPIDown', 'warning'],
   DeletionStuck: ['KubeDeletionStuck', 'warning'],
+  OperatorFailing: ['OperatorFailing', 'warning'],
   HelmChartFailed: ['HelmChartFailed', 'warning'],
   ManifestFailed: ['ManifestFailed', 'warning'],
   LogSinkFailing: ['LogSinkFailing', 'warning'],

@@ -6,9 +6,12 @@ import {
   type PodTemplateSpec,
   type ReplicaSet,
 } from '../meta/object.js';
+import { revisionTimeOf } from './revision-time.js';
 
 export interface Revision {
   readonly number: number;
+  /** When the workload changed to this revision, in RFC 3339. */
+  readonly time: string;
   /** The ReplicaSet or ControllerRevision. */
   readonly source: ReplicaSet | ControllerRevision;
   readonly template: PodTemplateSpec;
@@ -20,9 +23,9 @@ export interface Revision {
 const REVISION = 'deployment.kubernetes.io/revision';
 /** The annotations that describe one object rather than the revision. */
 const OWN_ANNOTATION =
-  /^(deployment\.kubernetes\.io\/(revision(-history)?|(desired|max)-replicas)|kubectl\.kubernetes\.io\/last-applied-configuration|deprecated\.deployment\.rollback\.to)$/;
+  /^(deployment\.kubernetes\.io\/(revision(-history)?|(desired|max)-replicas)|kubectl\.kubernetes\.io\/last-applied-configuration|deprecated\.deployment\.rollback\.to|troupe\.dev\/revision-time)$/;
 
-function toRevision(source: ReplicaSet | ControllerRevision): Revision | undefined {
+function toRevision(source: ReplicaSet | ControllerRevision): Omit<Revision, 'time'> | undefined {
   const { annotations = {} } = source.metadata;
   const changeCause = annotations['kubernetes.io/change-cause'];
   if (!('spec' in source)) {
@@ -45,6 +48,7 @@ export function revisionsOf(
   return candidates
     .filter((candidate) => controllerOf(candidate)?.uid === workload.metadata.uid)
     .flatMap((candidate) => toRevision(candidate) ?? [])
+    .map((revision) => ({ ...revision, time: revisionTimeOf(revision.source.metadata, revision.number) }))
     .sort((a, b) => b.number - a.number);
 }
 

@@ -5,6 +5,7 @@ import { backOffMs } from '../../schemas/back-off.js';
 import { reconcile as limits } from '../../schemas/limits.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
+import { operatorReasons } from '../../schemas/problems/operator-events.js';
 import type { Operator } from '../definitions/operator.js';
 import { Event, sourcesOf } from '../manifests/names.js';
 import type { AppliedChildren } from './child-writer.js';
@@ -27,9 +28,13 @@ const DELAY_MS_MAX = 3_600_000;
 const QUIET_CONFLICTS = 10;
 /** Events expire after an hour, so one is repeated while the failure lasts. A changed message waits for less. */
 const EVENT_MS = { same: 1_800_000, changed: 60_000 };
+/** A failure that lasts this long gets another Event, which `troupe problems` reports. */
+const LASTING_MS = 30_000;
 
 interface Failure {
   count: number;
+  readonly sinceMs: number;
+  isLasting?: boolean;
   event?: { readonly message: string; readonly atMs: number };
 }
 
@@ -108,6 +113,8 @@ export class OperatorRunner {
         run = new ObjectRun({ ...parts, nowMs: clock.now() }, object);
         return run.run();
       });
+      if (this.#failures.get(key)?.isLasting)
+        this.#recordEvent(object, operatorReasons.recovered, 'the run succeeded').catch(() => {});
       this.#failures.delete(key);
     } catch (error) {
       if (!term.signal.aborted) this.#retry(key, object, toError(error));
@@ -133,7 +140,7 @@ export class OperatorRunner {
   }
 
   #retry(key: ObjectKey, object: KubeObject, error: Error): void {
-    const failure = this.#failures.get(key) ?? { count: 0 };
+    const failure = this.#failures.get(key) ?? { count: 0, sinceMs: this.ports.clock.now() };
     this.#failures.set(key, failure);
     this.#queue.addAfter(key, backOffMs(failure.count++, limits.backOffFirstMs, limits.backOffMaxMs));
     const isRoutine = hasCode(error, 404, 409) && failure.count <= QUIET_CONFLICTS;
@@ -141,25 +148,35 @@ export class OperatorRunner {
     this.ports.logger[isRoutine ? 'debug' : 'warn']({ key, error }, `${step} failed; retrying`);
     if (isRoutine) return;
     const [{ event }, { message }, atMs] = [failure, error, this.ports.clock.monotonic()];
-    if (event && atMs - event.atMs < (event.message === message ? EVENT_MS.same : EVENT_MS.changed)) return;
+    const repeatMs = event?.message === message ? EVENT_MS.same : EVENT_MS.changed;
+    if (event && atMs - event.atMs < (failure.isLasting ? repeatMs : LASTING_MS)) return;
+    failure.isLasting = event !== undefined;
     failure.event = { message, atMs };
-    this.#recordEvent(object, step === 'finalize' ? 'FinalizeFailed' : 'ReconcileFailed', message).catch(() => {});
+    // An Event that was lost counts as one with another message, so it is soon repeated.
+    this.#recordEvent(object, operatorReasons[step], message, event && failure).catch(() => {
+      failure.event = { message: '', atMs };
+    });
   }
 
   /** Shows the failure in `kubectl describe`, to users who cannot read the operator's log. */
-  async #recordEvent({ apiVersion, kind, metadata }: KubeObject, reason: string, message: string): Promise<void> {
+  async #recordEvent(
+    { apiVersion, kind, metadata }: KubeObject,
+    reason: string,
+    message: string,
+    lasting?: Failure,
+  ): Promise<void> {
     const { name, namespace, uid } = metadata;
     const now = formatTime(this.ports.clock.now());
     const event = Event.of('', {
       metadata: { generateName: `${this.operator.name}-`, namespace: namespace ?? 'default' },
       involvedObject: { apiVersion, kind, name, namespace, uid },
-      type: 'Warning',
+      type: reason === operatorReasons.recovered ? 'Normal' : 'Warning',
       reason,
       message: message.slice(0, 1_000),
       source: { component: this.operator.name },
-      firstTimestamp: now,
+      firstTimestamp: lasting ? formatTime(lasting.sinceMs) : now,
       lastTimestamp: now,
-      count: 1,
+      count: lasting?.count ?? 1,
     });
     await this.#api(this.term.signal).create(Event, event);
   }

@@ -1,4 +1,5 @@
 /** The annotations from which `kubectl rollout history` and `undo` read a Deployment's revisions. Pure. */
+import { REVISION_TIME, revisionTimeAnnotation } from '../../../schemas/workloads/revision-time.js';
 import type { Deployment, ReplicaSet } from '../../../schemas/meta/object.js';
 import { stackAnnotations } from '../../../schemas/stacks/stack-labels.js';
 
@@ -13,6 +14,7 @@ const NOT_COPIED = new Set([
   'kubectl.kubernetes.io/last-applied-configuration',
   REVISION,
   REVISION_HISTORY,
+  REVISION_TIME,
   DESIRED_REPLICAS,
   MAX_REPLICAS,
   'deprecated.deployment.rollback.to',
@@ -51,15 +53,23 @@ function historyWith(history: string | undefined, revision: string): string {
 
 /**
  * Returns the newest ReplicaSet's annotations: the Deployment's, its revision and its earlier revisions. Returns the
- * same object if nothing changes.
+ * same object if nothing changes. `nowMs` dates a rollback.
  */
-export function newestAnnotations(deployment: Deployment, old: Annotations | undefined, revision: bigint): Annotations {
+export function newestAnnotations(
+  deployment: Deployment,
+  old: Annotations | undefined,
+  revision: bigint,
+  nowMs?: number,
+): Annotations {
   const copied = Object.entries(deployment.metadata.annotations ?? {}).filter(([name]) => !NOT_COPIED.has(name));
   const annotations = withAnnotations(old, Object.fromEntries(copied));
   const previous = annotations[REVISION];
   if (revisionIn(previous) >= revision) return annotations;
   const history: Annotations = previous
-    ? { [REVISION_HISTORY]: historyWith(annotations[REVISION_HISTORY], previous) }
+    ? {
+        [REVISION_HISTORY]: historyWith(annotations[REVISION_HISTORY], previous),
+        ...revisionTimeAnnotation(revision, nowMs),
+      }
     : {};
   return { ...annotations, [REVISION]: String(revision), ...history };
 }

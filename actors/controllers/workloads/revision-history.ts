@@ -2,6 +2,7 @@
  * Maintains the ControllerRevisions of a DaemonSet or StatefulSet: one per recent pod template, with the highest number
  * for the current one. Pure.
  */
+import { revisionTimeAnnotation } from '../../../schemas/workloads/revision-time.js';
 import type { Draft } from '../../../runtime/writes/resource-client.js';
 import { podTemplateHash } from '../../../schemas/kinds/apps/pod-template-hash.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -25,6 +26,8 @@ type Revised = KubeObject & {
 };
 
 export interface KnownRevisions extends OwnedRevisions {
+  /** Dates a rollback. */
+  readonly nowMs?: number;
   /** Whether a pod uses the revision, in which case it is not deleted. */
   readonly isLive: (revision: ControllerRevision) => boolean;
 }
@@ -77,8 +80,11 @@ export function historyOf(owner: Revised, known: KnownRevisions, rules: HistoryR
   const { name, labels } = found.metadata;
   // A manually created revision may lack the hash label that distinguishes pods.
   const hash = labels?.[rules.hashLabel] ?? name;
-  const metadata = { ...found.metadata, labels: { ...labels, [rules.hashLabel]: hash } };
   const revision = found === newest ? found.revision : newest!.revision + 1;
+  const dated = found !== newest && {
+    annotations: { ...found.metadata.annotations, ...revisionTimeAnnotation(revision, known.nowMs) },
+  };
+  const metadata = { ...found.metadata, ...dated, labels: { ...labels, [rules.hashLabel]: hash } };
   const isUpToDate = found === newest && labels?.[rules.hashLabel] !== undefined;
   return {
     current: name,

@@ -91,7 +91,7 @@ export class Rollout {
   }
 
   #refreshNewSet(set: ReplicaSet): void {
-    const annotations = newestAnnotations(this.deployment, set.metadata.annotations, this.#nextRevision);
+    const annotations = newestAnnotations(this.deployment, set.metadata.annotations, this.#nextRevision, this.nowMs);
     const minReadySeconds = this.deployment.spec?.minReadySeconds;
     const sameSeconds = (set.spec?.minReadySeconds ?? 0) === (minReadySeconds ?? 0);
     if (annotations !== set.metadata.annotations || !sameSeconds) {

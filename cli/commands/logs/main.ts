@@ -3,11 +3,14 @@ import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { ResourceTypes } from '../../../client/resource-types.js';
+import { responseTimeMs } from '../../../client/response-time.js';
+import { ForegroundClock } from '../../../runtime/process/clock.js';
 import type { PurgeResult, SearchItem, SearchSummary } from '../../../schemas/logs/log-search.js';
 import type { NodeFailure } from '../../../schemas/messages/node-queries.js';
 import { commandText } from '../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { failureLines, gapText, lineText } from './logs-view.js';
+import { type OpenedSearch, resumeSearch } from './resume-search.js';
 import {
   lineParameters,
   type LogsOptions,
@@ -38,8 +41,13 @@ export async function runLogs(targets: readonly string[], options: LogsOptions, 
       ...selectorParameters(options, client.namespace),
       ...(await targetParameters(client, targets, options)),
     };
-    if (options.purge) await purge(client, selector, options);
-    else await search(await client.open('GET', PATH, { query: { ...selector, ...lines } }), options, isTailDefault);
+    if (options.purge) return await purge(client, selector, options);
+    const open = async (resumed: Parameters): Promise<OpenedSearch> => {
+      const response = await client.open('GET', PATH, { query: { ...selector, ...lines, ...resumed } });
+      return { openedMs: responseTimeMs(response), batches: batchesOf(response) };
+    };
+    const batches = follow ? resumeSearch({ clock: new ForegroundClock(), open, warn }) : (await open({})).batches;
+    await search(batches, options, isTailDefault);
   } catch (error) {
     const isOld = error instanceof ServerError && error.status.code === 404 && !error.status.reason;
     if (isOld) throw new Error(`this cluster has no log search: upgrade it, or use ${commandText('k', 'logs POD')}`);
@@ -90,7 +98,7 @@ async function* batchesOf(response: Readable): AsyncGenerator<SearchItem[]> {
   }
 }
 
-async function search(response: Readable, options: LogsOptions, isTailDefault: boolean): Promise<void> {
+async function search(batches: OpenedSearch['batches'], options: LogsOptions, isTailDefault: boolean): Promise<void> {
   const failures: NodeFailure[] = [];
   let summary: SearchSummary | undefined;
   let output: string[] = [];
@@ -100,7 +108,7 @@ async function search(response: Readable, options: LogsOptions, isTailDefault: b
     output = [];
     if (isFull) await once(process.stdout, 'drain');
   };
-  for await (const items of batchesOf(response)) {
+  for await (const items of batches) {
     for (const item of items) {
       if (options.output === 'json') output.push(JSON.stringify(item));
       else if (item.kind === 'Line') output.push(lineText(item, options));
@@ -114,8 +122,7 @@ async function search(response: Readable, options: LogsOptions, isTailDefault: b
     }
     await flush();
   }
-  if (!summary || options.follow)
-    throw new Error('the API server closed the connection before the search had finished');
+  if (!summary) throw new Error('the API server closed the connection before the search had finished');
   if (summary.failedNodes > 0) process.exitCode = INCOMPLETE;
 }
 

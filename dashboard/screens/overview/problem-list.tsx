@@ -80,7 +80,7 @@ function ProblemItem({ problem }: { problem: Problem }): ReactElement {
           {newest && earlier && (
             <>
               {' '}
-              · revision {newest.number}, from <Age time={newest.source.metadata.creationTimestamp} ago />
+              · revision {newest.number}, from <Age time={newest.time} ago />
               {newest.changeCause && (
                 <>
                   : “<Text>{newest.changeCause.slice(0, 100)}</Text>”

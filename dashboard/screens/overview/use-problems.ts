@@ -49,6 +49,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   LogSinkFailing: 'Log sink failing',
   LogSinkLagging: 'Log sink lagging',
   AlertReceiverFailing: 'Alert receiver failing',
+  OperatorFailing: 'Operator failing',
   HelmChartFailed: 'Helm release failing',
   ControllersOff: 'Controllers off',
   SetAside: 'Set aside',

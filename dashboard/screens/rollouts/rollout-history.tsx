@@ -91,7 +91,7 @@ export function RolloutHistory({ workload }: { workload: KubeObject }): ReactEle
       header: 'Created',
       align: 'right',
       wide: true,
-      cell: ({ source }) => <Age time={source.metadata.creationTimestamp} ago />,
+      cell: ({ time }) => <Age time={time} ago />,
     },
     { header: '', cell: actionsOf },
   ];

@@ -118,7 +118,7 @@ export async function reportWorkload(
   const next = { ...object, metadata: sets?.metadata ?? object.metadata, status };
   const invalid = status ? await writeStatus(client, kind, object, next) : [];
   if (sets) {
-    await sets.write(client, combineCounts(report));
+    await sets.write(client, combineCounts(report), report.nowMs);
     const deadlineMs = progressDeadlineMs(
       object as Deployment,
       (status as { conditions: DeploymentCondition[] }).conditions,

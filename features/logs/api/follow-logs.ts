@@ -41,6 +41,10 @@ export class LogFollower {
     signal.addEventListener('abort', unsubscribe);
   }
 
+  has(node: string): boolean {
+    return this.#wanted.has(node);
+  }
+
   add(node: string): void {
     if (this.#wanted.size < NODES_MAX) {
       this.#wanted.add(node);

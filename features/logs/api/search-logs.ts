@@ -27,7 +27,11 @@ const HEADERS = { 'content-type': 'application/x-ndjson', 'x-content-type-option
 export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
   const { deps, request, attributes } = call;
   const scope = await authorize(call);
-  const { selection, tail, follow, timeoutMs } = searchOptionsOf(request.target, call.query, deps.clock.now());
+  const { selection, tail, follow, resumeAt, timeoutMs } = searchOptionsOf(
+    request.target,
+    call.query,
+    deps.clock.now(),
+  );
   const query: LogQuery = { ...selection, scope, tail, timeoutMs, follow: follow ? 'history' : undefined };
   const members = await findMembers(call);
   const [querier, nodes] = [querierOf(call), members?.names ?? (await nodesOf(call))];
@@ -63,11 +67,13 @@ export async function searchLogs(call: QueryCall): Promise<ApiResponse> {
       if (pods) follower.watch(pods, call.query.has('node') ? nodes : undefined);
       else if (follow) for (const node of nodes) follower.add(node);
       sink.onClose(() => closed.abort());
-      const ends = await searchPast(search, nodes);
+      // After a restart, a node may not be back yet, or may still be archiving the lines of the outage.
+      const searched = resumeAt ? nodes.filter((node) => !follower.has(node)) : nodes;
+      const ends = await searchPast(search, searched);
       freeSearching!();
       if (!follow) return sink.end();
       timer.cancel();
-      follower.start((node) => ends.get(node) ?? startTime);
+      follower.start((node) => ends.get(node) ?? resumeAt ?? startTime);
     } catch {
       closed.abort();
       sink.abort(); // Without its summary, the response does not look complete.

@@ -14,6 +14,8 @@ export interface SearchOptions {
   /** Undefined for all lines. */
   readonly tail: number | undefined;
   readonly follow: boolean;
+  /** The time from which a client that has lost its connection follows. */
+  readonly resumeAt: string | undefined;
   readonly timeoutMs: number;
 }
 
@@ -25,7 +27,7 @@ const SELECTORS = {
 } as const;
 /** kubectl adds `timeout` for --request-timeout, which it enforces itself. */
 const ALWAYS = ['source', 'node', 'timeoutSeconds', 'timeout'];
-const OF_SEARCHES = ['sinceSeconds', 'sinceTime', 'untilTime', 'pattern', 'stream', 'tail', 'follow'];
+const OF_SEARCHES = ['sinceSeconds', 'sinceTime', 'untilTime', 'pattern', 'stream', 'tail', 'follow', 'resume'];
 const PODS_MAX = 500;
 /** The end of the year 9999, after which times would no longer compare as strings. */
 const SECONDS_MAX = 253_402_300_799;
@@ -73,10 +75,13 @@ export function searchOptionsOf(target: string, query: Query, nowMs: number): Se
   if (stream !== undefined && stream !== 'stdout' && stream !== 'stderr')
     throw invalid('stream', 'must be stdout or stderr');
   const tail = integerOf(query, 'tail', -1, searchLimits.tailMax) ?? searchLimits.tailDefault;
+  const resume = query.boolean('resume') ?? false;
+  if (resume && !(follow && since && tail < 0)) throw invalid('resume', 'needs follow, sinceTime and tail=-1');
   return {
     selection: { ...selector, since, until, stream, pattern: patternOf(query.get('pattern')) },
     tail: tail < 0 ? undefined : tail,
     follow,
+    resumeAt: resume ? since : undefined,
     timeoutMs: timeoutMsOf(query),
   };
 }

@@ -77,11 +77,15 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   const restarts =
     restartCount > 0 ? ` It has restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}.` : '';
   const sinceMs = isBackingOff ? sinceOf(pod, conditionWith(pod, 'Ready', 'False')) : endedMs;
+  // The status has only the last run, and the pod may become ready in each.
+  const beganWith = { reasons: ['BackOff'], prefix: `Back-off restarting failed container ${container.name} ` };
   if (last.reason === 'OOMKilled') {
     const untilMs = state?.running ? endedMs + STABLE_MS : undefined;
     const { cause, advice } = describeOutOfMemory(pod, container);
     const history = `troupe top ${argumentsOf(pod)} --since 1h --containers`;
-    return [{ reason: 'OOMKilled', sinceMs, untilMs, cause: cause + restarts, advice, command: history, log }];
+    return [
+      { reason: 'OOMKilled', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command: history, log },
+    ];
   }
   const ranMs = endedMs - timeOr(pod, last.startedAt);
   const isOver = last.exitCode === 0 && state?.terminated !== undefined && pod.spec.restartPolicy !== 'Always';
@@ -92,7 +96,9 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   const { cause, advice } = describeCrash(container, last);
   const event = { reasons: ['Unhealthy'], prefix: container.livenessProbe ? 'Liveness' : 'Startup' };
   const probed = (container.livenessProbe ?? container.startupProbe) && { event };
-  return [{ reason: 'CrashLoop', sinceMs, untilMs, cause: cause + restarts, advice, command, log, ...probed }];
+  return [
+    { reason: 'CrashLoop', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command, log, ...probed },
+  ];
 }
 
 function describeOutOfMemory(pod: Pod, { name, resources }: Container): Pick<Finding, 'cause' | 'advice'> {

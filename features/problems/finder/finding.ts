@@ -27,6 +27,8 @@ export interface Finding {
   /** Replaces the reason's alert name. */
   readonly alert?: string;
   readonly sinceMs: number;
+  /** For a state that recurs: the problem began with the first of these Events. */
+  readonly beganWith?: Pick<EventQuery, 'reasons' | 'prefix'>;
   /** How long the state is normal. Defaults to 0. */
   readonly graceMs?: number;
   /** When the finding expires, if it is about something that happened. */

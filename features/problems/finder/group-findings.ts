@@ -6,6 +6,8 @@ import type { Finding } from './finding.js';
 /** A finding that applies now. */
 export interface Report {
   readonly finding: Finding;
+  /** When the problem began, if that was before this finding. */
+  readonly startMs?: number;
   readonly object: ProblemObject;
   readonly owner: ProblemObject;
   readonly event: string | undefined;
@@ -52,7 +54,9 @@ function merge(all: readonly Report[]): FoundProblem {
     reason,
     alert: finding.alert ?? alert,
     severity,
-    since: formatTime(reports.at(-1)!.finding.sinceMs),
+    since: formatTime(
+      reports.reduce((first, one) => Math.min(first, one.startMs ?? one.finding.sinceMs), finding.sinceMs),
+    ),
     cause: shorten(finding.cause),
     event: event && shorten(event),
     advice,

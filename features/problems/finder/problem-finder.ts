@@ -10,6 +10,7 @@ import type { CacheEntry, ResourceCaches } from '../../../runtime/views/resource
 import { ClaimUsages } from './claim-usages.js';
 import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
 import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
+import { findFailingOperators } from './operator-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
 import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
@@ -18,7 +19,7 @@ import { UnknownVolumes } from './unknown-volumes.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
-  readonly kinds: Pick<KindCatalog, 'byType'>;
+  readonly kinds: Pick<KindCatalog, 'byType' | 'byGroupAndKind'>;
   readonly clock: Clock;
   /** Without it, volumes are not measured. */
   readonly bus?: Pick<Bus, 'openStream'> | undefined;
@@ -76,6 +77,8 @@ export class ProblemFinder {
       if (rule.type === 'nodes') hidingNodes = findHidingNodes(lostNodes, await scope.list('nodes'));
     }
     reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
+    for (const [entry, finding] of await findFailingOperators(scope, kinds))
+      reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
     const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));
     for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
       reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
@@ -163,8 +166,10 @@ async function reportsOf(
     const { object, namespace, name } = entry;
     const { kind } = object;
     const command = finding.command ?? `kubectl describe ${kind.toLowerCase()} ${argumentsOf(object)}`;
+    const startMs = finding.beganWith ? await scope.startOf(entry, finding.beganWith, sinceMs) : sinceMs;
     reports.push({
       finding,
+      startMs,
       event,
       command,
       object: { kind, namespace, name },

@@ -1,11 +1,10 @@
 /** The objects that one search for problems may read, with their owners and Events. */
 import { controllerOf, type Event, keyOf } from '../../../schemas/meta/object.js';
-import { parseTime } from '../../../schemas/meta/time.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { ProblemObject } from '../../../schemas/problems/problem.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../../../runtime/views/resource-cache.js';
-import { type EventQuery, type ListLookup, type Lookup, MINUTE } from './finding.js';
+import { type EventQuery, type ListLookup, type Lookup, MINUTE, timeOr } from './finding.js';
 
 export interface ProblemQuery {
   /** Cluster-scoped objects are searched only without it. */
@@ -18,6 +17,8 @@ export interface ProblemQuery {
 const EVENT_AGE_MAX_MS = 20 * MINUTE;
 /** The kinds between a pod and its top-level owner. */
 const INTERMEDIATE_TYPES: Readonly<Record<string, string>> = { ReplicaSet: 'replicasets.apps', Job: 'jobs.batch' };
+
+const timeOf = (event: Event): number => timeOr(event, event.lastTimestamp);
 
 function memoize<V>(known: Map<string, V>, key: string, create: () => V): V {
   if (!known.has(key)) known.set(key, create());
@@ -84,20 +85,33 @@ export class ProblemScope {
   }
 
   /** Returns the message of the object's latest recent Event that matches. Events are loaded on first use. */
-  async eventOf({ uid, namespace }: CacheEntry, query: EventQuery, nowMs: number): Promise<string | undefined> {
+  async eventOf(entry: CacheEntry, query: EventQuery, nowMs: number): Promise<string | undefined> {
+    const [latest] = await this.#eventsOf(entry, query);
+    const applies = latest && nowMs - timeOf(latest) < EVENT_AGE_MAX_MS && query.reasons.includes(latest.reason ?? '');
+    return applies ? latest.message?.trim() : undefined;
+  }
+
+  /** Returns the start of the unbroken series of matching Events that reaches `sinceMs`, or else that time. */
+  async startOf(entry: CacheEntry, query: EventQuery, sinceMs: number): Promise<number> {
+    let startMs = sinceMs;
+    for (const event of await this.#eventsOf(entry, query))
+      if (startMs - timeOf(event) < EVENT_AGE_MAX_MS) startMs = Math.min(startMs, timeOr(event, event.firstTimestamp));
+    return startMs;
+  }
+
+  /** Newest first. */
+  async #eventsOf({ uid, namespace }: CacheEntry, query: EventQuery): Promise<Event[]> {
     const { reasons, clearedBy = [], prefix = '' } = query;
     this.#events ??= this.list('events').then((all) =>
       Map.groupBy(all, ({ fields }) => fields?.['involvedObject.uid']),
     );
-    const timeOf = (event: Event) => parseTime(event.lastTimestamp ?? event.metadata.creationTimestamp);
-    const [latest] = ((await this.#events).get(uid) ?? [])
+    return ((await this.#events).get(uid) ?? [])
       .filter(
         (entry) => entry.namespace === namespace && [...reasons, ...clearedBy].includes(entry.fields?.['reason'] ?? ''),
       )
       .map(({ object }) => object as Event)
-      .filter((event) => (event.message ?? '').startsWith(prefix) && nowMs - timeOf(event) < EVENT_AGE_MAX_MS)
+      .filter((event) => (event.message ?? '').startsWith(prefix))
       .sort((a, b) => timeOf(b) - timeOf(a));
-    return latest && reasons.includes(latest.reason ?? '') ? latest.message?.trim() : undefined;
   }
 
   #mayList(kind: KindDefinition, namespace: string | undefined): Promise<boolean> {

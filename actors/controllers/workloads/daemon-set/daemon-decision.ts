@@ -65,10 +65,10 @@ const SELECTS_ALL = {
   message: 'This daemon set is selecting all pods. A non-empty selector is required.',
 } as const;
 
-function historyFor({ owner, pods, revisions }: WorkloadObservation<DaemonSet> & DaemonFacts): History {
+function historyFor({ owner, pods, revisions, nowMs }: WorkloadObservation<DaemonSet> & DaemonFacts): History {
   const hashes = new Set(pods.map(hashOf));
   const isLive = ({ metadata }: ControllerRevision) => hashes.has(hashOf(metadata));
-  return historyOf(owner, { ...revisions, isLive }, daemonSetHistory);
+  return historyOf(owner, { ...revisions, isLive, nowMs }, daemonSetHistory);
 }
 
 function rulesOf(

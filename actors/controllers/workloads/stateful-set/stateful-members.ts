@@ -71,11 +71,11 @@ export interface Versions {
   readonly update: Version;
 }
 
-export function versionsOf({ owner, pods, revisions }: StatefulObservation): Versions {
+export function versionsOf({ owner, pods, revisions, nowMs }: StatefulObservation): Versions {
   const { currentRevision } = owner.status ?? {};
   const names = new Set([currentRevision, ...pods.map(revisionOf)]);
   const isLive = ({ metadata }: { metadata: { name: string } }) => names.has(metadata.name);
-  const history = historyOf(owner, { ...revisions, isLive }, statefulSetHistory);
+  const history = historyOf(owner, { ...revisions, isLive, nowMs }, statefulSetHistory);
   const update = { name: history.current, template: owner.spec.template };
   const current = revisions.owned.find(({ metadata }) => metadata.name === currentRevision);
   if (!current || currentRevision === update.name) return { history, update, current: update };

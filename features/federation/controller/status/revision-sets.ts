@@ -41,7 +41,7 @@ export class RevisionSets {
   }
 
   /** Takes one step for each ReplicaSet. Its change causes the next reconcile. */
-  async write(client: ResourceClient, counts: Counts): Promise<void> {
+  async write(client: ResourceClient, counts: Counts, nowMs: number): Promise<void> {
     const { deployment } = this;
     const limit = deployment.spec?.revisionHistoryLimit ?? Infinity;
     const replicas = replicasOf(deployment);
@@ -59,7 +59,7 @@ export class RevisionSets {
     const remove = (set: ReplicaSet) =>
       client.delete(replicaSet.type, keyOfObject(set), { preconditions: { uid: set.metadata.uid } });
     const current = this.#current;
-    const annotations = current && newestAnnotations(deployment, current.metadata.annotations, this.#revision);
+    const annotations = current && newestAnnotations(deployment, current.metadata.annotations, this.#revision, nowMs);
     const writes = [
       current ? update(client, current, replicas, status, annotations) : create(),
       ...this.#old.map((set, index) => (index < limit ? update(client, set, 0, { replicas: 0 }) : remove(set))),
