@@ -93,7 +93,12 @@ export class NodeDns {
     throw new Error(explainError(failure as NodeJS.ErrnoException));
   }
 
-  serveFrom(subscriptions: FeedSubscriptions, ingress: IngressNames, pods: () => Iterable<LocalPod>): void {
+  serveFrom(
+    subscriptions: FeedSubscriptions,
+    ingress: IngressNames,
+    pods: () => Iterable<LocalPod>,
+    routesServices: () => boolean,
+  ): void {
     const { domain, upstream, address: serviceAddress } = this.deps;
     const feeds = {
       services: subscriptions.subscribe(serviceFeed),
@@ -113,6 +118,7 @@ export class NodeDns {
       feeds,
       podAt: (address) => podAt(pods(), address)?.pod.metadata,
       areRecordsMissing,
+      routesServices,
       ingressAddressOf: ingress.addressFor,
     });
     this.#started = this.#start((waitedMs) => mayTakeOver([...pods()], areCurrent(), waitedMs), {
@@ -126,6 +132,7 @@ export class NodeDns {
         clients: clientsOf([...pods()]),
         ingress: ingress.servedHosts,
         areRecordsMissing: areRecordsMissing(),
+        routesServices: routesServices(),
       }),
     });
   }

@@ -12,15 +12,25 @@ export interface ResolverSources extends Pick<ResolverDependencies, 'zone' | 'ar
   /** The cluster IP of the Service kube-system/kube-dns. */
   readonly serviceAddress: string;
   readonly upstream: UpstreamChoice | undefined;
+  readonly routesServices: () => boolean;
   readonly feeds: DnsFeeds;
   readonly podAt: AliasDependencies['podAt'];
 }
 
 export function createResolver(
   { clock, random, logger }: Pick<ForwarderDependencies, 'clock' | 'random' | 'logger'>,
-  { zone, serviceAddress, upstream, feeds, podAt, areRecordsMissing, ingressAddressOf }: ResolverSources,
+  {
+    zone,
+    serviceAddress,
+    upstream,
+    feeds,
+    podAt,
+    routesServices,
+    areRecordsMissing,
+    ingressAddressOf,
+  }: ResolverSources,
 ): Resolver {
-  const records = new FeedRecords(feeds, () => clock.now());
+  const records = new FeedRecords(feeds, () => clock.now(), routesServices);
   const servers = new ChosenServers(clock, [serviceAddress, ...zone.addresses], upstream);
   return new Resolver({
     zone,

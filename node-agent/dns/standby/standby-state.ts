@@ -15,6 +15,7 @@ export interface StandbySettings {
   readonly clients: Readonly<Record<string, Pick<ObjectMeta, 'namespace' | 'labels'>>>;
   readonly ingress: ServedHosts | undefined;
   readonly areRecordsMissing: boolean;
+  readonly routesServices: boolean;
 }
 
 /** Parses the lines that the agent has sent to its holder. */
@@ -45,6 +46,7 @@ export function parseStandbyState(text: string): ResolverSources {
     // No pod is adopted later, so the query of an unknown client need not wait.
     podAt: (address) => clients[address] ?? {},
     areRecordsMissing: () => areRecordsMissing,
+    routesServices: () => settings.routesServices,
     ingressAddressOf: (name) => (isServed(name) ? ingress?.address : undefined),
   };
 }
