@@ -205,3 +205,21 @@ test('a period stays due until a run succeeds, and a timer that is not called is
   t.deepEqual([at(3_599_999).every('backup', hour), at(3_600_000).every('backup', hour)], [false, true]);
   t.deepEqual([at(3_599_999).timer('expiry', hour), at(3_600_000).timer('expiry', hour)], [false, true]);
 });
+
+test('an operator reports that a failure lasts, and that it has recovered', async (t) => {
+  const cluster = new FakeCluster();
+  let isBroken = true;
+  const reconcile = () => (isBroken ? Promise.reject(new Error('no quota')) : undefined);
+  cluster.start(operator(Node, { name: 'a', reconcile }));
+  await cluster.clock.advance(200_000);
+  isBroken = false;
+  await cluster.clock.advance(400_000);
+  t.deepEqual(
+    cluster.writes.map(({ body }) => [body['reason'], body['count'] > 1]),
+    [
+      ['ReconcileFailed', false],
+      ['ReconcileFailed', true],
+      ['ReconcileRecovered', false],
+    ],
+  );
+});

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { revisionTimeOf } from '../../../../../schemas/workloads/revision-time.js';
 import { nextRollout } from '../../../../../actors/controllers/workloads/next-rollout.js';
 
 const nowMs = Date.parse('2026-06-01T00:00:00Z');
@@ -163,6 +164,8 @@ test('a rollback gives the old ReplicaSet the newest revision and records its re
   const [back] = plan.updates.filter((set) => set.metadata.name === 'web-v1');
   t.is(back?.metadata.annotations?.['deployment.kubernetes.io/revision'], '3');
   t.is(back?.metadata.annotations?.['deployment.kubernetes.io/revision-history'], '1');
+  t.is(revisionTimeOf(back!.metadata, 3), '2026-06-01T00:00:00Z');
+  t.is(revisionTimeOf(back!.metadata, 5), back!.metadata.creationTimestamp);
   t.is(back?.spec?.replicas, 3);
   t.is(plan.deployment.metadata.annotations?.['deployment.kubernetes.io/revision'], '3');
 });

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { revisionTimeOf } from '../../../../../schemas/workloads/revision-time.js';
 import { revisionData, templateOf } from '../../../../../actors/controllers/workloads/revision-data.js';
 import {
   daemonSetHistory,
@@ -116,6 +117,13 @@ test('each template gets a higher revision number, and a rollback renumbers the 
   t.is(ownerReferences![0]!.uid, 'u');
   t.deepEqual(afterRollouts(['a', 'a', 'b']).shown, { a: 1, b: 2 });
   t.deepEqual(afterRollouts(['a', 'b', 'a']).shown, { a: 3, b: 2 });
+});
+
+test('a rollback dates the revision that it reuses', (t) => {
+  const { revisions } = afterRollouts(['a', 'b']);
+  const known = { ...knownOf(revisions), nowMs: Date.parse('2026-06-01T00:00:00Z') };
+  const after = written(revisions, historyOf(aDaemonSet('a'), known, daemonSetHistory));
+  t.is(revisionTimeOf(after.find(({ revision }) => revision === 3)!.metadata, 3), '2026-06-01T00:00:00Z');
 });
 
 test('a restarted controller reuses the revision that it had created', (t) => {
