@@ -18,6 +18,7 @@ import type { ReportOrder } from './report-order.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { recordDataNode } from './record-data-node.js';
+import { hasCompleted, runsOnce } from '../../schemas/stacks/pod-settings.js';
 
 /** Shorter than the agent's timeout for a report. */
 const TAKE_BACK_MS = 8_000;
@@ -105,6 +106,8 @@ export class PodReports {
     });
     if (stored && stackOf(stored) !== undefined && status.phase === 'Running')
       await recordDataNode(this.self.client, stored, hasUnclaimedVolumes === true);
+    if (stored && runsOnce(stored) && hasCompleted(status) && isNewest())
+      await (await import('./record-completion.js')).recordCompletion(this.self.client, stored);
   }
 
   /**

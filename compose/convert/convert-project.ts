@@ -16,6 +16,7 @@ import { metadataOf, type ProjectScope, type ServiceScope } from './scope.js';
 import { dependenciesOf, startOrder } from './start-order.js';
 import { validateObjects } from './validate-objects.js';
 import { workloadOf } from './workload.js';
+import { withPodSettings } from './pod-settings.js';
 
 const mountedObjects = ({ mounts }: PlannedService): Manifest[] =>
   [...mounts.values()].flatMap(({ object }) => object ?? []);
@@ -42,7 +43,7 @@ function planServices(shared: ProjectScope): PlannedService[] {
 function convertService(planned: PlannedService, placement: Placement): ConvertedService {
   const { name, project, mode } = planned.scope;
   const { template, secrets } = podTemplateOf(planned, placement);
-  const workload = workloadOf(planned, template);
+  const workload = withPodSettings(planned, workloadOf(planned, template));
   validateObjects(planned, workload);
   return {
     name,

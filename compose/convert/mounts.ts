@@ -97,6 +97,9 @@ export const claimsOf = (mounts: Mounts): string[] => [
   ...new Set([...mounts.values()].flatMap(({ volume }) => volume.persistentVolumeClaim?.claimName ?? [])),
 ];
 
+/** For a volume that is not a claim. */
+export const volumeNameAt = (mountPath: string): string => `${slugOf(mountPath)}-${hashOf(mountPath)}`;
+
 export interface PodVolumes {
   readonly volumes: Volume[] | undefined;
   readonly volumeMounts: Container['volumeMounts'];
@@ -109,7 +112,7 @@ export function podVolumesOf(mounts: Mounts, anchor: string | undefined): PodVol
   const filled = new Set<string>();
   const volumeMounts = [...mounts].map(([mountPath, { volume, options, fill }]) => {
     const claim = volume.persistentVolumeClaim?.claimName;
-    const name = claim ? uniqueName(claim) : `${slugOf(mountPath)}-${hashOf(mountPath)}`;
+    const name = claim ? uniqueName(claim) : volumeNameAt(mountPath);
     volumes.set(name, { name, ...volume });
     if (fill) filled.add(name);
     return { name, mountPath, ...options };

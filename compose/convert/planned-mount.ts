@@ -9,6 +9,8 @@ export interface PlannedMount {
   readonly path: KeyPath;
   readonly volume: Omit<Volume, 'name'>;
   readonly options?: MountOptions;
+  /** The mount flags of a volume in memory. */
+  readonly flags?: readonly string[];
   /** The node whose disk has the source. */
   readonly node?: string;
   /** Whether an empty volume gets the image's files. */

@@ -9,7 +9,7 @@ export const WARNINGS = {
   dns: 'ignored, because pods use the cluster DNS; set its upstream servers with --dns-upstream',
   'network-option': "ignored, because all pods get their addresses from the cluster's pod network",
   rollout: 'ignored, because a failed rollout stops and is not rolled back; use kubectl rollout undo',
-  'restart-timing': "ignored, because restarts follow Kubernetes' back-off",
+  'restart-timing': "ignored, because restarts follow Docker's back-off",
   'always-restarted': 'the service runs as a %s, so it is restarted after every exit',
   'stop-first': 'the old container stops first, because the new one could not run beside it on its node',
   'endpoint-mode': 'ignored, because it is neither vip nor dnsrr',

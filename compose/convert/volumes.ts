@@ -65,7 +65,7 @@ function planWithOptions(scope: ServiceScope, key: string, volume: Volume, path:
   );
   if (users.length > 1) return notices.refuse('volume-driver', optionsPath, 'a tmpfs that several services share');
   ignore([]);
-  return { ...planTmpfs(scope, options, optionsPath), fill: true };
+  return { ...planTmpfs(scope, options, optionsPath, []), fill: true };
 }
 
 /** Compose keeps an anonymous volume when it replaces the container, but gives each replica its own. */

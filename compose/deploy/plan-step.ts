@@ -8,6 +8,7 @@ import { hasCondition, isTerminating } from './stack-objects.js';
 import { JOB_HASH, PROJECT_DIRECTORY, templateOf } from './stamp-workloads.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { lacksRoom } from './address-steps.js';
+import { POD_SETTINGS } from '../../schemas/stacks/pod-settings.js';
 
 export interface Step {
   readonly object: Manifest;
@@ -19,7 +20,7 @@ export interface Step {
   readonly live: KubeObject | undefined;
 }
 
-const RECORDS = [stackAnnotations.imageVolumes, PROJECT_DIRECTORY];
+const RECORDS = [...POD_SETTINGS, stackAnnotations.imageVolumes, PROJECT_DIRECTORY];
 
 export const isUnchanged = ({ action }: Step): boolean => action === 'keep' || action === 'annotate';
 

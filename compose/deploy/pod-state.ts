@@ -3,9 +3,10 @@ import { parseDurationMs } from '../../schemas/go/duration.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { ContainerStatus, Event, Pod } from '../../schemas/meta/object.js';
 import type { Service } from '../project.js';
+import { RUN_ONCE } from '../../schemas/stacks/pod-settings.js';
 
 export interface State {
-  /** `finished` is a service without a restart policy that exited with 0, and that its Deployment would repeat. */
+  /** `finished` is a service without a restart policy that exited with 0. */
   readonly phase: 'starting' | 'ready' | 'completed' | 'finished' | 'failed';
   readonly detail: string;
   /** The pod whose log explains a failure, and whether that is the log of an earlier run. */
@@ -30,14 +31,16 @@ export interface PodContext {
 
 type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
 
-/** A container that exits at once is Ready for a moment. Compose first looks after the same time. */
+/** On a node of an earlier release, a container that exits at once is Ready for a moment. */
 const SETTLE_MS = 500;
 const SETTLE_AFTER_CRASH_MS = 5_000;
 /** For problems that usually pass, such as a Secret that has not reached the node. */
 const GRACE_MS = 5_000;
 const VOLUME_GRACE_MS = 60_000;
-/** The third exit follows 10 s of back-off, and the fourth 30 s. */
+/** A container that restarts has failed once it has exited this often, and for this long. */
 const EXITS_MAX = 3;
+const CRASHING_MS = 10_000;
+const CRASHING_DEPENDENT_MS = 30_000;
 /** Longer than any back-off before the last permitted exit. */
 const BACK_OFF_MS_MAX = 25_000;
 const PULL_REASONS = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError'];
@@ -102,15 +105,20 @@ function crashState(pod: Pod, container: ContainerStatus, context: PodContext): 
   const restarts =
     (service.restart ?? service.deploy?.restart_policy) !== undefined && pod.spec.restartPolicy !== 'Never';
   const isFinal = !restarts && earlierRestarts === undefined;
-  const isServer = service.ports !== undefined || service.healthcheck?.test !== undefined;
+  const isServer =
+    service.ports !== undefined ||
+    service.healthcheck?.test !== undefined ||
+    pod.metadata.annotations?.[RUN_ONCE] === 'false';
   if (last.exitCode === 0 && pod.spec.restartPolicy !== 'Always') return starting('running to completion');
-  if (last.exitCode === 0 && isFinal && !isServer) return { phase: 'finished', detail };
+  if (last.exitCode === 0 && !isServer && (isFinal || (!restarts && !state.running)))
+    return { phase: 'finished', detail, isStuck: true };
   if (isFinal || pod.status?.phase === 'Failed' || last.reason === 'StartError')
     return { phase: 'failed', detail, log, isStuck: true };
   // Without a health check on its dependency, a service often exits until that accepts connections.
   const mayWait = Object.values(service.depends_on ?? {}).some(({ condition }) => condition === 'service_started');
   const ageMs = context.ageMs(`${pod.metadata.uid} ${restartCount} ${state.running ? 'running' : 'down'}`);
-  if (exits >= EXITS_MAX + Number(mayWait) || (!state.running && ageMs > BACK_OFF_MS_MAX))
+  const hasLasted = context.ageMs(`${pod.metadata.uid} crashing`) >= (mayWait ? CRASHING_DEPENDENT_MS : CRASHING_MS);
+  if (!state.running && ((hasLasted && exits >= EXITS_MAX + Number(mayWait)) || ageMs > BACK_OFF_MS_MAX))
     return { phase: 'failed', detail: `${detail} and keeps restarting`, log, isStuck: true };
   if (state.running && ageMs >= SETTLE_AFTER_CRASH_MS) return undefined;
   return { phase: 'starting', detail: `${detail}; restarting`, log, isStuck: !state.running };
@@ -127,7 +135,7 @@ function runningState(pod: Pod, { ready, restartCount }: ContainerStatus, contex
   const isProbed = pod.spec.containers[0]!.readinessProbe !== undefined;
   if (ready && (isProbed || earlierRestarts !== undefined || ageMs >= SETTLE_MS))
     return { phase: 'ready', detail: isProbed ? 'healthy' : 'running' };
-  if (ready) return starting('starting');
+  if (ready || (!isProbed && ageMs < 4 * SETTLE_MS)) return starting('starting');
   const log = { pod, previous: false };
   const failure = events.findLast(({ reason }) => reason === 'Unhealthy')?.message;
   if (failure === undefined) return { ...starting('waiting for its health check'), log };

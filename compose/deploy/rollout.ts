@@ -4,11 +4,12 @@ import type { ServiceDependency } from '../convert/conversion.js';
 import type { ServicePlan } from './plan.js';
 import type { Step } from './plan-step.js';
 import type { ServiceObserver, ServiceState } from './service-observer.js';
-import type { StackApi } from './stack-api.js';
+import { hasCode, ignoring, type StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import type { WatchedObjects } from './watched-objects.js';
 import { isAddressService, lacksRoom } from './address-steps.js';
 import { serviceOf } from './stack-objects.js';
+import { RUN_ONCE, runsOnce, STOPPED_REPLICAS } from '../../schemas/stacks/pod-settings.js';
 
 export interface RolloutContext {
   readonly api: StackApi;
@@ -112,6 +113,15 @@ export class Rollout {
     await Promise.all(steps.map((step) => applyStep(this.context, step)));
     if (workloadStep.action === 'replace') reporter.progress(`${name}: replacing its ${workloadStep.object.kind}`);
     let workload = await applyStep(this.context, workloadStep);
+    await Promise.all(
+      observer.podsWithOldPolicy(service, workload).map((pod) =>
+        api.annotate(pod, RUN_ONCE, String(runsOnce(workload))).catch((error: unknown) => {
+          ignoring(403, 404)(error);
+          if (runsOnce(pod) && hasCode(error, 403))
+            reporter.warn(`${name}: restart applies from its next pod on, because you may not patch pods`);
+        }),
+      ),
+    );
     const stuck = observer.takeStuckPods(service, workload);
     if (stuck.length > 0) {
       this.#restarted.add(name);
@@ -131,13 +141,14 @@ export class Rollout {
     this.#states.set(name, state);
     if (state.detail !== before?.detail) reporter.progress(`${name}: ${state.detail}`);
     if (state.phase !== 'finished') return;
-    const isScalable = workload.kind === 'Deployment';
-    reporter.warn(
-      `${name} exited with code 0, ${isScalable ? 'and was scaled to 0 so that it does not run' : 'so it runs'} again and again. ` +
-        'Set `restart: "no"` on a service that is meant to finish',
+    if (workload.kind !== 'Deployment')
+      return reporter.warn(`${name} exited with code 0, so it runs again and again, because it is global`);
+    // The cluster does the same a few seconds later, unless it is of an earlier release or has only copies.
+    const spec = workload['spec'] as { readonly replicas: number };
+    const annotations = { ...workload.metadata.annotations, [STOPPED_REPLICAS]: String(spec.replicas) };
+    this.#inBackground(
+      api.apply({ ...workload, metadata: { ...workload.metadata, annotations }, spec: { ...spec, replicas: 0 } }),
     );
-    if (isScalable)
-      this.#inBackground(api.apply({ ...workload, spec: { ...(workload['spec'] as object), replicas: 0 } }));
   }
 
   #isMet({ service, condition, required }: ServiceDependency): boolean {

@@ -14,6 +14,7 @@ import { lasting, podState, type State, starting } from './pod-state.js';
 import { currentOwner, hasCondition, isCurrent, isTerminating, serviceOf, wantedPods } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 import { POLL_MS, type WatchedObjects } from './watched-objects.js';
+import { RUN_ONCE, runsOnce } from '../../schemas/stacks/pod-settings.js';
 
 export interface ServiceState extends State {
   /** All its containers have started, whatever became of them. */
@@ -66,6 +67,14 @@ export class ServiceObserver {
     return stuck;
   }
 
+  /** Returns the pods that stay although `restart` has changed, or that an earlier release created. */
+  podsWithOldPolicy(service: ServicePlan, workload: KubeObject): Pod[] {
+    if (this.isDistributed || workload.metadata.annotations?.[RUN_ONCE] === undefined) return [];
+    return this.watched
+      .list<Pod>('Pod')
+      .filter((pod) => serviceOf(pod) === service.name && !isTerminating(pod) && runsOnce(pod) !== runsOnce(workload));
+  }
+
   /** `applied` is the server's response to the write, which the watch may not have reported yet. */
   stateOf(service: ServicePlan, applied: KubeObject): ServiceState {
     const latest = this.watched.latest(applied);
@@ -77,6 +86,8 @@ export class ServiceObserver {
     if (latest ? isTerminating(latest) : this.#ageMs(`${applied.metadata.uid} missing`) > GRACE_MS * 12)
       return { phase: 'failed', detail: 'was deleted during the deployment', isStarted };
     if (hasCondition(workload, 'Complete')) return { phase: 'completed', detail: 'completed', isStarted };
+    if (runsOnce(workload) && workload['spec'].replicas === 0 && applied['spec'].replicas > 0)
+      return { phase: 'finished', detail: 'exited with code 0', isStarted: true };
     const pullFailure = this.#pullFailureOf(service, workload, [...pods.old, ...pods.current]);
     if (pullFailure) return { ...pullFailure, isStarted: false };
     if (this.isDistributed) return this.#distributedStateOf(service, workload, pods.current);
@@ -144,7 +155,8 @@ export class ServiceObserver {
     // A Job that retries with new pods has not failed until it gives up.
     const isRetrying = failed?.log?.pod.status?.phase === 'Failed' && workload['spec'].backoffLimit > 0;
     if (failed && isRetrying && states.filter(({ phase }) => phase === 'failed').length < 3) return undefined;
-    return failed ?? states.find(({ phase }) => phase === 'finished');
+    const isOver = this.isDistributed || states.length >= (wantedPods(workload) ?? 1);
+    return failed ?? (isOver && states.every(({ phase }) => phase === 'finished') ? states[0] : undefined);
   }
 
   #progressOf(
@@ -158,7 +170,7 @@ export class ServiceObserver {
     if (wanted === undefined) return starting('starting');
     if (wanted === 0 && workload.kind === 'DaemonSet')
       return lasting(this.#ageMs(`${uid} no nodes`), GRACE_MS, 'has no node that meets its constraints');
-    const done = states.filter(({ phase }) => phase === 'ready' || phase === 'completed');
+    const done = states.filter(({ phase }) => phase !== 'starting' && phase !== 'failed');
     const count = wanted > 1 ? ` (${done.length}/${wanted})` : '';
     const pending = states.find(({ phase }) => phase === 'starting');
     if (pending) return { ...pending, detail: pending.detail + count };

@@ -7,6 +7,7 @@ import { describeExit } from './pod-state.js';
 import { CLAIM, hasCode, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { hasCondition, isSiteCopy, isTerminating, selectorOf, serviceOf, wantedPods } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
+import { runsOnce } from '../../schemas/stacks/pod-settings.js';
 
 export interface StackSummary {
   readonly name: string;
@@ -108,7 +109,8 @@ function describePod(pod: Pod): Pick<ContainerSummary, 'state' | 'status' | 'exi
   }
   const last = state?.terminated ?? lastState?.terminated;
   const exit = { status: reason ?? (last ? describeExit(last) : 'failed'), exitCode: last?.exitCode };
-  if (phase === 'Succeeded' || phase === 'Failed') return { state: 'exited', ...exit };
+  if (phase === 'Succeeded' || phase === 'Failed' || (runsOnce(pod) && last?.exitCode === 0))
+    return { state: 'exited', ...exit };
   if (last) return { state: 'restarting', ...exit, status: `${exit.status}; restarting` };
   return {
     state: 'pending',

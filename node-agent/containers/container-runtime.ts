@@ -74,6 +74,8 @@ export interface PortMapping {
   readonly hostPort: number;
   readonly containerPort: number;
   readonly protocol: 'TCP' | 'UDP' | 'SCTP';
+  /** The port is served on ::1 too, as Docker does. */
+  readonly relaysLoopback?: true;
 }
 
 export interface SandboxSpec {

@@ -25,6 +25,7 @@ import { seLinuxOptionsOf } from './selinux-labels.js';
 import { sysctlName } from './sysctl-name.js';
 import { agentLimits } from '../agent-limits.js';
 import { SizeBudget } from '../size-budget.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
 
 const CPU_PERIOD_MICROS = 100_000;
 /** A runtime may truncate a larger number to that of root. */
@@ -232,6 +233,7 @@ export function sandboxSpec(
             hostPort: port.hostPort!,
             containerPort: port.containerPort,
             protocol: port.protocol ?? 'TCP',
+            ...(stackOf(pod) !== undefined && { relaysLoopback: true as const }),
           })),
     sysctls: Object.fromEntries(sysctls.map(({ name, value }) => [sysctlName(name), value])),
     runtimeHandler,

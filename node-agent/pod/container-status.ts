@@ -75,6 +75,7 @@ function isReady(
 ): boolean {
   if (kind === 'ephemeral') return false;
   if (kind === 'init' && !isSidecar(container)) return state.terminated?.exitCode === 0;
+  if (seen.unsettled?.has(container.name)) return false;
   return state.running !== undefined && started && !seen.isPaused && seen.probes.ready(container.name);
 }
 

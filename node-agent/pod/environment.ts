@@ -8,6 +8,7 @@ import { type ApiService, apiVariables } from './service-variables.js';
 import { readEnvFileVariable } from './env-file.js';
 import { agentLimits } from '../agent-limits.js';
 import { SizeBudget } from '../size-budget.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
 
 /** Supplies the values that are not literal in the container's spec. */
 export interface EnvironmentSources {
@@ -47,7 +48,12 @@ export async function environmentOf(
       variables.set(prefix + key, value);
     }
   }
-  const services = new Map([...(sources.links ?? []), ...apiVariables(sources.apiService)]);
+  // Applications take these variables for a sign that they can use the API, for which a stack's pod has no token.
+  const hidesApi =
+    stackOf(pod) !== undefined &&
+    pod.spec.automountServiceAccountToken === false &&
+    pod.spec.enableServiceLinks === false;
+  const services = new Map([...(sources.links ?? []), ...apiVariables(hidesApi ? undefined : sources.apiService)]);
   const lookUp = (name: string) => budget.count(variables.get(name) ?? services.get(name));
   for (const variable of container.env ?? []) {
     const value = variable.valueFrom

@@ -18,9 +18,11 @@ import { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
 import { resourcesText } from './resizing.js';
 import { roundOf } from './restart-rounds.js';
-import { isCorrected, RestartBackOff } from './restart-back-off.js';
+import { DOCKER_DELAYS, isCorrected, RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 import { terminationMessage } from './termination-message.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
+import { HEALTHY_RUN_MS } from '../../schemas/stacks/pod-settings.js';
 
 /** The pod worker that owns the containers. */
 export interface ContainersHost {
@@ -36,6 +38,7 @@ export interface ContainersHost {
 export class PodContainers {
   readonly record: PodRecord;
   readonly backOff = new RestartBackOff();
+  readonly #isOfStack: boolean;
   readonly #probes: PodProbes;
   readonly #killer: ContainerKiller;
   readonly #host: ContainersHost;
@@ -51,6 +54,7 @@ export class PodContainers {
     tasks: PodTasks,
   ) {
     this.#host = host;
+    this.#isOfStack = stackOf(host.pod) !== undefined;
     this.#tasks = tasks;
     this.#killer = new ContainerKiller(services);
     const { runtime, transport, slots, clock, random } = services;
@@ -103,11 +107,24 @@ export class PodContainers {
     return (pod.spec.hostNetwork ? this.services.machine.hostIPs[0] : this.record.sandbox?.ips[0]) ?? '';
   }
 
+  /** Returns when an exited container may restart, or undefined if it may restart now. */
+  restartWait(name: string, exitedMs: number, nowMs: number): ReturnType<RestartBackOff['waitAfter']> {
+    const { startedAtMs, finishedAtMs = 0 } = this.record.containers.get(name)?.current ?? {};
+    if (this.#isOfStack && startedAtMs && finishedAtMs - startedAtMs >= HEALTHY_RUN_MS) this.backOff.reset(name);
+    return this.backOff.waitAfter(name, exitedMs, nowMs);
+  }
+
   async start(container: Container, kind: ContainerKind, attempt: number): Promise<void> {
     const { name } = container;
     const sandbox = this.record.sandbox!;
     const known = this.record.containers.get(name);
-    if (known?.exitedMs !== undefined) this.backOff.next(name, known.exitedMs, this.services.clock.monotonic());
+    if (known?.exitedMs !== undefined)
+      this.backOff.next(
+        name,
+        known.exitedMs,
+        this.services.clock.monotonic(),
+        this.#isOfStack ? DOCKER_DELAYS : undefined,
+      );
     const { volumePaths } = this.record;
     const wanted = () => {
       this.#pulling.delete(name);
@@ -156,8 +173,11 @@ export class PodContainers {
   async #startCreated(order: StartRequest, id: string): Promise<void> {
     const { name, lifecycle } = order.container;
     if (lifecycle?.postStart) this.record.setStarting(name, true);
+    const mustSettle = this.#isOfStack && order.kind === 'main' && !order.container.readinessProbe;
+    if (mustSettle) this.record.unsettled.set(name, { id });
     try {
       const failure = await startContainer(this.services, order, id).catch((error: Error) => error);
+      if (mustSettle) this.record.unsettled.set(name, { id, startedMs: this.services.clock.monotonic() });
       await this.inspect(id, name, failure?.message);
       // The container may be running although the response was lost.
       if (failure && this.record.byId(id)?.current.state !== 'running') throw failure;

@@ -94,6 +94,8 @@ export interface PodObservation {
   readonly waiting: ReadonlyMap<string, WaitingReason>;
   /** Kill decisions by container name. An entry for a container that has since been replaced has no effect. */
   readonly killDecisions: ReadonlyMap<string, KillDecision>;
+  /** By name, the containers that have only just started and are not ready yet. See `StackLifecycle`. */
+  readonly unsettled?: ReadonlyMap<string, unknown>;
   readonly probes: ProbeResults;
   readonly imagePull?: ImagePullCondition | undefined;
   /** The names of the containers that keep running their former image until the new one has been pulled. */

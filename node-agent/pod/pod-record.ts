@@ -22,6 +22,7 @@ export class PodRecord implements PodObservation {
   readonly containers = new Map<string, ObservedContainer>();
   readonly waiting = new SparseMap<string, WaitingReason>();
   readonly killDecisions = new SparseMap<string, KillDecision>();
+  readonly unsettled = new SparseMap<string, { readonly id: string; readonly startedMs?: number }>();
   imagePull: ImagePullCondition | undefined;
   awaitingImage: readonly string[] | undefined;
   readonly #starting = new SparseSet<string>();

@@ -32,6 +32,8 @@ import { RECHECK_MS } from '../../runtime/containment/containment.js';
 import type { Work } from '../../runtime/containment/work.js';
 import { primaryOf, withPrimaryIdentity } from '../../schemas/kinds/pod/spares.js';
 import { PodStandby } from './pod-standby.js';
+import { stackOf } from '../../schemas/stacks/stack-labels.js';
+import { StackLifecycle } from './stack-lifecycle.js';
 
 export class PodWorker {
   readonly uid: string;
@@ -58,6 +60,7 @@ export class PodWorker {
   /** The worker has stopped, because the pod is gone or the agent is shutting down. */
   closed = false;
   #scheduled = false;
+  readonly #stack: StackLifecycle | undefined;
   /** When the pod was admitted. Undefined once it has started, and for an adopted pod. */
   #admittedMs: number | undefined;
   readonly #deadline: ActiveDeadline;
@@ -78,6 +81,8 @@ export class PodWorker {
     this.#sandbox = new PodSandbox(services, this, this.#containers.record);
     this.#termination = new PodTermination(services, this, this.#containers, this.#sandbox, this.#tasks);
     this.#inspection = new PodInspection(this.#containers, this.#sandbox, this.#tasks);
+    if (stackOf(this.#pod) !== undefined)
+      this.#stack = new StackLifecycle(services.clock, this.#containers, this.#sandbox, this.#tasks);
     this.#status = new CurrentStatus(services, this, this.#containers.record);
     this.#deadline = new ActiveDeadline(services.clock, this.#status.startedAtMs, () => this.#deadlineExceeded());
   }
@@ -307,13 +312,15 @@ export class PodWorker {
 
   #advance(): void {
     if ((this.#pod.metadata.generation ?? 1) > 1) this.#reportResize();
+    this.#stack?.settle();
     const nowMs = this.#services.clock.monotonic();
     const plan = planPod(this.#pod, this.#containers.record, (name, exitedMs) =>
-      this.#containers.backOff.waitAfter(name, exitedMs, nowMs),
+      this.#containers.restartWait(name, exitedMs, nowMs),
     );
     this.standby?.step();
     if (this.standby?.isStarted === false)
       return this.#run(plan.actions.filter(({ kind }) => kind === 'prepareVolumes' || kind === 'createSandbox'));
+    if (this.#stack?.holdCompleted(this.#pod)) return;
     if (plan.finished && this.#tasks.count === 0) {
       this.hasFinished = true;
       this.#termination.shorten(graceSecondsOf(this.#pod));

@@ -8,6 +8,14 @@ import type { Container } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
 
+interface Delays {
+  readonly firstMs: number;
+  readonly maxMs: number;
+}
+
+/** For the containers of stacks. The first restart, which Docker delays by 100 ms, is immediate. */
+export const DOCKER_DELAYS: Delays = { firstMs: 200, maxMs: 60_000 };
+
 interface Entry {
   readonly retries: number;
   readonly delayMs: number;
@@ -21,8 +29,8 @@ export class RestartBackOff {
   readonly #entries = new SparseMap<string, Entry>();
 
   constructor(
-    private readonly firstMs: number = agentLimits.backOffMs,
-    private readonly maxMs: number = agentLimits.backOffMaxMs,
+    readonly firstMs: number = agentLimits.backOffMs,
+    readonly maxMs: number = agentLimits.backOffMaxMs,
   ) {}
 
   /**
@@ -43,11 +51,11 @@ export class RestartBackOff {
   }
 
   /** Records one more attempt. */
-  next(key: string, failedMs: number, nowMs: number): void {
+  next(key: string, failedMs: number, nowMs: number, { firstMs, maxMs }: Delays = this): void {
     const entry = this.#entries.get(key);
     const fresh = !entry || this.#expired(entry, failedMs);
     const retries = fresh ? 0 : entry.retries + 1;
-    this.#entries.set(key, { retries, delayMs: backOffMs(retries, this.firstMs, this.maxMs), updatedMs: nowMs });
+    this.#entries.set(key, { retries, delayMs: backOffMs(retries, firstMs, maxMs), updatedMs: nowMs });
   }
 
   delayMs(key: string): number | undefined {

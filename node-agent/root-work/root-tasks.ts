@@ -23,6 +23,7 @@ export type RootTask =
       readonly path: string;
       readonly sizeBytes?: number;
       readonly pageBytes?: number;
+      readonly flags?: readonly string[];
       readonly group?: FsGroup;
     }
   /** Mounts an NFS export, unless it is already mounted. */
@@ -91,9 +92,10 @@ async function makeInMemory({
   path,
   sizeBytes,
   pageBytes,
+  flags,
   group,
 }: Extract<RootTask, { kind: 'memory' }>): Promise<void> {
   if (await isMounted(path)) return; // Already in use: keep the file modes that the pod has set.
-  await (pageBytes ? mountHugePages(path, pageBytes) : mountTmpfs(path, sizeBytes));
+  await (pageBytes ? mountHugePages(path, pageBytes) : mountTmpfs(path, sizeBytes, flags));
   if (group) await applyFsGroup(path, group);
 }

@@ -58,8 +58,12 @@ export async function isMounted(path: string): Promise<boolean> {
 }
 
 /** The sticky bit is set, as with the kubelet and in `/tmp`. */
-export async function mountTmpfs(path: string, sizeBytes: number | undefined): Promise<void> {
-  const options = ['mode=1777', ...(sizeBytes === undefined ? [] : [`size=${sizeBytes}`])];
+export async function mountTmpfs(
+  path: string,
+  sizeBytes: number | undefined,
+  flags: readonly string[] = [],
+): Promise<void> {
+  const options = ['mode=1777', ...flags, ...(sizeBytes === undefined ? [] : [`size=${sizeBytes}`])];
   await run('mount', ['-t', 'tmpfs', '-o', options.join(','), 'tmpfs', path]);
 }
 

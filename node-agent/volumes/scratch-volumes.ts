@@ -12,6 +12,7 @@ import type { NodeAllocatable } from './downward-api.js';
 import { writersOf } from './fs-group.js';
 import { type PodDirectories, VOLUME_MODE } from './pod-directories.js';
 import { VolumeError } from './pod-volumes.js';
+import { tmpfsFlagsOf } from '../../schemas/stacks/pod-settings.js';
 
 /** Returns the page size of the medium `HugePages` or `HugePages-2Mi`. Throws VolumeError with the kubelet's messages. */
 function pageBytesOf({ spec }: Pod, medium: string): number {
@@ -46,7 +47,14 @@ export class ScratchVolumes {
     const group = writersOf(pod);
     if (medium === 'Memory') {
       await mkdir(path, { recursive: true, mode: 0o755 });
-      return this.asRoot({ kind: 'memory', path, sizeBytes: this.#sizeInMemory(pod, sizeLimit), group });
+      const flags = tmpfsFlagsOf(pod, basename(path));
+      return this.asRoot({
+        kind: 'memory',
+        path,
+        sizeBytes: this.#sizeInMemory(pod, sizeLimit),
+        group,
+        ...(flags.length > 0 && { flags }),
+      });
     }
     if (existsSync(path)) return; // Already in use: keep the file modes that the pod has set.
     const fresh = join(dirname(path), `.${basename(path)}`);

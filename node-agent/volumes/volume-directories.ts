@@ -3,7 +3,7 @@
  * users can find their data, and they outlive pods and agents.
  */
 import { existsSync, readdirSync } from 'node:fs';
-import { chmod, mkdir, rename } from 'node:fs/promises';
+import { chmod, mkdir, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { RootWork } from '../root-work/root-tasks.js';
@@ -17,6 +17,8 @@ export const imageVolumes = 'image-volumes';
 
 /** World-writable, because containers may run as any user. Only its owner can enter the data directory. */
 const MODE = 0o777;
+/** Only for a directory of root. In another user's, root without capabilities could not write. */
+const DOCKER_MODE = 0o755;
 
 export class VolumeDirectories {
   /** Removals in progress, by path. */
@@ -64,7 +66,8 @@ export class VolumeDirectories {
     const [path, fresh] = [join(this.root, name), join(this.root, `.new-${name}`)];
     if (existsSync(path)) return path;
     await mkdir(fresh, { recursive: true, mode: 0o700 });
-    await chmod(fresh, MODE); // mkdir's mode is masked by the umask.
+    const mode = directory.isOfStack && (await stat(fresh)).uid === 0 ? DOCKER_MODE : MODE;
+    await chmod(fresh, mode); // mkdir's mode is masked by the umask.
     await rename(fresh, path);
     return path;
   }

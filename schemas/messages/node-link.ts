@@ -335,6 +335,8 @@ export interface VolumeDirectory {
   readonly volume: string;
   readonly namespace: string;
   readonly claim: string;
+  /** A new directory gets the mode of a Docker volume. */
+  readonly isOfStack?: true;
 }
 
 export interface NodePong {

@@ -5,6 +5,7 @@
 import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { stackUpdateMutations } from './stack-update-mutations.js';
+import { stackServiceMutations } from './stack-service-mutations.js';
 import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
@@ -25,6 +26,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...pauseMutations,
   ...stackUpdateMutations,
   ...snapshotMutations,
+  ...stackServiceMutations,
   ...testedHealingMutations,
   ...backupCommandMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },

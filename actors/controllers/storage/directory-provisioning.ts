@@ -15,6 +15,7 @@ import { noteOf, readNamespaceUid } from './claim-note.js';
 import type { RecordClaimEvent } from './claim-provisioning.js';
 import { directoryOf, directoryVolume, findUnsupportedFeature } from './directory-volume.js';
 import { CLAIMS, type StorageViews, VOLUMES } from './volume-views.js';
+import { stackOf } from '../../../schemas/stacks/stack-labels.js';
 
 /** Retry delay for a ready node whose agent does not respond. It is probably starting. */
 const AGENT_STARTS_MS = 1_000;
@@ -46,7 +47,10 @@ export class DirectoryProvisioning {
     const annotations = { ...note, ...(keepDeleted === 'false' && { [KEEP_DELETED]: keepDeleted }) };
     let path: string;
     try {
-      path = await this.directories.create(name, directoryOf(claim));
+      path = await this.directories.create(name, {
+        ...directoryOf(claim),
+        ...(stackOf(claim) !== undefined && { isOfStack: true }),
+      });
     } catch (error) {
       if (error instanceof NodeUnavailableError && isReady(node)) return again(AGENT_STARTS_MS);
       return this.#leaveNode(claim, client, messageOf(error));

@@ -1,6 +1,7 @@
 /** The annotations from which `kubectl rollout history` and `undo` read a Deployment's revisions. Pure. */
 import type { Deployment, ReplicaSet } from '../../../schemas/meta/object.js';
 import { stackAnnotations } from '../../../schemas/stacks/stack-labels.js';
+import { COMPLETED_PODS } from '../../../schemas/stacks/pod-settings.js';
 
 export const REVISION = 'deployment.kubernetes.io/revision';
 const REVISION_HISTORY = 'deployment.kubernetes.io/revision-history';
@@ -17,6 +18,7 @@ const NOT_COPIED = new Set([
   MAX_REPLICAS,
   'deprecated.deployment.rollback.to',
   stackAnnotations.dataNode, // `kubectl rollout undo` copies it to the Deployment.
+  COMPLETED_PODS,
 ]);
 
 export type Annotations = Readonly<Record<string, string>>;

@@ -6,6 +6,7 @@ import { isActive, type PodItem } from '../pod-view.js';
 import type { ReplicaOwner } from './replica-status.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { dataNodeOf, isSingleReplica } from '../../../schemas/stacks/undeclared-volumes.js';
+import { POD_SETTINGS } from '../../../schemas/stacks/pod-settings.js';
 
 /** As in Compose, such a pod is replaced only once it has stopped, because another node may reach the same storage. */
 export function isSingleWriter({ metadata, spec: { replicas = 1, template = {} } = {} }: ReplicaOwner): boolean {
@@ -23,7 +24,7 @@ export function replacementTemplate(
   pods: readonly PodItem[],
   siblings: Iterable<ReplicaOwner> = [],
 ): PodTemplateSpec {
-  const { template = {} } = owner.spec ?? {};
+  const template = templateWithSettings(owner);
   const { spec } = template;
   if (!spec || stackOf(template) === undefined) return template;
   const dataNode = isSingleReplica(owner) && (dataNodeOf(owner) ?? newestDataNode(siblings));
@@ -36,6 +37,14 @@ export function replacementTemplate(
   const preferred = [...(before?.preferredDuringSchedulingIgnoredDuringExecution ?? []), { weight: 100, preference }];
   const nodeAffinity = { ...before, preferredDuringSchedulingIgnoredDuringExecution: preferred };
   return { ...template, spec: { ...spec, affinity: { ...spec.affinity, nodeAffinity } } };
+}
+
+function templateWithSettings({ metadata, spec: { template = {} } = {} }: ReplicaOwner): PodTemplateSpec {
+  if (stackOf(template) === undefined) return template;
+  const settings = Object.entries(metadata.annotations ?? {}).filter(([key]) => POD_SETTINGS.includes(key));
+  if (settings.length === 0) return template;
+  const annotations = { ...Object.fromEntries(settings), ...template.metadata?.annotations };
+  return { ...template, metadata: { ...template.metadata, annotations } };
 }
 
 const newestDataNode = (owners: Iterable<ReplicaOwner>): string | undefined =>

@@ -2,6 +2,8 @@
 import type { Container, ContainerStatus, Pod } from '../../../schemas/meta/object.js';
 import type { LogSource } from '../../../schemas/problems/problem.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
+import { stackOf } from '../../../schemas/stacks/stack-labels.js';
+import { HEALTHY_RUN_MS, runsOnce } from '../../../schemas/stacks/pod-settings.js';
 
 type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
 
@@ -84,6 +86,9 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
     return [{ reason: 'OOMKilled', sinceMs, untilMs, cause: cause + restarts, advice, command: history, log }];
   }
   const ranMs = endedMs - timeOr(pod, last.startedAt);
+  // Compose files have workers that exit in order to be restarted, and services that run once.
+  if (stackOf(pod) !== undefined && last.exitCode === 0 && !isBackingOff && (ranMs >= HEALTHY_RUN_MS || runsOnce(pod)))
+    return [];
   const isOver = last.exitCode === 0 && state?.terminated !== undefined && pod.spec.restartPolicy !== 'Always';
   const isInitDone = last.exitCode === 0 && status.ready && !state?.running;
   if (!isBackingOff && (restartCount < 2 || ranMs > STABLE_MS || isOver || isInitDone)) return [];

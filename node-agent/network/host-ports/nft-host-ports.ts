@@ -11,6 +11,7 @@ import { machineRoutes } from '../machine-routes.js';
 import { listeningPorts } from '../services/listening-ports.js';
 import { deleteStaleFlows } from '../services/stale-flows.js';
 import { addressesOf, hostIpOf, portTableText } from './port-table.js';
+import type { LoopbackRelay } from './loopback-relay.js';
 
 /** The rules are reloaded periodically, because a firewall reload may remove them. */
 const RETRY_MS = 30_000;
@@ -22,6 +23,7 @@ export class NftHostPorts implements HostPorts {
   #working: Promise<void> = Promise.resolve();
   #retryTimer: Timer | undefined;
   #isStopped = false;
+  #relay: LoopbackRelay | undefined;
 
   constructor(
     private readonly table: string,
@@ -34,7 +36,9 @@ export class NftHostPorts implements HostPorts {
       const name = `${port.hostPort}/${port.protocol}`;
       if (hostIpOf(port) === undefined)
         throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is not a valid IP address`);
-      if ((await listeningPorts(addressesOf(port, machineAddresses()))).has(name))
+      const isRelayed = this.#relay?.has(port.hostPort);
+      const addresses = addressesOf(port, machineAddresses()).filter((address) => !isRelayed || address !== '::1');
+      if ((await listeningPorts(addresses)).has(name))
         throw new Error(`hostPort ${name}: address already in use by another process on this node`);
     }
   }
@@ -61,6 +65,7 @@ export class NftHostPorts implements HostPorts {
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#working;
+    await this.#relay?.update([]);
     this.#retryTimer?.cancel();
   }
 
@@ -71,6 +76,9 @@ export class NftHostPorts implements HostPorts {
     if (open.length > 0) this.#retryTimer = this.clock.after(RETRY_MS, () => this.#loadAgain());
     const again = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
     await runExecutable('nft', ['-f', '-'], open.length > 0 ? `${again}${portTableText(this.table, open)}\n` : again);
+    if (open.some(({ ports }) => ports.some(({ relaysLoopback }) => relaysLoopback)))
+      this.#relay ??= new (await import('./loopback-relay.js')).LoopbackRelay(this.logger);
+    await this.#relay?.update(open);
     if (open.length === 0) return;
     await allowLocalhostAccess(open);
     await deleteStaleFlows(open.flatMap(udpFrontends)).catch((error: Error) =>

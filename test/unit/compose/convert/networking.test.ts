@@ -12,7 +12,7 @@ test('names that are invalid or collide get distinct objects, and still resolve'
   const services = new Map(
     sharedOf(conversion, 'Service').map(({ metadata }) => [metadata.name, metadata.annotations!]),
   );
-  t.is(services.size, names.length);
+  t.is(services.size, 2 * names.length);
   t.is(serviceOf(conversion, 'my-db').workload.metadata.name, 'my-db');
   for (const name of names) {
     const objectName = serviceOf(conversion, name).workload.metadata.name;
@@ -26,7 +26,11 @@ test('a service resolves by all its names, without ports and before it is health
   const keys = 'container_name: the_web, hostname: www.example.com, networks: {default: {aliases: [site]}}';
   const conversion = await convert(web(keys, '  z: {image: a, links: ["web:linked"]}'));
   const [service] = sharedOf(conversion, 'Service');
-  t.is(service!.metadata.annotations![DNS_ALIASES], 'web,the_web,www.example.com,site,linked');
+  const names = ['web', 'the_web', 'www.example.com', 'site', 'linked'];
+  t.is(
+    service!.metadata.annotations![DNS_ALIASES],
+    [...names, 'tasks.web', ...names.map((name) => `${name}.shop_default`)].join(),
+  );
   t.like(specOf(service), { clusterIP: 'None', publishNotReadyAddresses: true, ports: undefined });
   t.is(podOf(conversion).hostnameOverride, 'www.example.com');
 });
@@ -63,7 +67,7 @@ test('an external network and the named network of another stack meet on one lab
     );
     t.is(conversion.namespace.metadata.labels[label], 'true');
     t.is(templateOf(conversion).metadata!.labels![label], 'true');
-    t.is(sharedOf(conversion, 'Service')[0]!.metadata.annotations![label], 'web,shop-web-1');
+    t.is(sharedOf(conversion, 'Service')[0]!.metadata.annotations![label], 'web,shop-web-1,tasks.web,web.proxy');
   }
 });
 
@@ -99,7 +103,7 @@ test('several replicas share a load balancer, and a port without a number is a N
     web('scale: 2, ports: ["8080:80", "8080:80/udp", "90"]', '  web-published: {image: a}'),
   );
   const services = sharedOf(conversion, 'Service');
-  t.is(services.length, 4);
+  t.is(services.length, 6);
   const types = serviceOf(conversion).ports.map(({ serviceName }) =>
     specOf(services.find(({ metadata }) => metadata.name === serviceName)),
   );
@@ -125,4 +129,12 @@ test('an entry for IPv6 beside one for all addresses adds nothing, in either ord
       [[80, undefined]],
     );
   }
+});
+
+test('the headless Service lists ports and expose, and derived names never cause a refusal', async (t) => {
+  const conversion = await convert(web('scale: 500, ports: ["8080:80"], expose: [80, 53/udp, 1000-9000]'));
+  t.deepEqual(conversion.refusals, []);
+  const ports = specOf(sharedOf(conversion, 'Service')[0])['ports'] as { name: string }[];
+  t.like(ports, [{ name: 'tcp-80' }, { name: 'udp-53', port: 53, protocol: 'UDP' }, { name: 'tcp-1000' }]);
+  t.is(ports.length, 100);
 });

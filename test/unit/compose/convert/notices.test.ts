@@ -81,7 +81,7 @@ const warned: Cases = [
   ['pull-schedule', web('pull_policy: daily')],
   ['file-owner', web('secrets: [{source: s, uid: "5"}]', token)],
   ['file-mode', web('user: app, secrets: [{source: s, mode: 0400}]', token)],
-  ['mount-option', web('tmpfs: ["/tmp:noexec"]')],
+  ['mount-option', web('tmpfs: ["/tmp:uid=1"]')],
   [
     'node-path',
     web('volumes: [./a:/a]'),

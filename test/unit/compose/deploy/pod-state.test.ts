@@ -31,7 +31,8 @@ test('an exit is final without a restart policy, and otherwise when it repeats',
   t.is(judge(exited(0), {}, 0), 'finished: exited with code 0');
   t.is(judge(exited(0), { ports: [] }, 0), 'failed: exited with code 0');
   t.is(judge(exited(1, 1), { restart: 'always' }, 0), 'starting: exited with code 1; restarting');
-  t.is(judge(exited(1, 2), { restart: 'always' }, 0), 'failed: exited with code 1 and keeps restarting');
+  t.regex(judge(exited(1, 5), { restart: 'always' }, 9_000), /^starting/);
+  t.is(judge(exited(1, 2), { restart: 'always' }, 10_000), 'failed: exited with code 1 and keeps restarting');
   t.regex(judge(exited(1, 9), { restart: 'always' }, 0, { earlierRestarts: 9 }), /^starting/);
 });
 

@@ -1,0 +1,76 @@
+/** Relays TCP connections from host ports on ::1, which the kernel cannot forward, while the agent runs. */
+import { once } from 'node:events';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Logger } from '../../../runtime/process/logger.js';
+import type { OpenPorts } from '../../containers/host-ports.js';
+import { hostIpOf } from './port-table.js';
+
+/** Bound the agent's file descriptors. A connection takes two. */
+const PORTS_MAX = 256;
+const CONNECTIONS_MAX = 4_096;
+
+interface Listener {
+  readonly server: Server;
+  readonly host: string;
+  readonly clients: Set<Socket>;
+}
+
+export class LoopbackRelay {
+  readonly #listeners = new Map<number, Listener>();
+  #connections = 0;
+
+  constructor(private readonly logger: Logger) {}
+
+  has(hostPort: number): boolean {
+    return this.#listeners.has(hostPort);
+  }
+
+  /** Calls must not overlap. A port that cannot be opened is tried again by the next one. The last sandbox wins. */
+  async update(open: readonly OpenPorts[]): Promise<void> {
+    const wanted = new Map(
+      open.flatMap(({ addresses: [host], ports }) =>
+        ports
+          .filter(
+            (port) => port.relaysLoopback && port.protocol === 'TCP' && ['', '::', '::1'].includes(hostIpOf(port)!),
+          )
+          .flatMap(({ hostPort, containerPort: port }) => (host ? [[hostPort, { host, port }] as const] : [])),
+      ),
+    );
+    for (const [hostPort, { server, host, clients }] of this.#listeners) {
+      if (wanted.get(hostPort)?.host === host) continue;
+      this.#listeners.delete(hostPort);
+      server.close();
+      for (const client of clients) client.destroy();
+    }
+    for (const [hostPort, { host, port }] of wanted)
+      if (!this.has(hostPort) && this.#listeners.size < PORTS_MAX) await this.#listen(hostPort, host, port);
+  }
+
+  async #listen(hostPort: number, host: string, port: number): Promise<void> {
+    const clients = new Set<Socket>();
+    const options = { allowHalfOpen: true, noDelay: true };
+    const server = createServer(options, (client) => {
+      if (this.#connections >= CONNECTIONS_MAX) return void client.destroy();
+      this.#connections++;
+      clients.add(client);
+      const pod = connect({ ...options, host, port });
+      pod.on('error', () => client.destroy());
+      client.on('error', () => pod.destroy());
+      client.on('close', () => {
+        this.#connections--;
+        clients.delete(client);
+        if (client.readableEnded) pod.destroySoon();
+        else pod.destroy();
+      });
+      client.pipe(pod).pipe(client);
+    });
+    server.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      const lacksIpv6 = code === 'EADDRNOTAVAIL' || code === 'EAFNOSUPPORT';
+      if (!lacksIpv6) this.logger.warn({ error: message }, 'failed to serve a host port on ::1');
+    });
+    await once(server.listen(hostPort, '::1'), 'listening').then(
+      () => this.#listeners.set(hostPort, { server, host, clients }),
+      () => undefined,
+    );
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * Annotations that a stack's pods get from their Deployment, by way of its ReplicaSet. In the pod template, they would
+ * replace the pods of every stack that an earlier release deployed.
+ */
+import type { ObjectMeta, Pod } from '../meta/object.js';
+
+/** `true` or `false`: whether the container has done its work once it exits with 0. */
+export const RUN_ONCE = 'stack.troupe.dev/run-once';
+/** The mount flags of volumes in memory: `VOLUME=nosuid,nodev VOLUME=noexec`. */
+export const TMPFS_FLAGS = 'stack.troupe.dev/tmpfs-flags';
+export const POD_SETTINGS = [RUN_ONCE, TMPFS_FLAGS];
+
+/** On a ReplicaSet: its generation, followed by the UIDs of the pods that have completed since. */
+export const COMPLETED_PODS = 'stack.troupe.dev/completed-pods';
+/** Bounds that annotation. */
+export const RUN_ONCE_REPLICAS_MAX = 100;
+/** The waiting reason of a container that has run once. */
+export const COMPLETED = 'Completed';
+
+/** Docker's defaults. All of them only restrict, so any pod may have them. */
+export const RESTRICTIONS = ['nosuid', 'nodev', 'noexec'] as const;
+export type Restriction = (typeof RESTRICTIONS)[number];
+
+/** Docker restarts a container at once if it has run for this long. */
+export const HEALTHY_RUN_MS = 10_000;
+
+interface Annotated {
+  readonly metadata: Pick<ObjectMeta, 'annotations'>;
+}
+
+export const runsOnce = ({ metadata }: Annotated): boolean => metadata.annotations?.[RUN_ONCE] === 'true';
+
+export const hasCompleted = (status: Pod['status']): boolean =>
+  status?.containerStatuses?.[0]?.state?.waiting?.reason === COMPLETED;
+
+export function tmpfsFlagsOf({ metadata }: Annotated, volume: string): Restriction[] {
+  const entry = metadata.annotations?.[TMPFS_FLAGS]?.split(' ').find((one) => one.startsWith(`${volume}=`));
+  const flags = entry?.slice(volume.length + 1).split(',') ?? [];
+  return RESTRICTIONS.filter((flag) => flags.includes(flag));
+}
+
+export const STOPPED_REPLICAS = 'stack.troupe.dev/stopped-replicas';
