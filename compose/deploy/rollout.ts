@@ -1,5 +1,6 @@
 /** Starts each service as soon as its dependencies allow, and waits until all are ready or one has failed. */
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { deployedPatch, STOPPED_REPLICAS } from '../../schemas/stacks/service-actions.js';
 import type { ServiceDependency } from '../convert/conversion.js';
 import type { ServicePlan } from './plan.js';
 import type { Step } from './plan-step.js';
@@ -7,9 +8,9 @@ import type { ServiceObserver, ServiceState } from './service-observer.js';
 import { hasCode, ignoring, type StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import type { WatchedObjects } from './watched-objects.js';
-import { isAddressService, lacksRoom } from './address-steps.js';
+import { isAddressService, isRetrofit, lacksRoom } from './address-steps.js';
 import { serviceOf } from './stack-objects.js';
-import { RUN_ONCE, runsOnce, STOPPED_REPLICAS } from '../../schemas/stacks/pod-settings.js';
+import { RUN_ONCE, runsOnce } from '../../schemas/stacks/pod-settings.js';
 
 export interface RolloutContext {
   readonly api: StackApi;
@@ -37,6 +38,7 @@ const REMINDER_MS = 15_000;
 /** Returns the object as it is afterwards. */
 export async function applyStep({ api, watched, deadlineMs }: RolloutContext, step: Step): Promise<KubeObject> {
   if (step.action === 'keep') return step.live!;
+  if (step.action === 'update' && step.patch) return api.patch(step.live!, step.patch);
   if (step.action === 'replace' || step.action === 'rerun') await watched.delete([step.live!], deadlineMs);
   return api.apply(step.object);
 }
@@ -50,6 +52,10 @@ export async function applyShared(context: RolloutContext, steps: readonly Step[
     });
   await Promise.all(steps.filter(({ object }) => !isAddressService(object)).map(apply));
   await Promise.all(steps.filter(({ object }) => isAddressService(object)).map(apply));
+  if (steps.filter((step) => isRetrofit(step) && !isAddressService(step.object)).length > 1)
+    context.reporter.warn(
+      'services now have stable addresses. Restart those that resolve names only at their start, such as nginx, once',
+    );
 }
 
 export class Rollout {
@@ -113,6 +119,7 @@ export class Rollout {
     await Promise.all(steps.map((step) => applyStep(this.context, step)));
     if (workloadStep.action === 'replace') reporter.progress(`${name}: replacing its ${workloadStep.object.kind}`);
     let workload = await applyStep(this.context, workloadStep);
+    workload = await api.patch(workload, deployedPatch(workload));
     await Promise.all(
       observer.podsWithOldPolicy(service, workload).map((pod) =>
         api.annotate(pod, RUN_ONCE, String(runsOnce(workload))).catch((error: unknown) => {

@@ -11,6 +11,8 @@ import { CLAIM, STACK_KINDS } from './stack-api.js';
 import { belongsTo, hasCondition, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
 import { writesData } from './template-references.js';
 import type { PlanInput } from './prepare-plan.js';
+import { isRetrofit } from './address-steps.js';
+import { formatTime } from '../../schemas/meta/time.js';
 
 export interface UpdateRun extends RollbackRun {
   /** The command line that rolls back these services, or the whole deployment. */
@@ -22,7 +24,10 @@ const REVERT_MS_MIN = 60_000;
 const DEPLOY_AGAIN = 'Correct the problem, then deploy again.';
 
 function changesOf({ shared, services, pruned }: Plan): Change[] {
-  const steps = [...shared, ...services.flatMap((service) => [...service.steps, service.workloadStep])];
+  // A stable address stays through a rollback, as long as its service does.
+  const existing = services.filter(({ workloadStep }) => workloadStep.live).map(({ name }) => name);
+  const undone = shared.filter((step) => !(isRetrofit(step) && existing.includes(serviceOf(step.object)!)));
+  const steps = [...undone, ...services.flatMap((service) => [...service.steps, service.workloadStep])];
   const changed = steps.filter((step) => !isUnchanged(step) && step.action !== 'rerun' && step.object.kind !== CLAIM);
   return [...changed.map(({ object, live }) => changeOf(object, live)), ...pruned.map((live) => changeOf(live, live))];
 }
@@ -52,7 +57,7 @@ export async function recordDeployment(
 ): Promise<Revision | undefined> {
   const changes = changesOf(plan).map((change) => withImageVolumes(change, images));
   if (changes.length === 0 || !objects.some((one) => isWorkload(one) && belongsTo(stack, one))) return undefined;
-  await store.save(withDeployment(store.history, changes, (name) => isWorking(name, pods), new Date().toISOString()));
+  await store.save(withDeployment(store.history, changes, (name) => isWorking(name, pods), formatTime(Date.now())));
   return store.history[0];
 }
 

@@ -38,5 +38,3 @@ export function tmpfsFlagsOf({ metadata }: Annotated, volume: string): Restricti
   const flags = entry?.slice(volume.length + 1).split(',') ?? [];
   return RESTRICTIONS.filter((flag) => flags.includes(flag));
 }
-
-export const STOPPED_REPLICAS = 'stack.troupe.dev/stopped-replicas';

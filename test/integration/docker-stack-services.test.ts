@@ -15,10 +15,11 @@ const check: OnCluster =
 const image = 'troupe/test-stack-services:1';
 const WAIT_MS = 60_000;
 const idle = { image, init: true, command: 'sleep 9999' };
+const RESOLVE = `ping -c 1 -W 1 api | head -1 | tr '()' :: | cut -d: -f2`;
 /** It binds to its own name, on a port that the file does not declare. */
 const anApi = (version: string) => ({
   ...idle,
-  command: ['sh', '-c', `echo ${version} > /v; exec httpd -f -h / -p api:81`],
+  command: ['sh', '-c', `echo ${version} > /v; exec httpd -f -h / -p $$(${RESOLVE}):81`],
 });
 
 check(
@@ -34,7 +35,7 @@ check(
     const run = async (script: string, from = 'proxy') =>
       (await k.ok(['exec', `deployment/${from}`, '--', 'sh', '-c', `${script}; true`])).trim();
     await deploy(anApi('1'));
-    const address = /\(([\d.]+)\)/.exec(await run('ping -c 1 -W 1 api'))![1]!;
+    const address = await run(RESOLVE);
     const get = (from?: string) => run(`timeout 2 wget -qO- http://${address}:81/v`, from);
     const serves = (version: string) =>
       until(

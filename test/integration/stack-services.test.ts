@@ -17,7 +17,8 @@ on('a service without restart runs once for each deployment, although no command
   const { metadata } = await stopped();
   t.is(metadata.annotations['stack.troupe.dev/stopped-replicas'], '2');
   await stack.deploy('--detach once', { services: { seed } });
-  t.true((await stopped()).metadata.generation > metadata.generation);
+  const { generation } = (await stopped()).metadata;
+  t.true(generation > metadata.generation);
 });
 
 on('a change of restart reaches the running pod', async (t, { troupe }) => {
