@@ -180,11 +180,7 @@ async function deleteInOrder(
 }
 
 /** Lists what deleting the namespace would destroy besides the stack. A type that cannot be listed counts too. */
-async function findForeign(
-  api: StackApi,
-  stack: string,
-  deleted: readonly KubeObject[],
-): Promise<string[]> {
+async function findForeign(api: StackApi, stack: string, deleted: readonly KubeObject[]): Promise<string[]> {
   const { all } = await ResourceTypes.of(api.client);
   const deletable = all.filter(
     ({ namespaced, verbs }) => namespaced && verbs.includes('list') && verbs.includes('delete'),

@@ -241,7 +241,7 @@ export async function startRealMachine(
   if (tunnel) localApi?.follow({ agent, tunnel, guarded, reportDamage: damage.report, deps });
   dns?.serveFrom(
     agent.feeds,
-    ingressProxy.addressFor,
+    ingressProxy,
     () => agent.pods,
     () => network?.taken !== undefined,
   );
@@ -277,6 +277,7 @@ export async function startRealMachine(
     registered: reportSwitch ? started.then(reportSwitch) : started,
     async stop() {
       await dataPath?.stop();
+      await dns?.handOver();
       await agent.stop();
       await ingressProxy.stop();
       await exporter?.stop();

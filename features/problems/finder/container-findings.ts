@@ -2,6 +2,8 @@
 import type { Container, ContainerStatus, Pod } from '../../../schemas/meta/object.js';
 import type { LogSource } from '../../../schemas/problems/problem.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
+import { stackOf } from '../../../schemas/stacks/stack-labels.js';
+import { HEALTHY_RUN_MS, runsOnce } from '../../../schemas/stacks/pod-settings.js';
 
 type Termination = NonNullable<NonNullable<ContainerStatus['state']>['terminated']>;
 
@@ -77,13 +79,20 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   const restarts =
     restartCount > 0 ? ` It has restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}.` : '';
   const sinceMs = isBackingOff ? sinceOf(pod, conditionWith(pod, 'Ready', 'False')) : endedMs;
+  // The status has only the last run, and the pod may become ready in each.
+  const beganWith = { reasons: ['BackOff'], prefix: `Back-off restarting failed container ${container.name} ` };
   if (last.reason === 'OOMKilled') {
     const untilMs = state?.running ? endedMs + STABLE_MS : undefined;
     const { cause, advice } = describeOutOfMemory(pod, container);
     const history = `troupe top ${argumentsOf(pod)} --since 1h --containers`;
-    return [{ reason: 'OOMKilled', sinceMs, untilMs, cause: cause + restarts, advice, command: history, log }];
+    return [
+      { reason: 'OOMKilled', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command: history, log },
+    ];
   }
   const ranMs = endedMs - timeOr(pod, last.startedAt);
+  // Compose files have workers that exit in order to be restarted, and services that run once.
+  if (stackOf(pod) !== undefined && last.exitCode === 0 && !isBackingOff && (ranMs >= HEALTHY_RUN_MS || runsOnce(pod)))
+    return [];
   const isOver = last.exitCode === 0 && state?.terminated !== undefined && pod.spec.restartPolicy !== 'Always';
   const isInitDone = last.exitCode === 0 && status.ready && !state?.running;
   if (!isBackingOff && (restartCount < 2 || ranMs > STABLE_MS || isOver || isInitDone)) return [];
@@ -92,7 +101,9 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   const { cause, advice } = describeCrash(container, last);
   const event = { reasons: ['Unhealthy'], prefix: container.livenessProbe ? 'Liveness' : 'Startup' };
   const probed = (container.livenessProbe ?? container.startupProbe) && { event };
-  return [{ reason: 'CrashLoop', sinceMs, untilMs, cause: cause + restarts, advice, command, log, ...probed }];
+  return [
+    { reason: 'CrashLoop', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command, log, ...probed },
+  ];
 }
 
 function describeOutOfMemory(pod: Pod, { name, resources }: Container): Pick<Finding, 'cause' | 'advice'> {
