@@ -90,7 +90,7 @@ export interface Manifest {
 export interface Conversion {
   /** Has a label for each network that is shared with other stacks. */
   readonly namespace: Manifest;
-  /** Apply these before any workload: NetworkPolicies, claims, the files' Secrets and ConfigMaps, and all Services. */
+  /** Apply these before any workload: NetworkPolicies, claims, the files' Secrets and ConfigMaps, Services, Ingresses. */
   readonly shared: readonly Manifest[];
   /** Each service comes after those that it depends on. */
   readonly services: readonly ConvertedService[];
@@ -105,6 +105,8 @@ export interface ConvertedService {
   readonly objects: readonly Manifest[];
   /** A Deployment, DaemonSet or Job with one container. Its template changes if a variable, secret or config does. */
   readonly workload: Manifest;
+  /** Fields for the workload's spec, which `startFirstIfStateless` sets once the image's volumes are known. */
+  readonly startFirst?: object | undefined;
   /** Another service waits for this Job to complete, or its mode is `replicated-job`. Other Jobs may be servers. */
   readonly mustComplete: boolean;
   /** Only services of this conversion. */

@@ -4,6 +4,8 @@ import type { LoadedProject } from '../project.js';
 import { checkKeys } from './check-keys.js';
 import type { Conversion, ConvertedService, Facts, Manifest } from './conversion.js';
 import { headlessServices } from './dns-names.js';
+import { readDomainSettings } from './domain-settings.js';
+import { domainObjects, withDomainPort } from './domains.js';
 import { planMounts } from './mounts.js';
 import { membershipLabels, membershipsOf, policiesOf, withNamedNetworksShared } from './networks.js';
 import { compareText, Notices } from './notices.js';
@@ -15,7 +17,7 @@ import { awaitedServices, runModeOf } from './run-mode.js';
 import { metadataOf, type ProjectScope, type ServiceScope } from './scope.js';
 import { dependenciesOf, startOrder } from './start-order.js';
 import { validateObjects } from './validate-objects.js';
-import { workloadOf } from './workload.js';
+import { startFirstOf, workloadOf } from './workload.js';
 
 const mountedObjects = ({ mounts }: PlannedService): Manifest[] =>
   [...mounts.values()].flatMap(({ object }) => object ?? []);
@@ -35,19 +37,20 @@ function planServices(shared: ProjectScope): PlannedService[] {
       mode: runModeOf(name, service, awaited.has(name), notices),
       at: (...keys) => ['services', name, ...keys],
     };
-    return { scope, mounts: planMounts(scope), ports: planPorts(scope) };
+    return { scope, mounts: planMounts(scope), ports: planPorts(scope), domain: readDomainSettings(scope) };
   });
 }
 
 function convertService(planned: PlannedService, placement: Placement): ConvertedService {
   const { name, project, mode } = planned.scope;
   const { template, secrets } = podTemplateOf(planned, placement);
-  const workload = workloadOf(planned, template);
+  const workload = workloadOf(planned, withDomainPort(planned, template));
   validateObjects(planned, workload);
   return {
     name,
     objects: [...secrets, ...mountedObjects(planned).filter(belongsToService)],
     workload,
+    startFirst: startFirstOf(planned),
     mustComplete: mode.mustComplete,
     dependsOn: dependenciesOf(project, name),
     ports: planned.ports.map(({ source: _source, path: _path, ...port }) => port),
@@ -61,6 +64,7 @@ function sharedObjects(services: readonly PlannedService[]): Manifest[] {
     services.flatMap(mountedObjects).filter((object) => !belongsToService(object)),
     headlessServices(services.map(({ scope }) => scope)),
     services.flatMap(({ scope, ports }) => publishingServices(scope, ports)),
+    domainObjects(services),
   ];
   return groups.flatMap((objects) => {
     const byName = new Map(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));

@@ -7,6 +7,7 @@ import type { PodSpec } from '../../schemas/meta/object.js';
 import type { KeyPath } from '../project.js';
 import { isPlaced } from './bind-mounts.js';
 import { constraintsOf, HOSTNAME_LABEL, platformPreference, spreadOf } from './constraints.js';
+import type { DomainSettings } from './domain-settings.js';
 import { claimsOf, type Mounts } from './mounts.js';
 import type { PlannedPort } from './ports.js';
 import { nonEmpty, selectorOf, type ServiceScope } from './scope.js';
@@ -15,6 +16,8 @@ export interface PlannedService {
   readonly scope: ServiceScope;
   readonly mounts: Mounts;
   readonly ports: readonly PlannedPort[];
+  /** Undefined if it has no domain. */
+  readonly domain: DomainSettings | undefined;
 }
 
 export interface Placement {

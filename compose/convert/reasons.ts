@@ -19,6 +19,8 @@ export const WARNINGS = {
   'mount-option': 'the option %s is ignored',
   'node-path': "%s is a path on the node's disk; nothing is copied there",
   hostname: 'not a valid hostname for a pod, which gets %s instead',
+  extension: 'ignored; domains are read from the key x-troupe of a service',
+  traefik: "Traefik's labels have no effect; %s, which publishes all paths without any middleware",
   label: 'ignored, because Kubernetes does not accept this key or Troupe reserves it',
   'unsafe-sysctl': 'the pod starts only on a node whose --allowed-unsafe-sysctls includes %s',
   'not-applicable': 'ignored, because the service %s',

@@ -55,7 +55,7 @@ export function awaitedServices(project: Project): Set<string> {
 
 /** Swarm files use `on-failure` for servers, which need rollouts and scaling that a Job lacks. */
 const looksLikeServer = (service: Service): boolean =>
-  Boolean(service.ports?.length || service.deploy?.update_config) || replicasOf(service) > 1;
+  Boolean(service.ports?.length || service['x-troupe'] || service.deploy?.update_config) || replicasOf(service) > 1;
 
 export function runModeOf(name: string, service: Service, isAwaited: boolean, notices: Notices): RunMode {
   const path = ['services', name];

@@ -61,6 +61,7 @@ const API_VERSIONS = {
   Service: 'v1',
   PersistentVolumeClaim: 'v1',
   NetworkPolicy: 'networking.k8s.io/v1',
+  Ingress: 'networking.k8s.io/v1',
   Deployment: 'apps/v1',
   DaemonSet: 'apps/v1',
   Job: 'batch/v1',

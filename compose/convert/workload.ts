@@ -1,7 +1,8 @@
 /** Wraps a pod template in a Deployment, DaemonSet or Job. */
 import type { PodTemplateSpec } from '../../schemas/meta/object.js';
 import { INT32_MAX, secondsOf } from './commands.js';
-import type { Manifest } from './conversion.js';
+import type { ConvertedService, Manifest } from './conversion.js';
+import { mayOverlap } from './domains.js';
 import { isOnePerNode, type PlannedService } from './placement.js';
 import { convertLabels, manifestOf, selectorOf, type ServiceScope } from './scope.js';
 import { isAnonymousClaim } from '../../schemas/stacks/object-names.js';
@@ -10,11 +11,32 @@ import { claimsOf } from './mounts.js';
 /** The default of a Deployment, which must exceed `minReadySeconds`. */
 const PROGRESS_DEADLINE_SECONDS = 600;
 
+const stepOf = (parallelism = 1): string | number => (parallelism === 0 ? '100%' : Math.min(INT32_MAX, parallelism));
+
+export function startFirstOf(planned: PlannedService): ConvertedService['startFirst'] {
+  if (!mayOverlap(planned)) return undefined;
+  const { service, mode } = planned.scope;
+  const rollingUpdate = { maxSurge: stepOf(service.deploy?.update_config?.parallelism), maxUnavailable: 0 };
+  return { [mode.kind === 'DaemonSet' ? 'updateStrategy' : 'strategy']: { type: 'RollingUpdate', rollingUpdate } };
+}
+
+/** `imageVolumes` is undefined if they are unknown. A node passes such a volume on only after the old pod has stopped. */
+export function startFirstIfStateless(
+  service: ConvertedService,
+  imageVolumes: readonly string[] | undefined,
+): ConvertedService {
+  const { workload, startFirst } = service;
+  const spec = workload['spec'] as { template: PodTemplateSpec };
+  const mounted = new Set(spec.template.spec!.containers[0]!.volumeMounts?.map(({ mountPath }) => mountPath));
+  if (!startFirst || !imageVolumes?.every((path) => mounted.has(path))) return service;
+  return { ...service, workload: { ...workload, spec: { ...spec, ...startFirst } } };
+}
+
 /** Returns undefined if all old pods must be gone before a new one starts. */
 function rollingUpdateOf(planned: PlannedService, template: PodTemplateSpec): object | undefined {
   const { service, mode, notices, at } = planned.scope;
   const { order, parallelism = 1 } = service.deploy?.update_config ?? {};
-  const step = parallelism === 0 ? '100%' : Math.min(INT32_MAX, parallelism);
+  const step = stepOf(parallelism);
   if (order === 'start-first') {
     const hasOwnVolume = claimsOf(planned.mounts).some(isAnonymousClaim);
     if (!isOnePerNode(planned) && !template.spec?.hostNetwork && !hasOwnVolume)

@@ -18,6 +18,7 @@ import { type Kind, namespaceManager, type StackApi, WORKLOAD_KINDS } from './st
 import { type Reporter, StackError } from './stack-error.js';
 import { goesFirst, idOf, isDeployedBy, isExternal, selectorOf, serviceOf } from './stack-objects.js';
 import { type Survey, surveyCluster } from './survey.js';
+import { refuseTakenDomains } from './taken-domains.js';
 import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { HistoryStore } from './history-store.js';
@@ -83,6 +84,7 @@ export async function deployStack(
   if (options.pull === 'always' && imageNodeOf(cluster) === undefined)
     throw new Error('--pull always needs a node on this machine: set `pull_policy: always` and pass --force-recreate');
   const convert = await convertStack(loaded, { namespace: api.namespace, cluster }, reporter);
+  await refuseTakenDomains(api, convert(), survey);
   const images = await buildImages(loaded, cluster, options, ports);
   const conversion = convert({ images });
 

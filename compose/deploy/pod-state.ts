@@ -136,7 +136,8 @@ function runningState(pod: Pod, { ready, restartCount }: ContainerStatus, contex
   const inherited = isProbed ? {} : context.inheritedCheck();
   if (inherited && ageMs > unhealthyAfterMs({ ...inherited, ...service.healthcheck }, /timed out/.test(failure)))
     return { phase: 'failed', detail: `is unhealthy${suffix}`, log };
-  return { ...starting(`waiting for its health check${suffix}`), log };
+  const awaited = failure.startsWith('Startup') ? 'the port of its domain' : 'its health check';
+  return { ...starting(`waiting for ${awaited}${suffix}`), log };
 }
 
 /** When Docker would report a container as unhealthy whose checks have all failed, plus time for the last result. */

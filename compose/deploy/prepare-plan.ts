@@ -2,6 +2,7 @@
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import { anonymousClaimName, anonymousClaimPrefix } from '../../schemas/stacks/object-names.js';
 import type { Conversion, Facts } from '../convert/conversion.js';
+import { startFirstIfStateless } from '../convert/workload.js';
 import type { LoadedProject } from '../project.js';
 import { imageNodeOf } from './build-images.js';
 import type { DeployOptions, DeployPorts } from './deploy-stack.js';
@@ -119,7 +120,11 @@ async function planWithVolumes(
     return [name, canCreate && (canMove || !data) ? needed : claimed] as const;
   });
   const conversion = convert(new Map(await Promise.all(paths)));
-  const services = stampWorkloads(conversion.services, live, recreated, new Date().toISOString()).map((service) =>
+  // A new image that cannot be inspected, as with a wrong tag, is judged by the one that runs.
+  const ordered = conversion.services.map((one) =>
+    startFirstIfStateless(one, images.of(one.workload) ?? images.of(live.get(idOf(one.workload)) ?? one.workload)),
+  );
+  const services = stampWorkloads(ordered, live, recreated, new Date().toISOString()).map((service) =>
     withRecords(service, { [PROJECT_DIRECTORY]: loaded.directory, ...images.recordOf(service.workload) }),
   );
   const plan = await planDeployment(api, loaded, { ...conversion, services }, survey, options.removeOrphans);

@@ -47,6 +47,11 @@ export interface Removal {
 
 /** What controllers create for a stack's objects. */
 const DERIVED_KINDS = ['Pod', 'ReplicaSet', 'ControllerRevision', 'EndpointSlice'];
+/** What cert-manager creates for an Ingress. The certificate's Secret is not among it, and keeps the namespace. */
+const isForIssuance = ({ kind, metadata: { ownerReferences = [] } }: KubeObject): boolean =>
+  ownerReferences.some(
+    (owner) => owner.apiVersion.endsWith('cert-manager.io/v1') || (kind === 'Certificate' && owner.kind === 'Ingress'),
+  );
 /** What the cluster puts into every namespace. */
 const AUTOMATIC = /^(Event\/.*|ServiceAccount\/default|ConfigMap\/kube-root-ca\.crt)$/;
 
@@ -190,7 +195,7 @@ async function findForeign(api: StackApi, stack: string, deleted: readonly KubeO
       ? own.has(`Service/${metadata.name}`)
       : DERIVED_KINDS.includes(kind) && Boolean(metadata.ownerReferences?.length ?? metadata.labels?.[INSPECTION]);
   const isForeign = (object: KubeObject) =>
-    !own.has(idOf(object)) && !isDerived(object) && !AUTOMATIC.test(idOf(object));
+    !own.has(idOf(object)) && !isDerived(object) && !isForIssuance(object) && !AUTOMATIC.test(idOf(object));
   const found = [...types.values()].map(async (type) => {
     const list = await api.request<ObjectList>('GET', pathOf(type, api.namespace)).catch(ignoring(403, 404, 503));
     if (!list) return [`${type.plural}, which cannot be listed`];

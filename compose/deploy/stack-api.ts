@@ -21,6 +21,10 @@ const COLLECTIONS = {
   DaemonSet: ['/apis/apps/v1', 'daemonsets'],
   Job: ['/apis/batch/v1', 'jobs'],
   NetworkPolicy: ['/apis/networking.k8s.io/v1', 'networkpolicies'],
+  Ingress: ['/apis/networking.k8s.io/v1', 'ingresses'],
+  Certificate: ['/apis/cert-manager.io/v1', 'certificates'],
+  CertificateRequest: ['/apis/cert-manager.io/v1', 'certificaterequests'],
+  Challenge: ['/apis/acme.cert-manager.io/v1', 'challenges'],
 } as const;
 
 export type Kind = keyof typeof COLLECTIONS;
@@ -38,6 +42,7 @@ export const STACK_KINDS: readonly Kind[] = [
   'Secret',
   'ConfigMap',
   'NetworkPolicy',
+  'Ingress',
   CLAIM,
 ];
 
@@ -93,8 +98,10 @@ export class StackApi {
     return { items: items.map((item) => ({ ...item, apiVersion, kind })), metadata };
   }
 
+  /** Omits Ingresses that the user may not list, because only a stack with domains needs that permission. */
   async listAll(kinds: readonly Kind[], query?: Call['query']): Promise<KubeObject[]> {
-    return (await Promise.all(kinds.map((kind) => this.list(kind, query)))).flatMap(({ items }) => items);
+    const lists = kinds.map((kind) => this.list(kind, query).catch(kind === 'Ingress' ? ignoring(403) : ignoring()));
+    return (await Promise.all(lists)).flatMap((list) => list?.items ?? []);
   }
 
   find(kind: Kind, name: string): Promise<KubeObject | undefined> {

@@ -1,5 +1,5 @@
 /**
- * `check:addons` installs, changes and removes each add-on of the catalogue from its published archive, with the real
+ * `check:addons` installs, changes and removes each of `simulatedAddons` from its published archive, with the real
  * Helm. The nodes are simulated, so the add-ons' images do not run.
  */
 import { execFileSync } from 'node:child_process';
@@ -10,10 +10,11 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import test from 'ava';
 import { addonObjects } from '../../cli/commands/addon/addon-chart.js';
-import { type Addon, catalogue, findAddon } from '../../cli/commands/addon/catalogue.js';
+import { type Addon, findAddon } from '../../cli/commands/addon/catalogue.js';
 import { findHelm } from '../../features/helm/runner/find-helm.js';
 import { until } from '../harness/kubectl-session.js';
 import { newDataDirectory, removeTroupe, runTroupe, TroupeProcess } from '../harness/troupe-process.js';
+import { simulatedAddons } from './simulated-addons.js';
 
 const archives = process.env['TROUPE_ADDON_CHARTS'];
 const check = archives ? test.serial : test.skip;
@@ -64,7 +65,8 @@ if (archives) {
   test.before(async () => {
     const helm = await findHelm();
     if ('reason' in helm) throw new Error(helm.reason);
-    for (const addon of catalogue) cpSync(path.join(archives, fileOf(addon)), path.join(repository, fileOf(addon)));
+    for (const addon of simulatedAddons)
+      cpSync(path.join(archives, fileOf(addon)), path.join(repository, fileOf(addon)));
     execFileSync(helm.path, ['repo', 'index', repository]);
     await once(server.listen(0, '127.0.0.1'), 'listening');
     mirror = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -78,7 +80,7 @@ if (archives) {
   });
 }
 
-for (const addon of catalogue)
+for (const addon of simulatedAddons)
   check(`${addon.name} is installed, changed and removed, and its users' objects stay${why}`, async (t) => {
     const { name, namespace, digest } = addon;
     const { values, deployment, dependent } = cases[name]!;

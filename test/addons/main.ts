@@ -2,10 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { catalogue } from '../../cli/commands/addon/catalogue.js';
+import { simulatedAddons } from './simulated-addons.js';
 
 const directory = path.resolve(process.env['INIT_CWD'] ?? '.', process.argv[2] ?? 'build/addon-charts');
-const missing = catalogue.filter(({ name, version }) => !existsSync(path.join(directory, `${name}-${version}.tgz`)));
+const missing = simulatedAddons.filter(
+  ({ name, version }) => !existsSync(path.join(directory, `${name}-${version}.tgz`)),
+);
 if (missing.length > 0) {
   const pulls = missing.map(({ archiveUrl }) => `helm pull ${archiveUrl}`);
   process.stderr.write(`troupe: chart archives are missing. In ${directory}, run:\n${pulls.join('\n')}\n`);

@@ -7,7 +7,7 @@ import type { Addon } from './catalogue.js';
 /** Only administrators can run pods here, so nobody else can act as an add-on's cluster-admin account. */
 export const ADDON_NAMESPACE = 'kube-system';
 /** On the objects that `enable` creates. An object without it is never changed. */
-const ADDON_LABEL = 'troupe.dev/addon';
+export const ADDON_LABEL = 'troupe.dev/addon';
 const VERSION_ANNOTATION = 'troupe.dev/addon-version';
 
 export interface AddonChanges {

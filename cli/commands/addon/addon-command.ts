@@ -39,9 +39,23 @@ export function addAddon(program: Command): void {
     .option('--upgrade', "Move an enabled add-on to the catalogue's version")
     .option('--repo <url>', 'Download the chart from this mirror')
     .addOption(new Option('--archive <file>', 'Use this chart archive instead of downloading it').conflicts('repo'))
+    .option(
+      '--acme-email <address>',
+      "cert-manager: create the ClusterIssuer acme, and accept the CA's terms of service",
+    )
+    .option('--acme-server <url>', "cert-manager: the CA's ACME directory (default: Let's Encrypt)")
+    .option('--acme-ca <file>', 'cert-manager: the PEM certificates that verify a private ACME server')
     .option('--no-wait', 'Do not wait until the add-on is ready')
     .addOption(timeoutOption())
-    .addHelpText('after', examples('addon enable', ['keda', 'keda --values values.yaml', 'keda --upgrade']))
+    .addHelpText(
+      'after',
+      examples('addon enable', [
+        'keda',
+        'keda --values values.yaml',
+        'keda --upgrade',
+        'cert-manager --acme-email ops@example.com',
+      ]),
+    )
     .action(async (name, options) => (await import('./enable.js')).enableAddon(name, options));
   withCluster(addon.command('disable'))
     .description('Uninstall an add-on. Its namespace, its CRDs and all volumes are kept')

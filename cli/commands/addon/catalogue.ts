@@ -1,4 +1,4 @@
-/** The add-ons that `troupe addon` offers. `check:addons` must install an entry's archive before it is listed here. */
+/** The add-ons that `troupe addon` offers. `check:addons` or `check:acme` must install an entry's chart. */
 import type { ApiObject } from '../../../client/session.js';
 
 export interface Addon {
@@ -7,7 +7,7 @@ export interface Addon {
   readonly description: string;
   /** The project's own repository, which earlier releases wrote into the HelmChart. */
   readonly repo: string;
-  /** The archive's URL at a commit, because both projects have rewritten archives in their repositories. */
+  /** The archive's URL. One in a Git repository names a commit, because projects have rewritten archives there. */
   readonly archiveUrl: string;
   readonly version: string;
   /** The SHA-256 of the archive. The project's `index.yaml` has the same. */
@@ -23,6 +23,18 @@ const usesNfsDriver = ({ spec }: ApiObject): boolean =>
   (spec as { csi?: { driver?: string } } | undefined)?.csi?.driver === 'nfs.csi.k8s.io';
 
 export const catalogue: readonly Addon[] = [
+  {
+    name: 'cert-manager',
+    description: "Obtains and renews TLS certificates, such as those of stacks' domains",
+    repo: 'https://charts.jetstack.io',
+    archiveUrl: 'https://charts.jetstack.io/charts/cert-manager-v1.21.3.tgz',
+    version: 'v1.21.3',
+    digest: 'sha256:9ec67938b2981d8b333af61b3fcf53e26b4f6f5deb7ccda3de4ea116bb373a17',
+    namespace: 'cert-manager',
+    // The startup check would pull another image to wait for the webhook, as `applyIssuer` does.
+    values: { crds: { enabled: true, keep: true }, startupapicheck: { enabled: false } },
+    dependents: { '/apis/cert-manager.io/v1/certificates': () => true },
+  },
   {
     name: 'csi-driver-nfs',
     description: 'Provisions ReadWriteMany volumes on your NFS server',

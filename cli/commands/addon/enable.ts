@@ -7,6 +7,8 @@ import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js'
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 import { mergeValues } from '../../../features/manifests/chart-values.js';
 import { followUpLine } from '../../../server/process/command-line.js';
+import { DEFAULT_ISSUER } from '../../../schemas/domains/issuance.js';
+import { type AcmeSettings, acmeIssuer, applyIssuer, CERT_MANAGER, readIssuer } from './acme-issuer.js';
 import { addonObjects, pinOf, stateOf } from './addon-chart.js';
 import { pathsOf, readChart, waitForAddon, withClient } from './addon-client.js';
 import { type Addon, findAddon } from './catalogue.js';
@@ -17,6 +19,9 @@ interface EnableOptions extends ConnectOptions {
   readonly repo?: string;
   readonly archive?: string;
   readonly upgrade?: boolean;
+  readonly acmeEmail?: string;
+  readonly acmeServer?: string;
+  readonly acmeCa?: string;
   readonly wait: boolean;
   readonly timeout: number;
 }
@@ -28,6 +33,7 @@ const FILE_BYTES_MAX = 512 * 1024;
 export async function enableAddon(name: string, options: EnableOptions): Promise<void> {
   const addon = findAddon(name);
   const values = options.values?.flatMap(readValues).reduce(mergeValues, {});
+  const acme = readAcmeSettings(name, options);
   await withClient(options, async (client) => {
     const chart = await readChart(client, addon);
     const { status, message } = stateOf(addon, chart);
@@ -36,13 +42,28 @@ export async function enableAddon(name: string, options: EnableOptions): Promise
     if (!chart) await assertNoRelease(client, addon);
     const { version, digest } = pinOf(addon, chart, options.upgrade);
     const chartContent = options.archive === undefined ? undefined : readArchive(options.archive, version, digest);
+    const liveIssuer = name === CERT_MANAGER ? await readIssuer(client) : undefined;
+    const issuer = acme && acmeIssuer(liveIssuer, acme);
     await applyAll(client, addon, addonObjects(addon, chart, { ...options, values, chartContent }));
     if (options.wait) await waitForAddon(client, addon, 'Ready', options.timeout);
     const result = options.wait ? 'is ready' : 'is being installed';
     stdout.line(`${name} ${version} ${result} in the namespace ${addon.namespace}.`);
     const upgrade = followUpLine('addon', ['enable', name, '--upgrade']);
     if (version !== addon.version) stdout.line(`The catalogue has ${addon.version}: run \`${upgrade}\`.`);
+    if (issuer) {
+      const server = await applyIssuer(client, issuer, options.timeout);
+      stdout.line(`The ClusterIssuer ${DEFAULT_ISSUER} obtains certificates from ${server}.`);
+    } else if (name === CERT_MANAGER && !liveIssuer)
+      stdout.line("For certificates from Let's Encrypt, run the command again with --acme-email ADDRESS.");
   });
+}
+
+function readAcmeSettings(name: string, options: EnableOptions): AcmeSettings | undefined {
+  const { acmeEmail: email, acmeServer: server, acmeCa } = options;
+  if ((email ?? server ?? acmeCa) === undefined) return undefined;
+  if (name !== CERT_MANAGER) throw new Error(`the --acme flags apply only to ${CERT_MANAGER}`);
+  if (!options.wait) throw new Error('the issuer can be created only when cert-manager is ready: remove --no-wait');
+  return { email, server, caBundle: acmeCa === undefined ? undefined : readSmallFile(acmeCa).toString('base64') };
 }
 
 async function applyAll(client: ClusterClient, addon: Addon, objects: readonly ApiObject[]): Promise<void> {

@@ -6,6 +6,7 @@ import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { addressesText } from './addresses-text.js';
 import { findUsualName, loadStack, type ProjectOptions } from './load.js';
+import { printDomains } from './print-domains.js';
 import { type ClusterOptions, reporter, reportingFailure, shortList } from './stack-session.js';
 import type { Doubt } from '../../../compose/deploy/other-projects.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
@@ -56,8 +57,10 @@ export const deploy = (name: string | undefined, flags: DeployFlags): Promise<vo
     await withLock(stack, flags, async (api, lock) => {
       const deployed = await deployStack(api, loaded, options, { ...ports, lock, rollbackLine });
       printChanges(deployed, flags.dryRun);
+      const isServed = flags.dryRun || (await printDomains(api, deployed.plan, flags.detach ? 0 : timeoutMs));
       const where = `in namespace ${api.namespace}`;
       if (flags.dryRun) stdout.line(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
+      else if (!isServed) stdout.line(`Stack ${stack} is deployed ${where}, but not all of its domains are ready.`);
       else stdout.line(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
     });
   });

@@ -135,8 +135,9 @@ function findUnready(pod: Pod, container: Container, status: ContainerStatus): F
   const changedMs = sinceOf(pod, conditionWith(pod, 'ContainersReady', 'False'));
   const wasReady = changedMs > startedMs + SECOND;
   const { initialDelaySeconds = 0, failureThreshold = 0, periodSeconds = 0 } = startupProbe ?? {};
-  const declaredSeconds =
-    initialDelaySeconds + failureThreshold * periodSeconds + (readinessProbe?.initialDelaySeconds ?? 0);
+  // A probe that never gives up, like that of a stack's domain, declares no startup time.
+  const attempts = failureThreshold === 2 ** 31 - 1 ? 0 : failureThreshold;
+  const declaredSeconds = initialDelaySeconds + attempts * periodSeconds + (readinessProbe?.initialDelaySeconds ?? 0);
   return [
     {
       reason: 'NotReady',

@@ -6,6 +6,8 @@ import { findInMember, findInPlacement, withPropagation } from './federation-fin
 import { type Finding, MINUTE } from './finding.js';
 import { findInManifestFile } from './manifest-findings.js';
 import { findInHelmChart } from './helm-findings.js';
+import { findInIngress, INGRESSES } from './ingress-findings.js';
+import { findInCertificate, findInCertificateRequest, findInChallenge, findInIssuer } from './certificate-findings.js';
 import { findInPod } from './pod-findings.js';
 import { findInClaim, findInVolume } from './storage-findings.js';
 import { findInAutoscaler, findInDaemonSet, findInDeployment, findInJob } from './workload-findings.js';
@@ -53,6 +55,12 @@ export const rules: readonly Rule[] = [
   { type: 'persistentvolumes', find: findInVolume },
   { type: 'services', find: (service) => [...findInService(service), ...findUnservedService(service)] },
   { type: 'networkpolicies.networking.k8s.io', find: findInNetworkPolicy },
+  { type: INGRESSES, find: findInIngress },
+  { type: 'certificates.cert-manager.io', find: findInCertificate },
+  { type: 'certificaterequests.cert-manager.io', find: findInCertificateRequest },
+  { type: 'challenges.acme.cert-manager.io', find: findInChallenge },
+  { type: 'issuers.cert-manager.io', find: findInIssuer },
+  { type: 'clusterissuers.cert-manager.io', find: findInIssuer },
   { type: 'secrets', find: findInSecret, concerns: ({ fields }) => fields?.['type'] === 'kubernetes.io/tls' },
   { type: 'secrets', find: findInFormerMachine, concerns: isFormerMachine },
   { type: 'namespaces', find: findInNamespace },

@@ -4,7 +4,7 @@ export const applicationChecks: readonly Check[] = [
   {
     name: 'addons',
     about:
-      "Each add-on is installed, changed and removed on simulated nodes, and a k3s `HelmChart` file installs its chart. DIR has the charts' archives; the check prints the commands that download missing ones",
+      "Each add-on except cert-manager is installed, changed and removed on simulated nodes, and a k3s `HelmChart` file installs its chart. DIR has the charts' archives; the check prints the commands that download missing ones",
     run: ['test/addons/main.ts'],
     needs: ['Helm 4'],
     input: 'build/addon-charts',

@@ -3,11 +3,21 @@ import { type Check, CLUSTER_PROGRAMS, tests } from '../check.js';
 export const networkChecks: readonly Check[] = [
   {
     name: 'acme',
-    about: "cert-manager obtains and renews a certificate over HTTP-01 from Let's Encrypt's test server",
+    about:
+      'A stack with a domain is deployed 20 times under HTTPS load, once with a wrong tag, and Troupe is restarted and killed. cert-manager obtains and renews the certificate from Pebble. Both are built once, into `~/.cache/troupe-acme`',
     run: ['test/acme/main.ts'],
-    needs: ['root', 'Go'],
-    covers: ['networking/ingress', 'networking/proxy', 'node-agent/ingress-proxy'],
-    minutes: 3,
+    needs: ['root', 'dockerd', 'Go', 'Helm 4'],
+    covers: [
+      'cli/commands/addon',
+      'compose/convert/domains.ts',
+      'compose/deploy',
+      'networking/ingress',
+      'networking/proxy',
+      'node-agent/dns',
+      'node-agent/ingress-proxy',
+      'schemas/domains',
+    ],
+    minutes: 6,
   },
   {
     name: 'cni',

@@ -16,10 +16,11 @@ test('a newer catalogue changes an enabled add-on only with --upgrade, which kee
   t.like(enable(current, chart, { upgrade: true }).spec, { ...kept, version, digest });
 });
 
-test("every add-on is downloaded from a commit, which its project's next rewrite does not change", (t) => {
+test('every add-on has a digest, and one in Git is downloaded from a commit, which no rewrite changes', (t) => {
   for (const addon of catalogue) {
     const { chart = '', repo, version, digest } = enable(addon, undefined).spec;
-    t.regex(chart, /^https:\/\/raw\.githubusercontent\.com\/[^/]+\/[^/]+\/[0-9a-f]{40}\//);
+    if (addon.name === 'cert-manager') t.true(chart.startsWith('https://charts.jetstack.io/charts/'));
+    else t.regex(chart, /^https:\/\/raw\.githubusercontent\.com\/[^/]+\/[^/]+\/[0-9a-f]{40}\//);
     t.true(chart.endsWith(`/${addon.name}-${addon.version}.tgz`));
     t.deepEqual([repo, version, digest], [undefined, undefined, addon.digest]);
   }

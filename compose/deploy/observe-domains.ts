@@ -1,0 +1,54 @@
+/** Reads the state of a deployed stack's domains, and waits a while for new ones. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isFederated } from '../../schemas/federation/federated-namespace.js';
+import { type DomainFacts, type DomainState, domainStateOf } from './domain-state.js';
+import type { Plan } from './plan.js';
+import { isUnchanged } from './plan-step.js';
+import { hasCode, ignoring, type StackApi } from './stack-api.js';
+import type { Reporter } from './stack-error.js';
+import { assertDomainsHeld, isIngress } from './taken-domains.js';
+
+/** Let's Encrypt usually needs half of this. A domain that takes longer probably waits for its user. */
+const WAIT_MS_MAX = 60_000;
+const POLL_MS = 1_000;
+const IN_MEMBERS = { phase: 'blocked', notes: ['Members serve it, so it was not checked.'] } as const;
+
+async function readIssuance(api: StackApi): Promise<DomainFacts['issuance']> {
+  try {
+    return await api.listAll(['Certificate', 'CertificateRequest', 'Challenge']);
+  } catch (error) {
+    if (!hasCode(error, 403, 404)) throw error;
+    return error.status.code === 404 ? 'not installed' : 'forbidden';
+  }
+}
+
+/** Throws StackError if a domain is taken. A missing certificate is no failure, because DNS is often changed last. */
+export async function observeDomains(
+  api: StackApi,
+  { shared }: Plan,
+  timeoutMs: number,
+  reporter: Reporter,
+): Promise<DomainState[]> {
+  const steps = shared.filter(({ object }) => isIngress(object));
+  if (steps.length === 0) return [];
+  const wanted = steps.map(({ object }) => object);
+  const isForMembers = isFederated((await api.find('Namespace', api.namespace!).catch(ignoring(403)))?.metadata);
+  if (!isForMembers) await assertDomainsHeld(api, wanted);
+  const deadlineMs = performance.now() + Math.min(timeoutMs, WAIT_MS_MAX);
+  for (let isFirst = true; ; isFirst = false) {
+    const [ingresses, secrets, issuance] = await Promise.all([
+      api.list('Ingress'),
+      api.listAll(['Secret'], { fieldSelector: 'type=kubernetes.io/tls' }),
+      readIssuance(api),
+    ]);
+    const states = wanted.map(({ metadata: { name } }) => {
+      const live = ingresses.items.find(({ metadata }) => metadata.name === name);
+      if (!live) throw new Error(`Ingress/${name} was deleted during the deployment`);
+      return { ...domainStateOf(live, { secrets, issuance, nowMs: Date.now() }), ...(isForMembers && IN_MEMBERS) };
+    });
+    const awaited = states.filter(({ phase }, i) => phase === 'pending' && !isUnchanged(steps[i]!));
+    if (awaited.length === 0 || performance.now() >= deadlineMs) return states;
+    if (isFirst) for (const { service, url } of awaited) reporter.progress(`${service}: waiting for ${url}`);
+    await sleep(POLL_MS);
+  }
+}

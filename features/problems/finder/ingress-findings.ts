@@ -1,0 +1,97 @@
+/** Finds the Ingresses that cannot serve their hosts. */
+import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
+import type { IIngressBackend } from '../../../schemas/api/networking-v1.js';
+import { type HostClaim, hostClaimOf, ingressSpecOf, takesHostOf } from '../../../schemas/domains/host-claims.js';
+import { CLUSTER_ISSUER, ENABLE_ADVICE } from '../../../schemas/domains/issuance.js';
+import { isFederated } from '../../../schemas/federation/federated-namespace.js';
+import { type KubeObject, keyOf, type Service } from '../../../schemas/meta/object.js';
+import { stackOf } from '../../../schemas/stacks/stack-labels.js';
+import { type Finding, type Lookup, SECOND, timeOr } from './finding.js';
+
+export const INGRESSES = 'ingresses.networking.k8s.io';
+/** An Ingress is usually applied together with what it refers to. */
+const GRACE_MS = 15 * SECOND;
+/** AWS's controller reads such a backend from an annotation. */
+const NO_SERVICE_PORT = 'use-annotation';
+
+/** Members serve the Ingresses of a federated namespace, with objects that the hub may lack. */
+const isForMembers = async ({ metadata }: KubeObject, lookup: Lookup): Promise<boolean> =>
+  isFederated((await lookup('namespaces', metadata.namespace!))?.metadata);
+
+function findMissingBackend(
+  ingress: KubeObject,
+  { name, port = {} }: NonNullable<IIngressBackend['service']>,
+): Finding[] {
+  if (port.name === NO_SERVICE_PORT) return [];
+  const key = keyOf(ingress.metadata.namespace, name);
+  const common = { reason: 'IngressBackendMissing', sinceMs: timeOr(ingress), graceMs: GRACE_MS } as const;
+  return [
+    {
+      ...common,
+      cause: `Its Service ${name} does not exist, so requests get 503.`,
+      advice: "Create the Service, or correct the backend's name.",
+      unless: async (lookup) => (await lookup('services', key)) !== undefined || isForMembers(ingress, lookup),
+    },
+    {
+      ...common,
+      cause: `Its Service ${name} has no TCP port ${port.name || port.number}, so requests get 503.`,
+      advice: "Use the Service's port in the backend, not the container's.",
+      async unless(lookup) {
+        const { spec } = ((await lookup('services', key)) ?? {}) as Partial<Service>;
+        if (!spec || spec.type === 'ExternalName') return true;
+        const tcp = (spec.ports ?? []).filter(({ protocol = 'TCP' }) => protocol === 'TCP');
+        return tcp.some((one) => (port.name ? one.name === port.name : one.port === port.number));
+      },
+    },
+  ];
+}
+
+/** Once a Certificate exists, it reports its own problems. */
+function findUnrequestedCertificate(ingress: KubeObject, secretName: string): Finding {
+  const key = keyOf(ingress.metadata.namespace, secretName);
+  return {
+    reason: 'CertificateNotIssued',
+    sinceMs: timeOr(ingress),
+    graceMs: GRACE_MS,
+    cause: `Nothing issues its certificate ${secretName}: cert-manager is not installed, does not run, or rejects the Ingress.`,
+    advice: ENABLE_ADVICE,
+    unless: async (lookup) =>
+      ((await lookup('certificates.cert-manager.io', key)) ?? (await lookup('secrets', key))) !== undefined ||
+      isForMembers(ingress, lookup),
+  };
+}
+
+const claims = new WeakMap<CacheEntry, HostClaim>();
+
+function claimOf(entry: CacheEntry): HostClaim {
+  if (!claims.has(entry)) claims.set(entry, hostClaimOf(entry.object));
+  return claims.get(entry)!;
+}
+
+/** It has no grace period, because `stack deploy` relies on it if the user cannot list other namespaces. */
+function findTakenDomain(ingress: KubeObject): Finding {
+  const own = hostClaimOf(ingress);
+  return {
+    reason: 'DomainTaken',
+    sinceMs: timeOr(ingress),
+    cause: `An older Ingress serves ${own.hosts.join(', ')}, so this one gets no requests.`,
+    event: { reasons: ['PathTaken'] },
+    advice: 'Remove the domain from one of them.',
+    unless: async (lookup, list) =>
+      !(await list(INGRESSES)).some((other) => takesHostOf(claimOf(other), own)) || isForMembers(ingress, lookup),
+  };
+}
+
+export function findInIngress(ingress: KubeObject): Finding[] {
+  const { defaultBackend, rules = [], tls = [] } = ingressSpecOf(ingress);
+  const { annotations = {}, deletionTimestamp } = ingress.metadata;
+  if (deletionTimestamp) return [];
+  const backends = [defaultBackend, ...rules.flatMap(({ http }) => http?.paths.map(({ backend }) => backend))];
+  const services = new Map(backends.flatMap((one) => one?.service ?? []).map((one) => [JSON.stringify(one), one]));
+  const requested = (annotations[CLUSTER_ISSUER] ?? annotations['cert-manager.io/issuer']) ? tls : [];
+  return [
+    ...[...services.values()].flatMap((service) => findMissingBackend(ingress, service)),
+    ...requested.flatMap(({ secretName }) => (secretName ? findUnrequestedCertificate(ingress, secretName) : [])),
+    ...(stackOf(ingress) ? [findTakenDomain(ingress)] : []),
+  ];
+}

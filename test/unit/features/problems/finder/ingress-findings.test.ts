@@ -1,0 +1,83 @@
+import test from 'ava';
+import { findInCertificate, findInChallenge } from '../../../../../features/problems/finder/certificate-findings.js';
+import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
+import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
+import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import { ManualClock } from '../../../../harness/manual-clock.js';
+import { startStage } from '../../../../harness/stage.js';
+
+function anIngress(
+  name: string,
+  { service = 'web', port = {} as object, host = name, path = '/', metadata = {} } = {},
+) {
+  const backend = { service: { name: service, port: 'name' in port ? port : { number: 80, ...port } } };
+  const rules = [{ host, http: { paths: [{ path, pathType: 'Prefix', backend }] } }];
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { namespace: 'default', name, ...metadata },
+    spec: { rules, tls: [{ secretName: name }] },
+  };
+}
+
+test('Ingresses without their Service, port, host or certificate are problems, and similar ones are not', async (t) => {
+  const { controlPlane, clock, container } = await startStage();
+  t.teardown(() => controlPlane.stop());
+  const ofStack = { labels: { 'stack.troupe.dev/name': 'shop' } };
+  const annotated = { annotations: { 'cert-manager.io/cluster-issuer': 'acme' } };
+  const named = (name: string) => ({ namespace: 'default', name });
+  await controlPlane.ensure([
+    { apiVersion: 'v1', kind: 'Service', metadata: named('web'), spec: { ports: [{ name: 'http', port: 80 }] } },
+    { apiVersion: 'v1', kind: 'Secret', metadata: named('issued') },
+    anIngress('api', { host: 'first', path: '/api' }),
+    anIngress('first', { metadata: ofStack, port: { name: 'http' } }),
+    anIngress('second', { metadata: ofStack, host: 'first' }),
+    anIngress('no-service', { service: 'other' }),
+    anIngress('no-port', { port: { number: 8_000 } }),
+    anIngress('issued', { metadata: annotated }),
+    anIngress('unissued', { metadata: annotated }),
+  ]);
+  const later = Object.assign(new ManualClock(), { now: () => clock.now() + 60_000 });
+  const finder = new ProblemFinder({
+    caches: controlPlane.caches,
+    kinds: container.resolve(KindCatalog),
+    clock: later,
+  });
+  const { problems } = await finder.find({ namespace: 'default', mayList: async () => true });
+  t.deepEqual(problems.map(({ problem: { owner, reason } }) => `${owner.name} ${reason}`).sort(), [
+    'no-port IngressBackendMissing',
+    'no-service IngressBackendMissing',
+    'second DomainTaken',
+    'unissued CertificateNotIssued',
+  ]);
+});
+
+const TIME = '2020-01-01T00:00:00Z';
+const anObject = (body: object) => ({ metadata: { name: 'a', creationTimestamp: TIME }, ...body }) as KubeObject;
+
+test('the first failed renewal is a problem at once, and so is one that never starts after a while', (t) => {
+  const find = (status: object) =>
+    findInCertificate(anObject({ status: { conditions: [{ type: 'Ready', status: 'True' }], ...status } }))[0];
+  const reason = 'CertificateRenewalFailed';
+  t.like(find({ lastFailureTime: TIME, failedIssuanceAttempts: 1 }), { reason, graceMs: undefined });
+  t.regex(find({ lastFailureTime: TIME, failedIssuanceAttempts: 3 })!.advice, /due at 2020-01-01T04:00:00Z/);
+  t.like(find({ renewalTime: '2020-03-01T00:00:00Z' }), { reason, sinceMs: Date.UTC(2020, 2), graceMs: 300_000 });
+  t.like(find({ conditions: [] }), { reason: 'CertificateNotIssued', graceMs: 300_000 });
+});
+
+test("a challenge's advice distinguishes DNS, NAT, another server and a closed port", (t) => {
+  const adviceFor = (reason: string, state = 'pending') =>
+    findInChallenge(anObject({ spec: { type: 'HTTP-01', dnsName: 'resolve.example' }, status: { reason, state } }))[0]
+      ?.advice ?? '';
+  const waiting = 'Waiting for HTTP-01 challenge propagation:';
+  const selfCheck = `${waiting} failed to perform self check GET request 'http://resolve.example/x': dial tcp`;
+  t.regex(
+    adviceFor(`${selfCheck}: lookup resolve.example on 10.0.0.1:53: no such host`),
+    /does not resolve.*every 10 seconds/,
+  );
+  t.regex(adviceFor(`${selfCheck} 192.0.2.1:80: i/o timeout`), /hairpin NAT/);
+  t.regex(adviceFor(`${waiting} wrong status code '404', expected '200'`), /Another server/);
+  t.regex(adviceFor('400 urn:ietf:params:acme:error:dns: NXDOMAIN', 'invalid'), /does not resolve/);
+  t.regex(adviceFor('400 urn:ietf:params:acme:error:connection: Timeout', 'invalid'), /port 80 to the internet\.$/);
+  t.is(adviceFor('Successfully authorized domain', 'valid'), '');
+});
