@@ -1,5 +1,5 @@
 /** Carries out a rollback, and waits until the earlier versions are ready. */
-import type { KubeObject } from '../../schemas/meta/object.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
 import type { Project } from '../project.js';
 import { applyRollback } from './apply-rollback.js';
 import type { Docker } from './docker-command.js';
@@ -11,8 +11,9 @@ import { Rollout, type RolloutResult } from './rollout.js';
 import { ServiceObserver } from './service-observer.js';
 import { type Kind, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
-import { selectorOf, serviceOf } from './stack-objects.js';
+import { isWorkload, selectorOf, serviceOf } from './stack-objects.js';
 import { WatchedObjects } from './watched-objects.js';
+import { pullFirst } from './pull-first.js';
 
 export interface RollbackRun {
   readonly api: StackApi;
@@ -23,6 +24,15 @@ export interface RollbackRun {
   readonly timeoutMs: number;
   readonly detach: boolean;
   readonly isDistributed: boolean;
+}
+
+/** Throws if an earlier image is gone from both its node and its registry. */
+export async function pullEarlierImages({ restored }: RollbackPlan, run: RollbackRun): Promise<void> {
+  const { api, stack, reporter, timeoutMs } = run;
+  if (run.isDistributed) return;
+  const pods = (await api.list('Pod', selectorOf(stack))).items as Pod[];
+  const workloads = restored.map(({ object }) => object).filter(isWorkload);
+  await pullFirst(workloads, { api, pods, reporter, hasImage: () => false, deadlineMs: performance.now() + timeoutMs });
 }
 
 export async function rollBackStack(plan: RollbackPlan, run: RollbackRun): Promise<RolloutResult> {
