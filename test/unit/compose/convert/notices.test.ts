@@ -88,6 +88,8 @@ const warned: Cases = [
     { cluster: { nodeCount: 2, chosenNode: 'there' }, files: new Map([['/tests/shop/a', fileFact('')]]) },
   ],
   ['hostname', web('hostname: My_Host')],
+  ['extension', web('x-troup: {}')],
+  ['traefik', web('labels: [traefik.enable=true]')],
   ['label', web('labels: {network.stack.troupe.dev/back: "true"}')],
   ['unsafe-sysctl', web('sysctls: {net.core.somaxconn: 1024}')],
   ['not-applicable', web('network_mode: host, ports: ["80:80"]')],
