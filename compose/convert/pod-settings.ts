@@ -10,10 +10,11 @@ interface WorkloadSpec {
   readonly strategy?: { readonly rollingUpdate?: { readonly maxSurge?: number | string } };
 }
 
-/** Ports, a health check or a start before the stop show a server, whose exit is a failure with any code. */
-function isRunOnce({ scope: { service, mode } }: PlannedService, { strategy }: WorkloadSpec): boolean {
+/** Ports, a domain, a health check or a start before the stop show a server, whose exit is a failure with any code. */
+function isRunOnce({ scope: { service, mode }, domain }: PlannedService, { strategy }: WorkloadSpec): boolean {
   const isServer =
     service.ports !== undefined ||
+    domain !== undefined ||
     service.healthcheck?.test !== undefined ||
     Boolean(strategy?.rollingUpdate?.maxSurge);
   return (
