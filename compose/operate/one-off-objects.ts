@@ -8,6 +8,7 @@ import {
 import type { ExecSettings } from '../../schemas/stacks/exec-settings.js';
 import { anonymousClaimPrefix } from '../../schemas/stacks/object-names.js';
 import { AWAIT_ATTACH, ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
+import { TMPFS_FLAGS } from '../../schemas/stacks/pod-settings.js';
 import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import { escapeDollars } from '../convert/commands.js';
 import type { Manifest } from '../convert/conversion.js';
@@ -69,9 +70,11 @@ export function oneOffObjects(project: Project, plan: Plan, run: OneOff): { pod:
   const notes = Object.entries(metadata.annotations ?? {}).filter(
     ([key]) => key !== CONTAINER_OPTIONS && !/^(stack|backup)\.troupe\.dev\//.test(key),
   );
+  const tmpfsFlags = workload.metadata.annotations?.[TMPFS_FLAGS] ?? metadata.annotations?.[TMPFS_FLAGS];
   const annotations = {
     ...Object.fromEntries(notes),
     ...containerOptionsAnnotation({ [container.name]: options }),
+    ...(tmpfsFlags && { [TMPFS_FLAGS]: tmpfsFlags }),
     [AWAIT_ATTACH]: 'true',
   };
   const pod = {

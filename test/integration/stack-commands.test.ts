@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse, stringify } from 'yaml';
 import type { ContainerSummary } from '../../compose/deploy/stack-status.js';
+import { until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 import { StackCli } from '../harness/stack-cli.js';
 import { aProject } from '../harness/stack-project.js';
@@ -96,3 +97,14 @@ on(
     t.regex(await new StackCli(troupe.kubeconfig, directory).fails(asRoot), /violates PodSecurity "restricted/);
   },
 );
+
+on('a stack whose script has run once is ready, also after a restart', async (t, { troupe }) => {
+  await aProject(troupe, 'seeded', { services: { seed: script } }).stack.ok('up');
+  const elsewhere = new StackCli(troupe.kubeconfig);
+  await elsewhere.ok('restart seeded');
+  await until(
+    () => troupe.kubectl.in('seeded').get('deployment seed'),
+    ({ spec }) => spec.replicas === 0,
+  );
+  t.regex((await elsewhere.ok('ls')).stdout, /^seeded +seeded +ready/m);
+});

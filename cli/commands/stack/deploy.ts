@@ -6,7 +6,9 @@ import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
 import { addressesText } from './addresses-text.js';
 import { findUsualName, loadStack, type ProjectOptions } from './load.js';
+import { printDomains } from './print-domains.js';
 import { narrowPlan, withDependencies, withScale } from '../../../compose/operate/select-services.js';
+import type { StackApi } from '../../../compose/deploy/stack-api.js';
 import type { Plan } from '../../../compose/deploy/plan.js';
 import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, checkServices, reporter, reportingFailure, shortList } from './stack-session.js';
@@ -61,10 +63,12 @@ export const deploy = (command: string, words: readonly string[], flags: DeployF
     const chosen = flags.deps ? withDependencies(loaded.project, named) : named;
     const narrow = services.length > 0 ? (plan: Plan) => narrowPlan(plan, chosen) : undefined;
     const stack = loaded.project.name;
-    await deployProject(name, loaded, flags, narrow, (deployed, namespace) => {
+    await deployProject(name, loaded, flags, narrow, async (deployed, api) => {
       printChanges(deployed, flags.dryRun);
-      const where = `in namespace ${namespace}`;
+      const isServed = flags.dryRun || (await printDomains(api, deployed.plan, flags.detach ? 0 : flags.timeout));
+      const where = `in namespace ${api.namespace}`;
       if (flags.dryRun) stdout.line(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
+      else if (!isServed) stdout.line(`Stack ${stack} is deployed ${where}, but not all of its domains are ready.`);
       else if (narrow) stdout.line(`Deployed ${shortList(services)} of stack ${stack} ${where}.`);
       else stdout.line(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
     });
@@ -76,7 +80,7 @@ export async function deployProject(
   loaded: LoadedProject,
   flags: DeployFlags,
   narrow: ((plan: Plan) => Plan) | undefined,
-  report: (deployed: Deployed, namespace: string) => void,
+  report?: (deployed: Deployed, api: StackApi) => Promise<void>,
 ): Promise<void> {
   const stack = loaded.project.name;
   // An empty project would prune every service.
@@ -106,7 +110,7 @@ export async function deployProject(
       rollbackLine,
       prepareVolumes: (plan) => prepareVolumes(api, loaded.project, plan, options, ports),
     });
-    report(deployed, api.namespace!);
+    await report?.(deployed, api);
   });
 }
 

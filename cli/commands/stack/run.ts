@@ -58,8 +58,7 @@ export const run = (service: string, words: readonly string[], flags: RunFlags):
       loaded,
       { ...flags, detach: false, dryRun: false, forceRecreate: false },
       narrow,
-      () => {},
-    );
+);
     process.exitCode = await withApi(project.name, flags, (api) => runPod(api, objects!, flags));
   });
 
