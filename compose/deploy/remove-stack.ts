@@ -199,8 +199,11 @@ async function findForeign(api: StackApi, stack: string, deleted: readonly KubeO
       ? own.has(`Service/${metadata.name}`)
       : DERIVED_KINDS.includes(kind) && Boolean(metadata.ownerReferences?.length ?? metadata.labels?.[INSPECTION]);
   const isForeign = (object: KubeObject) =>
-object.metadata.labels?.[ONE_OFF_OF] !== stack &&
-    !own.has(idOf(object)) && !isDerived(object) && !isForIssuance(object) && !AUTOMATIC.test(idOf(object));
+    object.metadata.labels?.[ONE_OFF_OF] !== stack &&
+    !own.has(idOf(object)) &&
+    !isDerived(object) &&
+    !isForIssuance(object) &&
+    !AUTOMATIC.test(idOf(object));
   const found = [...types.values()].map(async (type) => {
     const list = await api.request<ObjectList>('GET', pathOf(type, api.namespace)).catch(ignoring(403, 404, 503));
     if (!list) return [`${type.plural}, which cannot be listed`];

@@ -40,7 +40,12 @@ const POD_SECONDS_MAX = 7 * 86_400;
 
 const INSPECT = `cd /volume; rm -rf .troupe-filling-*
 if [ -d .troupe-filled ]; then echo committed; elif [ -z "$(ls -A | grep -vx lost+found)" ]; then echo empty; fi`;
+const PACK = 'tar -cf - --numeric-owner -C /volume .';
 const STAGE = 'cd /volume; mkdir .troupe-filling-import; tar -xpf - --numeric-owner -C .troupe-filling-import';
+/** BusyBox's tar gives symbolic links to root. Each record is the owner, a line feed and the path. */
+const LIST_LINKS = "cd /volume; find . -type l ! '(' -user 0 -group 0 ')' -exec stat -c %u:%g {} ';' -print0";
+const OWN_LINKS = `cd /volume/.troupe-filling-import
+xargs -0 sh -ec 'for link; do chown -h "\${link%%?./*}" "./\${link#*./}"; done' sh`;
 const COMMIT = 'cd /volume; sync -f .; mv .troupe-filling-import .troupe-filled';
 const FINISH = `cd /volume/.troupe-filled; if [ -d lost+found ] && [ -d ../lost+found ]; then rmdir ../lost+found; fi
 find . -mindepth 1 -maxdepth 1 -exec sh -c 'mv "$@" ..' sh {} +
@@ -137,8 +142,9 @@ async function copyVolume(api: StackApi, run: RunScript, volume: NamedVolume, im
     await api.annotate(claim, IMPORT, 'started');
     const container = ['--rm', '--network=none', '--log-driver=none', '--user=0', `--label=${IMPORT}=true`];
     const mount = `--volume=${volume.source}:/volume:ro,nocopy`;
-    const tar = ['--entrypoint=tar', '--', image, '-cf', '-', '--numeric-owner', '-C', '/volume', '.'];
-    await pipeFrom(['docker', 'run', ...container, mount, ...tar], (stdin) => run(STAGE, [], { stdin }));
+    const shell = ['docker', 'run', ...container, mount, '--entrypoint=sh', '--', image, '-ec'];
+    await pipeFrom([...shell, PACK], (stdin) => run(STAGE, [], { stdin }));
+    await pipeFrom([...shell, LIST_LINKS], (stdin) => run(OWN_LINKS, [], { stdin }));
     await checkUnused(volume);
     await run(COMMIT, []);
   }

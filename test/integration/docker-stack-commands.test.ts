@@ -38,7 +38,7 @@ check('run passes on input, output, the exit code and Ctrl-C, and takes no traff
   t.notRegex(await k.ok('get pods,secrets,deployments -o name'), /web/);
   await stack.ok('up');
   t.is((await stack.ok('exec web cat /data/in')).stdout, 'input');
-  t.regex(await stack.fails('run --rm --no-deps web /missing'), /cannot start/);
+  t.regex(await stack.fails('run --rm --no-deps -u missing web true'), /cannot start/);
 
   const waiting = stack.start(
     sh('run --no-deps -u nobody web', 'trap "echo bye; exit" TERM; id -un; sleep 9999 & wait'),

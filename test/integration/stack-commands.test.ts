@@ -23,7 +23,7 @@ const runningIn = async (stack: StackCli): Promise<string> =>
 
 on('every kind of service stops, starts and restarts in order, and `up` starts it too', async (t, { troupe }) => {
   const services = {
-    db: { ...app, restart: 'no' },
+    db: { ...app, restart: 'no', annotations: { 'simulated.troupe.dev/exit-after': 'never' } },
     migrate: script,
     web: {
       ...app,

@@ -53,12 +53,7 @@ export const run = (service: string, words: readonly string[], flags: RunFlags):
       objects = oneOffObjects(project, plan, oneOff);
       return narrowPlan(plan, needed.slice(1), needed);
     };
-    await deployProject(
-      undefined,
-      loaded,
-      { ...flags, detach: false, dryRun: false, forceRecreate: false },
-      narrow,
-);
+    await deployProject(undefined, loaded, { ...flags, detach: false, dryRun: false, forceRecreate: false }, narrow);
     process.exitCode = await withApi(project.name, flags, (api) => runPod(api, objects!, flags));
   });
 
