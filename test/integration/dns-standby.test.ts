@@ -84,7 +84,11 @@ async function aNode(t: ExecutionContext, reply = answering(DB_ADDRESS)) {
       }),
     });
     await standby.start();
-    return () => standby.handOver().finally(() => server.drain());
+    return async () => {
+      const isServing = await standby.handOver();
+      await server.drain();
+      return isServing;
+    };
   };
   const ask = (name: string, from = LOOPBACK) => {
     const client = new Resolver({ timeout: deadlineFor(), tries: 1 });

@@ -125,7 +125,7 @@ export const LIST_TRACES = `
   systemctl --failed --no-legend
   find /sys/fs/cgroup /run/systemd /etc/systemd -name 'troupe*' -o -name 50-troupe.conf
   if command -v docker > /dev/null; then docker ps --all --quiet; fi
-  pgrep -af '/run/troupe/[c]ontainerd-|[c]ontainerd-shim|[b]undle/main.js|[h]aproxy' || true
+  pgrep -af '/run/troupe/[c]ontainerd-|[c]ontainerd-shim|[b]undle/main.js|[h]aproxy|[t]roupe-dns-' || true
   ipvsadm --save -n
   ip -o link show type veth
   ip netns
