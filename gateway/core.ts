@@ -19,7 +19,7 @@ import { type Discovery, isPublic, MONITORING_PATH } from './discovery/discovery
 import type { RequestMetrics } from './request-metrics.js';
 import type { FlowTicket } from './fairness/flow-ticket.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
-import { Query, queryOf, splitTarget } from './query.js';
+import { checkTimeout, Query, queryOf, splitTarget } from './query.js';
 import { runWithRecheck } from './node-queries/recheck-grants.js';
 import { wantsPretty } from './negotiation.js';
 import type { GatewayDependencies, ResourceCall } from './resource-call.js';
@@ -30,6 +30,7 @@ import { type Action, actionOf } from './verbs/verb-of.js';
 import { withWarnings } from './warnings.js';
 import { contain } from '../runtime/containment/containment.js';
 import { requestWork } from './request-work.js';
+import { isLongRunning } from './fairness/estimate-seats.js';
 
 /** An authorized request with its resource and verb resolved. */
 interface Routed {
@@ -173,6 +174,7 @@ export class ApiServer implements RequestHandler {
       await visit?.enter(attributes);
       await this.#access.authorize(attributes, request.audit);
     }
+    if (!MONITORING_PATH.test(path)) checkTimeout(queryOf(query));
     const response = await this.discovery.path(request, path, new Query(query));
     if (!response) throw new NoPageError();
     return path.startsWith('/openapi') ? response : indentIfPretty(response, request, query);
@@ -231,6 +233,7 @@ export class ApiServer implements RequestHandler {
     if (offered) return offered.then(() => this.#actionFor(user, request, path, query, warnings));
     if (!definition) throw this.#isBuiltIn(path) ? new UnknownPathError() : new NoPageError();
     const own = actionOf(definition, request.method, path, query);
+    if (own.name !== 'watch' && !isLongRunning(path)) checkTimeout(query);
     const action = this.deps.federation?.actionFor(definition, path, own) ?? own;
     const call = {
       deps: this.deps,

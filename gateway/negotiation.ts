@@ -21,6 +21,7 @@ export interface Negotiated {
   readonly metaVersion: string;
 }
 
+const PROTOBUF = 'application/vnd.kubernetes.protobuf';
 const ACCEPTED = ['application/json', 'application/yaml'];
 const CACHED_HEADERS_MAX = 256;
 const PLAIN: Negotiated = { encoding: 'json', shape: 'object', pretty: false, metaVersion: 'meta.k8s.io/v1' };
@@ -52,6 +53,16 @@ export function mediaRanges(accept: string): readonly MediaRange[] {
   if (parsedHeaders.size >= CACHED_HEADERS_MAX) parsedHeaders.clear();
   parsedHeaders.set(accept, ranges);
   return ranges;
+}
+
+/**
+ * Protobuf is served as JSON if the client accepts nothing else, because client-go chooses its decoder by the
+ * response's Content-Type.
+ */
+function* rangesToTry(accept: string | readonly string[]): Generator<MediaRange> {
+  const ranges = mediaRanges(typeof accept === 'string' ? accept : accept.join(','));
+  yield* ranges;
+  for (const range of ranges) if (range.type === PROTOBUF) yield { ...range, type: JSON_ONLY };
 }
 
 function encodingOf(type: string): Encoding | undefined {
@@ -89,7 +100,7 @@ export function negotiate(request: ApiRequest, pretty: string, shapes: readonly 
   if (accept === undefined || accept === '' || accept === JSON_ONLY) {
     return wantsPretty(request, pretty) ? { ...PLAIN, pretty: true } : PLAIN;
   }
-  for (const range of mediaRanges(typeof accept === 'string' ? accept : accept.join(','))) {
+  for (const range of rangesToTry(accept)) {
     const encoding = encodingOf(range.type);
     const shape = encoding && shapeOf(range);
     if (!shape || !shapes.includes(shape.shape)) continue;
@@ -101,14 +112,14 @@ export function negotiate(request: ApiRequest, pretty: string, shapes: readonly 
 
 /** True for client-go's typed clients, which ask for protobuf first and accept JSON. */
 export function prefersProtobuf({ headers: { accept } }: ApiRequest): boolean {
-  return typeof accept === 'string' && mediaRanges(accept)[0]?.type === 'application/vnd.kubernetes.protobuf';
+  return typeof accept === 'string' && mediaRanges(accept)[0]?.type === PROTOBUF;
 }
 
 /** Like `negotiate`, for watch streams, which are always JSON. Throws NotAcceptableError. */
 export function negotiateStream(request: ApiRequest, shapes: readonly Shape[]): Negotiated {
   const accept = request.headers['accept'];
   if (accept === undefined || accept === '' || accept === JSON_ONLY) return PLAIN;
-  for (const range of mediaRanges(typeof accept === 'string' ? accept : accept.join(','))) {
+  for (const range of rangesToTry(accept)) {
     const shape = encodingOf(range.type) === 'json' ? shapeOf(range) : undefined;
     if (shape && shapes.includes(shape.shape)) return { ...PLAIN, ...shape };
   }

@@ -2,6 +2,7 @@
 import { BadRequestError } from '../schemas/errors.js';
 import { integerError, parseInteger } from '../schemas/go/numbers.js';
 import { escapeError, unescapeText } from '../schemas/go/url-escapes.js';
+import { parseDurationNanos } from '../schemas/go/duration.js';
 
 /** Any int64 is accepted, but clamped to this magnitude so that it stays exact. No real count or time is this large. */
 const INTEGER_MAX = 999_999_999_999_999;
@@ -71,6 +72,13 @@ export class Query {
     if (integer === undefined) throw new BadRequestError(integerError('ParseInt', value));
     return Math.max(-INTEGER_MAX, Math.min(INTEGER_MAX, Number(integer)));
   }
+}
+
+/** The client enforces its `timeout` itself. Throws BadRequestError if it is no duration. */
+export function checkTimeout(query: Query): void {
+  const text = query.get('timeout');
+  const parsed = text === '' ? undefined : parseDurationNanos(text);
+  if (typeof parsed === 'string') throw new BadRequestError(`invalid timeout specified in the request URL - ${parsed}`);
 }
 
 const CACHED_QUERIES_MAX = 512;

@@ -24,5 +24,5 @@ export function estimateSeats(attributes: AccessAttributes, query: Query, count:
 const LONG_SUBRESOURCES = new Set(['attach', 'exec', 'proxy', 'log', 'portforward']);
 
 /** Long-running requests take no seat. Watches are not among them: they hold seats while they initialize. */
-export const isLongRunning = ({ subresource }: AccessAttributes): boolean =>
+export const isLongRunning = ({ subresource }: Pick<AccessAttributes, 'subresource'>): boolean =>
   subresource !== undefined && LONG_SUBRESOURCES.has(subresource);

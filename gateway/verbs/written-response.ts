@@ -5,6 +5,8 @@ import { encodeResponse } from '../encode.js';
 import { type Negotiated, negotiate } from '../negotiation.js';
 import type { ResourceCall } from '../resource-call.js';
 import { OBJECT_SHAPES, shapeEntry } from './get.js';
+import { anonymousBindingWarnings } from '../access/anonymous-bindings.js';
+import { RBAC_GROUP } from '../../schemas/kinds/access/role.js';
 
 /** Call before the write, so that a request that gets a 406 changes nothing. Throws NotAcceptableError. */
 export function negotiateWrite(call: ResourceCall): Negotiated {
@@ -14,6 +16,8 @@ export function negotiateWrite(call: ResourceCall): Negotiated {
 /** Adds the write's warnings to the response. */
 export function withWriteWarnings(call: ResourceCall, written: Written): Written {
   for (const warning of written.warnings) call.warnings.push(warning);
+  if (call.definition.group === RBAC_GROUP && call.request.method !== 'DELETE')
+    call.warnings.push(...anonymousBindingWarnings(written.stored.object, call.deps.anonymous));
   return written;
 }
 

@@ -6,7 +6,7 @@ import { checkDecodedSize, checkJsonSize } from '../json/body-size.js';
 import type { Decoded } from './field-validation.js';
 import { parseJson } from './parse-json.js';
 import { parseYaml } from './yaml/parse-yaml.js';
-import type { ParsedText } from '../json/slow-json.js';
+import { JsonSyntaxError, type ParsedText } from '../json/slow-json.js';
 
 const OPEN_BRACE = 0x7b;
 /** Deeper than any real type, and shallow enough that merging cannot overflow the stack. */
@@ -14,12 +14,12 @@ const DEPTH_MAX = 200;
 
 /** Throws BadRequestError. Validating the object against its kind is left to `checkApplied`. */
 export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
-  const { value, duplicates } = parseBytes(bytes);
+  const { value, duplicates, isJson } = parseBytes(bytes);
   if (value !== null && (typeof value !== 'object' || Array.isArray(value)))
     throw new BadRequestError(
       'error decoding YAML: error unmarshaling JSON: json: cannot unmarshal into Go value of type map[string]interface {}',
     );
-  checkDecodedSize(value, bytes[0] === OPEN_BRACE ? bytes : undefined);
+  checkDecodedSize(value, isJson ? bytes : undefined);
   if (isDeeper(value, DEPTH_MAX)) throw new BadRequestError('error decoding YAML: exceeded max depth');
   const object = value ?? {};
   const dropped = droppedFieldWarnings(object);
@@ -33,9 +33,20 @@ export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
 const repeatedKey = (text: string): string =>
   text.startsWith('line ') ? `  ${text}` : `  line 1: key ${JSON.stringify(text.split('.').at(-1))} already set in map`;
 
-function parseBytes(bytes: Uint8Array): ParsedText {
+/** Most patches are JSON, which parses much faster. Others begin with a brace too, but have trailing commas or bare words. */
+function tryJson(bytes: Uint8Array): ParsedText | undefined {
   try {
-    return bytes[0] === OPEN_BRACE ? parseJson(checkJsonSize(bytes)) : parseYaml(bytes);
+    return parseJson(checkJsonSize(bytes));
+  } catch (error) {
+    if (!(error instanceof JsonSyntaxError)) throw error;
+    return undefined;
+  }
+}
+
+function parseBytes(bytes: Uint8Array): ParsedText & { readonly isJson?: true } {
+  try {
+    const json = bytes[0] === OPEN_BRACE ? tryJson(bytes) : undefined;
+    return json ? { ...json, isJson: true } : parseYaml(bytes);
   } catch (error) {
     if (error instanceof RequestEntityTooLargeError) throw error;
     throw new BadRequestError(`error decoding YAML: ${(error as Error).message}`);

@@ -157,9 +157,10 @@ test('a Table has the columns of the kind and metadata per row, and a protobuf p
   t.is(body.rows[0].object.kind, 'PartialObjectMetadata');
 });
 
-test('a request that accepts only protobuf gets a 406', async (t) => {
-  const { status } = await stageWith().json('GET', PATH, undefined, { accept: 'application/vnd.kubernetes.protobuf' });
-  t.is(status, 406);
+test('a request that accepts only protobuf gets JSON, and one for another format a 406', async (t) => {
+  const ask = (accept: string) => stageWith().json('GET', PATH, undefined, { accept });
+  t.like(await ask('application/vnd.kubernetes.protobuf'), { status: 200, body: { kind: 'ConfigMapList' } });
+  t.like(await ask('application/cbor'), { status: 406 });
 });
 
 test('other requests are served while long Tables are built, and each Table shows the state at its request', async (t) => {
