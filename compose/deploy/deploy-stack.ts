@@ -18,6 +18,7 @@ import { type Kind, namespaceManager, type StackApi, WORKLOAD_KINDS } from './st
 import { type Reporter, StackError } from './stack-error.js';
 import { goesFirst, idOf, isDeployedBy, isExternal, selectorOf, serviceOf } from './stack-objects.js';
 import { type Survey, surveyCluster } from './survey.js';
+import { refuseTakenDomains } from './taken-domains.js';
 import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { HistoryStore } from './history-store.js';
@@ -36,6 +37,8 @@ export interface DeployOptions extends BuildOptions, Naming {
   readonly pull: PullPolicy | undefined;
   readonly forceRecreate: boolean;
   readonly removeOrphans?: boolean;
+  /** Reduces the plan for the whole file to the services that the command names. */
+  readonly narrow?: (plan: Plan) => Plan;
   readonly detach: boolean;
   /** Counted from the first write, so builds are not limited. */
   readonly timeoutMs: number;
@@ -48,6 +51,8 @@ export interface DeployPorts {
   readonly resolveDoubts: (doubts: readonly Doubt[]) => Promise<void>;
   readonly lock: Pick<StackLock, 'acquire'>;
   readonly rollbackLine: UpdateRun['rollbackLine'];
+  /** Gets the final plan before any service is changed, also in a dry run. */
+  readonly prepareVolumes?: (plan: Plan) => Promise<void>;
 }
 
 export interface DeployedService {
@@ -83,6 +88,7 @@ export async function deployStack(
   if (options.pull === 'always' && imageNodeOf(cluster) === undefined)
     throw new Error('--pull always needs a node on this machine: set `pull_policy: always` and pass --force-recreate');
   const convert = await convertStack(loaded, { namespace: api.namespace, cluster }, reporter);
+  await refuseTakenDomains(api, convert(), survey);
   const images = await buildImages(loaded, cluster, options, ports);
   const conversion = convert({ images });
 
@@ -106,6 +112,7 @@ export async function deployStack(
     },
     ports,
   );
+  await ports.prepareVolumes?.(plan);
   if (options.dryRun)
     return {
       plan,

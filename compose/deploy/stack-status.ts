@@ -1,12 +1,14 @@
 /** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import { isStopped } from '../../schemas/stacks/service-actions.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { describeExit } from './pod-state.js';
 import { CLAIM, hasCode, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
 import { hasCondition, isSiteCopy, isTerminating, selectorOf, serviceOf, wantedPods } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
+import { runsOnce } from '../../schemas/stacks/pod-settings.js';
 
 export interface StackSummary {
   readonly name: string;
@@ -14,6 +16,8 @@ export interface StackSummary {
   readonly services: number;
   /** Services that have all their pods ready, or have completed. */
   readonly ready: number;
+  /** Services that `stack stop` has stopped. */
+  readonly stopped: number;
   readonly volumes: number;
   readonly createdAt: string;
 }
@@ -54,6 +58,7 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
       namespace: members[0]!.metadata.namespace!,
       services: workloads.length,
       ready: workloads.filter(isReady).length,
+      stopped: workloads.filter(isStopped).length,
       volumes: members.length - workloads.length,
       createdAt: members.map(({ metadata }) => metadata.creationTimestamp).toSorted()[0]!,
     };
@@ -61,6 +66,7 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
 }
 
 function isReady(workload: KubeObject): boolean {
+  if (isStopped(workload)) return false;
   const { readyReplicas, numberReady, ready } = workload['status'] ?? {};
   return (
     hasCondition(workload, 'Complete') || (readyReplicas ?? numberReady ?? ready ?? 0) >= (wantedPods(workload) ?? 1)
@@ -108,7 +114,8 @@ function describePod(pod: Pod): Pick<ContainerSummary, 'state' | 'status' | 'exi
   }
   const last = state?.terminated ?? lastState?.terminated;
   const exit = { status: reason ?? (last ? describeExit(last) : 'failed'), exitCode: last?.exitCode };
-  if (phase === 'Succeeded' || phase === 'Failed') return { state: 'exited', ...exit };
+  if (phase === 'Succeeded' || phase === 'Failed' || (runsOnce(pod) && last?.exitCode === 0))
+    return { state: 'exited', ...exit };
   if (last) return { state: 'restarting', ...exit, status: `${exit.status}; restarting` };
   return {
     state: 'pending',
@@ -118,12 +125,13 @@ function describePod(pod: Pod): Pick<ContainerSummary, 'state' | 'status' | 'exi
 
 function summarizeWorkload(workload: KubeObject): ContainerSummary {
   const ended = ['Complete', 'Failed'].find((type) => hasCondition(workload, type));
-  const state = ended ? 'exited' : wantedPods(workload) === 0 ? 'stopped' : 'pending';
+  const state = ended ? 'exited' : isStopped(workload) || wantedPods(workload) === 0 ? 'stopped' : 'pending';
+  const lack = state === 'stopped' ? 'has no replicas' : 'has no pods';
   return {
     service: serviceOf(workload) ?? workload.metadata.name,
     image: templateOf(workload).spec?.containers[0]?.image ?? '',
     state,
-    status: ended?.toLowerCase() ?? (state === 'stopped' ? 'has no replicas' : 'has no pods'),
+    status: ended?.toLowerCase() ?? (isStopped(workload) ? 'stopped' : lack),
     ready: false,
     restarts: 0,
     createdAt: workload.metadata.creationTimestamp,

@@ -5,6 +5,7 @@
 import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { stackUpdateMutations } from './stack-update-mutations.js';
+import { stackServiceMutations } from './stack-service-mutations.js';
 import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
@@ -25,6 +26,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...pauseMutations,
   ...stackUpdateMutations,
   ...snapshotMutations,
+  ...stackServiceMutations,
   ...testedHealingMutations,
   ...backupCommandMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
@@ -160,6 +162,34 @@ export const testedMutations: readonly TestedMutation[] = [
     test: 'unit/features/problems/finder/event-findings',
     find: 'await scope.includes(type, namespace)',
     replace: 'true',
+  },
+  {
+    name: 'a service with a domain overlaps on a writable volume',
+    module: 'compose/convert/domains.js',
+    test: 'unit/compose/convert/domains',
+    find: 'options?.readOnly',
+    replace: 'true',
+  },
+  {
+    name: "a service with a domain overlaps on its image's volume",
+    module: 'compose/convert/workload.js',
+    test: 'unit/compose/convert/domains',
+    find: 'mounted.has(path)',
+    replace: 'true',
+  },
+  {
+    name: 'a domain is ready with a certificate for another name',
+    module: 'compose/deploy/domain-state.js',
+    test: 'unit/compose/deploy/domain-state',
+    find: 'certificate.checkHost(host) !== undefined',
+    replace: 'true',
+  },
+  {
+    name: 'a taken domain goes unnoticed',
+    module: 'schemas/domains/host-claims.js',
+    test: 'unit/features/problems/finder/ingress-findings',
+    find: 'other.rank < own.rank',
+    replace: 'false',
   },
   {
     name: 'parsed objects never expire',
