@@ -47,7 +47,8 @@ const pick = (map: Strings | undefined, keeps: (key: string) => boolean): String
   Object.fromEntries(Object.entries(map ?? {}).filter(([key]) => keeps(key)));
 
 /** Leaves out what the cluster and other tools have added, so that applying the result does not take that over. */
-export function manifestOf({ metadata, status: _, ...content }: KubeObject): Manifest {
+export function manifestOf(object: KubeObject): Manifest {
+  const { metadata, status: _, ...content } = object;
   const own = (metadata.managedFields as ManagedFields[] | undefined)?.find(({ manager }) => manager === FIELD_MANAGER);
   const ownOf = (place: 'labels' | 'annotations') =>
     pick(metadata[place], (key) => !own || `f:${key}` in (own.fieldsV1?.['f:metadata']?.[`f:${place}`] ?? {}));
