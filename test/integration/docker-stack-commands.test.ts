@@ -93,7 +93,9 @@ check("Docker's volume is named, and is copied only whole, unused and into an em
   t.regex(await stack.fails(up), /is not empty/);
   await stack.ok('down -v');
   const user = (await inDocker('sleep 9999', '-d')).trim();
-  t.regex(await stack.fails(up).finally(() => docker('rm', '-fv', user)), /which container \S+ uses/);
+  const refused = await stack.start(up).ended;
+  await docker('rm', '-fv', user);
+  t.regex(refused.stderr, /which container \S+ uses/);
 
   // The archive ends after a whole entry, which tar does not notice.
   const cutting =

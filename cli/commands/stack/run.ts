@@ -27,6 +27,8 @@ interface RunFlags extends ProcessFlags {
 type OneOffObjects = ReturnType<typeof oneOffObjects>;
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/** npm and `timeout` forward a signal that the whole process group has already received. */
+const REPEAT_MS = 1_000;
 
 /** Sets the exit code to the container's. */
 export const run = (service: string, words: readonly string[], flags: RunFlags): Promise<void> =>
@@ -62,7 +64,13 @@ async function runPod(api: StackApi, objects: OneOffObjects, flags: RunFlags): P
   using pod = new OneOffPod(api, objects.pod);
   const [interrupt, done] = [new AbortController(), new AbortController()];
   const interrupted = once(interrupt.signal, 'abort').then(() => interrupt.signal.reason as number);
-  for (const signal of SIGNALS) process.once(signal, () => interrupt.abort(128 + constants.signals[signal]));
+  let firstSignalMs: number | undefined;
+  const onSignal = (signal: NodeJS.Signals) => {
+    const code = 128 + constants.signals[signal];
+    if (performance.now() - (firstSignalMs ??= performance.now()) > REPEAT_MS) process.exit(code);
+    interrupt.abort(code);
+  };
+  for (const signal of SIGNALS) process.on(signal, onSignal);
   let isKept = false;
   try {
     await pod.create(objects.companions);

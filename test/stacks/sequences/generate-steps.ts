@@ -22,16 +22,18 @@ export function generateSteps(seed: number, count: number): Step[] {
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random.next() * items.length)]!;
   const settings = { greeting: 'first', tuning: 'first', banner: 'first', replicas: 1, hasWorker: false };
   const steps: Step[] = [{ settings, commands: [UP], stopped: [] }];
-  for (let index = 1; index <= count; index++) {
-    const lastUp = steps
-      .flatMap(({ commands }) => commands)
-      .findLast(([verb, ...rest]) => verb === 'up' && !rest.includes('db'))!;
-    steps.push(pick(choicesAfter(steps.at(-1)!, `step${index}`, pick(CHAIN), lastUp.includes('--scale'))));
-  }
+  for (let index = 1; index <= count; index++)
+    steps.push(pick(choicesAfter(steps.at(-1)!, `step${index}`, pick(CHAIN))));
   return steps;
 }
 
-function choicesAfter({ settings, stopped }: Step, word: string, service: string, isScaled: boolean): Step[] {
+export function generateTimedUpdates(count: number): Step[] {
+  const first = generateSteps(0, 0)[0]!;
+  const updates = Array.from({ length: count }, (_, index) => ({ ...first.settings, greeting: `update${index}` }));
+  return [first, ...updates.map((settings) => ({ ...first, settings, isTimed: true }))];
+}
+
+function choicesAfter({ settings, stopped }: Step, word: string, service: string): Step[] {
   const step = (edit: Partial<Settings>, ...commands: string[][]): Step => ({
     settings: { ...settings, ...edit },
     commands,
@@ -39,10 +41,7 @@ function choicesAfter({ settings, stopped }: Step, word: string, service: string
   });
   const withDependencies = CHAIN.slice(0, CHAIN.indexOf(service) + 1);
   const left = stopped.filter((name) => !withDependencies.includes(name));
-  const update = {
-    ...step({ greeting: word }, UP),
-    isTimed: stopped.length === 0 && settings.replicas === 1 && !isScaled,
-  };
+  const update = step({ greeting: word }, UP);
   const script = `psql -qc "insert into notes values ('run-$WORD')"; echo $GREETING | tee /uploads/$WORD; exit 3`;
   const always = [
     update,

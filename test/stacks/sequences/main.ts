@@ -12,16 +12,19 @@ import { ownRoot } from '../../harness/checkout.js';
 import { deadlineFor } from '../../harness/deadlines.js';
 import type { Platform } from '../platform.js';
 import { withPlatforms } from '../platforms.js';
-import { generateSteps, type Step } from './generate-steps.js';
+import { generateSteps, generateTimedUpdates, type Step } from './generate-steps.js';
 import { type Observation, SequenceRun } from './sequence-run.js';
 
 /** The only difference that is allowed, in the words of the reference. */
 const STALE_ADDRESS = 'Under Compose, a proxy that resolves a name once can lose a replaced container';
+const FIRST_PORT = 8120;
+const TIMED_UPDATES = 5;
 
 const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     seeds: { type: 'string', default: '20' },
+    jobs: { type: 'string', default: '2' },
     steps: { type: 'string', default: '10' },
   },
 });
@@ -35,7 +38,14 @@ assert.ok(
 const updates: { composeMs: number; troupeMs: number }[] = [];
 let [passed, staleAddresses] = [0, 0];
 await withPlatforms(['compose', 'troupe'], new Progress(), async (platforms) => {
-  for (let index = 0; index < Number(values.seeds); index++) await runSequence(platforms, Number(values.seed) + index);
+  const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => Number(values.seed) + index).values();
+  const jobs = Array.from({ length: Number(values.jobs) }, async (_, job) => {
+    for (const seed of seeds)
+      if (await runSequence(platforms, `seed-${seed}`, generateSteps(seed, Number(values.steps)), FIRST_PORT + job))
+        passed++;
+  });
+  await Promise.all(jobs);
+  await runSequence(platforms, 'updates', generateTimedUpdates(TIMED_UPDATES), FIRST_PORT);
 });
 console.log(`${passed} of ${values.seeds} sequences agree. ${STALE_ADDRESS}: seen ${staleAddresses} times`);
 const median = (key: 'composeMs' | 'troupeMs') =>
@@ -45,27 +55,32 @@ if (updates.length > 0)
     `Update of one service, median of ${updates.length}: Troupe ${median('troupeMs')} ms, docker compose up -d --wait ${median('composeMs')} ms`,
   );
 
-async function runSequence(platforms: readonly Platform[], seed: number): Promise<void> {
-  const runs = platforms.map((platform) => new SequenceRun(platform, `notes${seed}`));
+async function runSequence(
+  platforms: readonly Platform[],
+  name: string,
+  steps: readonly Step[],
+  port: number,
+): Promise<boolean> {
+  const runs = platforms.map((platform) => new SequenceRun(platform, name, port));
   const [done, startedMs] = [[] as string[], performance.now()];
   try {
-    for (const [index, step] of generateSteps(seed, Number(values.steps)).entries()) {
+    for (const [index, step] of steps.entries()) {
       done.push(
         `${index}: ${step.commands.map((args) => args.join(' ')).join('; ')} with ${JSON.stringify(step.settings)}`,
       );
       await compareStep(runs[0]!, runs[1]!, step, `step${index}`);
     }
-    passed++;
-    console.log(`ok   seed ${seed} in ${Math.round((performance.now() - startedMs) / 1_000)} s`);
+    console.log(`ok   ${name} in ${Math.round((performance.now() - startedMs) / 1_000)} s`);
+    return true;
   } catch (error) {
     process.exitCode = 1;
     console.log(
-      [`FAIL seed ${seed} (+ Troupe, - Compose)`, ...done, (error as Error).message]
-        .join('\n')
-        .replaceAll('\n', '\n     '),
+      [`FAIL ${name} (+ Troupe, - Compose)`, ...done, (error as Error).message].join('\n').replaceAll('\n', '\n     '),
     );
+    return false;
+  } finally {
+    await Promise.all(runs.map((run) => run.command(['down', '--volumes', '--remove-orphans'])));
   }
-  await Promise.all(runs.map((run) => run.command(['down', '--volumes', '--remove-orphans'])));
 }
 
 async function compareStep(compose: SequenceRun, troupe: SequenceRun, step: Step, note: string): Promise<void> {

@@ -11,8 +11,6 @@ export interface Settings {
   readonly hasWorker: boolean;
 }
 
-export const PORT = 8120;
-
 const APPLICATION = `#!/bin/sh
 printf 'Content-Type: text/plain\\r\\n\\r\\n'
 echo "greeting=$GREETING"
@@ -21,7 +19,10 @@ echo rows=$(psql -Atq -c 'create table if not exists notes (note text)' -c "inse
   -c 'select distinct note from notes order by note' 2>/dev/null || echo unavailable)
 `;
 
-export function filesOf({ greeting, tuning, banner, replicas, hasWorker }: Settings): Record<string, string> {
+export function filesOf(
+  { greeting, tuning, banner, replicas, hasWorker }: Settings,
+  port: number,
+): Record<string, string> {
   const common = { image: 'troupe/test-postgresql:1', restart: 'unless-stopped', init: true, entrypoint: [] };
   const services = {
     db: {
@@ -50,7 +51,7 @@ export function filesOf({ greeting, tuning, banner, replicas, hasWorker }: Setti
     proxy: {
       image: 'troupe/stack-nginx:1',
       restart: 'unless-stopped',
-      ports: [`${PORT}:80`],
+      ports: [`${port}:80`],
       volumes: ['./site.conf:/etc/nginx/conf.d/site.conf:ro'],
       depends_on: ['app'],
     },

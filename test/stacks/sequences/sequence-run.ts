@@ -5,7 +5,7 @@ import Docker from 'dockerode';
 import { dockerOptions } from '../../../node-agent/containers/docker-address.js';
 import { type CommandResult, type Platform, runOn } from '../platform.js';
 import type { Step } from './generate-steps.js';
-import { filesOf, PORT } from './project-files.js';
+import { filesOf } from './project-files.js';
 
 export type Observation = Readonly<Record<string, string>>;
 
@@ -15,6 +15,7 @@ export class SequenceRun {
   constructor(
     private readonly platform: Platform,
     private readonly name: string,
+    private readonly port: number,
   ) {
     this.#directory = path.join(platform.directory, name);
     mkdirSync(path.join(this.#directory, 'copied'), { recursive: true });
@@ -30,7 +31,7 @@ export class SequenceRun {
 
   /** `output` is what containers printed. */
   async perform({ settings, commands }: Step): Promise<{ output: string; tookMs: number }> {
-    for (const [name, content] of Object.entries(filesOf(settings)))
+    for (const [name, content] of Object.entries(filesOf(settings, this.port)))
       writeFileSync(path.join(this.#directory, name), content, { mode: 0o755 });
     const startedMs = performance.now();
     let output = '';
@@ -43,7 +44,7 @@ export class SequenceRun {
 
   /** Also stores `note` as a row, if the whole chain works. Repeating that changes nothing. */
   async observe(note: string): Promise<Observation> {
-    const urls = ['banner', `notes?${note}`].map((route) => `http://127.0.0.1:${PORT}/${route}`);
+    const urls = ['banner', `notes?${note}`].map((route) => `http://127.0.0.1:${this.port}/${route}`);
     const { stdout } = await runOn(this.platform, this.#directory, [
       'curl',
       '--silent',
