@@ -11,9 +11,9 @@ interface WorkloadSpec {
 }
 
 /** Ports, a health check or a start before the stop show a server, whose exit is a failure with any code. */
-function isRunOnce({ scope: { service, mode } }: PlannedService, { strategy }: WorkloadSpec): boolean {
+function isRunOnce({ scope: { service, mode } }: PlannedService, { strategy, template }: WorkloadSpec): boolean {
   const isServer =
-    service.ports !== undefined ||
+    (service.ports ?? template.spec?.containers[0]?.ports) !== undefined ||
     service.healthcheck?.test !== undefined ||
     Boolean(strategy?.rollingUpdate?.maxSurge);
   return (

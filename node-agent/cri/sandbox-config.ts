@@ -32,7 +32,7 @@ function namespacesOf(spec: SandboxSpec, firstUserId: number | undefined) {
   };
 }
 
-const portMappingOf = ({ protocol, hostIP, relaysLoopback: _, ...ports }: PortMapping) => ({
+const portMappingOf = ({ protocol, hostIP, relaysLoopback: _relays, ...ports }: PortMapping) => ({
   ...ports,
   protocol: PROTOCOLS[protocol],
   hostIp: hostIP,
