@@ -79,11 +79,15 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   const restarts =
     restartCount > 0 ? ` It has restarted ${restartCount === 1 ? 'once' : `${restartCount} times`}.` : '';
   const sinceMs = isBackingOff ? sinceOf(pod, conditionWith(pod, 'Ready', 'False')) : endedMs;
+  // The status has only the last run, and the pod may become ready in each.
+  const beganWith = { reasons: ['BackOff'], prefix: `Back-off restarting failed container ${container.name} ` };
   if (last.reason === 'OOMKilled') {
     const untilMs = state?.running ? endedMs + STABLE_MS : undefined;
     const { cause, advice } = describeOutOfMemory(pod, container);
     const history = `troupe top ${argumentsOf(pod)} --since 1h --containers`;
-    return [{ reason: 'OOMKilled', sinceMs, untilMs, cause: cause + restarts, advice, command: history, log }];
+    return [
+      { reason: 'OOMKilled', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command: history, log },
+    ];
   }
   const ranMs = endedMs - timeOr(pod, last.startedAt);
   // Compose files have workers that exit in order to be restarted, and services that run once.
@@ -97,7 +101,9 @@ function findCrash(pod: Pod, container: Container, status: ContainerStatus): Fin
   const { cause, advice } = describeCrash(container, last);
   const event = { reasons: ['Unhealthy'], prefix: container.livenessProbe ? 'Liveness' : 'Startup' };
   const probed = (container.livenessProbe ?? container.startupProbe) && { event };
-  return [{ reason: 'CrashLoop', sinceMs, untilMs, cause: cause + restarts, advice, command, log, ...probed }];
+  return [
+    { reason: 'CrashLoop', sinceMs, beganWith, untilMs, cause: cause + restarts, advice, command, log, ...probed },
+  ];
 }
 
 function describeOutOfMemory(pod: Pod, { name, resources }: Container): Pick<Finding, 'cause' | 'advice'> {
@@ -140,8 +146,9 @@ function findUnready(pod: Pod, container: Container, status: ContainerStatus): F
   const changedMs = sinceOf(pod, conditionWith(pod, 'ContainersReady', 'False'));
   const wasReady = changedMs > startedMs + SECOND;
   const { initialDelaySeconds = 0, failureThreshold = 0, periodSeconds = 0 } = startupProbe ?? {};
-  const declaredSeconds =
-    initialDelaySeconds + failureThreshold * periodSeconds + (readinessProbe?.initialDelaySeconds ?? 0);
+  // A probe that never gives up, like that of a stack's domain, declares no startup time.
+  const attempts = failureThreshold === 2 ** 31 - 1 ? 0 : failureThreshold;
+  const declaredSeconds = initialDelaySeconds + attempts * periodSeconds + (readinessProbe?.initialDelaySeconds ?? 0);
   return [
     {
       reason: 'NotReady',
