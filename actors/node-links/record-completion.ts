@@ -5,8 +5,9 @@ import { COPY_OF_ANNOTATION } from '../../schemas/federation/site-copies.js';
 import { MANAGED_LABEL } from '../../schemas/federation/work.js';
 import { controllerOf, type Deployment, keyOf, type Pod, type ReplicaSet } from '../../schemas/meta/object.js';
 import { COMPLETED_PODS, RUN_ONCE_REPLICAS_MAX, runsOnce } from '../../schemas/stacks/pod-settings.js';
-import { REVISION } from '../controllers/workloads/revision-annotations.js';
 import { STOPPED_REPLICAS } from '../../schemas/stacks/service-actions.js';
+
+const REVISION = 'deployment.kubernetes.io/revision';
 
 /** Idempotent. Throws ServiceUnavailableError, after which the agent reports again. */
 export async function recordCompletion(client: ResourceClient, pod: Pod): Promise<void> {
