@@ -1,7 +1,7 @@
 /** `stack ls` and `stack ps`. The fields of the results are printed as JSON, so they must not change. */
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
-import { isStopped } from '../../schemas/stacks/service-actions.js';
+import { isStopped, isStoppedByUser } from '../../schemas/stacks/service-actions.js';
 import { stackLabels } from '../../schemas/stacks/stack-labels.js';
 import { addressesOf, type PublishedAddress } from './addresses.js';
 import { describeExit } from './pod-state.js';
@@ -58,7 +58,7 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
       namespace: members[0]!.metadata.namespace!,
       services: workloads.length,
       ready: workloads.filter(isReady).length,
-      stopped: workloads.filter(isStopped).length,
+      stopped: workloads.filter(isStoppedByUser).length,
       volumes: members.length - workloads.length,
       createdAt: members.map(({ metadata }) => metadata.creationTimestamp).toSorted()[0]!,
     };
@@ -66,7 +66,7 @@ export async function listStacks(api: StackApi): Promise<StackSummary[]> {
 }
 
 function isReady(workload: KubeObject): boolean {
-  if (isStopped(workload)) return false;
+  if (isStoppedByUser(workload)) return false;
   const { readyReplicas, numberReady, ready } = workload['status'] ?? {};
   return (
     hasCondition(workload, 'Complete') || (readyReplicas ?? numberReady ?? ready ?? 0) >= (wantedPods(workload) ?? 1)

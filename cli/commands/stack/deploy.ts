@@ -8,6 +8,7 @@ import { addressesText } from './addresses-text.js';
 import { findUsualName, loadStack, type ProjectOptions } from './load.js';
 import { printDomains } from './print-domains.js';
 import { narrowPlan, withDependencies, withScale } from '../../../compose/operate/select-services.js';
+import type { StackApi } from '../../../compose/deploy/stack-api.js';
 import type { Plan } from '../../../compose/deploy/plan.js';
 import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, checkServices, reporter, reportingFailure, shortList } from './stack-session.js';
@@ -19,6 +20,8 @@ import { keepDataOutOfBuilds } from './data-out-of-builds.js';
 import { withLock } from './locked-session.js';
 import { requireKubeconfigFiles } from '../../../client/kubeconfig-files.js';
 import { followUpLine } from '../../../server/process/command-line.js';
+import { prepareVolumes } from '../../../compose/operate/import-volumes.js';
+import type { LoadedProject } from '../../../compose/project.js';
 
 interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly detach: boolean;
@@ -31,6 +34,8 @@ interface DeployFlags extends ProjectOptions, ClusterOptions {
   readonly push: boolean;
   readonly pull?: PullPolicy;
   readonly node?: string;
+  readonly importVolumes?: boolean;
+  readonly importImage?: string;
   readonly deps: boolean;
   readonly scale?: ReadonlyMap<string, number>;
 }
@@ -58,30 +63,9 @@ export const deploy = (command: string, words: readonly string[], flags: DeployF
     const chosen = flags.deps ? withDependencies(loaded.project, named) : named;
     const narrow = services.length > 0 ? (plan: Plan) => narrowPlan(plan, chosen) : undefined;
     const stack = loaded.project.name;
-    // An empty project would prune every service.
-    if (Object.keys(loaded.project.services).length === 0)
-      throw new Error(
-        `stack ${stack} has no services to deploy${loaded.disabledServices.length > 0 ? ': pass --profile' : ''}`,
-      );
-    const { node, pull, build = true, timeout: timeoutMs, namespace } = flags;
-    const naming = {
-      isNamed: (name ?? flags.projectName ?? namespace) !== undefined,
-      usualName: await findUsualName(name, loaded, flags),
-    };
-    const ports = { docker: dockerCommand, reporter, resolveDoubts: doubtResolver(flags) };
-    const options = { ...flags, ...naming, narrow, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
-    if (build && !flags.dryRun)
-      await keepDataOutOfBuilds(
-        loaded.project,
-        requireKubeconfigFiles(flags).map((file) => path.dirname(file)),
-        reporter,
-      );
-    const rollbackLine = (services: readonly string[]) =>
-      followUpLine('stack', ['rollback', ...(namespace ? ['-n', namespace] : []), '-p', stack, ...services]);
-    await withLock(stack, flags, async (api, lock) => {
-      const deployed = await deployStack(api, loaded, options, { ...ports, lock, rollbackLine });
+    await deployProject(name, loaded, flags, narrow, async (deployed, api) => {
       printChanges(deployed, flags.dryRun);
-      const isServed = flags.dryRun || (await printDomains(api, deployed.plan, flags.detach ? 0 : timeoutMs));
+      const isServed = flags.dryRun || (await printDomains(api, deployed.plan, flags.detach ? 0 : flags.timeout));
       const where = `in namespace ${api.namespace}`;
       if (flags.dryRun) stdout.line(`Stack ${stack} can be deployed ${where}. This dry run changed nothing.`);
       else if (!isServed) stdout.line(`Stack ${stack} is deployed ${where}, but not all of its domains are ready.`);
@@ -89,6 +73,46 @@ export const deploy = (command: string, words: readonly string[], flags: DeployF
       else stdout.line(`Stack ${stack} is ${flags.detach ? 'deployed' : 'ready'} ${where}.`);
     });
   });
+
+/** `name` is the stack's, if the command line has it. */
+export async function deployProject(
+  name: string | undefined,
+  loaded: LoadedProject,
+  flags: DeployFlags,
+  narrow: ((plan: Plan) => Plan) | undefined,
+  report?: (deployed: Deployed, api: StackApi) => Promise<void>,
+): Promise<void> {
+  const stack = loaded.project.name;
+  // An empty project would prune every service.
+  if (Object.keys(loaded.project.services).length === 0)
+    throw new Error(
+      `stack ${stack} has no services to deploy${loaded.disabledServices.length > 0 ? ': pass --profile' : ''}`,
+    );
+  const { node, pull, build = true, timeout: timeoutMs, namespace } = flags;
+  const naming = {
+    isNamed: (name ?? flags.projectName ?? namespace) !== undefined,
+    usualName: await findUsualName(name, loaded, flags),
+  };
+  const ports = { docker: dockerCommand, reporter, resolveDoubts: doubtResolver(flags) };
+  const options = { ...flags, ...naming, narrow, node, pull, build, timeoutMs, isExplicit: namespace !== undefined };
+  if (build && !flags.dryRun)
+    await keepDataOutOfBuilds(
+      loaded.project,
+      requireKubeconfigFiles(flags).map((file) => path.dirname(file)),
+      reporter,
+    );
+  const rollbackLine = (services: readonly string[]) =>
+    followUpLine('stack', ['rollback', ...(namespace ? ['-n', namespace] : []), '-p', stack, ...services]);
+  await withLock(stack, flags, async (api, lock) => {
+    const deployed = await deployStack(api, loaded, options, {
+      ...ports,
+      lock,
+      rollbackLine,
+      prepareVolumes: (plan) => prepareVolumes(api, loaded.project, plan, options, ports),
+    });
+    await report?.(deployed, api);
+  });
+}
 
 function doubtResolver({ yes, dryRun }: DeployFlags): (doubts: readonly Doubt[]) => Promise<void> {
   const shown = new Set<string>();
