@@ -119,6 +119,7 @@ function containerOf(container: Container, service: Service, run: OneOff, secret
     securityContext: { ...container.securityContext, ...ids },
     ports: undefined,
     readinessProbe: undefined,
+    startupProbe: undefined,
     lifecycle: undefined,
     restartPolicy: undefined,
     restartPolicyRules: undefined,
