@@ -25,7 +25,7 @@ import { claimData, discardData, findUnclaimedData, type UnclaimedData } from '.
 import { findClaimSupport, isDistributed } from './claim-support.js';
 import { lockName } from './stack-lock.js';
 import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
-import { removeOneOffs } from '../operate/one-off-pod.js';
+import { removeOneOffs } from './remove-one-offs.js';
 import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
 
 export interface RemoveOptions {

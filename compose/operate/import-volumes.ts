@@ -23,7 +23,8 @@ import {
   type NamedVolume,
   namedVolumesOf,
 } from './docker-volumes.js';
-import { OneOffPod, removeOneOffs } from './one-off-pod.js';
+import { removeOneOffs } from '../deploy/remove-one-offs.js';
+import { OneOffPod } from './one-off-pod.js';
 import { pipeFrom, type RunScript, scriptsIn } from './run-script.js';
 
 export interface ImportOptions {

@@ -2,11 +2,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Event, KubeObject, Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
-import { ONE_OFF_OF, WAITING_FOR_ATTACH } from '../../schemas/stacks/one-off.js';
-import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
+import { WAITING_FOR_ATTACH } from '../../schemas/stacks/one-off.js';
 import type { Manifest } from '../convert/conversion.js';
 import { describeExit, podState } from '../deploy/pod-state.js';
-import { ignoring, type Kind, type StackApi } from '../deploy/stack-api.js';
+import type { StackApi } from '../deploy/stack-api.js';
 import { WatchedObjects } from '../deploy/watched-objects.js';
 
 const TICK_MS = 250;
@@ -99,22 +98,5 @@ export class OneOffPod implements Disposable {
   #ageMs(key: string): number {
     if (!this.#firstSeenMs.has(key)) this.#firstSeenMs.set(key, performance.now());
     return performance.now() - this.#firstSeenMs.get(key)!;
-  }
-}
-
-/** Deletes a stack's one-off pods, which would keep its volumes in use. `label` narrows them down. */
-export async function removeOneOffs(
-  api: StackApi,
-  stack: string,
-  timeoutMs: number,
-  label = ONE_OFF_OF,
-): Promise<void> {
-  const query = { labelSelector: `${ONE_OFF_OF}=${toLabelValue(stack)},${label}` };
-  using watched = new WatchedObjects(api);
-  for (const kind of ['Pod', 'Secret', 'NetworkPolicy'] satisfies Kind[]) {
-    const listed = await api.list(kind, query).catch(ignoring(403));
-    if (!listed?.items.length) continue;
-    await watched.watch(kind, query, listed);
-    await watched.delete(listed.items, performance.now() + timeoutMs);
   }
 }

@@ -262,7 +262,7 @@ export class CriRuntime implements ContainerRuntime {
     if (options.settings)
       throw new RuntimeError(
         'invalid',
-        'exec with a user, variables or a directory needs a node with Docker: use `troupe stack run`',
+        'a CRI runtime cannot exec with a user, variables or a directory: use `troupe stack run`',
       );
     return (await import('./streams.js')).exec(this.#client, id, options, stream);
   }
