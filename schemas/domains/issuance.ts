@@ -24,7 +24,7 @@ export interface Obstacle {
 export const conditionIn = ({ status }: KubeObject, type: string): Condition | undefined =>
   conditionOf<Condition>(status?.conditions, type);
 
-const detailOf = (message = 'no reason is given'): string => message.trim().replace(/\.$/, '');
+const detailOf = (message = 'no reason is given'): string => message.trim().replace(/[.:]$/, '');
 
 /** For a Certificate whose last attempt has failed, also while the next one runs. */
 export function explainFailedAttempt(certificate: KubeObject): Obstacle | undefined {

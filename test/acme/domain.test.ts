@@ -36,7 +36,7 @@ printf 'Content-Type: text/plain\\r\\n\\r\\n%s %s' "$$VERSION" "$$(wget -qO- htt
 /** `web` has no health check, listens only after a while, and drops its requests on SIGTERM. */
 function shop(version: number, image = TEST_IMAGE): object {
   const port = version < AT.otherPort ? 8_000 : 9_000;
-  const install = 'mkdir cgi-bin; printenv SCRIPT > cgi-bin/page; chmod +x cgi-bin/page; sleep 0.7';
+  const install = 'mkdir cgi-bin; printf %s "$$SCRIPT" > cgi-bin/page; chmod +x cgi-bin/page; sleep 0.7';
   const server = (setUp: string, on: number) => ({
     init: true,
     working_dir: '/tmp',
@@ -69,6 +69,10 @@ async function untilProblem(lab: AcmeLab, wanted: ProblemReason, text: RegExp): 
 async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: StackCli): Promise<void> {
   const k = lab.troupe.kubectl.in('shop');
   t.regex(await stack.deploy('shop', shop(0)), /shop\.example \(not ready\)[^]*cert-manager is not installed/);
+  await until(
+    () => requestProxy(lab.ports, PAGE).then(({ body }) => body, String),
+    (body) => body === 'v0 ok',
+  );
   t.regex(await lab.enableCertManager(), /is ready[^]*obtains certificates from https:\/\/pebble/);
   const invalid = { apiVersion: 'cert-manager.io/v1', kind: 'Issuer', metadata: { name: 'empty' }, spec: {} };
   await t.throwsAsync(k.apply(invalid), { message: /admission webhook "webhook\.cert-manager\.io" denied/ });
