@@ -17,6 +17,7 @@ import { awaitedServices, runModeOf } from './run-mode.js';
 import { metadataOf, type ProjectScope, type ServiceScope } from './scope.js';
 import { dependenciesOf, startOrder } from './start-order.js';
 import { validateObjects } from './validate-objects.js';
+import { withPodSettings } from './pod-settings.js';
 import { startFirstOf, workloadOf } from './workload.js';
 
 const mountedObjects = ({ mounts }: PlannedService): Manifest[] =>
@@ -44,7 +45,7 @@ function planServices(shared: ProjectScope): PlannedService[] {
 function convertService(planned: PlannedService, placement: Placement): ConvertedService {
   const { name, project, mode } = planned.scope;
   const { template, secrets } = podTemplateOf(planned, placement);
-  const workload = workloadOf(planned, withDomainPort(planned, template));
+  const workload = withPodSettings(planned, workloadOf(planned, withDomainPort(planned, template)));
   validateObjects(planned, workload);
   return {
     name,

@@ -5,6 +5,7 @@
 import type { Mutation } from './mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { stackUpdateMutations } from './stack-update-mutations.js';
+import { stackServiceMutations } from './stack-service-mutations.js';
 import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
@@ -25,6 +26,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...pauseMutations,
   ...stackUpdateMutations,
   ...snapshotMutations,
+  ...stackServiceMutations,
   ...testedHealingMutations,
   ...backupCommandMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
@@ -131,6 +133,34 @@ export const testedMutations: readonly TestedMutation[] = [
     module: 'schemas/sites/reservation.js',
     test: 'unit/schemas/site-reservation',
     find: 'terms.every(namesNodes)',
+    replace: 'true',
+  },
+  {
+    name: 'the standby DNS server misses changes of the records',
+    module: 'node-agent/dns/standby/holder.js',
+    test: 'integration/dns-standby',
+    find: 'feed.onChange(send)',
+    replace: '() => {}',
+  },
+  {
+    name: 'the standby DNS server is retired before pods are adopted',
+    module: 'node-agent/dns/local-pods.js',
+    test: 'unit/node-agent/dns/takeover',
+    find: '!areAdopted',
+    replace: 'false',
+  },
+  {
+    name: 'a resumed log loses lines of the same time',
+    module: 'schemas/logs/log-position.js',
+    test: 'unit/cli/commands/resume-search',
+    find: 'skipped.count-- > 0',
+    replace: 'true',
+  },
+  {
+    name: 'a failing operator reveals objects that the user may not list',
+    module: 'features/problems/finder/operator-findings.js',
+    test: 'unit/features/problems/finder/event-findings',
+    find: 'await scope.includes(type, namespace)',
     replace: 'true',
   },
   {
