@@ -25,6 +25,8 @@ import { claimData, discardData, findUnclaimedData, type UnclaimedData } from '.
 import { findClaimSupport, isDistributed } from './claim-support.js';
 import { lockName } from './stack-lock.js';
 import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
+import { removeOneOffs } from '../operate/one-off-pod.js';
+import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
 
 export interface RemoveOptions {
   readonly volumes: boolean;
@@ -106,6 +108,7 @@ export async function removeStack(
       await discardData(api, unclaimed);
       for (const { metadata } of added) deleted.push(await api.request('GET', api.pathOf(CLAIM, metadata.name)));
     }
+    await removeOneOffs(api, stack, timeoutMs);
     await deleteInOrder(api, stack, deleted, deadlineMs, reporter);
   }
   const keptClaims = volumes ? [] : [...claims, ...added];
@@ -196,7 +199,11 @@ async function findForeign(api: StackApi, stack: string, deleted: readonly KubeO
       ? own.has(`Service/${metadata.name}`)
       : DERIVED_KINDS.includes(kind) && Boolean(metadata.ownerReferences?.length ?? metadata.labels?.[INSPECTION]);
   const isForeign = (object: KubeObject) =>
-    !own.has(idOf(object)) && !isDerived(object) && !isForIssuance(object) && !AUTOMATIC.test(idOf(object));
+    object.metadata.labels?.[ONE_OFF_OF] !== stack &&
+    !own.has(idOf(object)) &&
+    !isDerived(object) &&
+    !isForIssuance(object) &&
+    !AUTOMATIC.test(idOf(object));
   const found = [...types.values()].map(async (type) => {
     const list = await api.request<ObjectList>('GET', pathOf(type, api.namespace)).catch(ignoring(403, 404, 503));
     if (!list) return [`${type.plural}, which cannot be listed`];

@@ -1,6 +1,6 @@
 /** Starts each service as soon as its dependencies allow, and waits until all are ready or one has failed. */
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { deployedPatch, STOPPED_REPLICAS } from '../../schemas/stacks/service-actions.js';
+import { completedPatch, deployedPatch, STOPPED_REPLICAS } from '../../schemas/stacks/service-actions.js';
 import type { ServiceDependency } from '../convert/conversion.js';
 import type { ServicePlan } from './plan.js';
 import type { Step } from './plan-step.js';
@@ -151,6 +151,7 @@ export class Rollout {
     if (workload.kind !== 'Deployment')
       return reporter.warn(`${name} exited with code 0, so it runs again and again, because it is global`);
     // The cluster does the same a few seconds later, unless it is of an earlier release or has only copies.
+    if (service.workloadStep.patch) return this.#inBackground(api.patch(applied, completedPatch(applied)));
     const spec = workload['spec'] as { readonly replicas: number };
     const annotations = { ...workload.metadata.annotations, [STOPPED_REPLICAS]: String(spec.replicas) };
     this.#inBackground(

@@ -8,13 +8,17 @@ import { stackAnnotations } from './stack-labels.js';
 
 /** On a stopped workload: the replicas that a Deployment starts with. It is 1 for other kinds. */
 export const STOPPED_REPLICAS = 'stack.troupe.dev/stopped-replicas';
+/** Absent if the service stopped because it had run once. */
+const STOPPED_BY_USER = 'stack.troupe.dev/stopped-by-user';
 /** A DaemonSet has no replicas, so a stopped one selects this label, which no node has. */
 const NO_NODE = 'stack.troupe.dev/stopped';
 /** On a workload: the services that it depends on, separated by commas. */
 export const DEPENDS_ON = 'stack.troupe.dev/depends-on';
 
 const markOf = ({ metadata }: KubeObject): string | undefined => metadata.annotations?.[STOPPED_REPLICAS];
-const marked = (value: string | null): object => ({ metadata: { annotations: { [STOPPED_REPLICAS]: value } } });
+const marked = (value: string | null): object => ({
+  metadata: { annotations: { [STOPPED_REPLICAS]: value, [STOPPED_BY_USER]: value && 'true' } },
+});
 
 /** No patch can run such a Job again. */
 export const isFinishedJob = ({ kind, status }: KubeObject): boolean =>
@@ -30,6 +34,15 @@ export function isStopped(workload: KubeObject): boolean {
   if (kind === 'Job') return spec.suspend === true && !isFinishedJob(workload);
   return spec.template.spec.nodeSelector?.[NO_NODE] !== undefined;
 }
+
+export const isStoppedByUser = (workload: KubeObject): boolean =>
+  isStopped(workload) && workload.metadata.annotations?.[STOPPED_BY_USER] !== undefined;
+
+/** Stops a Deployment that has run once. */
+export const completedPatch = ({ spec }: KubeObject): object => ({
+  metadata: { annotations: { [STOPPED_REPLICAS]: String(spec.replicas) } },
+  spec: { replicas: 0 },
+});
 
 function specFor({ kind }: KubeObject, replicas: number): object {
   if (kind === 'Deployment') return { replicas };
