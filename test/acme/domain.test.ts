@@ -22,9 +22,10 @@ const why = programs ? missing : 'npm run check:acme builds what it needs';
 const check = why ? test.skip : test.serial;
 
 const HOST = 'shop.example';
+const ALIAS = `www.${HOST}`;
 const PAGE = { host: HOST, path: '/cgi-bin/page' };
 const DEPLOYMENTS = 20;
-const AT = { restart: 5, wrongTag: 9, otherPort: 12, kill: 15 };
+const AT = { restart: 5, wrongTag: 9, otherPort: 12, alias: 18, kill: 15 };
 const RENEW_AFTER_SECONDS = 30;
 const ISSUANCE_MS = 180_000;
 
@@ -46,7 +47,12 @@ function shop(version: number, image = TEST_IMAGE): object {
   return {
     services: {
       api: { image: TEST_IMAGE, ...server('echo ok > index.html', 8_000) },
-      web: { image, ...server(install, port), environment, 'x-troupe': { domains: [HOST], port } },
+      web: {
+        image,
+        ...server(install, port),
+        environment,
+        'x-troupe': { domains: version < AT.alias ? [HOST] : [HOST, ALIAS], port },
+      },
     },
   };
 }
@@ -83,7 +89,7 @@ async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: Stack
   t.log(blocked);
   t.regex(blocked, /does not resolve[^]*next attempt[^]*not all of its domains are ready/);
   const { stdout: answer } = await k.run(`exec deployment/api -- nslookup -type=a ${HOST}.`);
-  lab.setPublicDns(`${/Address: ([\d.]+)\n/.exec(answer)![1]} ${HOST}\n`);
+  lab.setPublicDns(`${/Address: ([\d.]+)\n/.exec(answer)![1]} ${HOST} ${ALIAS}\n`);
   await lab.troupe.kubectl.ok(/`kubectl ([^`]+)`/.exec(advice)![1]!);
   const request = { ...PAGE, isTls: true, connection: { ca: await lab.readRoot(), rejectUnauthorized: true } };
   const read = () => requestProxy(lab.ports, request).then(({ body }) => body, String);
@@ -93,6 +99,15 @@ async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: Stack
     (all) => all.length === 0,
   );
   t.is((await requestProxy(lab.ports, PAGE)).status, 308);
+  // The proxy of another node is subject to the NetworkPolicies, like this pod.
+  t.is(
+    (
+      await lab.troupe.kubectl.ok(
+        `exec pebble -- wget -qO- http://${(await k.get('service web-domain')).spec.clusterIP}${PAGE.path}`,
+      )
+    ).trim(),
+    'v0 ok',
+  );
 }
 
 /** As from CI, where the command cannot use the node's engine. */
@@ -114,7 +129,10 @@ async function deployUnderLoad(t: ExecutionContext, lab: AcmeLab, stack: StackCl
     load.step = `deployment ${version}`;
     if (version === AT.wrongTag) await deployWrongTag(t, lab);
     else {
-      t.regex(await stack.deploy('shop', shop(version)), /^web: https:\/\/shop\.example$[^]*^Stack shop is ready/m);
+      const { stdout, stderr } = await stack.ok('deploy -c - shop', shop(version));
+      t.regex(stdout, /^web: https:\/\/shop\.example$/m);
+      if (version < AT.alias) t.regex(stdout, /^Stack shop is ready/m);
+      if (version === AT.alias) t.log(stderr + stdout);
       await until(
         async () => [...load.bodies],
         (bodies) => bodies.includes(`v${version} ok`),
@@ -125,6 +143,11 @@ async function deployUnderLoad(t: ExecutionContext, lab: AcmeLab, stack: StackCl
     if (version === AT.kill) await troupe.crash(() => pause(5_000));
   }
   load.step = 'renewal';
+  await until(
+    () => stack.deploy('shop', shop(DEPLOYMENTS)),
+    (summary) => summary.includes(`https://${ALIAS}\n`),
+    ISSUANCE_MS,
+  );
   await until(
     async () => load.certificates.size,
     (count) => count > 1,

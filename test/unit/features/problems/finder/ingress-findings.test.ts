@@ -1,8 +1,9 @@
 import test from 'ava';
 import { findInCertificate, findInChallenge } from '../../../../../features/problems/finder/certificate-findings.js';
+import { findInPod } from '../../../../../features/problems/finder/pod-findings.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import type { KubeObject } from '../../../../../schemas/meta/object.js';
+import type { KubeObject, Pod } from '../../../../../schemas/meta/object.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 import { startStage } from '../../../../harness/stage.js';
 
@@ -63,6 +64,13 @@ test('the first failed renewal is a problem at once, and so is one that never st
   t.regex(find({ lastFailureTime: TIME, failedIssuanceAttempts: 3 })!.advice, /due at 2020-01-01T04:00:00Z/);
   t.like(find({ renewalTime: '2020-03-01T00:00:00Z' }), { reason, sinceMs: Date.UTC(2020, 2), graceMs: 300_000 });
   t.like(find({ conditions: [] }), { reason: 'CertificateNotIssued', graceMs: 300_000 });
+});
+
+test("a pod that never opens its domain's port is a problem, although its probe never gives up", (t) => {
+  const containers = [{ name: 'web', startupProbe: { periodSeconds: 1, failureThreshold: 2 ** 31 - 1 } }];
+  const containerStatuses = [{ name: 'web', ready: false, restartCount: 0, state: { running: { startedAt: TIME } } }];
+  const pod = anObject({ spec: { nodeName: 'n', containers }, status: { phase: 'Running', containerStatuses } });
+  t.like(findInPod(pod as Pod), [{ reason: 'NotReady', graceMs: 120_000 }]);
 });
 
 test("a challenge's advice distinguishes DNS, NAT, another server and a closed port", (t) => {
