@@ -22,14 +22,14 @@ export interface HostClaim {
 }
 
 export function hostClaimOf(ingress: KubeObject): HostClaim {
-  const { namespace, name, creationTimestamp = '~', annotations = {} } = ingress.metadata;
+  const { namespace, name, creationTimestamp, annotations = {} } = ingress.metadata;
   const { rules = [], ingressClassName = annotations[CLASS_ANNOTATION] ?? USUAL_CLASS } = ingressSpecOf(ingress);
   const roots = rules.filter(({ http }) =>
     http?.paths.some(({ path, pathType }) => (path || '/') === '/' && pathType !== 'Exact'),
   );
   const key = `${namespace}/${name}`;
   const hosts = annotations[CANARY] === 'true' ? [] : roots.flatMap(({ host }) => host ?? []);
-  return { key, className: ingressClassName, hosts, rank: `${creationTimestamp} ${key}` };
+  return { key, className: ingressClassName, hosts, rank: `${creationTimestamp || '~'} ${key}` };
 }
 
 export const takesHostOf = (other: HostClaim, own: HostClaim): boolean =>
