@@ -22,9 +22,10 @@ const why = programs ? missing : 'npm run check:acme builds what it needs';
 const check = why ? test.skip : test.serial;
 
 const HOST = 'shop.example';
+const ALIAS = `www.${HOST}`;
 const PAGE = { host: HOST, path: '/cgi-bin/page' };
 const DEPLOYMENTS = 20;
-const AT = { restart: 5, wrongTag: 9, otherPort: 12, kill: 15 };
+const AT = { restart: 5, wrongTag: 9, otherPort: 12, alias: 18, kill: 15 };
 const RENEW_AFTER_SECONDS = 30;
 const ISSUANCE_MS = 180_000;
 
@@ -36,7 +37,7 @@ printf 'Content-Type: text/plain\\r\\n\\r\\n%s %s' "$$VERSION" "$$(wget -qO- htt
 /** `web` has no health check, listens only after a while, and drops its requests on SIGTERM. */
 function shop(version: number, image = TEST_IMAGE): object {
   const port = version < AT.otherPort ? 8_000 : 9_000;
-  const install = 'mkdir cgi-bin; printenv SCRIPT > cgi-bin/page; chmod +x cgi-bin/page; sleep 0.7';
+  const install = 'mkdir cgi-bin; printf %s "$$SCRIPT" > cgi-bin/page; chmod +x cgi-bin/page; sleep 0.7';
   const server = (setUp: string, on: number) => ({
     init: true,
     working_dir: '/tmp',
@@ -46,7 +47,12 @@ function shop(version: number, image = TEST_IMAGE): object {
   return {
     services: {
       api: { image: TEST_IMAGE, ...server('echo ok > index.html', 8_000) },
-      web: { image, ...server(install, port), environment, 'x-troupe': { domains: [HOST], port } },
+      web: {
+        image,
+        ...server(install, port),
+        environment,
+        'x-troupe': { domains: version < AT.alias ? [HOST] : [HOST, ALIAS], port },
+      },
     },
   };
 }
@@ -69,6 +75,10 @@ async function untilProblem(lab: AcmeLab, wanted: ProblemReason, text: RegExp): 
 async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: StackCli): Promise<void> {
   const k = lab.troupe.kubectl.in('shop');
   t.regex(await stack.deploy('shop', shop(0)), /shop\.example \(not ready\)[^]*cert-manager is not installed/);
+  await until(
+    () => requestProxy(lab.ports, PAGE).then(({ body }) => body, String),
+    (body) => body === 'v0 ok',
+  );
   t.regex(await lab.enableCertManager(), /is ready[^]*obtains certificates from https:\/\/pebble/);
   const invalid = { apiVersion: 'cert-manager.io/v1', kind: 'Issuer', metadata: { name: 'empty' }, spec: {} };
   await t.throwsAsync(k.apply(invalid), { message: /admission webhook "webhook\.cert-manager\.io" denied/ });
@@ -79,7 +89,7 @@ async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: Stack
   t.log(blocked);
   t.regex(blocked, /does not resolve[^]*next attempt[^]*not all of its domains are ready/);
   const { stdout: answer } = await k.run(`exec deployment/api -- nslookup -type=a ${HOST}.`);
-  lab.setPublicDns(`${/Address: ([\d.]+)\n/.exec(answer)![1]} ${HOST}\n`);
+  lab.setPublicDns(`${/Address: ([\d.]+)\n/.exec(answer)![1]} ${HOST} ${ALIAS}\n`);
   await lab.troupe.kubectl.ok(/`kubectl ([^`]+)`/.exec(advice)![1]!);
   const request = { ...PAGE, isTls: true, connection: { ca: await lab.readRoot(), rejectUnauthorized: true } };
   const read = () => requestProxy(lab.ports, request).then(({ body }) => body, String);
@@ -89,6 +99,15 @@ async function obtainCertificate(t: ExecutionContext, lab: AcmeLab, stack: Stack
     (all) => all.length === 0,
   );
   t.is((await requestProxy(lab.ports, PAGE)).status, 308);
+  // The proxy of another node is subject to the NetworkPolicies, like this pod.
+  t.is(
+    (
+      await lab.troupe.kubectl.ok(
+        `exec pebble -- wget -qO- http://${(await k.get('service web-domain')).spec.clusterIP}${PAGE.path}`,
+      )
+    ).trim(),
+    'v0 ok',
+  );
 }
 
 /** As from CI, where the command cannot use the node's engine. */
@@ -110,7 +129,10 @@ async function deployUnderLoad(t: ExecutionContext, lab: AcmeLab, stack: StackCl
     load.step = `deployment ${version}`;
     if (version === AT.wrongTag) await deployWrongTag(t, lab);
     else {
-      t.regex(await stack.deploy('shop', shop(version)), /^web: https:\/\/shop\.example$[^]*^Stack shop is ready/m);
+      const { stdout, stderr } = await stack.ok('deploy -c - shop', shop(version));
+      t.regex(stdout, /^web: https:\/\/shop\.example$/m);
+      if (version < AT.alias) t.regex(stdout, /^Stack shop is ready/m);
+      if (version === AT.alias) t.log(stderr + stdout);
       await until(
         async () => [...load.bodies],
         (bodies) => bodies.includes(`v${version} ok`),
@@ -121,6 +143,11 @@ async function deployUnderLoad(t: ExecutionContext, lab: AcmeLab, stack: StackCl
     if (version === AT.kill) await troupe.crash(() => pause(5_000));
   }
   load.step = 'renewal';
+  await until(
+    () => stack.deploy('shop', shop(DEPLOYMENTS)),
+    (summary) => summary.includes(`https://${ALIAS}\n`),
+    ISSUANCE_MS,
+  );
   await until(
     async () => load.certificates.size,
     (count) => count > 1,
