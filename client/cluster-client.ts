@@ -9,22 +9,9 @@ import { startCommand } from './start-command.js';
 import { ConnectionError } from './transport/api-connections.js';
 import { ApiRequests, type HttpCall, type RequestSettings } from './transport/api-requests.js';
 import { printWarning } from './warnings.js';
+import { ServerError, type Status } from './server-error.js';
 
-export interface Status {
-  readonly kind?: string;
-  readonly status?: string;
-  readonly message?: string;
-  readonly reason?: string;
-  readonly code?: number;
-  readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
-}
-
-/** An error response from the server, worded as kubectl prints it. */
-export class ServerError extends Error {
-  constructor(readonly status: Status) {
-    super(`Error from server${status.reason ? ` (${status.reason})` : ''}: ${status.message ?? `code ${status.code}`}`);
-  }
-}
+export { ServerError, type Status };
 
 export interface Call extends HttpCall {
   readonly query?: Readonly<Record<string, string | readonly string[] | undefined>>;

@@ -8,15 +8,7 @@ import { isGlobal, replicasOf } from './run-mode.js';
 import { convertLabels, entryOf, manifestOf, type Metadata, projectScopeOf, type ServiceScope } from './scope.js';
 import { planTmpfs } from './tmpfs.js';
 import { BACKUP_METHOD } from '../../schemas/backups/volume-backup.js';
-
-/** The default StorageClass does not enforce it. */
-export const DEFAULT_SIZE = '1Gi';
-
-export const claimSpecOf = (storageClassName: string | undefined, storage = DEFAULT_SIZE): object => ({
-  accessModes: ['ReadWriteOnce'],
-  storageClassName,
-  resources: { requests: { storage } },
-});
+import { claimSpecOf } from './claim-spec.js';
 
 function planClaim(scope: ServiceScope, name: string, path: KeyPath, volume?: Volume, own?: Metadata): PlannedMount {
   // An extension can hold any YAML. What is not a name or a quantity fails validation.

@@ -3,7 +3,7 @@ import { isFederated, isForSites } from '../../schemas/federation/federated-name
 import { builtInStorageClass } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
-import { claimSpecOf, DEFAULT_SIZE } from '../convert/volumes.js';
+import { claimSpecOf, DEFAULT_SIZE } from '../convert/claim-spec.js';
 import { CLAIM, ignoring, type StackApi } from './stack-api.js';
 
 export interface ClaimSupport {

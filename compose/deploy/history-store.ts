@@ -26,7 +26,8 @@ export const isInHistory = (stack: string, { metadata }: KubeObject): boolean =>
 
 async function encode(revision: Revision): Promise<string> {
   const compressed = new Blob([JSON.stringify(revision)]).stream().pipeThrough(new CompressionStream('gzip'));
-  return btoa(Array.from(await new Response(compressed).bytes(), (byte) => String.fromCharCode(byte)).join(''));
+  const bytes = new Uint8Array(await new Response(compressed).arrayBuffer());
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
 }
 
 /** Rejects if a part is missing or damaged. */
@@ -89,6 +90,9 @@ export class HistoryStore {
 
   /** Returns the name of a copy of a Secret or ConfigMap, which depends on its content. */
   async copy({ metadata, ...content }: Manifest): Promise<string> {
+    // The content comes from a revision, which any user who may write Secrets can forge.
+    if (!['Secret', 'ConfigMap'].includes(content.kind))
+      throw new Error(`cannot copy ${content.kind} ${metadata.name}: the history of stack ${this.stack} is damaged`);
     const name = `${metadata.name}.${hashOf(JSON.stringify([content['data'], content['binaryData']]), 10)}`;
     if (!this.objects.has(`${content.kind}/${name}`)) await this.#apply({ ...content, metadata: { name, labels: {} } });
     return name;
@@ -108,7 +112,7 @@ export class HistoryStore {
   }
 
   async #write(revision: Revision): Promise<Stored> {
-    const prefix = `revision.${uniqueName(this.stack)}.${revision.number}.`;
+    const prefix = `revision.${uniqueName(toLabelValue(this.stack))}.${revision.number}.`;
     const names = partsIn(this.objects.values()).map(({ metadata }) => metadata.name);
     const rewrites = names.filter((name) => name.startsWith(prefix)).map((name) => Number(name.split('.').at(-2)) + 1);
     const text = await encode(revision);

@@ -10,10 +10,12 @@ import type { RollbackPlan } from './rollback-plan.js';
 import { Rollout, type RolloutResult } from './rollout.js';
 import { ServiceObserver } from './service-observer.js';
 import { type Kind, type StackApi, WORKLOAD_KINDS } from './stack-api.js';
-import type { Reporter } from './stack-error.js';
+import { type Reporter, StackError } from './stack-error.js';
 import { isWorkload, selectorOf, serviceOf } from './stack-objects.js';
 import { WatchedObjects } from './watched-objects.js';
 import { pullFirst } from './pull-first.js';
+import { ImageVolumes } from './image-volumes.js';
+import { findUnclaimedData } from './unclaimed-data.js';
 
 export interface RollbackRun {
   readonly api: StackApi;
@@ -24,6 +26,21 @@ export interface RollbackRun {
   readonly timeoutMs: number;
   readonly detach: boolean;
   readonly isDistributed: boolean;
+}
+
+/** Throws StackError if an older node would delete VOLUME paths without a claim with the pods that are replaced. */
+export async function checkKeptData({ restored, removed }: RollbackPlan, run: RollbackRun): Promise<void> {
+  const { api, stack } = run;
+  if (run.isDistributed) return;
+  const workloads = [...restored.flatMap(({ live }) => live ?? []), ...removed].filter(isWorkload);
+  const images = new ImageVolumes();
+  images.readRecords(workloads);
+  const { items } = await api.list('Pod', selectorOf(stack));
+  const withoutClaims = async () => ({ canCreate: false, canMove: false });
+  const unclaimed = await findUnclaimedData(api, workloads, items as Pod[], images, withoutClaims);
+  const losses = unclaimed.flatMap(({ obstacle }) => obstacle ?? []);
+  if (losses.length > 0)
+    throw new StackError(`cannot roll back stack ${stack} and keep its data; nothing was changed`, losses);
 }
 
 /** Throws if an earlier image is gone from both its node and its registry. */

@@ -7,6 +7,7 @@ import { formatMicroTime } from '../../schemas/meta/time.js';
 import { uniqueName } from '../../schemas/stacks/object-names.js';
 import { hasCode, ignoring, type StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
+import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
 
 interface Timer {
   cancel(): void;
@@ -26,7 +27,8 @@ const VALID_MS = 8_000;
 const RENEW_MS = 3_000;
 const POLL_MS = 250;
 
-export const lockName = (stack: string): string => `stack.${uniqueName(stack)}`;
+/** The dashboard knows a stack only by its label. */
+export const lockName = (stack: string): string => `stack.${uniqueName(toLabelValue(stack))}`;
 
 export class StackLock {
   readonly #api: StackApi;

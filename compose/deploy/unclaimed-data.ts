@@ -8,7 +8,7 @@ import { anonymousClaimName } from '../../schemas/stacks/object-names.js';
 import { labelsOfStack, stackAnnotations, stackOf } from '../../schemas/stacks/stack-labels.js';
 import { KEEPS_VOLUMES_FEATURE, replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { Manifest } from '../convert/conversion.js';
-import { claimSpecOf } from '../convert/volumes.js';
+import { claimSpecOf } from '../convert/claim-spec.js';
 import type { ImageVolumes } from './image-volumes.js';
 import { CLAIM, hasCode, ignoring, type StackApi } from './stack-api.js';
 import { serviceOf } from './stack-objects.js';

@@ -8,6 +8,18 @@ export const stackUpdateMutations: readonly TestedMutation[] = [
   { ...LOCK, name: 'a stack command writes after it lost the lock', find: 'await this.#renew();', replace: ';' },
   { ...LOCK, name: 'a stack command takes a renewed lock', find: '!== seen?.version', replace: '&& !seen' },
   {
+    ...inFile('roll-back-stack', 'unit/compose/deploy/rollback-guards'),
+    name: 'a rollback guard lets unclaimed data go',
+    find: 'losses.length > 0',
+    replace: 'false',
+  },
+  {
+    ...inFile('history-store', 'unit/compose/deploy/rollback-guards'),
+    name: 'a rollback guard copies any kind',
+    find: '.includes(content.kind)',
+    replace: '.length',
+  },
+  {
     ...inFile('pull-first'),
     name: 'a stack is updated after a failed pull',
     find: 'failures.find(Boolean)',

@@ -4,7 +4,7 @@ import { isDistributed } from '../../../compose/deploy/claim-support.js';
 import { dockerCommand as docker } from '../../../compose/deploy/docker-command.js';
 import { HistoryStore } from '../../../compose/deploy/history-store.js';
 import { servicesOf } from '../../../compose/deploy/revisions.js';
-import { pullEarlierImages, rollBackStack } from '../../../compose/deploy/roll-back-stack.js';
+import { checkKeptData, pullEarlierImages, rollBackStack } from '../../../compose/deploy/roll-back-stack.js';
 import { planRollback, type RollbackPlan } from '../../../compose/deploy/rollback-plan.js';
 import { explainFailure } from '../../../compose/deploy/rollout-failure.js';
 import { ignoring, STACK_KINDS } from '../../../compose/deploy/stack-api.js';
@@ -64,6 +64,7 @@ export const rollback = (words: readonly string[], flags: RollbackFlags): Promis
         timeoutMs: flags.timeout,
         isDistributed: isDistributed(namespace),
       };
+      await checkKeptData(plan, run);
       await pullEarlierImages(plan, run);
       const result = await rollBackStack(plan, run);
       const rows = plan.services.map(({ name, change }) => [name, change, result.states.get(name)?.detail ?? '']);

@@ -1,0 +1,15 @@
+export interface Status {
+  readonly kind?: string;
+  readonly status?: string;
+  readonly message?: string;
+  readonly reason?: string;
+  readonly code?: number;
+  readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
+}
+
+/** An error response from the server, worded as kubectl prints it. */
+export class ServerError extends Error {
+  constructor(readonly status: Status) {
+    super(`Error from server${status.reason ? ` (${status.reason})` : ''}: ${status.message ?? `code ${status.code}`}`);
+  }
+}
