@@ -29,13 +29,18 @@ function averageOf(
 }
 
 export function usageBetween(before: UsageSample, now: UsageSample): NodeUsage {
-  const { timeMs } = now;
+  const { timeMs, disk } = now;
   const known = new Map(before.pods.map(({ uid, containers }) => [uid, containers]));
   const pods = now.pods.flatMap(({ uid, containers }) =>
     podBetween(uid, known.get(uid), containers, before.timeMs, timeMs),
   );
   const whole = averageOf({ ...before, startedAtMs: now.startedAtMs }, now, before.timeMs, timeMs);
-  return { timeMs, ...(whole ?? { cpuNanoCores: 0, memoryBytes: now.workingSetBytes, windowMs: 0 }), pods };
+  return {
+    timeMs,
+    ...(whole ?? { cpuNanoCores: 0, memoryBytes: now.workingSetBytes, windowMs: 0 }),
+    pods,
+    ...(disk && { disk }),
+  };
 }
 
 function podBetween(

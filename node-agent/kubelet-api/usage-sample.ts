@@ -11,5 +11,6 @@ export function usageSample(sample: NodeSample): UsageSample {
     uid: pod.metadata.uid,
     containers: containers.map((container) => ({ name: container.state.name, ...totalsOf(container) })),
   }));
-  return { timeMs: sample.timeMs, ...totalsOf(sample), pods };
+  const { availableBytes, capacityBytes } = sample.disk;
+  return { timeMs: sample.timeMs, ...totalsOf(sample), pods, disk: { availableBytes, capacityBytes } };
 }

@@ -265,7 +265,8 @@ export function validateLogSource(source: unknown): LogSource {
 
 const totals = { startedAtMs: amount, cpuSeconds: amount, workingSetBytes: amount };
 const measuredPod = object({ uid, containers: list(object({ ...totals, name }), containersMax) });
-const sample = object({ ...totals, timeMs: amount, pods: list(measuredPod, podsMax) });
+const disk = optional(object({ availableBytes: amount, capacityBytes: amount }));
+const sample = object({ ...totals, disk, timeMs: amount, pods: list(measuredPod, podsMax) });
 
 /** Validates an agent's reply to a usage request. Throws BadRequestError. */
 export function validateUsageSample(answer: unknown): UsageSample {

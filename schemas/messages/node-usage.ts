@@ -14,8 +14,19 @@ export interface ContainerTotals extends UsageTotals {
   readonly name: string;
 }
 
+/** The file system of a node's data directory. Agents of earlier releases do not report it. */
+export interface DiskSpace {
+  readonly availableBytes: number;
+  readonly capacityBytes: number;
+}
+
+/** Annotations of NodeMetrics, whose `usage` has no place for free space. */
+export const DISK_AVAILABLE = 'metrics.troupe.dev/disk-available-bytes';
+export const DISK_CAPACITY = 'metrics.troupe.dev/disk-capacity-bytes';
+
 /** A sample taken at one instant of the machine's clock. It includes only running containers. */
 export interface UsageSample extends UsageTotals {
+  readonly disk?: DiskSpace;
   readonly timeMs: number;
   readonly pods: readonly { readonly uid: string; readonly containers: readonly ContainerTotals[] }[];
 }
@@ -39,6 +50,7 @@ export interface PodUsage extends MeasuredWindow {
 }
 
 export interface NodeUsage extends MeasuredWindow, ResourceUsage {
+  readonly disk?: DiskSpace;
   /** Only pods for which the CPU usage of every running container is known. */
   readonly pods: readonly PodUsage[];
 }

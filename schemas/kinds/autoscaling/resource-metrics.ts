@@ -1,5 +1,12 @@
 /** metrics.k8s.io: resource usage of nodes and pods. It is measured on request and never stored. */
-import type { MeasuredWindow, NodeUsage, PodUsage, ResourceUsage } from '../../messages/node-usage.js';
+import {
+  DISK_AVAILABLE,
+  DISK_CAPACITY,
+  type MeasuredWindow,
+  type NodeUsage,
+  type PodUsage,
+  type ResourceUsage,
+} from '../../messages/node-usage.js';
 import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
 import { column, defineKind, type KindDraft, NAME_COLUMN } from '../define-kind.js';
@@ -79,7 +86,11 @@ function commonOf({ name, namespace, labels }: Measured, { timeMs, windowMs }: M
 }
 
 export function nodeMetricsOf(node: Measured, usage: NodeUsage): KubeObject {
-  return { ...commonOf(node, usage, 'NodeMetrics'), usage: usageOf(usage) };
+  const metrics = { ...commonOf(node, usage, 'NodeMetrics'), usage: usageOf(usage) };
+  const { disk } = usage;
+  if (!disk) return metrics;
+  const annotations = { [DISK_AVAILABLE]: String(disk.availableBytes), [DISK_CAPACITY]: String(disk.capacityBytes) };
+  return { ...metrics, metadata: { ...metrics.metadata, annotations } };
 }
 
 export function podMetricsOf(pod: Measured, usage: PodUsage): KubeObject {
