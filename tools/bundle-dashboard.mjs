@@ -1,5 +1,5 @@
 // Bundles dashboard/ for browsers: `node tools/bundle-dashboard.mjs [DIRECTORY]` writes DIRECTORY/dashboard.
-import { build } from 'esbuild';
+import { build, transform } from 'esbuild';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,6 +12,18 @@ const outdir = path.join(path.resolve(process.argv[2] ?? path.join(root, 'build'
 const assets = path.join(outdir, 'assets');
 const entryPoint = 'dashboard/main.tsx';
 
+const target = ['chrome120', 'firefox121', 'safari17.2'];
+
+/** Lets the code of the stack commands run in a browser. */
+const substitutes = {
+  name: 'substitutes',
+  setup({ onResolve }) {
+    const substitute = (name) => () => ({ path: path.join(root, 'dashboard/stacks/substitutes', name) });
+    onResolve({ filter: /^node:(crypto|path|timers\/promises|stream\/consumers)$/ }, substitute('node.ts'));
+    onResolve({ filter: /\/cluster-client\.js$/ }, substitute('cluster-client.ts'));
+  },
+};
+
 // The styles of all screens go into the entry point's one stylesheet, because esbuild does not load CSS on demand.
 const { outputFiles, metafile } = await build({
   absWorkingDir: root,
@@ -23,7 +35,8 @@ const { outputFiles, metafile } = await build({
   splitting: true,
   format: 'esm',
   platform: 'browser',
-  target: ['chrome120', 'firefox121', 'safari17.2'],
+  target,
+  plugins: [substitutes],
   jsx: 'automatic',
   minify: true,
   legalComments: 'none', // licenses.txt has them.
@@ -46,18 +59,36 @@ const [main, { cssBundle }] = Object.entries(metafile.outputs).find(([, output])
 const firstLoad = [...closureOf(main), ...(cssBundle ? [cssBundle] : [])].map((file) => path.basename(file));
 const written = new Set();
 mkdirSync(assets, { recursive: true });
-for (const { path: file, contents } of outputFiles) {
+for (const { path: file, text } of outputFiles) {
   if (file.endsWith('.css') && !firstLoad.includes(path.basename(file))) continue;
   written.add(`${path.basename(file)}.gz`);
+  const contents = text.replaceAll('import("./', 'importChunk("'); // See loader.ts.
   if (!existsSync(`${file}.gz`)) writeAtomically(`${file}.gz`, gzipSync(contents, { level: 9 }));
 }
 
-const tags = firstLoad.map((name, index) => {
-  if (index === 0) return `<script type="module" src="/assets/${name}"></script>`;
-  return `<link rel="${name.endsWith('.css') ? 'stylesheet' : 'modulepreload'}" href="/assets/${name}">`;
+const lazyChunks = Object.keys(metafile.outputs).filter(
+  (chunk) => chunk !== main && metafile.outputs[chunk].entryPoint,
+);
+const imports = lazyChunks.map((chunk) => {
+  const [name, ...imported] = [...closureOf(chunk)].map((file) => path.basename(file));
+  return [name, imported.filter((file) => !firstLoad.includes(file))];
 });
+const { code } = await transform(readFileSync(path.join(root, 'dashboard/loader.ts'), 'utf8'), {
+  loader: 'ts',
+  format: 'esm',
+  target,
+  minify: true,
+  define: {
+    FIRST_LOAD: JSON.stringify(firstLoad.map((name) => `/assets/${name}`)),
+    IMPORTS: JSON.stringify(Object.fromEntries(imports)),
+  },
+});
+const script = `<script type="module">${code.trim()}</script>`;
 const template = readFileSync(path.join(root, 'dashboard/index.html'), 'utf8');
-writeAtomically(path.join(outdir, 'index.html'), template.replace('<!-- assets -->', tags.join('\n    ')));
+writeAtomically(
+  path.join(outdir, 'index.html'),
+  template.replace('<!-- assets -->', () => script),
+);
 writeNotices(root, 'troupe-dashboard', outdir, bundledComponents(root, [metafile]));
 
 for (const name of readdirSync(assets)) if (!written.has(name)) rmSync(path.join(assets, name));

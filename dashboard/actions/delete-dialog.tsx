@@ -14,15 +14,11 @@ import { ConfirmDialog } from './confirm-dialog.js';
 import { type Dependent, type Dependents, findDependents } from './dependents.js';
 import { kubectl } from './kubectl.js';
 import { argumentOf, pathOf, type Target } from './target.js';
+import { ReclaimNotice } from './reclaim-notice.js';
 
 const NAMES_MAX = 3;
 /** Deleting one of these deletes everything in it. */
 const CONTAINERS = new Set(['Namespace', 'CustomResourceDefinition']);
-const STORAGE_NOTES: Readonly<Record<string, string>> = {
-  PersistentVolumeClaim: "If the volume's reclaim policy is Delete, as it usually is, its data is erased.",
-  PersistentVolume: 'If its reclaim policy is Delete, its data is erased.',
-  StatefulSet: 'Its claims and their data remain, unless its retention policy deletes them.',
-};
 
 const ignoreNotFound = (error: unknown): undefined => {
   if (toApiError(error).code !== 404) throw error;
@@ -164,8 +160,11 @@ export function DeleteDialog({
         )}
       </p>
       {error && <ErrorNotice title="Could not read the objects" error={error} />}
-      {STORAGE_NOTES[kind] && (
-        <Notice tone={kind === 'StatefulSet' ? 'neutral' : 'warning'}>{STORAGE_NOTES[kind]}</Notice>
+      {['PersistentVolumeClaim', 'PersistentVolume'].includes(kind) && (
+        <ReclaimNotice objects={targets.map(({ object }) => object)} />
+      )}
+      {kind === 'StatefulSet' && (
+        <Notice tone="neutral">Its claims and their data remain, unless its retention policy deletes them.</Notice>
       )}
       <DependentList title="Also deleted" dependents={withEffect('deleted')} />
       <DependentList title="Still used by" dependents={withEffect('breaks')} />

@@ -31,7 +31,12 @@ async function evict(pod: Pod, signal: AbortSignal): Promise<Eviction> {
   const { name, namespace } = pod.metadata;
   const body = evictionOf(pod);
   try {
-    await request(resourcePath(resources.pods, namespace, name, 'eviction'), { method: 'POST', body, signal });
+    await request(resourcePath(resources.pods, namespace, name, 'eviction'), {
+      method: 'POST',
+      isRepeatable: true,
+      body,
+      signal,
+    });
     return { pod, state: 'terminating' };
   } catch (cause) {
     signal.throwIfAborted();

@@ -10,6 +10,7 @@ import type { ButtonLook } from '../ui/button.js';
 import { ActionButton } from './action-button.js';
 import { kubectl } from './kubectl.js';
 import { argumentOf, FIELD_MANAGER, pathOf, permissionTo, refOfTarget, type Target, useTarget } from './target.js';
+import { CronJobButtons } from './cron-job-buttons.js';
 
 const DeleteDialog = lazyComponent(async () => (await import('./delete-dialog.js')).DeleteDialog);
 const DrainDialog = lazyComponent(async () => (await import('./drain-dialog.js')).DrainDialog);
@@ -56,6 +57,7 @@ export function ObjectActions({
       )}
       <ScaleButton target={ref} size={size} />
       <RestartButton target={ref} size={size} />
+      {kind.type === 'cronjobs.batch' && <CronJobButtons cronJob={object} size={size} />}
       {kind.type === 'nodes' && <NodeButtons target={target} size={size} />}
       {kind.verbs.includes('delete') && (
         <ActionButton

@@ -1,6 +1,6 @@
 import { unreachableError } from './api-error.js';
 
-const RETRY_DELAYS_MS = [100, 400];
+const RETRY_DELAYS_MS = [50, 150, 400, 800];
 
 /**
  * Chrome fails all pending requests, even to the loopback address, whenever a network interface changes, as it does

@@ -10,6 +10,8 @@ export interface RequestOptions {
   /** Defaults to `application/merge-patch+json` for PATCH, and otherwise to `application/json`. */
   readonly contentType?: string;
   readonly accept?: string;
+  /** Whether it may be sent again after a network error. By default all but POST may, so patches must be idempotent. */
+  readonly isRepeatable?: boolean;
   readonly signal?: AbortSignal;
   /** Receives the text of each Warning header. */
   readonly onWarning?: (text: string) => void;
@@ -26,7 +28,7 @@ async function requestRaw(path: string, options: RequestOptions = {}): Promise<R
       options.contentType ?? (method === 'PATCH' ? 'application/merge-patch+json' : 'application/json');
     init.body = typeof body === 'string' ? body : JSON.stringify(body);
   }
-  const response = await fetchWithRetry(path, init, method === 'GET');
+  const response = await fetchWithRetry(path, init, options.isRepeatable ?? method !== 'POST');
   for (const [, text] of response.headers.get('warning')?.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g) ?? [])
     onWarning?.(text!.replace(/\\(.)/g, '$1'));
   if (response.status === 401 && (await recoverSession(token))) return requestRaw(path, options);

@@ -37,7 +37,12 @@ async function findDenial(queries: readonly PermissionQuery[], signal: AbortSign
     const { verb, group, resource, subresource, namespace, name } = query;
     const spec = { resourceAttributes: { verb, group, resource, subresource, namespace, name } };
     const body = { apiVersion: 'authorization.k8s.io/v1', kind: 'SelfSubjectAccessReview', spec };
-    const { status } = await request<{ status: { allowed: boolean } }>(REVIEWS, { method: 'POST', body, signal });
+    const { status } = await request<{ status: { allowed: boolean } }>(REVIEWS, {
+      method: 'POST',
+      isRepeatable: true,
+      body,
+      signal,
+    });
     if (!status.allowed) return describeMissing(query);
   }
   return null;

@@ -70,7 +70,11 @@ export function parseManifests(text: string): Manifest[] {
     if (value === null) return [];
     if (isJsonObject(value) && typeof value['apiVersion'] === 'string' && typeof value['kind'] === 'string')
       return [{ ...section, value }];
-    throw new ManifestError([{ message: 'Each document needs an apiVersion and a kind.', ...rangeOfLine(section, 1) }]);
+    const isCompose = isJsonObject(value) && (isJsonObject(value['services']) || Array.isArray(value['include']));
+    const message = isCompose
+      ? 'This is a Compose file. Save it as compose.yaml, and run "troupe stack deploy" in its directory.'
+      : 'Each document needs an apiVersion and a kind.';
+    throw new ManifestError([{ message, ...rangeOfLine(section, 1) }]);
   });
 }
 

@@ -58,6 +58,7 @@ export async function planCreate(
     }
     const result = await write(path, manifest, true, {
       method: 'POST',
+      isRepeatable: true,
       body: manifest.value,
       onWarning: (warning) => warnings.push(warning),
     });
@@ -67,14 +68,17 @@ export async function planCreate(
   const save = async (): Promise<ObjectRef> => {
     const refs: ObjectRef[] = [];
     for (const { manifest, kind, namespace, path } of creations) {
-      const { metadata } = await write(path, manifest, false, { method: 'POST', body: manifest.value }).catch(
-        (error: unknown) => {
-          if (refs.length === 0) throw error;
-          const problems = error instanceof ManifestError ? error.problems : [{ message: toApiError(error).message }];
-          const message = `Already created: ${refs.map(({ resource, name }) => `${resource}/${name}`).join(', ')}. The next attempt skips them.`;
-          throw new ManifestError([...problems, { message }]);
-        },
-      );
+      const options = {
+        method: 'POST',
+        body: manifest.value,
+        isRepeatable: Boolean(metadataOf(manifest).name),
+      } as const;
+      const { metadata } = await write(path, manifest, false, options).catch((error: unknown) => {
+        if (refs.length === 0) throw error;
+        const problems = error instanceof ManifestError ? error.problems : [{ message: toApiError(error).message }];
+        const message = `Already created: ${refs.map(({ resource, name }) => `${resource}/${name}`).join(', ')}. The next attempt skips them.`;
+        throw new ManifestError([...problems, { message }]);
+      });
       created.add(JSON.stringify(manifest.value));
       refs.push({ resource: kind.type, namespace, name: metadata.name });
     }

@@ -1,6 +1,7 @@
 /** Summarizes the state of any object in one word, and judges whether it needs attention. Pure. */
 import type { Condition, KubeObject } from '../meta/object.js';
 import { isObserved, podCountsOf } from '../workloads/rollout-progress.js';
+import { isStopped, STOPPED_REPLICAS } from '../stacks/service-actions.js';
 
 /** Most severe first. `neutral` is for objects that have finished, are switched off or have no status. */
 export const HEALTHS = ['error', 'warning', 'progressing', 'ok', 'neutral'] as const;
@@ -51,6 +52,8 @@ function workloadStatus(workload: KubeObject): ObjectStatus {
   const { spec = {}, status = {}, metadata, kind } = workload;
   const { wanted, ready, updated } = podCountsOf(workload);
   if (metadata.deletionTimestamp) return fromWord('Terminating');
+  if (metadata.annotations?.[STOPPED_REPLICAS] && wanted === 0 && isStopped(workload))
+    return ready > 0 ? { status: 'Stopping', health: 'progressing' } : fromWord('Stopped');
   if (conditionOf(workload, 'Progressing')?.status === 'False') return { status: 'Stalled', health: 'error' };
   if (spec.paused) return { status: 'Paused', health: 'warning' };
   if (!isObserved(workload)) return fromWord('Progressing');

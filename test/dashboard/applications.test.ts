@@ -144,8 +144,8 @@ on('the tree leads from the Ingress to the pods, and a rollout can be paused and
   t.deepEqual((await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')).items, []);
   await tab.pressOn(page.getByRole('tab', { name: 'Overview' }), 'ArrowRight');
   await page.getByRole('region', { name: 'Changes in revision 3' }).getByText('api:2.0.0').waitFor();
-  await press(tab, button(page, 'Pause'));
-  await button(page, 'Resume').waitFor();
+  await press(tab, button(page, 'Pause rollout'));
+  await button(page, 'Resume rollout').waitFor();
   t.true((await cluster.get(pathOf(aWorkload('shop', 'api')))).spec.paused);
   t.is(await button(page, 'Roll back to revision 2').getAttribute('aria-description'), 'Resume the rollout first.');
   t.deepEqual(await tab.accessibilityViolations(), []);
@@ -158,7 +158,7 @@ on('where the editor may only view, rollout actions are disabled with the reason
   await cluster.apply({ apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'RoleBinding', metadata, roleRef, subjects });
   const tab = await cluster.editor('shop');
   await tab.go('/applications/billing/api');
-  for (const name of ['Roll back', 'Pause', 'Restart', 'Scale']) {
+  for (const name of ['Roll back', 'Pause rollout', 'Restart', 'Scale']) {
     const action = button(tab.page, name);
     await until(
       () => action.getAttribute('aria-description'),

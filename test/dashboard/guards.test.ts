@@ -126,7 +126,7 @@ test.serial('the page has a strict policy and loads at most 250 kB at first; no 
   const { headers, text } = await admin.call('GET', '/resources/pods');
   t.regex(
     String(headers['content-security-policy']),
-    /^default-src 'none'; script-src 'self';.*frame-ancestors 'none'/,
+    /^default-src 'none'; script-src 'self' 'sha256-[\w+/]{43}=';.*frame-ancestors 'none'/,
   );
   let bytes = gzipSync(text).length;
   for (const [asset] of text.matchAll(/\/assets\/[^"]+/g)) {

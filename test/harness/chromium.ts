@@ -1,5 +1,4 @@
 /** Starts the Chromium that `npm test` found or fetched. */
-import { fileURLToPath } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { deadlineFor } from './deadlines.js';
 import { findServer } from './debian-binary.js';
@@ -16,20 +15,9 @@ const flags = [
   '--no-first-run',
 ];
 
-const launcher = fileURLToPath(new URL('../../../test/harness/chromium-launcher.pl', import.meta.url));
-/** The numbers of prctl and socket, for the launcher. */
-const SYSCALLS: Readonly<Record<string, string>> = { 'linux-x64': '157,41', 'linux-arm64': '167,198' };
-
 /** Rejects if there is no Chromium. */
 export async function launchChromium(): Promise<Browser> {
   const found = findServer('chromium');
   if (found.binary === undefined) throw new Error(found.why);
-  const syscalls = SYSCALLS[`${process.platform}-${process.arch}`];
-  const env = { ...process.env, TROUPE_CHROMIUM: found.binary, TROUPE_SYSCALLS: syscalls ?? '' };
-  return chromium.launch({
-    executablePath: syscalls ? launcher : found.binary,
-    env,
-    args: flags,
-    timeout: deadlineFor(),
-  });
+  return chromium.launch({ executablePath: found.binary, args: flags, timeout: deadlineFor() });
 }

@@ -21,6 +21,14 @@ const FINISH_TRANSITIONS = `new Promise(requestAnimationFrame).then(() => docume
 const SCREENSHOTS = process.env['TROUPE_TEST_SCREENSHOTS'];
 const TAB_STOPS_MAX = 200;
 
+/** Chromium requests a document again after a network change, except under automation. The page must retry the rest. */
+function navigate<T>(attempt: () => Promise<T>, retries = 5): Promise<T> {
+  return attempt().catch((error: Error) => {
+    if (retries === 0 || !/ERR_NETWORK_CHANGED|chrome-error:/.test(error.message)) throw error;
+    return navigate(attempt, retries - 1);
+  });
+}
+
 export class DashboardTab {
   /** Console errors, uncaught exceptions, CSP violations, `alert` dialogs and requests beyond loopback. */
   readonly errors: string[] = [];
@@ -33,10 +41,9 @@ export class DashboardTab {
     page.on('request', (request) => {
       if (!LOOPBACK.test(request.url())) this.errors.push(`request to ${request.url()}`);
     });
-    page.on('requestfailed', (request) => {
-      if (request.failure()?.errorText.includes('NETWORK_CHANGED'))
-        this.errors.push(`network changed: ${request.url()}`);
-    });
+    const [goto, reload] = [page.goto.bind(page), page.reload.bind(page)];
+    page.goto = (...args) => navigate(() => goto(...args));
+    page.reload = (...args) => navigate(() => reload(...args));
     page.on('dialog', (dialog) => {
       if (dialog.type() !== 'beforeunload') this.errors.push(`${dialog.type()} dialog: ${dialog.message()}`);
       dialog.accept().catch(() => undefined);

@@ -7,6 +7,7 @@ import { readManifests } from './manifests.js';
 import { pathOf, shownName } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 import { stderr } from '../../../server/process/terminal.js';
+import { manualJobOf } from '../../../schemas/workloads/manual-job.js';
 
 export interface CreateOptions {
   readonly filename?: readonly string[];
@@ -54,23 +55,9 @@ async function jobOf(session: Session, args: readonly string[], { image, from }:
   return { apiVersion: BATCH, kind: 'Job', metadata: { name }, spec: { template } };
 }
 
-/** The CronJob owns the new Job, so the Job is cleaned up with the CronJob's history. */
 async function jobFrom(session: Session, name: string, from: string): Promise<ApiObject> {
   const [target] = session.types.targets([from]);
   const [source = ''] = target?.names ?? [];
   if (target?.type.kind !== 'CronJob' || !source) throw new Error('error: from must be an existing cronjob');
-  const { metadata, spec } = await session.client.get<ApiObject>(session.at(target.type, source));
-  const { labels, annotations } = spec.jobTemplate.metadata ?? {};
-  const owner = { apiVersion: BATCH, kind: 'CronJob', name: source, uid: metadata.uid, controller: true };
-  return {
-    apiVersion: BATCH,
-    kind: 'Job',
-    metadata: {
-      name,
-      ...(labels && { labels }),
-      annotations: { 'cronjob.kubernetes.io/instantiate': 'manual', ...annotations },
-      ownerReferences: [owner],
-    },
-    spec: spec.jobTemplate.spec,
-  };
+  return manualJobOf(await session.client.get(session.at(target.type, source)), name) as ApiObject;
 }

@@ -19,10 +19,11 @@ import { workloadId } from '../rollouts/workload.js';
 import { type Application, groupApplications, INSTANCE_LABEL, problemsOf, statusOf, toneOf } from './application.js';
 import { originOf } from './application-origin.js';
 import { EventsTab, LogsTab, MERGED_LOGS_MAX, MetricsTab, RolloutsTab } from './application-tabs.js';
-import { displayNameOf, isStack } from './stack.js';
+import { displayNameOf, isStack, isStackService } from './stack.js';
 import { StackServices } from './stack-services.js';
 import { useWorkloads } from './use-workloads.js';
 import { WorkloadTree } from './workload-tree.js';
+import { StackButtons } from '../../stacks/stack-buttons.js';
 
 const TABS = [
   { id: 'overview', label: 'Overview' },
@@ -111,7 +112,12 @@ export function ApplicationPage({ namespace, name }: { namespace: string; name: 
       breadcrumb={[...BREADCRUMB, { label: namespace, href: `/applications?filter=${namespace}/` }]}
       status={<Status tone={toneOf(health)}>{status}</Status>}
       description={originOf(workloads)}
-      actions={picker}
+      actions={
+        <>
+          {picker}
+          <StackButtons workloads={workloads.filter(isStackService)} isWholeStack />
+        </>
+      }
       fill={tab === 'logs'}
     >
       <Tabs

@@ -7,7 +7,7 @@ import { typeOf } from '../../data/resource.js';
 import type { Tone } from '../../ui/status.js';
 import { titleOf } from '../overview/use-problems.js';
 import { podTemplateOf, resourceOf } from '../rollouts/workload.js';
-import { displayNameOf, isStack, stackOf } from './stack.js';
+import { displayNameOf, isStack, isStoppedService, stackOf } from './stack.js';
 
 export const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 
@@ -82,5 +82,8 @@ export function statusOf(workloads: readonly KubeObject[], problems: readonly Pr
   const own = workloads.map((workload) =>
     hasRollouts(workload.kind) ? objectStatus(typeOf(resourceOf(workload)), workload, '') : jobStatusOf(workload),
   );
-  return [...found, ...own].sort((a, b) => HEALTHS.indexOf(a.health) - HEALTHS.indexOf(b.health))[0]!;
+  const worst = [...found, ...own].sort((a, b) => HEALTHS.indexOf(a.health) - HEALTHS.indexOf(b.health))[0]!;
+  if (workloads.some(isStoppedService) && ['ok', 'neutral'].includes(worst.health))
+    return { status: worst.health === 'ok' ? 'Partly stopped' : 'Stopped', health: 'neutral' };
+  return worst.status === 'Paused' ? { ...worst, status: 'Rollout paused' } : worst;
 }

@@ -48,3 +48,14 @@ export function mountsOf(workload: KubeObject): Relation[] {
     ...[...new Set(claims)].map((name) => ({ kind: 'PersistentVolumeClaim', name, details: [] })),
   ];
 }
+
+/** The node's directories and files that the containers mount, as `/srv/data → /data`. */
+export function bindMountsOf(workload: KubeObject): string[] {
+  const { containers = [], volumes = [] } = podTemplateOf(workload).spec ?? {};
+  const mounts = containers.flatMap(({ volumeMounts = [] }) => volumeMounts);
+  const texts = mounts.flatMap(({ name, mountPath, subPath, readOnly }) => {
+    const path = volumes.find((volume) => volume.name === name)?.hostPath?.path;
+    return path ? `${path}${subPath ? `/${subPath}` : ''} → ${mountPath}${readOnly ? ' (read-only)' : ''}` : [];
+  });
+  return [...new Set(texts)];
+}

@@ -1,6 +1,7 @@
 /** Recognizes the workloads of a Compose stack. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { stackAnnotations, stackLabels } from '../../../schemas/stacks/stack-labels.js';
+import { isStopped } from '../../../schemas/stacks/service-actions.js';
 
 export const stackOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.[stackLabels.stack];
 
@@ -10,3 +11,12 @@ export const isStack = (workloads: readonly KubeObject[]): boolean => workloads.
 export function displayNameOf(workload: KubeObject): string {
   return (stackOf(workload) && workload.metadata.annotations?.[stackAnnotations.service]) || workload.metadata.name;
 }
+
+/** Users also copy a stack's labels to workloads that the stack commands leave alone. */
+export const isStackService = ({ kind, metadata: { labels = {}, ownerReferences = [] } }: KubeObject): boolean =>
+  ['Deployment', 'DaemonSet', 'Job'].includes(kind) &&
+  stackLabels.stack in labels &&
+  stackLabels.service in labels &&
+  ownerReferences.length === 0;
+
+export const isStoppedService = (workload: KubeObject): boolean => isStackService(workload) && isStopped(workload);

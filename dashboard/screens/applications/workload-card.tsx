@@ -11,7 +11,9 @@ import { openLogs } from '../logs/open-logs.js';
 import { PauseButton, RollbackButton } from '../rollouts/rollout-actions.js';
 import { workloadRef } from '../rollouts/workload.js';
 import { statusOf, toneOf } from './application.js';
-import { displayNameOf } from './stack.js';
+import { displayNameOf, isStackService } from './stack.js';
+import { StackButtons } from '../../stacks/stack-buttons.js';
+import { CronJobButtons } from '../../actions/cron-job-buttons.js';
 
 const LOOK = { size: 'small', variant: 'ghost' } as const;
 
@@ -30,6 +32,7 @@ export function WorkloadCard({
     metadata: { namespace },
   } = workload;
   const { status, health } = statusOf([workload], problems);
+  const isService = isStackService(workload);
   const title = (
     <span className="row workload-title">
       <span className="wrap">
@@ -49,9 +52,13 @@ export function WorkloadCard({
         Logs
       </ActionButton>
       {(kind === 'Deployment' || kind === 'StatefulSet') && <ScaleButton {...LOOK} target={workloadRef(workload)} />}
-      {hasRollouts(kind) && <RestartButton {...LOOK} target={workloadRef(workload)} />}
-      {kind === 'Deployment' && <PauseButton {...LOOK} workload={workload} />}
-      {hasRollouts(kind) && <RollbackButton {...LOOK} workload={workload} />}
+      {isService && <StackButtons {...LOOK} workloads={[workload]} />}
+      {kind === 'CronJob' && <CronJobButtons {...LOOK} cronJob={workload} />}
+      {!isService && hasRollouts(kind) && <RestartButton {...LOOK} target={workloadRef(workload)} />}
+      {kind === 'Deployment' && (!isService || workload['spec'].paused) && (
+        <PauseButton {...LOOK} workload={workload} />
+      )}
+      {!isService && hasRollouts(kind) && <RollbackButton {...LOOK} workload={workload} />}
     </>
   );
   return (

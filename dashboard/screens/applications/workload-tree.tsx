@@ -16,7 +16,7 @@ import { useRevisions } from '../rollouts/use-revisions.js';
 import { imagesOf, podSelectorOf, podTemplateOf, shortImage } from '../rollouts/workload.js';
 import { jobStatusOf } from './application.js';
 import { PodGroup } from './pod-group.js';
-import { mountsOf, type Relation, routesTo, servicesOf } from './relations.js';
+import { bindMountsOf, mountsOf, type Relation, routesTo, servicesOf } from './relations.js';
 import { WorkloadCard } from './workload-card.js';
 
 interface WorkloadTreeProps {
@@ -53,6 +53,8 @@ export function WorkloadTree({ workload, problems, jobs }: WorkloadTreeProps): R
     ? `${ready} of ${wanted} pods ready`
     : (workload['spec'].schedule ?? jobStatusOf(workload).status);
   const mounts = mountsOf(workload);
+  const binds = bindMountsOf(workload);
+  const omitted = Math.max(0, mounts.length - RELATIONS_MAX) + Math.max(0, binds.length - RELATIONS_MAX);
   return (
     <WorkloadCard workload={workload} problems={problems}>
       <ol className="tree" aria-label={`From Ingress to the pods of ${name}`}>
@@ -60,7 +62,7 @@ export function WorkloadTree({ workload, problems, jobs }: WorkloadTreeProps): R
         <Stage kind="Service" namespace={namespace} relations={services} list={allServices} />
         <li className="tree-stage" data-linked>
           <TreeNode namespace={namespace} relation={{ kind, name, details: [detail] }}>
-            {mounts.length > 0 && (
+            {mounts.length + binds.length > 0 && (
               <ul className="tree-mounts small">
                 {mounts.slice(0, RELATIONS_MAX).map((mount) => (
                   <li key={`${mount.kind}/${mount.name}`} className="truncate">
@@ -68,7 +70,12 @@ export function WorkloadTree({ workload, problems, jobs }: WorkloadTreeProps): R
                     <ObjectLink to={{ resource: mount.kind, namespace, name: mount.name }} />
                   </li>
                 ))}
-                {mounts.length > RELATIONS_MAX && <li className="muted">and {mounts.length - RELATIONS_MAX} more</li>}
+                {binds.slice(0, RELATIONS_MAX).map((text) => (
+                  <li key={text} className="wrap">
+                    <span className="muted">Bind mount</span> <Text>{text}</Text>
+                  </li>
+                ))}
+                {omitted > 0 && <li className="muted">and {omitted} more</li>}
               </ul>
             )}
           </TreeNode>

@@ -4,9 +4,7 @@ import { HELM_GROUP } from '../../../schemas/helm/helm-chart.js';
 import type { HelmRollback } from '../../../schemas/helm/helm-rollback.js';
 import { ActionButton } from '../../actions/action-button.js';
 import { ConfirmDialog } from '../../actions/confirm-dialog.js';
-import { FIELD_MANAGER } from '../../actions/target.js';
-import { request, withQuery } from '../../api/request.js';
-import { resourcePath } from '../../data/resource.js';
+import { createOnce } from '../../actions/create-once.js';
 import { showDialog } from '../../shell/dialogs.js';
 import type { ButtonLook } from '../../ui/button.js';
 import { Select } from '../../ui/inputs.js';
@@ -62,15 +60,12 @@ function RollbackDialog(props: { opened: Release; initial: ReleaseRevision; onCl
   const [target, setTarget] = useState(initial);
   const [isRevealed, setRevealed] = useState(false);
   const run = () =>
-    request(withQuery(resourcePath(HELM_ROLLBACKS, namespace), { fieldManager: FIELD_MANAGER }), {
-      method: 'POST',
-      body: {
-        apiVersion: `${HELM_GROUP}/${HELM_ROLLBACKS.version}`,
-        kind: 'HelmRollback',
-        metadata: { generateName: `${name}-` },
-        spec: { releaseName: name, revision: target.number },
-      },
-    });
+    createOnce(HELM_ROLLBACKS, namespace, name, (unique) => ({
+      apiVersion: `${HELM_GROUP}/${HELM_ROLLBACKS.version}`,
+      kind: 'HelmRollback',
+      metadata: { name: unique },
+      spec: { releaseName: name, revision: target.number },
+    }));
   return (
     <ConfirmDialog
       title={`Roll back ${name}?`}

@@ -63,7 +63,7 @@ export function PauseButton({ workload, ...look }: Props): ReactElement {
       run={() => request(patchPath(workload), { method: 'PATCH', body: { spec: { paused: isPaused ? null : true } } })}
       done={`${isPaused ? 'Resumed' : 'Paused'} the rollout of ${workload.metadata.name}`}
     >
-      {isPaused ? 'Resume' : 'Pause'}
+      {isPaused ? 'Resume rollout' : 'Pause rollout'}
     </ActionButton>
   );
 }

@@ -1,4 +1,5 @@
 /** Serves the bundled page from disk. Asset names contain a hash, and assets are stored gzipped. */
+import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -7,7 +8,7 @@ import { ServiceUnavailableError } from '../../../schemas/errors.js';
 import { type ApiRequest, type ApiResponse, headerOf } from '../../../gateway/api-request.js';
 import { NoPageError } from '../../../gateway/http-errors.js';
 import { bytesResponse } from '../../../gateway/respond.js';
-import { PAGE_POLICY } from './request-guards.js';
+import { pagePolicy } from './request-guards.js';
 
 const ASSET = /^\/assets\/([\w-][\w.-]*\.(js|css))$/;
 
@@ -19,7 +20,9 @@ export async function servePageFile(directory: string, request: ApiRequest, name
     throw new ServiceUnavailableError("the dashboard's files are missing: reinstall Troupe, or run `npm run build`");
   });
   if (isLicenses) return bytesResponse(200, body, 'text/plain; charset=utf-8');
-  return bytesResponse(200, body, 'text/html; charset=utf-8', { 'content-security-policy': PAGE_POLICY });
+  const [, loader = ''] = body.toString().split(/<script type="module">|<\/script>/);
+  const policy = pagePolicy(createHash('sha256').update(loader).digest('base64'));
+  return bytesResponse(200, body, 'text/html; charset=utf-8', { 'content-security-policy': policy });
 }
 
 async function serveAsset(directory: string, request: ApiRequest, name: string): Promise<ApiResponse> {

@@ -4,18 +4,19 @@ import type { RequestHeaders, ResponseHeaders } from '../../../gateway/api-reque
 import { splitTarget } from '../../../gateway/query.js';
 import { parseResourcePath } from '../../../gateway/resource-path.js';
 
-/** CodeMirror and xterm.js need the inline styles. */
-export const PAGE_POLICY = [
-  "default-src 'none'",
-  "script-src 'self'",
-  "connect-src 'self'",
-  "img-src 'self' data:",
-  "style-src 'self' 'unsafe-inline'",
-  "base-uri 'none'",
-  "form-action 'none'",
-  "frame-ancestors 'none'",
-  "require-trusted-types-for 'script'",
-].join('; ');
+/** The loader is the only inline script. CodeMirror and xterm.js need the inline styles. */
+export const pagePolicy = (loaderHash: string): string =>
+  [
+    "default-src 'none'",
+    `script-src 'self' 'sha256-${loaderHash}'`,
+    "connect-src 'self'",
+    "img-src 'self' data:",
+    "style-src 'self' 'unsafe-inline'",
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    "require-trusted-types-for 'script'",
+  ].join('; ');
 
 /** The headers of every response. The page itself replaces the policy. */
 export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
