@@ -10,6 +10,7 @@ import {
   startPatch,
   stopPatch,
 } from '../../schemas/stacks/service-actions.js';
+import { runsOnce } from '../../schemas/stacks/pod-settings.js';
 import type { Manifest } from '../convert/conversion.js';
 import { awaitedServices } from '../convert/run-mode.js';
 import { isDistributed } from '../deploy/claim-support.js';
@@ -73,7 +74,9 @@ export async function controlServices(
   const ordered = startGroups(chosen).flat();
   const names = ordered.map(serviceNameOf);
   const plans = ordered.map((workload, index) => planStart(request, workload, names.slice(0, index)));
-  const services = Object.fromEntries(names.map((name) => [name, project?.services[name] ?? { restart: 'always' }]));
+  const settingsOf = (one: KubeObject) =>
+    project?.services[serviceNameOf(one)] ?? (runsOnce(one) ? {} : { restart: 'always' });
+  const services = Object.fromEntries(ordered.map((one) => [serviceNameOf(one), settingsOf(one)]));
   const observer = new ServiceObserver(watched, { name: stack, services }, docker, isDistributed(namespace));
   const result = await new Rollout(plans, { ...context, observer, detach: false }).run();
   if (result.outcome !== 'done') throw await explainFailure(api, stack, names, result);

@@ -8,6 +8,7 @@ import { type ApiService, apiVariables } from './service-variables.js';
 import { readEnvFileVariable } from './env-file.js';
 import { agentLimits } from '../agent-limits.js';
 import { SizeBudget } from '../size-budget.js';
+import { ONE_OFF_OF } from '../../schemas/stacks/one-off.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 
 /** Supplies the values that are not literal in the container's spec. */
@@ -50,7 +51,7 @@ export async function environmentOf(
   }
   // Applications take these variables for a sign that they can use the API, for which a stack's pod has no token.
   const hidesApi =
-    stackOf(pod) !== undefined &&
+    (stackOf(pod) ?? pod.metadata.labels?.[ONE_OFF_OF]) !== undefined &&
     pod.spec.automountServiceAccountToken === false &&
     pod.spec.enableServiceLinks === false;
   const services = new Map([...(sources.links ?? []), ...apiVariables(hidesApi ? undefined : sources.apiService)]);
