@@ -16,9 +16,10 @@ interface Props extends ButtonLook {
   /** Of a stack's services. */
   readonly workloads: readonly KubeObject[];
   readonly isWholeStack?: boolean;
+  readonly onlyRollback?: boolean;
 }
 
-export function StackButtons({ workloads, isWholeStack, ...look }: Props): ReactElement | null {
+export function StackButtons({ workloads, isWholeStack, onlyRollback, ...look }: Props): ReactElement | null {
   const [first] = workloads;
   if (!first) return null;
   const [namespace, stack] = [first.metadata.namespace!, stackOf(first)!];
@@ -50,12 +51,14 @@ export function StackButtons({ workloads, isWholeStack, ...look }: Props): React
       </ActionButton>
     );
   };
+  const rollback = button('rollback', 'Roll back', 'undo');
+  if (onlyRollback) return rollback;
   return (
     <>
       {hasStopped && button('start', 'Start', 'play')}
       {hasRunning && button('restart', 'Restart', 'restart')}
       {hasRunning && button('stop', 'Stop', 'stop')}
-      {button('rollback', 'Roll back', 'undo')}
+      {rollback}
     </>
   );
 }

@@ -30,6 +30,7 @@ function fileFlag(flag: string, content: string): string[] {
 
 const on = await onDashboard({
   data,
+  trustedPem: tls.certificatePem,
   flags: [
     `--dashboard-url=${teamUrl}`,
     `--dashboard-oidc-client-id=${OIDC_CLIENT.id}`,
@@ -59,7 +60,9 @@ on('a link logs in once, and a second browser shows how to get another', async (
   const link = await cluster.link();
   const first = await cluster.newTab();
   // A request that fails in the network is repeated.
-  await first.page.route('**/-/login', (route) => route.abort('connectionreset'), { times: 1 });
+  // The first login request fails. A route would turn off the cache.
+  await first.page.addInitScript(`{ const send = fetch; let logins = 0;
+    fetch = (path, init) => path === '/-/login' && logins++ === 0 ? Promise.reject(new TypeError()) : send(path, init) }`);
   await first.logIn(link);
   t.false(first.page.url().includes('code'));
   t.deepEqual(await first.page.context().cookies(), []);

@@ -57,6 +57,7 @@ const authentication = {
 
 const on = await onDashboard(
   {
+    trustedPem: tls.certificatePem,
     data,
     flags: [
       `--dashboard-url=${teamUrl}`,

@@ -12,6 +12,8 @@ import { newDataDirectory, removeTroupe, type TroupeOptions, TroupeProcess } fro
 export interface DashboardClusterOptions extends TroupeOptions {
   /** The content of a `--node-shapes` file. */
   readonly nodeShapes?: object;
+  /** A server certificate that the browser trusts. */
+  readonly trustedPem?: string;
 }
 
 export interface Manifest {
@@ -39,13 +41,18 @@ export class DashboardCluster {
     this.api = rawApi(troupe.kubeconfig);
   }
 
-  static async start({ nodeShapes, flags = [], ...options }: DashboardClusterOptions = {}): Promise<DashboardCluster> {
+  static async start({
+    nodeShapes,
+    trustedPem,
+    flags = [],
+    ...options
+  }: DashboardClusterOptions = {}): Promise<DashboardCluster> {
     const data = options.data ?? newDataDirectory();
     const shapes = path.join(data, 'node-shapes.yaml');
     if (nodeShapes) writeFileSync(shapes, stringify(nodeShapes));
     const all = [...dashboardFlags, ...(nodeShapes ? ['--node-shapes', shapes] : []), ...flags];
     const troupe = new TroupeProcess({ ...options, data, flags: all });
-    const launching = launchChromium();
+    const launching = launchChromium(trustedPem);
     try {
       return new DashboardCluster(...(await Promise.all([troupe.ready(), launching])));
     } catch (error) {

@@ -4,6 +4,7 @@ import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
 import type { RouteRow } from '../network/routes.js';
 import { podTemplateOf } from '../rollouts/workload.js';
+import { hasAllPorts } from '../../../schemas/stacks/service-address.js';
 
 export interface Relation {
   readonly kind: string;
@@ -21,7 +22,11 @@ export function servicesOf(workload: KubeObject, services: readonly Service[]): 
       return {
         kind: 'Service',
         name: metadata.name,
-        details: [`${spec.clusterIP === 'None' ? 'Headless' : spec.type} ${ports}`],
+        details: [
+          hasAllPorts(metadata)
+            ? 'ClusterIP, all ports'
+            : `${spec.clusterIP === 'None' ? 'Headless' : spec.type} ${ports}`,
+        ],
       };
     });
 }

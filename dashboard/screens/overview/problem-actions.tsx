@@ -16,6 +16,8 @@ import { Button, LinkButton } from '../../ui/button.js';
 import { Row } from '../../ui/page.js';
 import { openLogs } from '../logs/open-logs.js';
 import { RollbackButton } from '../rollouts/rollout-actions.js';
+import { StackButtons } from '../../stacks/stack-buttons.js';
+import { isStackService } from '../applications/stack.js';
 
 /** These are fixed in the owner's spec. */
 const EDITABLE: readonly ProblemReason[] = [
@@ -57,7 +59,12 @@ export function ProblemActions({
           Show auction
         </LinkButton>
       )}
-      {revised && <RollbackButton size="small" workload={revised} />}
+      {revised &&
+        (isStackService(revised) ? (
+          <StackButtons size="small" workloads={[revised]} onlyRollback />
+        ) : (
+          <RollbackButton size="small" workload={revised} />
+        ))}
       {kind && EDITABLE.includes(reason) && (
         <ActionButton
           size="small"
