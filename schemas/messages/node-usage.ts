@@ -20,10 +20,6 @@ export interface DiskSpace {
   readonly capacityBytes: number;
 }
 
-/** Annotations of NodeMetrics, whose `usage` has no place for free space. */
-export const DISK_AVAILABLE = 'metrics.troupe.dev/disk-available-bytes';
-export const DISK_CAPACITY = 'metrics.troupe.dev/disk-capacity-bytes';
-
 /** A sample taken at one instant of the machine's clock. It includes only running containers. */
 export interface UsageSample extends UsageTotals {
   readonly disk?: DiskSpace;

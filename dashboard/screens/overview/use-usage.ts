@@ -1,5 +1,6 @@
 /** Measured usage, as `kubectl top` reports it. */
-import { DISK_AVAILABLE, DISK_CAPACITY, type DiskSpace } from '../../../schemas/messages/node-usage.js';
+import { DISK_AVAILABLE, DISK_CAPACITY } from '../../../schemas/kinds/autoscaling/disk-annotations.js';
+import type { DiskSpace } from '../../../schemas/messages/node-usage.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../../schemas/meta/quantity.js';
 import type { ResourceAmounts } from '../../../schemas/windows/node-sums.js';

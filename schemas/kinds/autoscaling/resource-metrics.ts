@@ -1,16 +1,10 @@
 /** metrics.k8s.io: resource usage of nodes and pods. It is measured on request and never stored. */
-import {
-  DISK_AVAILABLE,
-  DISK_CAPACITY,
-  type MeasuredWindow,
-  type NodeUsage,
-  type PodUsage,
-  type ResourceUsage,
-} from '../../messages/node-usage.js';
+import type { MeasuredWindow, NodeUsage, PodUsage, ResourceUsage } from '../../messages/node-usage.js';
 import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
 import { column, defineKind, type KindDraft, NAME_COLUMN } from '../define-kind.js';
 import type { HasMetadata } from '../input.js';
+import { DISK_AVAILABLE, DISK_CAPACITY } from './disk-annotations.js';
 
 type Usage = ReturnType<typeof usageOf>;
 type Metrics = HasMetadata & { apiVersion: string; kind: string; window: string };
