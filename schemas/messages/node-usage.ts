@@ -14,8 +14,15 @@ export interface ContainerTotals extends UsageTotals {
   readonly name: string;
 }
 
+/** The file system of a node's data directory. Agents of earlier releases do not report it. */
+export interface DiskSpace {
+  readonly availableBytes: number;
+  readonly capacityBytes: number;
+}
+
 /** A sample taken at one instant of the machine's clock. It includes only running containers. */
 export interface UsageSample extends UsageTotals {
+  readonly disk?: DiskSpace;
   readonly timeMs: number;
   readonly pods: readonly { readonly uid: string; readonly containers: readonly ContainerTotals[] }[];
 }
@@ -39,6 +46,7 @@ export interface PodUsage extends MeasuredWindow {
 }
 
 export interface NodeUsage extends MeasuredWindow, ResourceUsage {
+  readonly disk?: DiskSpace;
   /** Only pods for which the CPU usage of every running container is known. */
   readonly pods: readonly PodUsage[];
 }

@@ -1,5 +1,5 @@
 /** Starts the Chromium that `npm test` found or fetched. */
-import { fileURLToPath } from 'node:url';
+import { createHash, X509Certificate } from 'node:crypto';
 import { type Browser, chromium } from 'playwright-core';
 import { deadlineFor } from './deadlines.js';
 import { findServer } from './debian-binary.js';
@@ -16,20 +16,19 @@ const flags = [
   '--no-first-run',
 ];
 
-const launcher = fileURLToPath(new URL('../../../test/harness/chromium-launcher.pl', import.meta.url));
-/** The numbers of prctl and socket, for the launcher. */
-const SYSCALLS: Readonly<Record<string, string>> = { 'linux-x64': '157,41', 'linux-arm64': '167,198' };
+/** Chromium caches nothing from a server whose certificate error is merely ignored, and the page's retries need the cache. */
+function trustFlag(pem: string): string {
+  const key = new X509Certificate(pem).publicKey.export({ type: 'spki', format: 'der' });
+  return `--ignore-certificate-errors-spki-list=${createHash('sha256').update(key).digest('base64')}`;
+}
 
 /** Rejects if there is no Chromium. */
-export async function launchChromium(): Promise<Browser> {
+export async function launchChromium(trustedPem?: string): Promise<Browser> {
   const found = findServer('chromium');
   if (found.binary === undefined) throw new Error(found.why);
-  const syscalls = SYSCALLS[`${process.platform}-${process.arch}`];
-  const env = { ...process.env, TROUPE_CHROMIUM: found.binary, TROUPE_SYSCALLS: syscalls ?? '' };
   return chromium.launch({
-    executablePath: syscalls ? launcher : found.binary,
-    env,
-    args: flags,
+    executablePath: found.binary,
+    args: trustedPem ? [...flags, trustFlag(trustedPem)] : flags,
     timeout: deadlineFor(),
   });
 }

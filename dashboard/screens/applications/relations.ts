@@ -4,6 +4,7 @@ import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
 import type { RouteRow } from '../network/routes.js';
 import { podTemplateOf } from '../rollouts/workload.js';
+import { hasAllPorts } from '../../../schemas/stacks/service-address.js';
 
 export interface Relation {
   readonly kind: string;
@@ -21,7 +22,11 @@ export function servicesOf(workload: KubeObject, services: readonly Service[]): 
       return {
         kind: 'Service',
         name: metadata.name,
-        details: [`${spec.clusterIP === 'None' ? 'Headless' : spec.type} ${ports}`],
+        details: [
+          hasAllPorts(metadata)
+            ? 'ClusterIP, all ports'
+            : `${spec.clusterIP === 'None' ? 'Headless' : spec.type} ${ports}`,
+        ],
       };
     });
 }
@@ -47,4 +52,15 @@ export function mountsOf(workload: KubeObject): Relation[] {
     ...config.map(([kind, , name]) => ({ kind: kind!, name: name!, details: [] })),
     ...[...new Set(claims)].map((name) => ({ kind: 'PersistentVolumeClaim', name, details: [] })),
   ];
+}
+
+/** The node's directories and files that the containers mount, as `/srv/data → /data`. */
+export function bindMountsOf(workload: KubeObject): string[] {
+  const { containers = [], volumes = [] } = podTemplateOf(workload).spec ?? {};
+  const mounts = containers.flatMap(({ volumeMounts = [] }) => volumeMounts);
+  const texts = mounts.flatMap(({ name, mountPath, subPath, readOnly }) => {
+    const path = volumes.find((volume) => volume.name === name)?.hostPath?.path;
+    return path ? `${path}${subPath ? `/${subPath}` : ''} → ${mountPath}${readOnly ? ' (read-only)' : ''}` : [];
+  });
+  return [...new Set(texts)];
 }

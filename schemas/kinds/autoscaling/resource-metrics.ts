@@ -4,6 +4,7 @@ import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
 import { column, defineKind, type KindDraft, NAME_COLUMN } from '../define-kind.js';
 import type { HasMetadata } from '../input.js';
+import { DISK_AVAILABLE, DISK_CAPACITY } from './disk-annotations.js';
 
 type Usage = ReturnType<typeof usageOf>;
 type Metrics = HasMetadata & { apiVersion: string; kind: string; window: string };
@@ -79,7 +80,11 @@ function commonOf({ name, namespace, labels }: Measured, { timeMs, windowMs }: M
 }
 
 export function nodeMetricsOf(node: Measured, usage: NodeUsage): KubeObject {
-  return { ...commonOf(node, usage, 'NodeMetrics'), usage: usageOf(usage) };
+  const metrics = { ...commonOf(node, usage, 'NodeMetrics'), usage: usageOf(usage) };
+  const { disk } = usage;
+  if (!disk) return metrics;
+  const annotations = { [DISK_AVAILABLE]: String(disk.availableBytes), [DISK_CAPACITY]: String(disk.capacityBytes) };
+  return { ...metrics, metadata: { ...metrics.metadata, annotations } };
 }
 
 export function podMetricsOf(pod: Measured, usage: PodUsage): KubeObject {
