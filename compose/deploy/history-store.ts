@@ -24,21 +24,28 @@ interface Stored {
 export const isInHistory = (stack: string, { metadata }: KubeObject): boolean =>
   metadata.labels?.[stackLabels.history] === toLabelValue(stack);
 
+/** Uses only what browsers have too, but not `Response`, which takes Node.js long to load. */
+async function transform(input: Blob, through: CompressionStream): Promise<Blob> {
+  const reader = input.stream().pipeThrough<Uint8Array<ArrayBuffer>>(through).getReader();
+  const chunks: Uint8Array<ArrayBuffer>[] = [];
+  for (let size = 0; size <= REVISION_BYTES_MAX; ) {
+    const { value } = await reader.read();
+    if (!value) return new Blob(chunks);
+    chunks.push(value);
+    size += value.length;
+  }
+  throw new Error('the deployment changes too much to be recorded: deploy some of its services first');
+}
+
 async function encode(revision: Revision): Promise<string> {
-  const compressed = new Blob([JSON.stringify(revision)]).stream().pipeThrough(new CompressionStream('gzip'));
-  const bytes = new Uint8Array(await new Response(compressed).arrayBuffer());
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+  const compressed = await transform(new Blob([JSON.stringify(revision)]), new CompressionStream('gzip'));
+  return btoa(Array.from(new Uint8Array(await compressed.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(''));
 }
 
 /** Rejects if a part is missing or damaged. */
 async function decode(parts: readonly KubeObject[]): Promise<Revision> {
   const bytes = Uint8Array.from(atob(parts.map(({ data }) => data.part).join('')), (byte) => byte.charCodeAt(0));
-  let room = REVISION_BYTES_MAX;
-  const limit = new TransformStream<Uint8Array, Uint8Array>({
-    transform: (chunk, next) => ((room -= chunk.length) < 0 ? next.error(new Error('too large')) : next.enqueue(chunk)),
-  });
-  const text = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')).pipeThrough(limit);
-  return (await new Response(text).json()) as Revision;
+  return JSON.parse(await (await transform(new Blob([bytes]), new DecompressionStream('gzip'))).text());
 }
 
 const partsIn = (objects: Iterable<KubeObject>): KubeObject[] =>
