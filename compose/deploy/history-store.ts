@@ -21,7 +21,7 @@ interface Stored {
   readonly parts: readonly KubeObject[];
 }
 
-export const isInHistory = (stack: string, { metadata }: KubeObject): boolean =>
+const isInHistory = (stack: string, { metadata }: KubeObject): boolean =>
   metadata.labels?.[stackLabels.history] === toLabelValue(stack);
 
 /** Uses only what browsers have too, but not `Response`, which takes Node.js long to load. */

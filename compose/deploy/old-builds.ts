@@ -13,7 +13,12 @@ import { templateOf } from './stamp-workloads.js';
 
 /** Of each service. */
 const EARLIER_BUILDS_MAX = 2;
-const USER_KINDS: readonly Kind[] = [...WORKLOAD_KINDS, 'ReplicaSet'];
+const USER_KINDS: readonly Kind[] = [...WORKLOAD_KINDS, 'ReplicaSet', 'StatefulSet', 'CronJob'];
+
+function imagesOf(workload: KubeObject): (string | undefined)[] {
+  const { containers, initContainers = [] } = templateOf(workload['spec'].jobTemplate ?? workload).spec!;
+  return [...containers, ...initContainers].map(({ image }) => image);
+}
 
 /** Only a deployment tags an image with its own ID. One with another tag is the latest build, or is kept by the user. */
 async function listBuilds(docker: Docker, repository: string): Promise<string[]> {
@@ -46,7 +51,7 @@ export async function collectOldBuilds(built: ReadonlyMap<string, ImageFact>, ru
     one['spec'].replicas === 0 &&
     one.metadata.namespace === api.namespace &&
     stackOf(one) === toLabelValue(stack);
-  const used = new Set(users.filter((one) => !isOwnOldSet(one)).map(imageOf));
+  const used = new Set(users.filter((one) => !isOwnOldSet(one)).flatMap(imagesOf));
   const deleted = new Set<string>();
   // Docker refuses while a container has the image. The next deployment tries again.
   for (const image of old.filter((one) => !used.has(one)))

@@ -34,7 +34,7 @@ export interface Revision {
 /** Newest first. */
 export type History = readonly Revision[];
 
-export const REVISIONS_MAX = 10;
+const REVISIONS_MAX = 10;
 const GENERATED_KEY = /^(kubectl\.kubernetes\.io\/restartedAt|(batch\.kubernetes\.io\/)?(controller-uid|job-name))$/;
 
 type Strings = Readonly<Record<string, string>>;

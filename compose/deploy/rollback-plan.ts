@@ -6,7 +6,7 @@ import { type Change, changesFor, type History, type Revision, servicesOf, witho
 import { CLAIM, type Kind, STACK_KINDS } from './stack-api.js';
 import { belongsTo, idOf, isExternal, isWorkload, serviceOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
-import { imagePathsOf, referencedIds, withPodSpec, writesData } from './template-references.js';
+import { areImagePathsKnown, imagePathsOf, referencedIds, withPodSpec, writesData } from './template-references.js';
 import { replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
 
 export interface RolledBackService {
@@ -106,7 +106,7 @@ function planPart(
       return {
         name,
         change: current ? 'rolled back' : 'restored',
-        hasData: writesData(earlier) || writesData(current ?? earlier),
+        hasData: [earlier, current ?? earlier].some((one) => writesData(one) || !areImagePathsKnown(one)),
       };
     if (servicesOf(finished).includes(name)) return { name, change: 'not run again', hasData: false };
     return { name, change: !current || removed.includes(current) ? 'removed' : 'rolled back', hasData: false };

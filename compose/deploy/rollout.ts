@@ -36,7 +36,7 @@ const TICK_MS = 50;
 const REMINDER_MS = 15_000;
 
 /** Returns the object as it is afterwards. */
-export async function applyStep({ api, watched, deadlineMs }: RolloutContext, step: Step): Promise<KubeObject> {
+async function applyStep({ api, watched, deadlineMs }: RolloutContext, step: Step): Promise<KubeObject> {
   if (step.action === 'keep') return step.live!;
   if (step.action === 'update' && step.patch) return api.patch(step.live!, step.patch);
   if (step.action === 'replace' || step.action === 'rerun') await watched.delete([step.live!], deadlineMs);

@@ -1,6 +1,5 @@
 /** Records what a deployment changes, and brings back the earlier version of failed services that have no data. */
 import type { Pod } from '../../schemas/meta/object.js';
-import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import type { Plan, ServicePlan } from './plan.js';
 import { isUnchanged } from './plan-step.js';
 import { type Change, changeOf, earlierWorkloads, type Revision, servicesOf, withDeployment } from './revisions.js';
@@ -9,7 +8,7 @@ import { planRollback } from './rollback-plan.js';
 import type { RolloutResult } from './rollout.js';
 import { CLAIM, STACK_KINDS } from './stack-api.js';
 import { belongsTo, hasCondition, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
-import { writesData } from './template-references.js';
+import { areImagePathsKnown, writesData } from './template-references.js';
 import type { PlanInput } from './prepare-plan.js';
 import { isRetrofit } from './address-steps.js';
 import { formatTime } from '../../schemas/meta/time.js';
@@ -72,9 +71,8 @@ export async function recordResult(plan: Plan, { states }: RolloutResult, { stor
 
 /** An image whose VOLUME paths are unknown may have written data, unless it never started. */
 function mayHaveData({ name, workload }: ServicePlan, changes: readonly Change[], { states }: RolloutResult): boolean {
-  const isKnown = workload.metadata.annotations?.[stackAnnotations.imageVolumes] !== undefined;
   const hasRun = states.has(name) && !states.get(name)!.detail.startsWith('cannot pull');
-  return (!isKnown && hasRun) || [workload, ...earlierWorkloads(changes)].some(writesData);
+  return (!areImagePathsKnown(workload) && hasRun) || [workload, ...earlierWorkloads(changes)].some(writesData);
 }
 
 /** Also rolls back the services that were still starting, because they may be about to fail. Returns the advice. */

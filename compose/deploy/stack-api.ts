@@ -19,6 +19,8 @@ const COLLECTIONS = {
   Deployment: ['/apis/apps/v1', 'deployments'],
   ReplicaSet: ['/apis/apps/v1', 'replicasets'],
   DaemonSet: ['/apis/apps/v1', 'daemonsets'],
+  StatefulSet: ['/apis/apps/v1', 'statefulsets'],
+  CronJob: ['/apis/batch/v1', 'cronjobs'],
   Job: ['/apis/batch/v1', 'jobs'],
   NetworkPolicy: ['/apis/networking.k8s.io/v1', 'networkpolicies'],
   Ingress: ['/apis/networking.k8s.io/v1', 'ingresses'],
@@ -151,11 +153,11 @@ export class StackApi {
 
   /** The request must be idempotent. */
   async request<T>(method: string, where: string, call?: Call): Promise<T> {
-    if (method !== 'GET') await this.beforeWrite?.();
     const { slots } = this;
     if (slots.free > 0) slots.free--;
     else await new Promise<void>((resolve) => slots.waiting.push(resolve));
     try {
+      if (method !== 'GET') await this.beforeWrite?.();
       return await this.client.json<T>(method, where, { ...call, retry: 'idempotent' });
     } finally {
       const next = slots.waiting.shift();

@@ -5,7 +5,7 @@
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatMicroTime } from '../../schemas/meta/time.js';
 import { uniqueName } from '../../schemas/stacks/object-names.js';
-import { hasCode, ignoring, type StackApi } from './stack-api.js';
+import { hasCode, ignoring, StackApi } from './stack-api.js';
 import type { Reporter } from './stack-error.js';
 import { toLabelValue } from '../../schemas/stacks/stack-labels.js';
 
@@ -44,7 +44,8 @@ export class StackLock {
     private readonly stack: string,
     private readonly options: LockOptions,
   ) {
-    this.#api = api.in(api.namespace);
+    // Renewals must not queue behind the writes that wait for them.
+    this.#api = new StackApi(api.client, api.namespace);
     api.beforeWrite = () => this.#confirm();
   }
 
@@ -78,7 +79,10 @@ export class StackLock {
     const deadlineMs = clock.monotonic() + timeoutMs;
     let seen: { readonly version: string; readonly atMs: number } | undefined;
     for (;;) {
+      const askedMs = clock.monotonic();
       const lease = await this.#api.find('Lease', lockName(this.stack));
+      // During an outage, the holder cannot renew either, and repeats its writes afterwards.
+      if (seen && clock.monotonic() - askedMs > RENEW_MS) seen = { ...seen, atMs: clock.monotonic() };
       const other: string | undefined = lease?.['spec']?.holderIdentity;
       if (lease && lease.metadata.resourceVersion !== seen?.version) {
         if (!seen) reporter.progress(`waiting for ${other}, which is changing stack ${this.stack}`);

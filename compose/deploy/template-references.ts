@@ -42,6 +42,9 @@ export const imageOf = (workload: Workload): string => templateOf(workload).spec
 export const imagePathsOf = ({ metadata }: Workload): string[] =>
   metadata.annotations?.[stackAnnotations.imageVolumes]?.split('\n').slice(1) ?? [];
 
+export const areImagePathsKnown = ({ metadata }: Workload): boolean =>
+  metadata.annotations?.[stackAnnotations.imageVolumes] !== undefined;
+
 /** Whether the pods can write data that outlasts them. It includes the image's VOLUME paths, where they are known. */
 export function writesData(workload: Workload): boolean {
   const spec = templateOf(workload).spec!;

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { isStopped, serviceNameOf, stopPatch } from '../../schemas/stacks/service-actions.js';
+import { isStopped, isStoppedByUser, serviceNameOf, stopPatch } from '../../schemas/stacks/service-actions.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { shellWord } from '../../schemas/text/shell-word.js';
 import { ActionButton } from '../actions/action-button.js';
@@ -31,7 +31,9 @@ export function StackButtons({ workloads, isWholeStack, onlyRollback, ...look }:
     namespace,
   }));
   const mayUseHistory = ['list', 'patch', 'delete'].map((verb) => ({ verb, resource: 'secrets', namespace }));
-  const [hasStopped, hasRunning] = [workloads.some(isStopped), workloads.some(stopPatch)];
+  // A script that has run once does not make its stack a stopped one.
+  const hasStopped = workloads.some(isWholeStack ? isStoppedByUser : isStopped);
+  const hasRunning = workloads.some(stopPatch);
   const button = (action: StackAction, label: string, icon: ButtonLook['icon']): ReactElement => {
     const scope = namespace === stack ? [] : ['-n', namespace];
     const command = ['troupe', 'stack', action, ...scope, '-p', stack, ...target.services].map(shellWord).join(' ');

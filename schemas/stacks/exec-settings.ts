@@ -3,7 +3,7 @@
  * that cannot exist, so an older server or node fails instead of ignoring them, and audit and admission see them.
  */
 
-export const EXEC_SETTINGS = '/proc/upgrade-troupe-for-exec-settings';
+const EXEC_SETTINGS = '/proc/upgrade-troupe-for-exec-settings';
 
 export interface ExecSettings {
   /** `USER` or `USER:GROUP`, by name or number. */

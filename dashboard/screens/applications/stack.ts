@@ -1,7 +1,7 @@
 /** Recognizes the workloads of a Compose stack. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { stackAnnotations, stackLabels } from '../../../schemas/stacks/stack-labels.js';
-import { isStopped } from '../../../schemas/stacks/service-actions.js';
+import { isStoppedByUser } from '../../../schemas/stacks/service-actions.js';
 
 export const stackOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.[stackLabels.stack];
 
@@ -19,4 +19,5 @@ export const isStackService = ({ kind, metadata: { labels = {}, ownerReferences 
   stackLabels.service in labels &&
   ownerReferences.length === 0;
 
-export const isStoppedService = (workload: KubeObject): boolean => isStackService(workload) && isStopped(workload);
+export const isStoppedService = (workload: KubeObject): boolean =>
+  isStackService(workload) && isStoppedByUser(workload);
