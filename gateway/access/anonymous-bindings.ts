@@ -13,9 +13,13 @@ const isAnonymous = ({ kind, name }: { readonly kind: string; readonly name: str
 /** `binding` is a RoleBinding or ClusterRoleBinding. */
 export function anonymousBindingWarnings(binding: KubeObject, rules: AnonymousRules | undefined): string[] {
   const { subjects, roleRef, metadata } = binding;
-  if (!subjects?.some(isAnonymous) || (!rules && roleRef.name === 'system:public-info-viewer')) return [];
+  if (!subjects?.some(isAnonymous) || (rules?.isEnabled !== false && roleRef.name === 'system:public-info-viewer'))
+    return [];
   if (!rules?.isEnabled) return [`this binding has no effect on anonymous clients: set anonymous.enabled ${WHERE}`];
-  if (roleRef.name !== ISSUER_ROLE) return [];
+  if (roleRef.name !== ISSUER_ROLE)
+    return rules.paths
+      ? [`anonymous clients can use this binding only on the paths of anonymous.conditions ${WHERE}`]
+      : [];
   if (metadata.namespace) return ["a RoleBinding grants no access to the issuer's documents: use a ClusterRoleBinding"];
   const closed = ISSUER_PATHS.filter((path) => rules.paths?.includes(path) === false);
   return closed.map((path) => `anonymous clients cannot read ${path}: add it to anonymous.conditions ${WHERE}`);

@@ -10,7 +10,7 @@ import { Progress } from '../../server/process/progress.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');
 
-function fromCondaForge(program: string, release: string): string {
+export function fromCondaForge(program: string, release: string): string {
   const prefix = path.join(build, `conda-${program}`);
   const file = path.join(prefix, 'bin', program);
   if (!existsSync(file)) execFileSync('micromamba', ['create', '-qy', '-p', prefix, '-c', 'conda-forge', release]);

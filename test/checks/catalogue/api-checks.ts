@@ -68,4 +68,14 @@ export const apiChecks: readonly Check[] = [
     minutes: 20,
     short: { minutes: 5, args: ['bugs'] },
   },
+  {
+    name: 'vault',
+    about:
+      "With a real Vault: the manual's steps for the JWT login, and the Kubernetes login, also after Troupe is killed. A deleted account is refused, and an RSA key is accepted",
+    run: ['test/vault/main.ts'],
+    needs: ['micromamba'],
+    programs: ['kubectl'],
+    covers: ['docs/security/authentication.md', 'gateway/access', 'gateway/discovery', 'server/auth'],
+    minutes: 1,
+  },
 ];

@@ -12,10 +12,13 @@ test('a binding for anonymous clients names the setting that keeps them out', (t
   t.regex(warningsOf('system:public-info-viewer', { isEnabled: false }), /anonymous\.enabled/);
   t.regex(warningsOf(ISSUER, { isEnabled: true, paths: ['/openid/v1/jwks'] }), /^[^,]*openid-configuration[^,]*$/);
   t.regex(warningsOf(ISSUER, { isEnabled: true }, NOBODY, 'default'), /use a ClusterRoleBinding/);
+  t.regex(warningsOf('view', { isEnabled: true, paths: ['/readyz'] }), /only on the paths of anonymous\.conditions/);
 });
 
 test('a binding that has an effect gets no warning', (t) => {
   t.is(warningsOf('view', undefined, { kind: 'Group', name: 'team' }), '');
   t.is(warningsOf('system:public-info-viewer'), '');
+  t.is(warningsOf('system:public-info-viewer', { isEnabled: true, paths: ['/readyz'] }), '');
+  t.is(warningsOf('view', { isEnabled: true }), '');
   t.is(warningsOf(ISSUER, { isEnabled: true }), '');
 });
