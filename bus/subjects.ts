@@ -81,6 +81,9 @@ export const queueSubject = (name: string): string => `queue.${name}`;
 /** Host → any one gateway: a pod's call to the API server. */
 export const apiCallsSubject = queueSubject('api-calls');
 
+/** Host → any one gateway: a connection to a node's kubelet port. */
+export const kubeletCallsSubject = queueSubject('kubelet-calls');
+
 /** Host → hosts: the nodes from which it recently received heartbeats (schemas/messages/node-link.ts). */
 export const heartbeatsSubject = 'heartbeats';
 

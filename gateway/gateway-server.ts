@@ -144,8 +144,12 @@ export class GatewayServer {
    * Creates a server for a node's kubelet API. The caller starts it on the node's address; it stops with the gateway.
    */
   serverOfNode(node: string): Pick<LazyHttpsServer, 'start'> {
+    return this.#addServer(this.handlerOfNode(node));
+  }
+
+  handlerOfNode(node: string): NodeServer {
     const { server, authenticator } = this.core;
-    return this.#addServer(new NodeServer(node, server.deps, authenticator));
+    return new NodeServer(node, server.deps, authenticator);
   }
 
   /** Creates a server for the same API on another address. The caller starts it; it stops with the gateway. */

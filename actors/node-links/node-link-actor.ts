@@ -4,7 +4,7 @@
  * `node-link/<node>`.
  */
 import type { Subscription } from '../../bus/bus.js';
-import { apiCallsSubject, nodeUpSubject } from '../../bus/subjects.js';
+import { apiCallsSubject, kubeletCallsSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Actor, ActorContext } from '../../runtime/actor/actor.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
 import { BadRequestError, ForbiddenError, ServiceUnavailableError } from '../../schemas/errors.js';
@@ -354,9 +354,17 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.deps.recordSpans?.(this.self.name, spans);
   }
 
-  async connectApi({ id }: Message<'connectApi'>): Promise<void> {
+  connectApi({ id }: Message<'connectApi'>): Promise<void> {
+    return this.#callGateway(apiCallsSubject, id);
+  }
+
+  connectKubelet({ id }: Message<'connectKubelet'>): Promise<void> {
+    return this.#callGateway(kubeletCallsSubject, id);
+  }
+
+  async #callGateway(subject: string, id: string): Promise<void> {
     const message: ApiCall = { node: this.self.name, id };
     const about = { address: 'api/calls', method: 'connect', budgetMs: API_CALL_MS, from: 'system' as const };
-    await this.self.bus.ask(apiCallsSubject, { id: this.self.random.uuid(), message, ...about });
+    await this.self.bus.ask(subject, { id: this.self.random.uuid(), message, ...about });
   }
 }

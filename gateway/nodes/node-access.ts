@@ -32,6 +32,12 @@ export function subresourcesOf(path: string): readonly string[] {
   return Object.hasOwn(SUBRESOURCES, first) ? SUBRESOURCES[first]! : OTHERS;
 }
 
+/** Whether a kubelet serves plain HTTP requests below this request target's first segment. */
+export function isKubeletPath(target: string): boolean {
+  const [, first = ''] = target.split(/[/?]/, 2);
+  return Object.hasOwn(SUBRESOURCES, first) || first === 'containerLogs';
+}
+
 export const accessTo = (node: string, subresource: string, method: string, user: User): AccessAttributes => ({
   user,
   verb: VERBS[method] ?? '',

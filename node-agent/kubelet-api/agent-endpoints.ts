@@ -117,6 +117,8 @@ export class AgentEndpoints {
         return sendJson(response, await this.#summary(searchParams.get('only_cpu_and_memory') === 'true'));
       case '/pods':
         return sendJson(response, this.#podList());
+      case '/runningpods':
+        return sendJson(response, this.#runningPods());
       case '/network':
         return this.#network(searchParams, response);
       case '/edge':
@@ -154,6 +156,19 @@ export class AgentEndpoints {
 
   #podList(): object {
     const items = Array.from(this.deps.pods(), (known) => ({ ...known.pod, status: known.status() }));
+    return { kind: 'PodList', apiVersion: 'v1', metadata: {}, items };
+  }
+
+  /** Like the kubelet, lists only what the runtime knows: the pods' names and their running containers. */
+  #runningPods(): object {
+    const items = [...this.deps.pods()].flatMap((known) => {
+      const { metadata, spec } = known.pod;
+      const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])]
+        .filter(({ name }) => known.container(name)?.current.state === 'running')
+        .map(({ name, image }) => ({ name, image, resources: {} }));
+      const { name, namespace, uid } = metadata;
+      return containers.length > 0 ? { metadata: { name, namespace, uid }, spec: { containers }, status: {} } : [];
+    });
     return { kind: 'PodList', apiVersion: 'v1', metadata: {}, items };
   }
 

@@ -228,6 +228,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   renewPodLease: object({ seconds: nonNegativeInteger, waiting: optional(list(uid, podsMax)) }),
   serviceRange: object({}),
   connectApi: object({ id: uid }),
+  connectKubelet: object({ id: uid }),
   logSinks: object({}),
   shipLogs: object({
     sink: uid,

@@ -207,6 +207,8 @@ export interface NodeUpProtocol {
   serviceRange(message: Record<string, never>): Promise<string>;
   /** A pod is connecting to the API. Asks a gateway to open a stream with this id, and fails if none does. */
   connectApi(message: { id: string }): Promise<void>;
+  /** Like `connectApi`, for a connection to the node's kubelet port. */
+  connectKubelet(message: { id: string }): Promise<void>;
   /** Returns the sinks that nodes send to, and the UIDs of all sinks. Called only after a heartbeat reply announces any. */
   logSinks(message: Record<string, never>): Promise<{ digest: string; sinks: NodeSink[]; uids: string[] }>;
   /** Resolves once the sink's engine has answered. */
@@ -216,7 +218,8 @@ export interface NodeUpProtocol {
 }
 
 /**
- * Sent by a host to any gateway: a pod is connecting to the API, and its agent is waiting for a stream with this id.
+ * Sent by a host to any gateway: a client is connecting to the API or the kubelet port, and the node's agent is waiting
+ * for a stream with this id.
  */
 export interface ApiCall {
   readonly node: string;

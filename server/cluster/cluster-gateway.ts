@@ -1,6 +1,8 @@
 /** Starts the API server of a multi-process cluster, waiting for the store and the hosts where it needs them. */
 import 'reflect-metadata';
 import { inject, injectable } from 'tsyringe';
+import { kubeletCallsSubject } from '../../bus/subjects.js';
+import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import { DenialReport } from '../../runtime/writes/denial-report.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
@@ -10,6 +12,9 @@ import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { USER_REGISTRY } from '../../schemas/kinds/access/user-registry.js';
+import type { ApiCall } from '../../schemas/messages/node-link.js';
+import { keyOf, type Node } from '../../schemas/meta/object.js';
+import type { KubeletTunnelDependencies, KubeletTunnels } from '../api/kubelet-tunnels.js';
 import { type ApiFacts, ApiServerFactory } from '../api/api-server.js';
 import { openAccessWarning } from '../auth/authorization.js';
 import { ensureDefaults } from '../control-plane/ensure-defaults.js';
@@ -70,12 +75,44 @@ export class ClusterGateway {
       const calls = serveApiTunnels(this.ports.bus, facts.host, port);
       context.cleanups.push(() => calls.unsubscribe());
     }
+    const onRenewed = facts.authorization?.isEnforced && this.#serveKubeletPorts(server, served.certificates, context);
+    const maintained = { ...served, cluster, ...(onRenewed && { onRenewed }) };
     return {
       server,
       url,
       port,
-      kubeconfigPath: maintainCertificates({ ...served, cluster }, context, onCaChange(store, context)),
+      kubeconfigPath: maintainCertificates(maintained, context, onCaChange(store, context)),
       notice: openAccessWarning(facts.authorization),
+    };
+  }
+
+  /** Loads the code at the first connection. Returns the function that installs renewed certificates. */
+  #serveKubeletPorts(
+    server: GatewayServer,
+    first: ClusterCertificates,
+    { cleanups, random }: ProcessContext,
+  ): (next: ClusterCertificates) => Promise<void> {
+    let certificates = first;
+    let tunnels: KubeletTunnels | undefined;
+    const deps: KubeletTunnelDependencies = {
+      bus: this.ports.bus,
+      random,
+      certificates: () => certificates,
+      handlerOf: (node) => server.handlerOfNode(node),
+      readNode: async (name) => (await this.caches.of('nodes')).get(keyOf(undefined, name))?.object as Node | undefined,
+    };
+    const calls = this.ports.bus.serveQueue(kubeletCallsSubject, async ({ message }) => {
+      const { KubeletTunnels: Tunnels } = await import('../api/kubelet-tunnels.js');
+      tunnels ??= new Tunnels(deps);
+      await tunnels.accept(message as ApiCall); // Only hosts may publish on this subject.
+    });
+    cleanups.push(
+      () => tunnels?.stop(),
+      () => calls.unsubscribe(),
+    );
+    return async (next) => {
+      certificates = next;
+      tunnels?.renew();
     };
   }
 }

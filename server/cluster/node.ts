@@ -35,6 +35,7 @@ export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistra
   readonly data: string;
   readonly controlPlaneEndpoints?: readonly { readonly host: string; readonly port: number }[] | undefined;
   readonly network?: NetworkSwitch;
+  readonly kubeletPort?: number;
 }
 
 export function runNode(options: NodeOptions): Promise<void> {
@@ -48,6 +49,8 @@ export function runNode(options: NodeOptions): Promise<void> {
     const hasRun = existsSync(path.join(context.dataDirectory, 'agent.json'));
     const machineOptions = await resolveMachineOptions(options, context.dataDirectory, context.progress);
     nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
+    if (options.kubeletPort && machineOptions.runtime === 'simulated')
+      context.logger.warn({ node: name }, 'the kubelet port stays closed, because this node is simulated');
     if (machineOptions.runtime !== 'simulated' && isRuntimeChanged(machineOptions, context.dataDirectory))
       await (await import('../lifecycle/change-runtime.js')).changeRuntime(
         machineOptions,
@@ -84,6 +87,7 @@ export function runNode(options: NodeOptions): Promise<void> {
       serviceRange,
       network,
       isMultiNode: true,
+      kubeletPort: options.kubeletPort,
       controlPlaneEndpoints: [
         ...busEndpoints(options.bus, process.env['HTTPS_PROXY'] || process.env['https_proxy']),
         ...(options.controlPlaneEndpoints ?? []),

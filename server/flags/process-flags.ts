@@ -233,6 +233,11 @@ export function defineNode(program: Command): Command {
       "HOST:PORT of servers that Services' external IPs must not capture, besides --bus and the gateways",
       (list: string) => list.split(',').map(parseHostAndPort),
     )
+    .option(
+      '--kubelet-port <port>',
+      'Serve the kubelet API to authorized clients on this port, usually 10250; nodes that only dial out stay closed (default: 0, closed)',
+      parseKubeletPort,
+    )
     .addOption(runtimeOption('docker if available'))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
@@ -255,6 +260,12 @@ export function defineNode(program: Command): Command {
         '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
       ]),
     );
+}
+
+function parseKubeletPort(text: string): number {
+  if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535)
+    throw new InvalidArgumentError('Must be a port, such as 10250, or 0 for none.');
+  return Number(text);
 }
 
 function parseDurability(text: string): string {

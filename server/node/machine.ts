@@ -107,6 +107,8 @@ export interface MachineDependencies extends Contained {
   readonly policies?: boolean;
   /** Absent if this process has no gateway to serve the kubelet port. */
   readonly openPort?: OpenKubeletPort;
+  /** The kubelet port of a node without a gateway. Closed if absent or 0. */
+  readonly kubeletPort?: number | undefined;
   /** Absent if pods can reach the API only through the endpoints of its Service. */
   readonly openPodsApi?: OpenPodsApi | undefined;
   /** The node reaches the control plane through a public endpoint or a proxy, so its pods reach no gateway directly. */

@@ -145,6 +145,12 @@ export async function startRealMachine(
           onHeld: (ip) => ingressProxy.openToSite(ip),
         })
       : undefined;
+  const relay = deps.kubeletPort
+    ? await (await import('./kubelet-relay.js')).openKubeletRelay(
+        { node: nodeName, address: addresses[0]!.address, port: deps.kubeletPort },
+        deps,
+      )
+    : undefined;
   let undelivered: readonly string[] = [];
   const options: NodeAgentOptions = {
     ...agents,
@@ -178,7 +184,7 @@ export async function startRealMachine(
       thresholds,
       reserved,
     ),
-    agentPort: await deps.openPort?.(nodeName, addresses[0]!.address),
+    agentPort: relay?.port ?? (await deps.openPort?.(nodeName, addresses[0]!.address)),
   };
   const kubelet =
     options.agentPort === undefined ? undefined : { address: addresses[0]!.address, port: options.agentPort };
@@ -186,6 +192,7 @@ export async function startRealMachine(
   const dataStore = new FileAgentState(path.join(deps.dataDirectory, 'agent.json'), damage.report);
   const tunnel =
     network && deps.isMultiNode && !deps.openPodsApi ? await createApiTunnel(random, () => agent) : undefined;
+  const anyTunnel = tunnel ?? relay?.tunnel;
   const localApi = tunnel && new LocalApiSwitch();
   const ingressProxy = openIngressProxy(nodeName, edgeFlags, deps, (ingress) => void firewall.update({ ingress }));
   const agent: NodeAgent = new NodeAgent({
@@ -226,7 +233,7 @@ export async function startRealMachine(
         edgeRequests: ingressProxy.lastRequests,
         ...metrics.reports,
       },
-      tunnel && ((id, stream) => tunnel.join(id, stream)),
+      anyTunnel && ((id, stream) => (relay?.tunnel.isWaiting(id) ? relay.tunnel : anyTunnel).join(id, stream)),
     ),
     ...agentFeatures,
     loadHealing: healing?.load,
@@ -285,6 +292,7 @@ export async function startRealMachine(
       plugins?.stop();
       await dns?.stop();
       tunnel?.close();
+      relay?.tunnel.close();
       await localApi?.stop();
       await network?.stop();
       await guarded?.stop();

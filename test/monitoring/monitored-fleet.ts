@@ -39,11 +39,11 @@ const FIREWALL = `table inet edge {
 const serversRoot = path.resolve(import.meta.dirname, '..', '..', 'prometheus');
 export const serversPath = path.join(serversRoot, 'usr', 'bin');
 
-export async function unpackServers(progress: Progress): Promise<void> {
+export async function unpackServers(progress: Progress, packages = PACKAGES): Promise<void> {
   const suite = machineSuite();
   if (!suite) throw new Error('this check needs Debian');
   mkdirSync(serversRoot, { recursive: true });
-  for (const name of PACKAGES.filter((program) => !existsSync(path.join(serversPath, program))))
+  for (const name of packages.filter((program) => !existsSync(path.join(serversPath, program))))
     await progress.step(`Fetching Debian's ${name}`, () =>
       unpackPackage(serversRoot, { name, suite, withDependencies: false }),
     );

@@ -194,6 +194,27 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: 'false',
   },
   {
+    name: 'the kubelet port passes API requests to the node',
+    module: 'server/api/kubelet-tunnels.js',
+    test: 'unit/server/api/kubelet-tunnels',
+    find: 'isKubeletPath(request.target)',
+    replace: 'true',
+  },
+  {
+    name: 'the kubelet port keeps its old certificate',
+    module: 'server/api/kubelet-tunnels.js',
+    test: 'unit/server/api/kubelet-tunnels',
+    find: 'server.renew(',
+    replace: 'void (',
+  },
+  {
+    name: 'the kubelet port opens on a node that only dials out',
+    module: 'server/node/kubelet-relay.js',
+    test: 'unit/server/api/kubelet-tunnels',
+    find: 'deps.tunnelsApi',
+    replace: 'false',
+  },
+  {
     name: 'parsed objects never expire',
     module: 'runtime/views/parsed-ring.js',
     test: 'unit/runtime/views/parsed-ring',

@@ -55,9 +55,7 @@ export function nodeRules(needs: NodeNeeds): readonly FirewallRule[] {
     ...dnsRules(needs),
     // The Service table drops what reaches the gateway address from anywhere but pods.
     ...(api ? [{ ...tcpPort('API', api), kind: 'pod-port' } as const] : []),
-    ...(kubelet
-      ? allPods.map((source) => ({ ...tcpPort('kubelet', kubelet), kind: 'pod-port', source }) as const)
-      : []),
+    ...(kubelet ? kubeletRules(kubelet, allPods, peers?.machines ?? []) : []),
     ...ingress.flatMap(ingressRules),
     ...healthChecks.map((one) => tcpPort('health check', one)),
     ...gateway.map((one) => ({ ...tcpPort('multi-cluster Services', one), protocol: one.protocol })),
@@ -78,6 +76,16 @@ export function nodeRules(needs: NodeNeeds): readonly FirewallRule[] {
 function tcpPort(purpose: string, { address, port }: Endpoint): FirewallRule {
   const destination = { '0.0.0.0': ANYWHERE.IPv4, '::': ANYWHERE.IPv6 }[address] ?? address;
   return { kind: 'port', purpose, destination, protocol: 'TCP', port };
+}
+
+/** The pods of other nodes arrive with their nodes' addresses, because they are masqueraded. */
+function kubeletRules(kubelet: Endpoint, pods: readonly string[], machines: readonly string[]): FirewallRule[] {
+  const rule = tcpPort('kubelet', kubelet);
+  const peers = machines.filter((address) => parseIp(address) && familyOf({ destination: address }) === familyOf(rule));
+  return [
+    ...pods.map((source): FirewallRule => ({ ...rule, kind: 'pod-port', source })),
+    ...peers.map((source) => ({ ...rule, source })),
+  ];
 }
 
 function ingressRules({ address, port }: Endpoint): FirewallRule[] {

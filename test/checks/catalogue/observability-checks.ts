@@ -12,6 +12,22 @@ export const observabilityChecks: readonly Check[] = [
     minutes: 2,
   },
   {
+    name: 'kubelet-port',
+    about:
+      "A real Prometheus scrapes the kubelet ports of a fleet's nodes, also after a restart of the gateway. The port requires permissions, and stays closed on a node that only dials out",
+    run: ['test/kubelet-port/main.ts'],
+    needs: ['root', 'dockerd', 'Debian'],
+    programs: CLUSTER_PROGRAMS,
+    covers: [
+      'gateway/nodes',
+      'node-agent/network/machines/api-tunnel.ts',
+      'server/api/kubelet-tunnels.ts',
+      'server/cluster/cluster-gateway.ts',
+      'server/node/kubelet-relay.ts',
+    ],
+    minutes: 3,
+  },
+  {
     name: 'log-sinks',
     about:
       'A real OpenSearch and the OpenTelemetry Collector receive every line while processes are killed and the engine throttles, conflicts and hangs',

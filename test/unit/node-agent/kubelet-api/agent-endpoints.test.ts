@@ -63,14 +63,14 @@ const usage: UsageReader = {
   }),
 };
 
-function anAgent() {
+function anAgent(pods = [pod]) {
   const clock = new ManualClock();
   const endpoints = new AgentEndpoints({
     nodeName: 'node-1',
     clock,
     usage,
     machine: () => ({ cgroupDriver: 'cgroupfs', cpuCores: 4, memoryBytes: 1_000, ids: { machine_id: 'm' } }),
-    pods: () => [pod],
+    pods: () => pods,
     async logs(open, stream) {
       if (open.pod !== 'p') return stream.close(new BadRequestError('no such pod'));
       await stream.write(1, Buffer.from(`${JSON.stringify(open)}\n`));
@@ -204,4 +204,12 @@ test('metrics are compressed for clients that accept gzip, with the same content
   const plain = await get('/metrics/cadvisor');
   t.false(plain.isCompressed);
   t.deepEqual(await get('/metrics/cadvisor', { 'accept-encoding': 'gzip' }), { ...plain, isCompressed: true });
+});
+
+test('/runningpods lists only the pods that have a running container', async (t) => {
+  const { get } = anAgent([pod, { ...pod, container: () => ({ current: killed as never }) }]);
+  const spec = { containers: [{ name: 'main', resources: {} }] };
+  t.deepEqual(JSON.parse((await get('/runningpods/')).text).items, [
+    { metadata: { name: 'p', namespace: 'n', uid: 'u' }, spec, status: {} },
+  ]);
 });

@@ -74,3 +74,11 @@ test('the pod CIDRs of a thousand nodes are covered by a few ranges that include
     'fd01::100/120',
   ]);
 });
+
+test("an open kubelet port accepts only the cluster's pods and nodes", (t) => {
+  const peers = { pods: [], machines: ['192.0.2.2', '2001:db8::2', 'name'], hasWireguard: false };
+  const sources = (needs: NodeNeeds) =>
+    nodeRules({ pods, peers, ...needs }).flatMap(({ purpose, source }) => (purpose === 'kubelet' ? [source] : []));
+  t.deepEqual(sources({ kubelet: { address: '192.0.2.1', port: 10_250 } }), [...pods, '192.0.2.2']);
+  t.deepEqual(sources({}), []);
+});
