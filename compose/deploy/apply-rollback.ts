@@ -21,7 +21,7 @@ export async function checkRollback(api: StackApi, { restored, removed }: Rollba
   return Promise.all(restored.map(({ object, live }) => planStep(api, object, live)));
 }
 
-/** Returns the restored workloads. It does not wait for their pods. */
+/** Returns the restored workloads that should run. It does not wait for their pods. */
 export async function applyRollback(
   plan: RollbackPlan,
   { api, store, remove }: RollbackContext,
@@ -37,7 +37,9 @@ export async function applyRollback(
   await remove([...plan.removed.filter(goesFirst), ...replaced]);
   await Promise.all(objects.filter((object) => !isWorkload(object)).map((object) => api.apply(object)));
   const applied = await Promise.all(objects.filter(isWorkload).map((object) => api.apply(object)));
-  const workloads = await Promise.all(applied.map((workload) => api.patch(workload, deployedPatch(workload))));
+  const finished = new Set(plan.restored.filter(({ wasFinished }) => wasFinished).map(({ object }) => idOf(object)));
+  const started = applied.filter((workload) => !finished.has(idOf(workload)));
+  const workloads = await Promise.all(started.map((workload) => api.patch(workload, deployedPatch(workload))));
   await Promise.all(plan.removed.filter((object) => !goesFirst(object)).map((object) => api.delete(object)));
   await store.save(plan.history);
   return workloads;

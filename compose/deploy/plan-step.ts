@@ -9,6 +9,8 @@ import { JOB_HASH, PROJECT_DIRECTORY, templateOf } from './stamp-workloads.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { lacksRoom } from './address-steps.js';
 import { POD_SETTINGS } from '../../schemas/stacks/pod-settings.js';
+import { applyMergePatch } from '../../schemas/patch/merge-patch.js';
+import { deployedPatch, startPatch } from '../../schemas/stacks/service-actions.js';
 
 export interface Step {
   readonly object: Manifest;
@@ -20,6 +22,8 @@ export interface Step {
   readonly live: KubeObject | undefined;
   /** A merge patch that an `update` sends in place of `object`. */
   readonly patch?: object;
+  /** The `update` only starts a stopped workload. */
+  readonly isStart?: boolean;
 }
 
 const RECORDS = [...POD_SETTINGS, stackAnnotations.imageVolumes, PROJECT_DIRECTORY];
@@ -43,6 +47,7 @@ export async function planStep(
     await Promise.all([api.delete(live!, true), created]);
   }
   if (action !== 'keep' && ['Deployment', 'DaemonSet', 'Job'].includes(object.kind)) await tryPod(api, object, live);
+  if (action === 'start') return { object, action: 'update', live, isStart: true };
   const hasNewRecords = RECORDS.some((key) => object.metadata.annotations?.[key] !== live?.metadata.annotations?.[key]);
   return { object, action: action === 'keep' && hasNewRecords ? 'annotate' : action, live };
 }
@@ -52,7 +57,7 @@ async function actionFor(
   object: Manifest,
   live: KubeObject | undefined,
   mustComplete: boolean,
-): Promise<Step['action']> {
+): Promise<Step['action'] | 'start'> {
   if (!live) {
     await api.apply(object, true).catch((error: unknown) => {
       if (!lacksRoom(object, error)) throw error;
@@ -64,7 +69,9 @@ async function actionFor(
   if (isTerminating(live)) return 'replace';
   if (object.kind === 'Job') return actionForJob(object, live, mustComplete);
   try {
-    return deepEqual(contentOf(await api.apply(object, true)), contentOf(live)) ? 'keep' : 'update';
+    const applied = await api.apply(object, true);
+    if (deepEqual(contentOf(applied), contentOf(live))) return 'keep';
+    return isOnlyStarted(live, applied) ? 'start' : 'update';
   } catch (error) {
     if (hasCode(error, 422) && NEEDS_REPLACEMENT.test(error.message) && object.kind !== 'Namespace') return 'replace';
     throw error;
@@ -80,6 +87,12 @@ function actionForJob(object: Manifest, live: KubeObject, mustComplete: boolean)
   if (hasCondition(live, 'Failed') || hasCondition(live, 'FailureTarget')) return 'rerun';
   const hasBindMount = templateOf(object).spec?.volumes?.some(({ hostPath }) => hostPath !== undefined);
   return hasCondition(live, 'Complete') && (!mustComplete || hasBindMount) ? 'rerun' : 'keep';
+}
+
+function isOnlyStarted(live: KubeObject, applied: KubeObject): boolean {
+  const start = live.kind === 'Deployment' ? startPatch(live) : undefined;
+  const patched = (object: KubeObject, patch = {}) => contentOf(applyMergePatch(object, patch) as KubeObject);
+  return start !== undefined && deepEqual(patched(live, start), patched(applied, deployedPatch(applied)));
 }
 
 /** Without status and bookkeeping. Controllers add annotations at any time. */

@@ -4,7 +4,7 @@ import type { Manifest } from '../convert/conversion.js';
 import { FIELD_MANAGER } from './stack-api.js';
 import { idOf, isWorkload, serviceOf } from './stack-objects.js';
 import { referencedIds } from './template-references.js';
-import { isFinishedJob, startPatch } from '../../schemas/stacks/service-actions.js';
+import { isFinished, startPatch } from '../../schemas/stacks/service-actions.js';
 import { applyMergePatch } from '../../schemas/patch/merge-patch.js';
 
 export interface Change {
@@ -16,7 +16,7 @@ export interface Change {
   readonly before: Manifest | undefined;
   /** The workload had a ready pod. */
   readonly wasServing?: boolean;
-  /** It was a Job that had ended. */
+  /** It was a Job that had ended, or a Deployment that had run once. */
   readonly wasFinished?: boolean;
   /** The workload's image was a build that has been deleted since. */
   readonly isCollected?: boolean;
@@ -71,7 +71,13 @@ export function changeOf(object: Manifest | KubeObject, live: KubeObject | undef
   // A stop is no part of a version.
   const start = live && isWorkload(live) ? startPatch(live) : undefined;
   const before = live && manifestOf(applyMergePatch(live, start ?? {}) as KubeObject);
-  return { id: idOf(object), service: serviceOf(object), before, wasServing, wasFinished: live && isFinishedJob(live) };
+  return {
+    id: idOf(object),
+    service: serviceOf(object),
+    before,
+    wasServing,
+    wasFinished: live && isWorkload(live) && isFinished(live),
+  };
 }
 
 export const servicesOf = (changes: readonly Change[]): string[] => [

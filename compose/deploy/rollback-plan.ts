@@ -8,6 +8,8 @@ import { belongsTo, idOf, isExternal, isWorkload, serviceOf } from './stack-obje
 import { templateOf } from './stamp-workloads.js';
 import { imagePathsOf, referencedIds, withPodSpec, writesData } from './template-references.js';
 import { replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
+import { applyMergePatch } from '../../schemas/patch/merge-patch.js';
+import { completedPatch } from '../../schemas/stacks/service-actions.js';
 
 export interface RolledBackService {
   readonly name: string;
@@ -22,6 +24,8 @@ export interface RestoredObject {
   readonly live: KubeObject | undefined;
   /** The earlier state of shared Secrets and ConfigMaps that stay as they are. The workload gets copies of these. */
   readonly copied: readonly Manifest[];
+  /** A Deployment that had run once, and is restored without replicas. */
+  readonly wasFinished?: boolean;
 }
 
 export interface RollbackPlan {
@@ -85,21 +89,24 @@ function planPart(
 ): Pick<RollbackPlan, 'services' | 'restored' | 'removed'> {
   const isWhole = isLast && without(revision, names).changes.length === 0;
   const all = changesFor(revision, names).filter(({ id }) => !live.has(id) || !isExternal(live.get(id)!));
-  const finished = all.filter(({ wasFinished }) => wasFinished);
+  const finished = all.filter(({ wasFinished, before }) => wasFinished && before?.kind === 'Job');
   const untouched = all.filter(({ id, service }) => !isWhole && !service && live.has(id));
   const changes = all.filter((change) => !finished.includes(change) && !untouched.includes(change));
   for (const change of changes) checkChange(stack, change, live);
   const workloadOf = (name: string | undefined) =>
     [...live.values()].find((one) => isWorkload(one) && belongsTo(stack, one) && serviceOf(one) === name);
-  const restored = changes.flatMap(({ id, service, before }): RestoredObject[] => {
+  const restored = changes.flatMap(({ id, service, before, wasFinished }): RestoredObject[] => {
     if (!before) return [];
     if (!isWorkload(before)) return [{ object: before, live: live.get(id), copied: [] }];
     const copied = untouched.flatMap((one) => (referencedIds(before).includes(one.id) && one.before) || []);
-    return [{ object: withMovedData(before, workloadOf(service), live), live: live.get(id), copied }];
+    const object = withMovedData(before, workloadOf(service), live);
+    return [{ object: wasFinished ? asFinished(object) : object, live: live.get(id), copied, wasFinished }];
   });
   // The later version of a finished Job may still be running, or failing again and again.
   const removed = [...changes.filter(({ before }) => !before), ...finished].flatMap(({ id }) => live.get(id) ?? []);
   const services = names.map((name): RolledBackService => {
+    if (all.some(({ service, wasFinished }) => service === name && wasFinished))
+      return { name, change: 'not run again', hasData: false };
     const current = workloadOf(name);
     const earlier = restored.find(({ object }) => isWorkload(object) && serviceOf(object) === name)?.object;
     if (earlier)
@@ -108,11 +115,13 @@ function planPart(
         change: current ? 'rolled back' : 'restored',
         hasData: writesData(earlier) || writesData(current ?? earlier),
       };
-    if (servicesOf(finished).includes(name)) return { name, change: 'not run again', hasData: false };
     return { name, change: !current || removed.includes(current) ? 'removed' : 'rolled back', hasData: false };
   });
   return { services, restored, removed: removed.filter((one) => one.kind !== CLAIM && belongsTo(stack, one)) };
 }
+
+const asFinished = (workload: Manifest): Manifest =>
+  applyMergePatch(workload, completedPatch(workload as unknown as KubeObject)) as Manifest;
 
 function checkChange(stack: string, { id, service, before, isCollected }: Change, live: Live): void {
   if (!before) return;

@@ -28,7 +28,9 @@ function changesOf({ shared, services, pruned }: Plan): Change[] {
   const existing = services.filter(({ workloadStep }) => workloadStep.live).map(({ name }) => name);
   const undone = shared.filter((step) => !(isRetrofit(step) && existing.includes(serviceOf(step.object)!)));
   const steps = [...undone, ...services.flatMap((service) => [...service.steps, service.workloadStep])];
-  const changed = steps.filter((step) => !isUnchanged(step) && step.action !== 'rerun' && step.object.kind !== CLAIM);
+  const changed = steps.filter(
+    (step) => !isUnchanged(step) && !step.isStart && step.action !== 'rerun' && step.object.kind !== CLAIM,
+  );
   return [...changed.map(({ object, live }) => changeOf(object, live)), ...pruned.map((live) => changeOf(live, live))];
 }
 

@@ -38,6 +38,10 @@ export function isStopped(workload: KubeObject): boolean {
 export const isStoppedByUser = (workload: KubeObject): boolean =>
   isStopped(workload) && workload.metadata.annotations?.[STOPPED_BY_USER] !== undefined;
 
+/** Whether a Job has ended, or a Deployment has run once. */
+export const isFinished = (workload: KubeObject): boolean =>
+  workload.kind === 'Deployment' ? isStopped(workload) && !isStoppedByUser(workload) : isFinishedJob(workload);
+
 /** Stops a Deployment that has run once. */
 export const completedPatch = ({ spec }: KubeObject): object => ({
   metadata: { annotations: { [STOPPED_REPLICAS]: String(spec.replicas) } },

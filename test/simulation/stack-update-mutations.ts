@@ -37,4 +37,10 @@ export const stackUpdateMutations: readonly TestedMutation[] = [
     find: '!isWorking(name)',
     replace: 'false',
   },
+  {
+    ...inFile('safe-update', 'integration/stack-combinations'),
+    name: 'a combined stack update records a start',
+    find: '!step.isStart',
+    replace: 'true',
+  },
 ];
