@@ -5,6 +5,7 @@ import type { Manifest } from '../convert/conversion.js';
 import { type Change, changesFor, type History, type Revision, servicesOf, without } from './revisions.js';
 import { CLAIM, type Kind, STACK_KINDS } from './stack-api.js';
 import { belongsTo, idOf, isExternal, isWorkload, serviceOf } from './stack-objects.js';
+import { ServiceTies } from './tied-services.js';
 import { templateOf } from './stamp-workloads.js';
 import { imagePathsOf, referencedIds, withPodSpec, writesData } from './template-references.js';
 import { replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
@@ -34,6 +35,8 @@ export interface RollbackPlan {
   readonly services: readonly RolledBackService[];
   readonly restored: readonly RestoredObject[];
   readonly removed: readonly KubeObject[];
+  /** Services that stay as they are, although the earlier versions need their earlier domains, ports or networks. */
+  readonly tied: readonly string[];
   /** Afterwards. */
   readonly history: History;
 }
@@ -59,7 +62,12 @@ export function planRollback(
     const rest = targets.has(revision) ? without(revision, targets.get(revision)!) : revision;
     return rest.changes.length > 0 ? rest : [];
   });
+  const own = objects.filter((object) => belongsTo(stack, object));
+  const tied = [...targets].flatMap(([{ changes }, names]) =>
+    new ServiceTies(changes, own).extend(names).slice(names.length),
+  );
   return {
+    tied: [...new Set(tied)],
     deployedAt: history.find((revision) => targets.has(revision))!.deployedAt,
     services: parts.flatMap((part) => part.services),
     restored: parts.flatMap(({ restored }) => restored),

@@ -9,6 +9,7 @@ import { planRollback } from './rollback-plan.js';
 import type { RolloutResult } from './rollout.js';
 import { CLAIM, STACK_KINDS } from './stack-api.js';
 import { belongsTo, hasCondition, isTerminating, isWorkload, serviceOf } from './stack-objects.js';
+import { ServiceTies, tiedText } from './tied-services.js';
 import { writesData } from './template-references.js';
 import type { PlanInput } from './prepare-plan.js';
 import { isRetrofit } from './address-steps.js';
@@ -96,15 +97,39 @@ export async function revertFailed(
   const withData = broken.filter((service) => mayHaveData(service, own(service.name), result)).map(({ name }) => name);
   // One location's failure must not roll back all others. Without changes, the failure may be long after the update.
   const isAutomatic = isRecorded && !run.isDistributed;
-  const names = isAutomatic ? broken.map(({ name }) => name).filter((name) => !withData.includes(name)) : [];
+  const names = isAutomatic ? chooseReverted(plan, revision, broken, result) : [];
   const lines = names.length > 0 ? await revert(revision, names, result, run) : [];
   for (const name of withData.filter((one) => result.states.has(one)))
     lines.push(
       `Service ${name} was not rolled back, because it may have migrated its data. If the earlier version can read that, run \`${run.rollbackLine([name])}\`.`,
     );
+  const removed = plan.pruned.filter(isWorkload).map((workload) => serviceOf(workload)!);
+  for (const name of removed.filter((one) => !names.includes(one) && !plan.services.some((kept) => kept.name === one)))
+    lines.push(`Service ${name} was already removed.`);
   const isLeft = servicesOf(run.store.history[0]?.changes ?? []).length > 0;
   const start = lines.length > 0 ? '' : 'Nothing was rolled back. ';
   return [...lines, `${start}${DEPLOY_AGAIN}${isLeft ? ` \`${run.rollbackLine([])}\` undoes this deployment.` : ''}`];
+}
+
+/** Adds new services that took the place of a working one, as after a rename, and those that the others need. */
+function chooseReverted(
+  { shared, services }: Plan,
+  { changes, unproven }: Revision,
+  broken: readonly ServicePlan[],
+  result: RolloutResult,
+): string[] {
+  const own = (name: string) => changes.filter(({ service }) => service === name);
+  const isStateless = (name: string) => {
+    const service = services.find((one) => one.name === name);
+    return service ? !mayHaveData(service, own(name), result) : !earlierWorkloads(own(name)).some(writesData);
+  };
+  const canReturn = (name: string) => isStateless(name) && own(name).some(({ wasServing }) => wasServing);
+  const ties = new ServiceTies(changes, [
+    ...shared.map(({ object }) => object),
+    ...services.flatMap(({ objects, workload }) => [...objects, workload]),
+  ]);
+  const successors = unproven.filter((name) => ties.predecessorsOf(name).some(canReturn));
+  return ties.extend([...broken.map(({ name }) => name), ...successors].filter(isStateless), isStateless);
 }
 
 async function revert(
@@ -122,10 +147,14 @@ async function revert(
     const marker = plan.history[0]?.number === revision.number ? [] : [{ ...revision, changes: [], unproven: [] }];
     const timeoutMs = Math.max(run.timeoutMs, REVERT_MS_MIN);
     const after = await rollBackStack({ ...plan, history: [...marker, ...plan.history] }, { ...run, timeoutMs });
-    return shown.map(
-      (name) =>
-        `Service ${name} was rolled back to its previous version: ${after.states.get(name)?.detail ?? 'starting'}.`,
-    );
+    const lines = plan.services
+      .filter(({ name, change }) => shown.includes(name) || change === 'restored')
+      .map(({ name, change }) =>
+        change === 'removed' || change === 'not run again'
+          ? `Service ${name} was ${change}.`
+          : `Service ${name} was ${change} to its previous version: ${after.states.get(name)?.detail ?? 'starting'}.`,
+      );
+    return plan.tied.length > 0 ? [...lines, `However, ${tiedText(plan.tied)}.`] : lines;
   } catch (error) {
     return [`Failed to roll back ${names.join(', ')}: ${(error as Error).message}`];
   }

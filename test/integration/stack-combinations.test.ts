@@ -4,6 +4,7 @@ import { StackCli } from '../harness/stack-cli.js';
 
 const on = await onCluster({ nodes: 1 });
 
+const BROKEN = { annotations: { 'simulated.troupe.dev/start-error': 'no such file' } };
 const ONCE = { annotations: { 'simulated.troupe.dev/exit-after': '50ms' } };
 const app = (MODE: string, more = {}) => ({ image: 'app:1', environment: { MODE }, ...more });
 
@@ -24,4 +25,39 @@ on('a rollback skips an up that only started services, and repeats none that ran
     metadata: { annotations: { 'stack.troupe.dev/stopped-replicas': '1' } },
     spec: { replicas: 0 },
   });
+});
+
+on('a domain or port returns from a service that fails, also after a rename', async (t, { troupe }) => {
+  const [stack, k] = [new StackCli(troupe.kubeconfig), troupe.kubectl.in('moved')];
+  const [domain, port] = [{ 'x-troupe': { domains: ['moved.localhost'], port: 80 } }, { ports: ['8391:80'] }];
+  const services = { web: app('one', domain), api: app('one', port) };
+  await stack.deploy('--detach moved', { services });
+  for (const name of ['web', 'api']) await k.ok(`rollout status deployment ${name}`);
+  const renamed = { site: app('two', { ...domain, ...BROKEN }), backend: app('two', { ...port, ...BROKEN }) };
+  const moved = { web: app('one'), api: app('two', { ...domain, ...BROKEN, depends_on: ['web'] }) };
+  for (const failing of [renamed, moved]) {
+    t.regex(
+      await stack.fails('deploy -c - moved', { services: failing }),
+      /web was .* to its previous version: running/,
+    );
+    t.notRegex(await stack.deploy('--dry-run moved', { services }), /created|updated|removed|Would/);
+  }
+});
+
+on('a failed service takes its peers back to a renamed network, or names those with data', async (t, { troupe }) => {
+  const stack = new StackCli(troupe.kubeconfig);
+  const version = (network: string, more = {}) => {
+    const member = { networks: [network], healthcheck: { test: 'true', interval: '1s' } };
+    const healthy = { condition: 'service_healthy' };
+    const services = {
+      cache: app('one', member),
+      db: app('one', { ...member, volumes: ['data:/data'] }),
+      web: app('one', { ...member, depends_on: { cache: healthy, db: healthy }, ...more }),
+    };
+    return { services, networks: { [network]: {} }, volumes: { data: {} } };
+  };
+  await stack.deploy('peers', version('one'));
+  const errors = await stack.fails('deploy -c - peers', version('two', BROKEN));
+  t.regex(errors, /cache was rolled back[^]*unless you also roll back db,/);
+  t.notRegex(errors, /db was rolled back/);
 });

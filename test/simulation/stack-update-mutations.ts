@@ -43,4 +43,10 @@ export const stackUpdateMutations: readonly TestedMutation[] = [
     find: '!step.isStart',
     replace: 'true',
   },
+  {
+    ...inFile('tied-services', 'integration/stack-combinations'),
+    name: 'a combined stack update rolls back a peer with data',
+    find: 'isAllowed(other)',
+    replace: 'true',
+  },
 ];

@@ -8,6 +8,7 @@ import { checkKeptData, pullEarlierImages, rollBackStack } from '../../../compos
 import { planRollback, type RollbackPlan } from '../../../compose/deploy/rollback-plan.js';
 import { explainFailure } from '../../../compose/deploy/rollout-failure.js';
 import { ignoring, STACK_KINDS } from '../../../compose/deploy/stack-api.js';
+import { tiedText } from '../../../compose/deploy/tied-services.js';
 import { checkOrigin, listWorkloads } from '../../../compose/operate/list-workloads.js';
 import { serviceNameOf } from '../../../schemas/stacks/service-actions.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
@@ -48,6 +49,7 @@ export const rollback = (words: readonly string[], flags: RollbackFlags): Promis
           'The last deployment failed, and was already undone. A further rollback undoes the one before it.',
         );
       }
+      if (plan.tied.length > 0) reporter.warn(tiedText(plan.tied));
       await askAboutData(plan, flags);
       if (flags.dryRun) {
         await checkRollback(api, plan);
