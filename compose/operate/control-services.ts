@@ -4,6 +4,7 @@ import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import {
   dependencyNamesOf,
   isFinishedJob,
+  isStopped,
   restartPatch,
   serviceNameOf,
   startGroups,
@@ -37,6 +38,8 @@ export interface ControlRequest {
   readonly services: readonly string[];
   /** The stack's file, if it is at hand. Only it has the options of `depends_on`. */
   readonly project: Project | undefined;
+  /** The file's services whose profiles are not enabled. */
+  readonly disabled?: readonly string[];
   readonly timeoutMs: number;
 }
 
@@ -55,6 +58,9 @@ export async function controlServices(
 ): Promise<void> {
   const { action, stack, project } = request;
   let chosen = chooseWorkloads(request);
+  const skipped = request.workloads.filter((one) => staysDown(request, one));
+  for (const one of skipped)
+    reporter.progress(`${serviceNameOf(one)}: not started, because its profile is not enabled`);
   using watched = new WatchedObjects(api);
   const context = { api, watched, reporter, deadlineMs: performance.now() + request.timeoutMs };
   const [namespace] = await Promise.all([
@@ -82,8 +88,17 @@ export async function controlServices(
   if (result.outcome !== 'done') throw await explainFailure(api, stack, names, result);
 }
 
+/** Profiles often hold tools, such as one that resets a database. */
+const staysDown = ({ action, services, disabled = [] }: ControlRequest, workload: KubeObject): boolean =>
+  action !== 'stop' &&
+  services.length === 0 &&
+  disabled.includes(serviceNameOf(workload)) &&
+  (isStopped(workload) || isFinishedJob(workload));
+
 /** As in Compose, `start` adds dependencies, and `restart` adds dependents that have `restart: true`. */
-function chooseWorkloads({ action, workloads, services, project }: ControlRequest): KubeObject[] {
+function chooseWorkloads(request: ControlRequest): KubeObject[] {
+  const { action, services, project } = request;
+  const workloads = request.workloads.filter((one) => !staysDown(request, one));
   const names = new Set(services.length > 0 ? services : workloads.map(serviceNameOf));
   for (const name of names) {
     for (const workload of workloads) {

@@ -1,6 +1,7 @@
 /** Rollbacks combined with stops, profiles, renames and services that run once, on simulated nodes. */
 import { onCluster } from '../harness/on-cluster.js';
 import { StackCli } from '../harness/stack-cli.js';
+import { aProject } from '../harness/stack-project.js';
 
 const on = await onCluster({ nodes: 1 });
 
@@ -60,4 +61,15 @@ on('a failed service takes its peers back to a renamed network, or names those w
   const errors = await stack.fails('deploy -c - peers', version('two', BROKEN));
   t.regex(errors, /cache was rolled back[^]*unless you also roll back db,/);
   t.notRegex(errors, /db was rolled back/);
+});
+
+on('start and restart leave a service down unless its profile is enabled', async (t, { troupe }) => {
+  const { stack } = aProject(troupe, 'tools', {
+    services: { web: app('one'), reset: app('one', { profiles: ['tools'] }) },
+  });
+  const replicas = async () => (await troupe.kubectl.in('tools').get('deployment reset')).spec.replicas;
+  for (const line of ['up --profile tools', 'stop', 'start', 'restart']) await stack.ok(line);
+  t.is(await replicas(), 0);
+  await stack.ok('start --profile tools');
+  t.is(await replicas(), 1);
 });

@@ -24,7 +24,8 @@ export const control = (
       if (local) checkOrigin(workloads, local);
       const isOwnFile = local ?? workloads.some((workload) => directoryOf(workload) === loaded?.directory);
       const project = isOwnFile ? loaded?.project : undefined;
-      const request = { action, stack, services, workloads, project, timeoutMs: flags.waitTimeout };
+      const disabled = isOwnFile ? loaded?.disabledServices : undefined;
+      const request = { action, stack, services, workloads, project, disabled, timeoutMs: flags.waitTimeout };
       await controlServices(api, request, { docker: dockerCommand, reporter });
     });
   });

@@ -154,6 +154,7 @@ function addControls(stack: Command): void {
     withTarget(stack.command(action))
       .description(description)
       .argument('[services...]', `Services to ${action} (default: all)`)
+      .option('--profile <name>', 'Profile to enable; can be repeated', collect)
       .addOption(timeoutOption('--wait-timeout <duration>', 'How long to wait for the services'))
       .addHelpText('after', examples(`stack ${action}`, ['', 'web', '-p shop web worker']))
       .action(async (_name, _services, options, { args }) =>
