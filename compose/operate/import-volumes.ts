@@ -17,6 +17,7 @@ import { templateOf } from '../deploy/stamp-workloads.js';
 import type { Project } from '../project.js';
 import {
   checkUnused,
+  findAnonymousVolumes,
   IMPORT,
   importStateOf,
   keepThoseInDocker,
@@ -60,19 +61,21 @@ export async function prepareVolumes(
   options: ImportOptions,
   { reporter, resolveDoubts }: Pick<DeployPorts, 'reporter' | 'resolveDoubts'>,
 ): Promise<void> {
-  const all = namedVolumesOf(project, plan);
+  const all = [...namedVolumesOf(project, plan), ...(await anonymousVolumesOf(project, plan, options, resolveDoubts))];
   const open = all.filter((volume) => importStateOf(volume) !== 'complete');
   const chosen = options.importVolumes ? await keepThoseInDocker(open) : [];
-  const partial = open.find((volume) => importStateOf(volume) === 'started' && !chosen.includes(volume));
+  const partial = plan.shared.find(
+    (step) => importStateOf(step) === 'started' && !chosen.some(({ object }) => object === step.object),
+  );
   if (partial)
     throw new Error(
-      `the import of Docker's volume ${partial.source} did not finish, so no service was changed: repeat it with --import-volumes, or delete ${idOf(partial.object)} to start empty`,
+      `the import into ${idOf(partial.object)} did not finish, so no service was changed: repeat it with --import-volumes, or delete the claim to start empty`,
     );
   if (!options.importVolumes) {
     const left = await keepThoseInDocker(open.filter(({ live }) => !live)).catch(() => []);
-    const textOf = (source: string) =>
-      `the stack's new volume lacks the data of Docker's volume ${source}: \`up --import-volumes\` copies it, until a service has written to the new one`;
-    return resolveDoubts(left.map(({ source }) => ({ text: textOf(source), needsConsent: false })));
+    const textOf = ({ source, usage }: NamedVolume) =>
+      `the stack's new volume lacks the data of Docker's volume ${source}${usage ? ` (${usage})` : ''}: \`up --import-volumes\` copies it, until a service has written to the new one`;
+    return resolveDoubts(left.map((volume) => ({ text: textOf(volume), needsConsent: false })));
   }
   const missing = open.filter((volume) => !chosen.includes(volume)).map(({ source }) => source);
   if (missing.length === all.length)
@@ -84,6 +87,24 @@ export async function prepareVolumes(
   for (const { source } of chosen)
     reporter.progress(`${options.dryRun ? 'would import' : 'importing'} Docker's volume ${source}`);
   if (!options.dryRun) await importAll(api, project.name, plan, chosen, options);
+}
+
+/** Returns those that can be imported, and names the others. An ordinary update does not query Docker. */
+async function anonymousVolumesOf(
+  project: Project,
+  plan: Plan,
+  { importVolumes }: ImportOptions,
+  resolveDoubts: DeployPorts['resolveDoubts'],
+): Promise<NamedVolume[]> {
+  if (!importVolumes && plan.services.every(({ workloadStep }) => workloadStep.live)) return [];
+  const found = findAnonymousVolumes(project, plan);
+  const { paired = [], unpaired = [] } = (await (importVolumes ? found : found.catch(() => undefined))) ?? {};
+  const texts = unpaired.map(
+    ({ service, source, path }) =>
+      `service ${service} starts without Compose's data of ${path}: to import it, mount a volume with \`name: ${source}\` there`,
+  );
+  await resolveDoubts(texts.map((text) => ({ text, needsConsent: false })));
+  return paired;
 }
 
 async function checkImport(api: StackApi, volumes: readonly NamedVolume[]): Promise<void> {

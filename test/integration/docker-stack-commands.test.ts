@@ -109,3 +109,23 @@ check("Docker's volume is named, and is copied only whole, unused and into an em
   t.regex((await stack.ok(up)).stdout, /^db +unchanged/m);
   t.is(await inDocker(list), original);
 });
+
+check("Compose's anonymous volumes are copied, or named if they have no claim", async (t, { troupe }) => {
+  await buildImage();
+  const name = `unnamed${process.pid}`;
+  const { stack } = aProject(troupe, name, { services: { db: idle, many: { ...idle, scale: 2 } } });
+  for (const service of ['db', 'many']) {
+    const labels = [`project=${name}`, `service=${service}`, 'oneoff=False'].map(
+      (one) => `-l com.docker.compose.${one}`,
+    );
+    t.teardown(async () => void (await docker('rm', '-fv', `${name}-${service}`)));
+    await docker(
+      ...sh(`run --name ${name}-${service} --network none ${labels.join(' ')} ${image}`, 'echo rows > /unlisted/f'),
+    );
+  }
+  const { stderr } = await stack.ok('up --dry-run');
+  t.regex(stderr, /Docker's volume \w{64} \(\/unlisted of db\)/);
+  t.regex(stderr, /many starts without Compose's data of \/unlisted.*name: \w{64}/);
+  await stack.ok(`up --import-volumes --import-image ${image} -p ${name} db`);
+  t.is((await stack.ok('exec db cat /unlisted/f')).stdout, 'rows\n');
+});
