@@ -7,7 +7,7 @@ import { CLAIM, type Kind, STACK_KINDS } from './stack-api.js';
 import { belongsTo, idOf, isExternal, isWorkload, serviceOf } from './stack-objects.js';
 import { ServiceTies } from './tied-services.js';
 import { templateOf } from './stamp-workloads.js';
-import { imagePathsOf, referencedIds, withPodSpec, writesData } from './template-references.js';
+import { areImagePathsKnown, imagePathsOf, referencedIds, withPodSpec, writesData } from './template-references.js';
 import { replicaMountsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import { applyMergePatch } from '../../schemas/patch/merge-patch.js';
 import { completedPatch } from '../../schemas/stacks/service-actions.js';
@@ -121,7 +121,7 @@ function planPart(
       return {
         name,
         change: current ? 'rolled back' : 'restored',
-        hasData: writesData(earlier) || writesData(current ?? earlier),
+        hasData: [earlier, current ?? earlier].some((one) => writesData(one) || !areImagePathsKnown(one)),
       };
     return { name, change: !current || removed.includes(current) ? 'removed' : 'rolled back', hasData: false };
   });
