@@ -14,6 +14,8 @@ export interface Change {
   readonly service: string | undefined;
   /** Undefined if the deployment created the object. */
   readonly before: Manifest | undefined;
+  /** The deployment deleted the object. */
+  readonly isPruned?: boolean;
   /** The workload had a ready pod. */
   readonly wasServing?: boolean;
   /** It was a Job that had ended, or a Deployment that had run once. */
@@ -105,6 +107,15 @@ export function without(revision: Revision, services: readonly string[]): Revisi
   return { ...revision, changes: servicesOf(changes).length > 0 ? changes : [], unproven };
 }
 
+/** If one of `failed` was new, it may be the new name of the services that were removed. */
+function replacedBy({ changes }: Revision, failed: readonly string[]): string[] {
+  const own = (name: string) => changes.filter(({ service }) => service === name);
+  if (failed.every((name) => earlierWorkloads(own(name)).length > 0)) return [];
+  return servicesOf(changes).filter(
+    (name) => earlierWorkloads(own(name)).length > 0 && own(name).every(({ isPruned }) => isPruned),
+  );
+}
+
 /**
  * Adds a deployment. A version that never worked is no target of a rollback, so the new revision takes over what came
  * before it. `isWorking` tells whether a service works now.
@@ -121,6 +132,7 @@ export function withDeployment(
     const failed = open.filter((name) => revision.unproven.includes(name) && !isWorking(name));
     open = open.filter((name) => !servicesOf(revision.changes).includes(name));
     if (failed.length === 0) return revision;
+    if (revision === history[0]) failed.push(...replacedBy(revision, failed));
     for (const change of changesFor(revision, failed)) merged.set(change.id, change);
     return without(revision, failed);
   });

@@ -31,7 +31,10 @@ function changesOf({ shared, services, pruned }: Plan): Change[] {
   const changed = steps.filter(
     (step) => !isUnchanged(step) && !step.isStart && step.action !== 'rerun' && step.object.kind !== CLAIM,
   );
-  return [...changed.map(({ object, live }) => changeOf(object, live)), ...pruned.map((live) => changeOf(live, live))];
+  return [
+    ...changed.map(({ object, live }) => changeOf(object, live)),
+    ...pruned.map((live) => ({ ...changeOf(live, live), isPruned: true })),
+  ];
 }
 
 /** Earlier releases did not record the VOLUME paths, which a rollback needs to find their data. */

@@ -73,3 +73,14 @@ on('start and restart leave a service down unless its profile is enabled', async
   await stack.ok('start --profile tools');
   t.is(await replicas(), 1);
 });
+
+on('a rollback undoes a rename that worked only at the second attempt', async (t, { troupe }) => {
+  const stack = new StackCli(troupe.kubeconfig);
+  await stack.deploy('retried', { services: { before: app('one') } });
+  t.regex(
+    await stack.fails('deploy -c - retried', { services: { after: app('one', BROKEN) } }),
+    /before was already removed/,
+  );
+  await stack.deploy('retried', { services: { after: app('one') } });
+  t.regex((await stack.ok('rollback retried')).stdout, /^before +restored +running/m);
+});
