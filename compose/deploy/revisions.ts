@@ -57,6 +57,8 @@ export function manifestOf(object: KubeObject): Manifest {
   const manifest = structuredClone(content);
   const { kind, spec } = manifest;
   if (kind === 'Job') delete spec.selector;
+  // The server sets the class only at creation. If a rollback took it over, the next deployment would remove it.
+  if (kind === 'Ingress') delete spec.ingressClassName;
   if (spec?.template)
     for (const place of ['labels', 'annotations'])
       spec.template.metadata[place] = pick(spec.template.metadata[place], (key) => !GENERATED_KEY.test(key));
