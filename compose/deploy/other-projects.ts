@@ -26,6 +26,8 @@ export interface Naming {
   readonly isNamed: boolean;
   /** The project's own name, if the argument differs from it and is also the name of a service. */
   readonly usualName: string | undefined;
+  /** The name is the argument of `up`, where Compose takes a service. */
+  readonly mayBeMistyped?: boolean;
 }
 
 export interface Surroundings {
@@ -73,6 +75,18 @@ export function checkArgument(
       `${project.name} is a service, but the argument names a stack; nothing was changed: pass ${stackOf(deployed)} ` +
         `to update that stack's changed services, or --project-name ${project.name} for a second stack`,
     );
+}
+
+/** `up wbe` would start a second copy of the whole project. Earlier releases allowed that, so scripts need no consent. */
+export function findMistypedName(
+  { project, directory }: LoadedProject,
+  { mayBeMistyped }: Naming,
+  { own, others }: Surroundings,
+): Doubt[] {
+  const first = others.find((one) => directoryOf(one) === directory && stackOf(one) !== project.name);
+  if (!mayBeMistyped || own.length > 0 || !first) return [];
+  const text = `the file has no service ${project.name}, so this creates stack ${project.name} as a second copy of stack ${stackOf(first)}`;
+  return [{ text, needsConsent: false }];
 }
 
 export function findDoubts(loaded: LoadedProject, plan: Plan, naming: Naming, around: Surroundings): Doubt[] {

@@ -7,7 +7,7 @@ import type { LoadedProject } from '../project.js';
 import { imageNodeOf } from './build-images.js';
 import type { DeployOptions, DeployPorts } from './deploy-stack.js';
 import type { ImageVolumes } from './image-volumes.js';
-import { checkArgument, findDoubts, listOtherStacks, type Surroundings } from './other-projects.js';
+import { checkArgument, findDoubts, findMistypedName, listOtherStacks, type Surroundings } from './other-projects.js';
 import { mountedIds, type Plan, planDeployment, STAND_IN } from './plan.js';
 import { isUnchanged } from './plan-step.js';
 import { CLAIM, namespaceManager, STACK_KINDS, type StackApi } from './stack-api.js';
@@ -49,6 +49,7 @@ export async function preparePlan(input: PlanInput, { docker, reporter, resolveD
   ]);
   const around = { own, others, images, localNode: survey.cluster.localNode };
   checkArgument(loaded, options, around);
+  await resolveDoubts(findMistypedName(loaded, options, around));
   const planChecked = async (objects: readonly KubeObject[]) => {
     let support: Promise<ClaimSupport> | undefined;
     const current = { ...input, survey: { ...survey, objects } };

@@ -84,3 +84,9 @@ on('a rollback undoes a rename that worked only at the second attempt', async (t
   await stack.deploy('retried', { services: { after: app('one') } });
   t.regex((await stack.ok('rollback retried')).stdout, /^before +restored +running/m);
 });
+
+on('up warns that a mistyped service names a second stack', async (t, { troupe }) => {
+  const { stack } = aProject(troupe, 'typed', { services: { web: app('one') } });
+  await stack.ok('up');
+  t.regex((await stack.ok('up --dry-run wbe')).stderr, /no service wbe, .* second copy of stack typed/);
+});
