@@ -4,7 +4,7 @@ import type { Manifest } from '../convert/conversion.js';
 import { FIELD_MANAGER } from './stack-api.js';
 import { idOf, isWorkload, serviceOf } from './stack-objects.js';
 import { referencedIds } from './template-references.js';
-import { isFinishedJob, startPatch } from '../../schemas/stacks/service-actions.js';
+import { isFinished, startPatch } from '../../schemas/stacks/service-actions.js';
 import { applyMergePatch } from '../../schemas/patch/merge-patch.js';
 
 export interface Change {
@@ -14,9 +14,11 @@ export interface Change {
   readonly service: string | undefined;
   /** Undefined if the deployment created the object. */
   readonly before: Manifest | undefined;
+  /** The deployment deleted the object. */
+  readonly isPruned?: boolean;
   /** The workload had a ready pod. */
   readonly wasServing?: boolean;
-  /** It was a Job that had ended. */
+  /** It was a Job that had ended, or a Deployment that had run once. */
   readonly wasFinished?: boolean;
   /** The workload's image was a build that has been deleted since. */
   readonly isCollected?: boolean;
@@ -55,6 +57,8 @@ export function manifestOf(object: KubeObject): Manifest {
   const manifest = structuredClone(content);
   const { kind, spec } = manifest;
   if (kind === 'Job') delete spec.selector;
+  // The server sets the class only at creation. If a rollback took it over, the next deployment would remove it.
+  if (kind === 'Ingress') delete spec.ingressClassName;
   if (spec?.template)
     for (const place of ['labels', 'annotations'])
       spec.template.metadata[place] = pick(spec.template.metadata[place], (key) => !GENERATED_KEY.test(key));
@@ -71,7 +75,13 @@ export function changeOf(object: Manifest | KubeObject, live: KubeObject | undef
   // A stop is no part of a version.
   const start = live && isWorkload(live) ? startPatch(live) : undefined;
   const before = live && manifestOf(applyMergePatch(live, start ?? {}) as KubeObject);
-  return { id: idOf(object), service: serviceOf(object), before, wasServing, wasFinished: live && isFinishedJob(live) };
+  return {
+    id: idOf(object),
+    service: serviceOf(object),
+    before,
+    wasServing,
+    wasFinished: live && isWorkload(live) && isFinished(live),
+  };
 }
 
 export const servicesOf = (changes: readonly Change[]): string[] => [
@@ -99,6 +109,15 @@ export function without(revision: Revision, services: readonly string[]): Revisi
   return { ...revision, changes: servicesOf(changes).length > 0 ? changes : [], unproven };
 }
 
+/** If one of `failed` was new, it may be the new name of the services that were removed. */
+function replacedBy({ changes }: Revision, failed: readonly string[]): string[] {
+  const own = (name: string) => changes.filter(({ service }) => service === name);
+  if (failed.every((name) => earlierWorkloads(own(name)).length > 0)) return [];
+  return servicesOf(changes).filter(
+    (name) => earlierWorkloads(own(name)).length > 0 && own(name).every(({ isPruned }) => isPruned),
+  );
+}
+
 /**
  * Adds a deployment. A version that never worked is no target of a rollback, so the new revision takes over what came
  * before it. `isWorking` tells whether a service works now.
@@ -115,6 +134,7 @@ export function withDeployment(
     const failed = open.filter((name) => revision.unproven.includes(name) && !isWorking(name));
     open = open.filter((name) => !servicesOf(revision.changes).includes(name));
     if (failed.length === 0) return revision;
+    if (revision === history[0]) failed.push(...replacedBy(revision, failed));
     for (const change of changesFor(revision, failed)) merged.set(change.id, change);
     return without(revision, failed);
   });

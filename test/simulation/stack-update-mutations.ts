@@ -37,4 +37,16 @@ export const stackUpdateMutations: readonly TestedMutation[] = [
     find: '!isWorking(name)',
     replace: 'false',
   },
+  {
+    ...inFile('safe-update', 'integration/stack-combinations'),
+    name: 'a combined stack update records a start',
+    find: '!step.isStart',
+    replace: 'true',
+  },
+  {
+    ...inFile('tied-services', 'integration/stack-combinations'),
+    name: 'a combined stack update rolls back a peer with data',
+    find: 'isAllowed(other)',
+    replace: 'true',
+  },
 ];
