@@ -68,7 +68,13 @@ export class QuotaAccounts {
     // Even without a previous batch, this await lets charges from the same synchronous run join.
     await before?.answer.catch(() => {});
     close();
-    const { stored } = await this.asks.write(resourceQuota.type, key, 'account', message, {});
+    const { stored } = await this.asks.write(
+      resourceQuota.type,
+      key,
+      'account',
+      { ...message, readsStateKey: true },
+      {},
+    );
     return { quota: stored.object, charged: chargesOf(stored.object) };
   }
 }

@@ -36,4 +36,6 @@ export interface QuotaAccounting {
   readonly count?: QuotaUsage;
   readonly settled?: readonly SettledCharge[];
   readonly charges?: readonly Charge[];
+  /** The sender reads `troupe.kubernetes.io/charges`. Earlier versions do not. */
+  readonly readsStateKey?: true;
 }

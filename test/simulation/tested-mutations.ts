@@ -192,6 +192,13 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: 'false',
   },
   {
+    name: "a quota's owner refunds its charges",
+    module: 'schemas/kinds/core/resource-quota.js',
+    test: 'unit/schemas/meta/state-annotations',
+    find: 'keepCharges(next, previous);',
+    replace: '',
+  },
+  {
     name: 'parsed objects never expire',
     module: 'runtime/views/parsed-ring.js',
     test: 'unit/runtime/views/parsed-ring',

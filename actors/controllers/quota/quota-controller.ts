@@ -70,7 +70,7 @@ export class QuotaController implements Controller {
     const retryMs = Math.min(RETRY_MS, nextMs - nowMs + 1);
     if (charges.size === 0 && deepEqual({ hard, used }, quota.status)) return again(retryMs);
     const seen = [...written, ...this.#seen(charges, usages)];
-    const { stored } = await client.account(key, { count: { hard, used, seen } });
+    const { stored } = await client.account(key, { count: { hard, used, seen }, readsStateKey: true });
     return again(chargesOf(stored.object).size > 0 ? Math.min(CHARGED_MS, retryMs) : retryMs);
   }
 

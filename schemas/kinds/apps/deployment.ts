@@ -22,6 +22,10 @@ import {
   templateColumns,
   templateWarnings,
 } from '../pod/workload-template.js';
+import { withState } from '../../meta/state-annotations.js';
+import { COMPLETED_PODS } from '../../stacks/pod-settings.js';
+import { stackAnnotations } from '../../stacks/stack-labels.js';
+import { REVISION_TIME } from '../../workloads/revision-time.js';
 
 type DeploymentInput = DefaultedObject<IDeployment>;
 
@@ -108,6 +112,13 @@ function validateStatusUpdate({ status = {} }: DeploymentInput, previous: Deploy
   return errors;
 }
 
+/** `kubectl rollout undo` copies all annotations that it does not know from the ReplicaSet. */
+const NO_REPLICA_SET_STATE = {
+  [REVISION_TIME]: undefined,
+  [stackAnnotations.dataNode]: undefined,
+  [COMPLETED_PODS]: undefined,
+};
+
 export const deployment = defineKind<DeploymentInput>({
   group: 'apps',
   version: 'v1',
@@ -125,6 +136,7 @@ export const deployment = defineKind<DeploymentInput>({
   },
   prepareForUpdate(next, previous) {
     next.status = previous.status;
+    next.metadata = withState(next.metadata, NO_REPLICA_SET_STATE);
   },
   prepareForStatusUpdate(next, previous) {
     next.spec = previous.spec;

@@ -13,6 +13,7 @@ import { canonicalizeResources, type ResourceList } from '../pod/pod-resource-de
 import { checkScopes } from './quota-scopes.js';
 import { checkResourceName, isQuotaResource, isWholeResource } from '../resource-names.js';
 import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
+import { keepCharges } from '../quota/charges.js';
 
 type ResourceQuotaInput = InputObject<IResourceQuota>;
 
@@ -87,6 +88,10 @@ export const resourceQuota = defineKind<ResourceQuotaInput>({
     object.status = {};
   },
   ...STATUS_SUBRESOURCE_RULES,
+  prepareForUpdate(next, previous) {
+    STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
+    keepCharges(next, previous);
+  },
   validate,
   validateUpdate,
   validateStatusUpdate({ status = {} }) {

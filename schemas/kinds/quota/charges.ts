@@ -10,8 +10,12 @@ import type { KubeObject } from '../../meta/object.js';
 import { addQuantities, compareQuantities, excessOf, isQuantity, sumQuantities } from '../../meta/quantity.js';
 import { type ResourceQuota, enforcedLimitsOf, typeOfResource } from './quota-usage.js';
 import type { Amounts } from './usage.js';
+import { STATE_PREFIX, withState } from '../../meta/state-annotations.js';
 
-export const CHARGES_ANNOTATION = 'quota.troupe.dev/charges';
+const CHARGES = `${STATE_PREFIX}charges`;
+/** Processes of earlier versions look for their charges under this key. */
+const LEGACY_KEY = 'quota.troupe.dev/charges';
+export const CHARGES_ANNOTATIONS: readonly string[] = [CHARGES, LEGACY_KEY];
 
 interface Pending {
   readonly atMs: number;
@@ -22,14 +26,15 @@ interface Pending {
 
 /** Returns the pending charges by id, oldest first. Invalid annotation contents are ignored. */
 export function chargesOf({ metadata }: KubeObject): Map<string, Pending> {
-  const text = metadata.annotations?.[CHARGES_ANNOTATION];
-  if (text === undefined) return new Map();
+  return new Map(CHARGES_ANNOTATIONS.flatMap((key) => parseCharges(metadata.annotations?.[key])));
+}
+
+function parseCharges(text: string | undefined): [string, Pending][] {
+  if (text === undefined) return [];
   try {
-    return new Map(
-      Object.entries(JSON.parse(text) as Record<string, Pending>).filter(([, charge]) => isPending(charge)),
-    );
+    return Object.entries(JSON.parse(text) as Record<string, Pending>).filter(([, charge]) => isPending(charge));
   } catch {
-    return new Map();
+    return [];
   }
 }
 
@@ -93,7 +98,7 @@ export function applyAccounting(quota: ResourceQuota, message: QuotaAccounting, 
   }
   const next = {
     ...quota,
-    metadata: withCharges(quota.metadata, pending),
+    metadata: withCharges(quota.metadata, pending, message.readsStateKey ? CHARGES : LEGACY_KEY),
     status: { ...quota.status, ...(hard && { hard, used }) },
   };
   return deepEqual(next, quota) ? quota : next;
@@ -116,12 +121,17 @@ function withPending({ used }: QuotaUsage, pending: ReadonlyMap<string, Pending>
 }
 
 /** Drops the oldest charges if there are too many. They are the most likely to be stored and counted already. */
-function withCharges(metadata: KubeObject['metadata'], pending: ReadonlyMap<string, Pending>): KubeObject['metadata'] {
-  const { [CHARGES_ANNOTATION]: _, ...others } = metadata.annotations ?? {};
+function withCharges(
+  metadata: KubeObject['metadata'],
+  pending: ReadonlyMap<string, Pending>,
+  key: string,
+): KubeObject['metadata'] {
   const kept = [...pending].slice(-limits.chargesMax);
-  const annotations =
-    kept.length > 0 ? { ...others, [CHARGES_ANNOTATION]: JSON.stringify(Object.fromEntries(kept)) } : others;
-  if (Object.keys(annotations).length > 0) return { ...metadata, annotations };
-  const { annotations: __, ...rest } = metadata;
-  return rest;
+  const text = kept.length > 0 ? JSON.stringify(Object.fromEntries(kept)) : undefined;
+  return withState(metadata, { [LEGACY_KEY]: undefined, [CHARGES]: undefined, [key]: text });
+}
+
+/** Keeps the charges on `next`, in place. Otherwise a client that replaces the annotations would refund them. */
+export function keepCharges(next: { metadata: KubeObject['metadata'] }, previous: typeof next): void {
+  next.metadata = withState(next.metadata, { [CHARGES]: previous.metadata.annotations?.[CHARGES] });
 }

@@ -1,5 +1,5 @@
 /** Determines which scheduled time of a CronJob is due. Pure. */
-import { SCHEDULED_SINCE } from '../../../../schemas/kinds/batch/scheduled-since.js';
+import { scheduledSinceOf } from '../../../../schemas/kinds/batch/scheduled-since.js';
 import type { Schedule } from '../../../../schemas/kinds/batch/cron-schedule.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import { type CronEvent, type CronObservation, normal, warning } from './cron-plan.js';
@@ -41,8 +41,8 @@ const TOO_MANY = 'too many missed start times. Set or decrease .spec.startingDea
 
 /** Returns the time after which runs are due. A changed schedule applies only from the time of the change. */
 function countedFromMs({ cronJob, firstStartMs, nowMs }: CronObservation, lastMs: number | undefined): number {
-  const { creationTimestamp, annotations } = cronJob.metadata;
-  const sinceMs = parseTime(annotations?.[SCHEDULED_SINCE] ?? '') || 0;
+  const { creationTimestamp } = cronJob.metadata;
+  const sinceMs = parseTime(scheduledSinceOf(cronJob.metadata) ?? '') || 0;
   // A time in the future was recorded while the clock was ahead: only a run that is due just now is started.
   const past = (timeMs: number) => (timeMs > nowMs + MINUTE_MS ? nowMs - MINUTE_MS : timeMs);
   return Math.max(lastMs ?? past(parseTime(creationTimestamp)), past(sinceMs), past(firstStartMs));

@@ -1,7 +1,7 @@
 /** Removes from an object what only the hub has assigned, so that each member assigns its own. Pure. */
 import { FEDERATED_LABEL, PERMITTED_CLUSTERS_ANNOTATION } from '../../../../schemas/federation/federated-namespace.js';
 import { type Manifest, REMOVAL_ANNOTATION } from '../../../../schemas/federation/work.js';
-import { CHARGES_ANNOTATION } from '../../../../schemas/kinds/quota/charges.js';
+import { CHARGES_ANNOTATIONS } from '../../../../schemas/kinds/quota/charges.js';
 import { readManagedFields } from '../../../../schemas/meta/canonical.js';
 import type { Job, Service } from '../../../../schemas/meta/object.js';
 import type { StoredObject } from '../../../../schemas/meta/stored-object.js';
@@ -11,7 +11,7 @@ const HUB_LABELS = [FEDERATED_LABEL, 'controller-uid', 'batch.kubernetes.io/cont
 const HUB_ANNOTATIONS = [
   'kubectl.kubernetes.io/last-applied-configuration',
   'deprecated.daemonset.template.generation',
-  CHARGES_ANNOTATION,
+  ...CHARGES_ANNOTATIONS,
   PERMITTED_CLUSTERS_ANNOTATION,
   REVISION,
   // An object that was exported from a member may have it, and it would change the meaning of a tombstone.

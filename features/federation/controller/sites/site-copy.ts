@@ -1,7 +1,7 @@
 /** Turns an object, as it is rendered for one site, into that site's copy. Pure. */
 import { CLAIM_TYPE, COPY_OF_ANNOTATION, copyNameOf } from '../../../../schemas/federation/site-copies.js';
 import type { Manifest } from '../../../../schemas/federation/work.js';
-import { CHARGES_ANNOTATION } from '../../../../schemas/kinds/quota/charges.js';
+import { CHARGES_ANNOTATIONS } from '../../../../schemas/kinds/quota/charges.js';
 import { UNDELETE } from '../../../../schemas/messages/deleted-volumes.js';
 import { cloneJson } from '../../../../schemas/meta/clone.js';
 import type { KubeObject, ObjectMeta, PodSpec } from '../../../../schemas/meta/object.js';
@@ -92,7 +92,7 @@ export function siteCopyOf(type: string, manifest: Manifest, site: string, hasCo
 
 /** Annotations that the cluster's own controllers and plugins put on a copy. */
 const isAssigned = (annotation: string): boolean =>
-  annotation === CHARGES_ANNOTATION ||
+  CHARGES_ANNOTATIONS.includes(annotation) ||
   annotation === UNDELETE ||
   /^(deprecated\.daemonset\.|(deployment|pv|volume|volume\.beta)\.kubernetes\.io\/)/.test(annotation);
 
