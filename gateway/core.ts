@@ -31,6 +31,8 @@ import { withWarnings } from './warnings.js';
 import { contain } from '../runtime/containment/containment.js';
 import { requestWork } from './request-work.js';
 import { isLongRunning } from './fairness/estimate-seats.js';
+import { disabledBundleError, withBundles } from './verbs/definition-requests.js';
+import { CRD_TYPE } from '../schemas/custom/definition.js';
 
 /** An authorized request with its resource and verb resolved. */
 interface Routed {
@@ -231,10 +233,13 @@ export class ApiServer implements RequestHandler {
     const definition = this.deps.catalog.byResource(path.group, path.version, path.resource);
     const offered = definition ? undefined : this.deps.offered?.ensureDefined(path);
     if (offered) return offered.then(() => this.#actionFor(user, request, path, query, warnings));
-    if (!definition) throw this.#isBuiltIn(path) ? new UnknownPathError() : new NoPageError();
+    if (!definition) throw this.#notServed(path);
     const own = actionOf(definition, request.method, path, query);
     if (own.name !== 'watch' && !isLongRunning(path)) checkTimeout(query);
-    const action = this.deps.federation?.actionFor(definition, path, own) ?? own;
+    const action =
+      definition.type === CRD_TYPE && this.deps.offered
+        ? { ...own, run: withBundles(own.run, own.name) }
+        : (this.deps.federation?.actionFor(definition, path, own) ?? own);
     const call = {
       deps: this.deps,
       request,
@@ -249,6 +254,13 @@ export class ApiServer implements RequestHandler {
     return isStored
       ? { call, action }
       : this.#versions.withVersion(call).then((through) => ({ call: through, action }));
+  }
+
+  #notServed(path: ResourcePath): StatusError {
+    const [{ offered, catalog }, type] = [this.deps, `${path.resource}.${path.group}`];
+    const bundle = offered?.bundleOf(type);
+    if (bundle && !offered?.isEnabled(bundle) && !catalog.customType(type)) return disabledBundleError(type, bundle);
+    return this.#isBuiltIn(path) ? new UnknownPathError() : new NoPageError();
   }
 
   #isBuiltIn({ group, version }: ResourcePath): boolean {

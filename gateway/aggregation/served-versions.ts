@@ -1,5 +1,5 @@
 /** Merges local and aggregated group versions, in order of preference. */
-import type { GroupVersion } from '../../runtime/kinds/kind-catalog.js';
+import { type GroupVersion, isOwnGroup } from '../../runtime/kinds/kind-catalog.js';
 import type { RemoteApi } from '../../runtime/aggregation/remote-api.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { byPreference } from '../../schemas/meta/version-order.js';
@@ -9,7 +9,7 @@ export interface ServedVersion extends GroupVersion {
   readonly remote?: RemoteApi;
 }
 
-/** Kubernetes' priorities for custom resources. Built-in groups come first, in their own order. */
+/** Kubernetes' priorities for custom resources. Built-in groups come first, in their own order, and Troupe's last. */
 const CUSTOM = { group: 1_000, version: 100 };
 const BUILT_IN = Number.MAX_SAFE_INTEGER;
 
@@ -26,6 +26,7 @@ const isCustom = ({ kinds }: GroupVersion): boolean => kinds.some(({ custom }) =
 function priorityOf(entry: ServedVersion, of: keyof typeof CUSTOM): number {
   const { remote } = entry;
   if (remote) return of === 'group' ? remote.groupPriority : remote.versionPriority;
+  if (of === 'group' && isCustom(entry) && isOwnGroup(entry.group)) return 0;
   return isCustom(entry) ? CUSTOM[of] : BUILT_IN;
 }
 

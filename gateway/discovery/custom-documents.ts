@@ -73,21 +73,20 @@ export class CustomDocuments {
   }
 
   /** Merges built-in, custom and aggregated kinds. Returns undefined if the prebuilt document is already complete. */
-  v2(others: readonly DocumentPart[]): Promise<OpenApiDocument> | undefined {
-    const { kinds } = this.catalog;
-    const custom = kinds.filter((kind) => kind.custom);
+  v2(others: readonly DocumentPart[], offered: readonly KindDefinition[] = []): Promise<OpenApiDocument> | undefined {
+    const custom = this.#customKinds(offered);
     if (custom.length === 0 && others.length === 0) return undefined;
-    if (this.#whole?.kinds !== kinds || !isSame(this.#whole.others, others))
-      this.#whole = { kinds, others, document: mergeDocuments([contentsOf(custom, 2), ...others]) };
+    if (!this.#whole || !isSame(this.#whole.kinds, custom) || !isSame(this.#whole.others, others))
+      this.#whole = { kinds: custom, others, document: mergeDocuments([contentsOf(custom, 2), ...others]) };
     return this.#whole.document;
   }
 
   /**
    * Like `v2`, in protobuf. Appending is enough, because both protobuf messages and gzip members can be concatenated.
    */
-  v2Protobuf(others: readonly DocumentPart[]): OpenApiDocument | undefined {
+  v2Protobuf(others: readonly DocumentPart[], offered: readonly KindDefinition[] = []): OpenApiDocument | undefined {
     const base = openApiDocument('v2.protobuf');
-    const custom = this.catalog.kinds.filter((kind) => kind.custom);
+    const custom = this.#customKinds(offered);
     if (!base || (custom.length === 0 && others.length === 0)) return base;
     const parts = [
       base,
@@ -99,6 +98,11 @@ export class CustomDocuments {
       hash: hashOf(...parts.map(({ hash }) => hash)),
       size: parts.reduce((sum, { size }) => sum + size, 0),
     };
+  }
+
+  #customKinds(offered: readonly KindDefinition[]): readonly KindDefinition[] {
+    const served = this.catalog.kinds.filter((kind) => kind.custom);
+    return [...served, ...offered.filter(({ type }) => !served.some((kind) => kind.type === type))];
   }
 
   #protobufOf(kind: KindDefinition): OpenApiDocument {

@@ -56,6 +56,8 @@ export const isPublic = (method: string, path: string): boolean => method === 'G
 export class Discovery {
   /** Cached bodies by path and format. Cleared when the served kinds change. */
   readonly #bodies = new Map<string, Etagged>();
+  /** What `#bodies` describes. Switching a bundle changes it without a notification. */
+  #described: unknown;
   readonly #documents: CustomDocuments;
   readonly #apis: ServedApis;
   readonly #fixed: ReadonlyMap<string, Page>;
@@ -86,6 +88,7 @@ export class Discovery {
     const [, endpoint, check] = /^\/(healthz|livez|readyz)(?:\/(.*?))?\/?$/.exec(path) ?? [];
     if (endpoint)
       return this.#read(request) && this.health.answer(endpoint as HealthEndpoint, check || undefined, query);
+    if (this.#bodies.size > 0 && this.#described !== this.catalog.groupVersions) this.#bodies.clear();
     const clean = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
     const fixed = this.#fixed.get(clean);
     if (fixed) return this.#read(request) && fixed(request);
@@ -102,7 +105,16 @@ export class Discovery {
       ['/metrics/slis', async () => metricsResponse(await this.health.results.text())],
       ['/api', (request) => this.#root(request, '/api')],
       ['/apis', (request) => this.#root(request, '/apis')],
-      ['/openapi/v2', async (request) => openApiV2(request, this.#documents, await this.#apis.openApiParts())],
+      [
+        '/openapi/v2',
+        async (request) =>
+          openApiV2(
+            request,
+            this.#documents,
+            await this.#apis.openApiParts(),
+            await this.others.offered?.describeMissing(),
+          ),
+      ],
       ['/openapi/v3', async (request) => openApiV3Index(request, this.#documents, await this.#apis.openApiUrls())],
       ['/version', () => jsonResponse(200, this.version)],
     ]);
@@ -127,6 +139,7 @@ export class Discovery {
     let body = this.#bodies.get(key);
     if (!body) {
       body = new Etagged(Buffer.from(`${JSON.stringify(make())}\n`));
+      if (this.#bodies.size === 0) this.#described = this.catalog.groupVersions;
       this.#bodies.set(key, body);
     }
     return body;

@@ -40,6 +40,11 @@ function storageVersionHash({ group, version, kind }: KindDefinition): string {
   return createHash('sha256').update(`${group}/${version}/${kind}`).digest().subarray(0, 8).toString('base64');
 }
 
+/** A bundled type that is not stored yet is only among the group versions. */
+const storageKindOf = (catalog: KindCatalog, { type }: KindDefinition): KindDefinition | undefined =>
+  catalog.byType(type) ??
+  catalog.groupVersions.flatMap(({ kinds }) => kinds).find((kind) => kind.type === type && !kind.conversion);
+
 function rowsOf(catalog: KindCatalog, definition: KindDefinition): object[] {
   const { plural, singular, namespaced, kind, shortNames, categories, stored } = definition;
   const main = {
@@ -50,7 +55,7 @@ function rowsOf(catalog: KindCatalog, definition: KindDefinition): object[] {
     verbs: verbsOf(catalog, definition),
     ...(shortNames.length > 0 ? { shortNames } : {}),
     ...(categories.length > 0 ? { categories } : {}),
-    ...(stored ? { storageVersionHash: storageVersionHash(catalog.byType(definition.type) ?? definition) } : {}),
+    ...(stored ? { storageVersionHash: storageVersionHash(storageKindOf(catalog, definition) ?? definition) } : {}),
   };
   const subresources = servedSubresources(definition).map((sub) => ({
     name: `${plural}/${sub.name}`,

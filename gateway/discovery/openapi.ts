@@ -10,6 +10,7 @@ import { bytesResponse, JSON_TYPE, jsonResponse } from '../respond.js';
 import type { CustomDocuments } from './custom-documents.js';
 import type { DocumentPart } from './document-part.js';
 import { isUnchanged } from './etagged.js';
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
 
 const unpack = promisify(gunzip);
 const NOTHING = new Uint8Array(0);
@@ -42,20 +43,21 @@ async function documentResponse(
 
 /**
  * Serves protobuf if the client accepts it: kubectl validates a `kind: List` against this document and accepts no other
- * format. `others` holds the parts from aggregated APIs.
+ * format. `others` holds the parts from aggregated APIs, and `offered` the bundled kinds that are not stored yet.
  */
 export async function openApiV2(
   request: ApiRequest,
   custom: CustomDocuments,
   others: readonly DocumentPart[],
+  offered?: readonly KindDefinition[],
 ): Promise<ApiResponse> {
   const { accept } = request.headers;
   const types = typeof accept === 'string' ? mediaRanges(accept).map(({ type }) => type) : [];
   const protobuf =
-    types.some((type) => type === V2_PROTOBUF_ASKED || type === V2_PROTOBUF) && custom.v2Protobuf(others);
+    types.some((type) => type === V2_PROTOBUF_ASKED || type === V2_PROTOBUF) && custom.v2Protobuf(others, offered);
   if (protobuf) return documentResponse(request, protobuf, {}, V2_PROTOBUF);
   checkAccept(request);
-  const document = (await custom.v2(others)) ?? openApiDocument('v2');
+  const document = (await custom.v2(others, offered)) ?? openApiDocument('v2');
   if (!document) throw new UnknownPathError();
   return documentResponse(request, document, {});
 }

@@ -11,6 +11,8 @@ import { gatewayApiNames } from './gateway-api-names.js';
 
 /** CRDs of one API group that are installed together. */
 export interface Bundle {
+  /** One of `BUNDLE_NAMES`. */
+  readonly name: string;
   /** The subject of an error message. */
   readonly title: string;
   /** The CRDs as discovery lists them. They need no schemas. */
@@ -30,6 +32,7 @@ const VERSION = 'v1.6.3';
 const NOTE = 'gateway.networking.k8s.io/';
 
 const gatewayApi: Bundle = {
+  name: 'gateway-api',
   title: 'the Gateway API',
   names: gatewayApiNames,
   isOurs: ({ metadata: { annotations = {} } }) =>
@@ -43,7 +46,11 @@ const gatewayApi: Bundle = {
   },
 };
 
+const nameOf = ({ spec }: CustomResourceDefinition): string =>
+  spec.names.kind === 'ServiceExport' ? 'multicluster-services' : spec.group.split('.')[0]!;
+
 const ownBundle = (definitions: readonly CustomResourceDefinition[]): Bundle => ({
+  name: nameOf(definitions[0]!),
   title: `the API group ${definitions[0]!.spec.group}`,
   names: definitions,
   isOurs: () => true,

@@ -12,10 +12,16 @@ interface Named {
   /** The first is the storage version. */
   readonly versions?: readonly string[];
   readonly hasStatus?: false;
+  readonly labels?: Record<string, string>;
 }
 
 const all: readonly Named[] = [
-  { kind: 'BackendTLSPolicy', plural: 'backendtlspolicies', shortNames: ['btlspolicy'] },
+  {
+    kind: 'BackendTLSPolicy',
+    plural: 'backendtlspolicies',
+    shortNames: ['btlspolicy'],
+    labels: { [`${GATEWAY_GROUP}/policy`]: 'Direct' },
+  },
   {
     kind: 'GatewayClass',
     plural: 'gatewayclasses',
@@ -48,10 +54,11 @@ export const gatewayApiNames: readonly CustomResourceDefinition[] = all.map(
     scope = 'Namespaced',
     versions = ['v1'],
     hasStatus = true,
+    labels,
   }): CustomResourceDefinition => ({
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `${plural}.${GATEWAY_GROUP}`, uid: '', resourceVersion: '', creationTimestamp: '' },
+    metadata: { name: `${plural}.${GATEWAY_GROUP}`, labels, uid: '', resourceVersion: '', creationTimestamp: '' },
     spec: {
       group: GATEWAY_GROUP,
       scope,

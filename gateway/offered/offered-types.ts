@@ -1,7 +1,7 @@
 /**
- * Installs the bundled CRDs of an API group on first use. Discovery lists the types from the start, but a cluster that
- * never requests them keeps nothing in its store or in memory. If a user installs another version or channel, the
- * bundled CRDs are never added to it.
+ * Makes each enabled bundle of CRDs appear installed from the start. Discovery and OpenAPI v2 describe it without the
+ * store. Any other request that could show a difference first stores its CRDs, so until then it costs no memory. If a
+ * user installs another version or channel, the bundled CRDs are never added to it.
  */
 import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
@@ -14,6 +14,7 @@ import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { customResourceDefinition } from '../../schemas/custom/custom-resource-definition.js';
 import type { Bundle } from './bundles.js';
 import { updateSchemas } from './update-schemas.js';
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
 
 export interface OfferedTypesDependencies {
   readonly catalog: KindCatalog;
@@ -22,14 +23,23 @@ export interface OfferedTypesDependencies {
   readonly clock: Clock;
 }
 
+interface Installation {
+  readonly stored: Promise<unknown>;
+  readonly served: Promise<void>;
+}
+
 interface OfferedPath {
   readonly group: string;
   readonly version: string;
   readonly resource?: string;
 }
 
-/** The timeout for the new CRDs to be served, which usually takes a second or two. */
-const SERVED_WITHIN_MS = 15_000;
+/** The timeout for the new CRDs to be served, which usually takes a second or two. Requests may take a minute. */
+const SERVED_WITHIN_MS = 55_000;
+/** A request for the CRDs themselves waits less, because it can be answered even if no controller establishes them. */
+const ESTABLISHED_WITHIN_MS = 10_000;
+/** How long a deleted CRD stays absent, so that a client that waits for the deletion sees it. */
+const DELETED_FOR_MS = 30_000;
 const CHECK_INTERVAL_MS = 20;
 
 /**
@@ -42,16 +52,87 @@ function missingOf(bundle: Bundle, defined: ReadonlyMap<string, CustomType>) {
   return isOurs ? bundle.names.filter(({ metadata }) => !defined.get(metadata.name)?.served.length) : [];
 }
 
+const servedKindsOf = (definition: CustomResourceDefinition): readonly KindDefinition[] =>
+  customKinds(definition).filter(({ version }) =>
+    definition.spec.versions.some(({ name, served }) => served && name === version),
+  );
+
 export class OfferedTypes {
   /** The installations in progress. */
-  readonly #defining = new Map<Bundle, Promise<void>>();
+  readonly #defining = new Map<Bundle, Installation>();
+  readonly #deletedMs = new Map<Bundle, number>();
+  /** The kinds, with their schemas, of the bundles that are not installed. */
+  readonly #described = new Map<Bundle, readonly KindDefinition[]>();
+  #enabled: readonly Bundle[] = [];
 
   constructor(
     private readonly deps: OfferedTypesDependencies,
     private readonly bundles: readonly Bundle[],
   ) {
-    deps.catalog.offer((defined) => bundles.flatMap((bundle) => missingOf(bundle, defined)).flatMap(customKinds));
+    this.setDisabled([]);
     updateSchemas(deps, bundles);
+    deps.catalog.onChange((type) => {
+      const bundle = this.bundleOf(type);
+      if (!bundle) return;
+      this.#described.delete(bundle);
+      if (!deps.catalog.customType(type)) this.#deletedMs.set(bundle, deps.clock.monotonic());
+    });
+  }
+
+  /** CRDs that are already stored stay served. */
+  setDisabled(names: readonly string[]): void {
+    const enabled = this.bundles.filter(({ name }) => !names.includes(name));
+    if (enabled.length === this.#enabled.length && enabled.every((bundle) => this.isEnabled(bundle))) return;
+    this.#enabled = enabled;
+    this.deps.catalog.offer((defined) => enabled.flatMap((bundle) => missingOf(bundle, defined)).flatMap(customKinds));
+  }
+
+  isEnabled(bundle: Bundle): boolean {
+    return this.#enabled.includes(bundle);
+  }
+
+  /** Returns the bundle, enabled or not, that has a CRD of this name. */
+  bundleOf(type: string): Bundle | undefined {
+    return this.bundles.find(({ names }) => names.some(({ metadata }) => metadata.name === type));
+  }
+
+  /** Returns the kinds that are offered but not served yet, with their schemas. Stores nothing. */
+  async describeMissing(): Promise<readonly KindDefinition[]> {
+    const kinds: KindDefinition[] = [];
+    for (const bundle of this.#enabled) {
+      if (missingOf(bundle, this.deps.catalog.customTypes).length === 0) continue;
+      const described = this.#described.get(bundle) ?? (await this.#loadMissing(bundle)).flatMap(servedKindsOf);
+      this.#described.set(bundle, described);
+      kinds.push(...described);
+    }
+    return kinds;
+  }
+
+  /** Installs the bundles that have a wanted CRD. Returns a message for each that could not be stored. */
+  async ensureStored(isWanted: (definition: CustomResourceDefinition) => boolean): Promise<readonly string[]> {
+    const { catalog, clock } = this.deps;
+    const isDue = (bundle: Bundle): boolean =>
+      clock.monotonic() >= (this.#deletedMs.get(bundle) ?? Number.NEGATIVE_INFINITY) + DELETED_FOR_MS &&
+      missingOf(bundle, catalog.customTypes).some(({ metadata }) => !catalog.customType(metadata.name));
+    const wanted = this.#enabled.filter(
+      (bundle) => (this.#defining.has(bundle) || isDue(bundle)) && bundle.names.some(isWanted),
+    );
+    const failures = await Promise.all(
+      wanted.map((bundle) =>
+        this.#waitBriefly(this.#ensure(bundle)!).then(
+          () => [],
+          (error: Error) => [`failed to install the CRDs of ${bundle.title}: ${error.message}`],
+        ),
+      ),
+    );
+    return failures.flat();
+  }
+
+  async #waitBriefly({ stored, served }: Installation): Promise<void> {
+    await stored;
+    const { promise: timeout, resolve } = Promise.withResolvers<void>();
+    const timer = this.deps.clock.after(ESTABLISHED_WITHIN_MS, resolve);
+    await Promise.race([served, timeout]).finally(() => timer.cancel());
   }
 
   /**
@@ -62,23 +143,34 @@ export class OfferedTypes {
     const isWanted = ({ spec }: CustomResourceDefinition) =>
       spec.group === group &&
       (resource === undefined ? spec.versions.some(({ name }) => name === version) : spec.names.plural === resource);
-    const pending = this.bundles.flatMap((bundle) => (bundle.names.some(isWanted) && this.#ensure(bundle)) || []);
+    const pending = this.#enabled.flatMap(
+      (bundle) => (bundle.names.some(isWanted) && this.#ensure(bundle)?.served) || [],
+    );
     return pending.length > 0 ? Promise.all(pending) : undefined;
   }
 
-  #ensure(bundle: Bundle): Promise<void> | undefined {
+  #ensure(bundle: Bundle): Installation | undefined {
     if (!this.#defining.has(bundle) && missingOf(bundle, this.deps.catalog.customTypes).length > 0) {
-      const defining = this.#define(bundle).finally(() => this.#defining.delete(bundle));
-      this.#defining.set(bundle, defining);
+      const stored = this.#store(bundle);
+      const served = stored
+        .then((types) => this.#waitUntilServed(bundle, types))
+        .finally(() => this.#defining.delete(bundle));
+      served.catch(() => {}); // A request may wait only for `stored`.
+      this.#defining.set(bundle, { stored, served });
     }
     return this.#defining.get(bundle);
   }
 
-  async #define(bundle: Bundle): Promise<void> {
-    const { catalog, caches, client, clock } = this.deps;
+  async #loadMissing(bundle: Bundle): Promise<readonly CustomResourceDefinition[]> {
     const definitions = await bundle.load();
-    const missing = new Set(missingOf(bundle, catalog.customTypes).map(({ metadata }) => metadata.name));
-    const drafts = definitions.filter(({ metadata }) => missing.has(metadata.name));
+    const missing = new Set(missingOf(bundle, this.deps.catalog.customTypes).map(({ metadata }) => metadata.name));
+    return definitions.filter(({ metadata }) => missing.has(metadata.name));
+  }
+
+  /** Returns the names of the CRDs that were missing. */
+  async #store(bundle: Bundle): Promise<readonly string[]> {
+    const { client } = this.deps;
+    const drafts = await this.#loadMissing(bundle);
     await Promise.all(
       drafts.map((draft) =>
         client.create(customResourceDefinition.type, draft).catch((error: unknown) => {
@@ -86,9 +178,14 @@ export class OfferedTypes {
         }),
       ),
     );
+    return drafts.map(({ metadata }) => metadata.name);
+  }
+
+  async #waitUntilServed(bundle: Bundle, types: readonly string[]): Promise<void> {
+    const { catalog, caches, clock } = this.deps;
     const end = clock.monotonic() + SERVED_WITHIN_MS;
     const isServed = (type: string) => (catalog.customType(type)?.served.length ?? 0) > 0;
-    while (![...missing].every(isServed)) {
+    while (!types.every(isServed)) {
       if (clock.monotonic() > end) throw new ServiceUnavailableError(`${bundle.title} is not served yet: try again`);
       await sleep(clock, CHECK_INTERVAL_MS);
     }

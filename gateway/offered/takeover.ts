@@ -15,7 +15,7 @@ import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { headerOf } from '../api-request.js';
-import { aboutCall, type ResourceCall, type Verb } from '../resource-call.js';
+import { aboutCall, type GatewayDependencies, type ResourceCall, type Verb } from '../resource-call.js';
 
 const OWN_CLASS = 'troupe';
 
@@ -23,19 +23,29 @@ const OWN_CLASS = 'troupe';
 export const mayTakeOver = ({ definition }: Pick<ResourceCall, 'definition'>, name: string | undefined): boolean =>
   definition.type === customResourceDefinition.type && isUpstreamDefinitionName(name);
 
-/** Returns the stored CRD if it is a bundled one without objects, apart from Troupe's own GatewayClass. */
-async function unusedDefinition({ deps }: ResourceCall, name: string): Promise<KubeObject | undefined> {
+export const isHelm = ({ request }: ResourceCall): boolean => /^helm\b/i.test(headerOf(request, 'user-agent') ?? '');
+
+type Readers = Pick<GatewayDependencies, 'caches' | 'catalog'>;
+
+/** Returns the stored CRD if only Troupe has written it. */
+export async function bundledDefinition(deps: Readers, name: string): Promise<KubeObject | undefined> {
   const definitions = await deps.caches.of(customResourceDefinition.type);
   await definitions.fresh();
   const entry = definitions.get(name);
   if (!entry || entry.object.metadata.deletionTimestamp) return undefined;
-  if (!isBundledDefinition(entry.object, parseManagedFields(readManagedFields(entry.bytes)))) return undefined;
-  const isEstablished = (entry.object['status']?.conditions ?? []).length > 0;
-  if (!deps.catalog.customType(name)) return isEstablished ? undefined : entry.object;
+  return isBundledDefinition(parseManagedFields(readManagedFields(entry.bytes))) ? entry.object : undefined;
+}
+
+/** Returns the stored CRD if it is a bundled one without objects, apart from Troupe's own GatewayClass. */
+export async function unusedDefinition(deps: Readers, name: string): Promise<KubeObject | undefined> {
+  const stored = await bundledDefinition(deps, name);
+  if (!stored) return undefined;
+  const isEstablished = (stored['status']?.conditions ?? []).length > 0;
+  if (!deps.catalog.customType(name)) return isEstablished ? undefined : stored;
   const objects = await deps.caches.of(name);
   await objects.fresh();
   const ownCount = name === gatewayClassFeed.type && objects.get(OWN_CLASS) ? 1 : 0;
-  return objects.size === ownCount ? entry.object : undefined;
+  return objects.size === ownCount ? stored : undefined;
 }
 
 /**
@@ -45,8 +55,8 @@ async function unusedDefinition({ deps }: ResourceCall, name: string): Promise<K
 export const hiddenFromHelm =
   (get: Verb): Verb =>
   async (call) => {
-    const isHelm = /^helm\b/i.test(headerOf(call.request, 'user-agent') ?? '');
-    if (isHelm && (await unusedDefinition(call, call.path.name ?? ''))) throw new NotFoundError(aboutCall(call));
+    if (isHelm(call) && (await unusedDefinition(call.deps, call.path.name ?? '')))
+      throw new NotFoundError(aboutCall(call));
     return get(call);
   };
 
@@ -54,7 +64,7 @@ export const hiddenFromHelm =
 export const asTakeover =
   (write: Verb): Verb =>
   async (call) =>
-    write((await unusedDefinition(call, call.path.name ?? '')) ? { ...call, isTakeover: true } : call);
+    write((await unusedDefinition(call.deps, call.path.name ?? '')) ? { ...call, isTakeover: true } : call);
 
 /** Creates the CRD, or replaces the unused bundled one of that name. Throws AlreadyExistsError for any other. */
 export async function createOrTakeOver(
@@ -66,7 +76,8 @@ export async function createOrTakeOver(
   try {
     return await client.create(definition.type, cloneJson(draft), options);
   } catch (error) {
-    const bundled = error instanceof AlreadyExistsError && (await unusedDefinition(call, draft.metadata.name ?? ''));
+    const bundled =
+      error instanceof AlreadyExistsError && (await unusedDefinition(call.deps, draft.metadata.name ?? ''));
     if (!bundled) throw error;
     const { uid, resourceVersion } = bundled.metadata;
     const object = { ...draft, metadata: { ...draft.metadata, uid, resourceVersion } } as KubeObject;

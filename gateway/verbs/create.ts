@@ -8,12 +8,15 @@ import type { ResourceCall } from '../resource-call.js';
 import { prepareNewIdentity } from './object-identity.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
 import { negotiateWrite, writtenResponse } from './written-response.js';
+import { prepareDefinition } from './definition-requests.js';
+import { CRD_TYPE } from '../../schemas/custom/definition.js';
 
 export async function create(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiateWrite(call);
   const options = writeOptionsOf(call.query, 'CreateOptions');
   const draft = decodeBody(call, call.definition, options.fieldValidation) as Draft;
   prepareNewIdentity(call, draft);
+  if (call.definition.type === CRD_TYPE) await prepareDefinition(call, 'create', draft.metadata.name ?? '');
   const { resourceVersion } = draft.metadata;
   const write = { ...options, fieldManager: fieldManagerOf(call) };
   // In Kubernetes it is the storage that rejects this: after admission and validation, and so never in a dry run.

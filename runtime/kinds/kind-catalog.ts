@@ -46,14 +46,17 @@ export class KindCatalog {
 
   /** The group versions that discovery lists, including those added by `offer`. */
   get groupVersions(): readonly GroupVersion[] {
-    const { kinds } = this.#currentIndex;
-    this.#groupVersions ??= groupByVersion([...kinds, ...this.#offered(this.#custom)]);
+    this.#groupVersions ??= groupByVersion([
+      ...this.builtIn,
+      ...[...this.kinds.slice(this.builtIn.length), ...this.#offered(this.#custom)].sort(compareKinds),
+    ]);
     return this.#groupVersions;
   }
 
   /** Registers types whose CRDs are created on first use. Until then they appear only in discovery. */
   offer(missing: (defined: ReadonlyMap<string, CustomType>) => readonly KindDefinition[]): void {
     this.#offered = missing;
+    this.#groupVersions = undefined;
   }
 
   /** Returns the storage version of a type. */
@@ -148,7 +151,12 @@ function buildIndex(
   };
 }
 
+export const isOwnGroup = (group: string): boolean => `.${group}`.endsWith('.troupe.dev');
+
+/** kubectl resolves an ambiguous name, such as `helmcharts`, to the first group. Troupe's must not shadow a user's. */
+const compareGroups = (a: string, b: string): number => Number(isOwnGroup(a)) - Number(isOwnGroup(b)) || compare(a, b);
+
 const compareKinds = (a: KindDefinition, b: KindDefinition): number =>
-  compare(a.group, b.group) || byPreference(a.version, b.version) || compare(a.plural, b.plural);
+  compareGroups(a.group, b.group) || byPreference(a.version, b.version) || compare(a.plural, b.plural);
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -14,6 +14,7 @@ import { loadTokenRules } from '../auth/token-flags.js';
 import type { TokenSources } from '../auth/token-sources.js';
 import type { Listen } from '../../features/feature.js';
 import { features } from '../features.js';
+import { parseBundleNames } from '../../schemas/custom/crd-bundles.js';
 
 export interface AccessControls extends TokenSources, Audit {
   /** Authenticating proxies that may identify users in request headers. */
@@ -23,6 +24,7 @@ export interface AccessControls extends TokenSources, Audit {
   /** What the features serve beside the API. */
   readonly listeners?: readonly (Listen | undefined)[];
   readonly pluginSelection?: PluginSelection | undefined;
+  readonly disabledBundles?: readonly string[];
   readonly tokenRules?: TokenRules | undefined;
 }
 
@@ -31,6 +33,7 @@ export async function loadAccessControls(flags: AccessFlags, context: ProcessCon
   const { authorizationConfig, requestheaderClientCaFile } = flags;
   return {
     pluginSelection: await loadPluginSelection(flags),
+    disabledBundles: parseBundleNames(flags.disableCrdBundles),
     tokenRules: await loadTokenRules(flags),
     ...(await loadAudit(flags, context)),
     ...(hasTokenSources(flags)

@@ -55,6 +55,7 @@ import { addProcessSeries } from '../process/process-series.js';
 import { bundles, queries } from './served-extensions.js';
 import type { GatewayParts } from '../../features/feature.js';
 import { features } from '../features.js';
+import { applyBundleSwitches } from './bundle-switches.js';
 
 export interface ApiAccess {
   readonly tokens: ServiceAccountTokens;
@@ -202,6 +203,14 @@ export class ApiServerFactory {
     await this.apis.start();
     await authorization?.follow(this.views, this.denials);
     await this.#loadRevocations(cleanups);
+    const { deps } = server.core.server;
+    const switches = {
+      ...deps,
+      offered: deps.offered!,
+      store: this.ports.store,
+      isSoleWriter: this.caches.isSoleWriter,
+    };
+    cleanups.push(await applyBundleSwitches(switches, facts.controls?.disabledBundles ?? []));
     const machineAddress = addressForPods();
     const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
     cleanups.push(() => server.stop(this.caches.isSoleWriter ? 0 : IDLE_GRACE_MS));

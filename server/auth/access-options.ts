@@ -6,6 +6,7 @@ import { type TokenFlags, tokenFlagValues } from './token-flags.js';
 
 export interface AccessFlags extends AdmissionFlags, AuditFlags, TeamDashboardFlags, TokenFlags {
   readonly authenticationConfig?: string;
+  readonly disableCrdBundles?: string;
   readonly tokenAuthFile?: string;
   readonly authenticationTokenWebhookConfigFile?: string;
   readonly authenticationTokenWebhookVersion?: 'v1' | 'v1beta1';
@@ -43,6 +44,7 @@ export function accessFlagValues(flags: AccessFlags): Readonly<Record<string, st
     '--requestheader-uid-headers': flags.requestheaderUidHeaders,
     '--requestheader-group-headers': flags.requestheaderGroupHeaders,
     '--requestheader-extra-headers-prefix': flags.requestheaderExtraHeadersPrefix,
+    '--disable-crd-bundles': flags.disableCrdBundles,
     ...teamDashboardFlagValues(flags),
     ...tokenFlagValues(flags),
     ...admissionFlagValues(flags),

@@ -1,6 +1,7 @@
 /** Defines the authentication, authorization, admission and audit flags. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { withTeamDashboardFlags } from './dashboard-flags.js';
+import { BUNDLE_NAMES, BUNDLES_FLAG, parseBundleNames } from '../../schemas/custom/crd-bundles.js';
 
 function parseCount(text: string): number {
   const number = Number(text);
@@ -27,6 +28,15 @@ export function withAdmissionFlags(command: Command): Command {
       '--admission-control-config-file <file>',
       'AdmissionConfiguration file with settings for admission plugins',
     );
+}
+
+export function withBundlesFlag(command: Command): Command {
+  const known: readonly string[] = BUNDLE_NAMES;
+  const help = `Comma-separated bundles of CRDs not to install: ${known.join(', ')} (see docs/reference/bundled-crds.md)`;
+  return command.option(`${BUNDLES_FLAG} <list>`, help, (text: string) => {
+    if (parseBundleNames(text).every((name) => known.includes(name))) return text;
+    throw new InvalidArgumentError(`The bundles are ${known.join(', ')}.`);
+  });
 }
 
 /** The parser of a repeatable flag. */
@@ -75,7 +85,7 @@ export function withAuditFlags(command: Command): Command {
 }
 
 export function withAccessFlags(command: Command): Command {
-  return withAuditFlags(withTokenFlags(withAdmissionFlags(withTeamDashboardFlags(command))))
+  return withAuditFlags(withTokenFlags(withAdmissionFlags(withBundlesFlag(withTeamDashboardFlags(command)))))
     .option('--authentication-config <file>', 'AuthenticationConfiguration file, for OpenID Connect (OIDC) issuers')
     .option('--token-auth-file <file>', 'Static token file, with one token,user,uid,"group1,group2" per line')
     .option('--authentication-token-webhook-config-file <file>', 'Kubeconfig of a token authentication webhook')

@@ -141,7 +141,7 @@ on('the tree leads from the Ingress to the pods, and a rollout can be paused and
     /Ingress\s+shop\s+shop\.example\.test\/v1\s+Service\s+api.*Deployment.*Revision 3.*api-\S+\s+Running/s,
   );
   t.deepEqual(await tab.accessibilityViolations(), []);
-  t.deepEqual((await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')).items, []);
+  t.deepEqual((await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions?storedOnly=true')).items, []);
   await tab.pressOn(page.getByRole('tab', { name: 'Overview' }), 'ArrowRight');
   await page.getByRole('region', { name: 'Changes in revision 3' }).getByText('api:2.0.0').waitFor();
   await press(tab, button(page, 'Pause'));

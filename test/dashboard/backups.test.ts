@@ -34,7 +34,7 @@ on('claims are shown without a backup, and looking installs no CRD', async (t, c
   t.regex(await run('backup', 'list'), /^Backups are not enabled.*shop\/db +NoBackup/s);
   t.regex(await run('doctor'), /backups: these claims are not backed up: shop\/cache, shop\/db/);
   t.notRegex(
-    JSON.stringify(await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')),
+    JSON.stringify(await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions?storedOnly=true')),
     /backup\.troupe/,
   );
 });

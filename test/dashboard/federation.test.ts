@@ -46,7 +46,7 @@ on('a cluster that is no hub has no link to the screen, and opening it installs 
   await tab.page.getByText('No members').waitFor();
   await tab.page.getByText('No Placements').waitFor();
   t.is(await tab.page.getByRole('navigation', { name: 'Screens' }).getByText('Federation').count(), 0);
-  t.deepEqual((await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')).items, []);
+  t.deepEqual((await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions?storedOnly=true')).items, []);
   await tab.go('/');
 });
 

@@ -76,7 +76,10 @@ for (const [user, tabOf] of Object.entries(users)) {
       ),
       reason,
     );
-    t.deepEqual((await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')).items, []);
+    t.deepEqual(
+      (await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions?storedOnly=true')).items,
+      [],
+    );
   });
 
   on(`${user} sees events beside rollouts, as plain text`, async (t, cluster) => {

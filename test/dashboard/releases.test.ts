@@ -75,7 +75,7 @@ on('the list downloads only the newest revision of each release, and installs no
   t.regex(await textOf(page), /‹U\+202E›gnp\.exe/);
   t.deepEqual(await tab.accessibilityViolations(), []);
   t.notRegex(
-    JSON.stringify(await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions')),
+    JSON.stringify(await cluster.get('/apis/apiextensions.k8s.io/v1/customresourcedefinitions?storedOnly=true')),
     /helmcharts/,
   );
 });

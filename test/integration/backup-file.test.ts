@@ -139,7 +139,7 @@ test.serial('an export has all pages, ignores a broken aggregated API, and is re
     [kinds[0], kinds.filter((kind) => kind === 'Secret').length, kinds.includes('Event')],
     ['Namespace', 101, false],
   );
-  t.deepEqual(await namesIn(data, '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'), []);
+  t.deepEqual(await namesIn(data, '/apis/apiextensions.k8s.io/v1/customresourcedefinitions?storedOnly=true'), []);
   child.kill('SIGKILL');
   while (existsSync(directory)) await sleep(20);
 });

@@ -25,7 +25,9 @@ export async function allObjects(ask: SendRequest): Promise<Map<string, StoredOb
     const isStored = ({ name, verbs }: ResourceList['resources'][number]) =>
       ['list', 'create'].every((verb) => verbs.includes(verb)) && name !== 'events';
     for (const { name } of resources.filter(isStored)) {
-      const { apiVersion, kind, items } = await get(`${root}/${name}`);
+      // The subject is what was stored, and not the bundles that a list of CRDs would add.
+      const query = name === 'customresourcedefinitions' ? '?storedOnly=true' : '';
+      const { apiVersion, kind, items } = await get(`${root}/${name}${query}`);
       for (const item of items) {
         const object = { apiVersion, kind: kind.replace(/List$/, ''), ...item };
         objects.set(nameOf(object), object);

@@ -199,6 +199,20 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: '',
   },
   {
+    name: 'disabling a bundle deletes its objects',
+    module: 'gateway/offered/remove-bundle.js',
+    test: 'unit/gateway/offered/bundles',
+    find: '.every(Boolean)',
+    replace: '.some(Boolean)',
+  },
+  {
+    name: 'a list of CRDs depends on earlier reads',
+    module: 'gateway/verbs/definition-requests.js',
+    test: 'unit/gateway/offered/bundles',
+    find: "verb === 'list' || verb === 'watch'",
+    replace: 'false',
+  },
+  {
     name: 'parsed objects never expire',
     module: 'runtime/views/parsed-ring.js',
     test: 'unit/runtime/views/parsed-ring',

@@ -7,6 +7,7 @@ import { followUpLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { ADDON_NAMESPACE, type AddonState, stateOf } from './addon-chart.js';
 import type { Addon } from './catalogue.js';
+import { STORED_ONLY } from '../../../schemas/custom/crd-bundles.js';
 
 const POLL_MS = 500;
 const REMINDER_MS = 15_000;
@@ -30,7 +31,7 @@ export async function withClient<T>(options: ConnectOptions, work: (client: Clus
 
 /** Looks for the CRD first, because any request to its group would install it. */
 export async function readChart(client: ClusterClient, addon: Addon): Promise<HelmChart | undefined> {
-  const definition = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${HELM_CHART_TYPE}`;
+  const definition = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${HELM_CHART_TYPE}?${STORED_ONLY}`;
   return (await findObject(client, definition)) && findObject<HelmChart>(client, pathsOf(addon)[2]);
 }
 

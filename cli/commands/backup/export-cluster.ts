@@ -19,6 +19,7 @@ import { LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
 import { listAll, listPaged, type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
 import { copyCluster } from './save-file.js';
 import { BACKUP_GROUP } from '../../../schemas/backups/backup-policy.js';
+import { STORED_ONLY } from '../../../schemas/custom/crd-bundles.js';
 
 /** Prints the directory, and removes it when the input closes. */
 export async function exportCluster(options: OwnClusterOptions): Promise<void> {
@@ -83,7 +84,7 @@ export async function findStoredTypes(client: ClusterClient): Promise<{ type: Re
   const installed = new Map<string, { version: string | undefined; hasWebhook: boolean }>();
   for await (const { metadata, spec } of listPaged<CustomResourceDefinition>(
     client,
-    '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
+    `/apis/apiextensions.k8s.io/v1/customresourcedefinitions?${STORED_ONLY}`,
   ))
     installed.set(metadata.name, {
       version: spec.versions.find(({ storage }) => storage)?.name,

@@ -11,6 +11,7 @@ import { type ClaimBackup, summarizeBackup } from '../../../schemas/backups/clai
 import type { VolumeBackup } from '../../../schemas/backups/volume-backup.js';
 import { keyOfObject, type PersistentVolumeClaim, splitKey } from '../../../schemas/meta/object.js';
 import { ignoreCodes, listItems } from './list-items.js';
+import { STORED_ONLY } from '../../../schemas/custom/crd-bundles.js';
 
 export interface ListedClaim extends ClaimBackup {
   readonly namespace: string;
@@ -38,7 +39,8 @@ export async function readBackups(client: ClusterClient, namespace?: string): Pr
   const find = <T>(path: string) => findObject<T>(client, path).then((found) => found ?? null, ignoreCodes(403));
   // Any request to the group would install its CRDs.
   const isUnused =
-    (await find(`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${BACKUP_POLICY_TYPE}`)) === null;
+    (await find(`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${BACKUP_POLICY_TYPE}?${STORED_ONLY}`)) ===
+    null;
   const policy = isUnused ? null : await find<BackupPolicy>(`${backupPath('backuppolicies')}/${POLICY_NAME}`);
   const stored = isUnused ? [] : await listItems<VolumeBackup>(client, backupPath('volumebackups', namespace));
   const claims = new Map(existing.map((claim) => [keyOfObject(claim), claim.metadata]));

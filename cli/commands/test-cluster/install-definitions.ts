@@ -36,7 +36,8 @@ async function create(client: ClusterClient, { file, object }: Definition): Prom
     if (object.apiVersion !== API_VERSION) throw new Error(`${object.apiVersion} is not served; use ${API_VERSION}`);
     // A definition that was exported from a cluster has a resourceVersion.
     const body = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
-    const query = { fieldValidation: 'Strict' };
+    // These CRDs take the place of bundled ones, which therefore need not be stored first.
+    const query = { fieldValidation: 'Strict', storedOnly: 'true' };
     await client.json('POST', `/apis/${API_VERSION}/customresourcedefinitions`, { body, query });
   } catch (error) {
     const cause = error instanceof ServerError ? error.status.message : (error as Error).message;

@@ -38,7 +38,7 @@ export async function startTemporaryCluster(
     apiHost: '127.0.0.1',
     apiPorts: [0],
     machine,
-    access: admissionFlagsOf(options),
+    access: { ...admissionFlagsOf(options), disableCrdBundles: options.disableCrdBundles },
     isEphemeral: true,
     isApiOnly,
     omitsItemTypeMeta: true,

@@ -1,6 +1,6 @@
 /** Defines `troupe test-cluster`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { collectValues, withAdmissionFlags } from '../../../server/flags/access-flags.js';
+import { collectValues, withAdmissionFlags, withBundlesFlag } from '../../../server/flags/access-flags.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 
@@ -36,7 +36,7 @@ export function addTestCluster(program: Command): Command {
     .option('--log-file <file>', "Append the cluster's log to this file", parseDirectory)
     // For `startCluster()`.
     .addOption(new Option('--until-stdin-closes').hideHelp());
-  return withAdmissionFlags(command)
+  return withAdmissionFlags(withBundlesFlag(command))
     .addHelpText(
       'after',
       examples('test-cluster', ['--nodes 3 --crds config/crd/bases npm test', '--controllers none go test ./...']),

@@ -6,6 +6,7 @@ export interface TestClusterOptions extends AdmissionFlags {
   readonly nodes?: number;
   readonly runtime?: 'simulated' | 'docker' | 'containerd';
   readonly crds?: readonly string[];
+  readonly disableCrdBundles?: string;
   readonly logFile?: string;
   readonly untilStdinCloses?: boolean;
 }

@@ -70,6 +70,9 @@ export async function loadRowSource(deps: GatewayDependencies, definition: KindD
 async function prepareWindow(call: QueryCall, definition: KindDefinition, scope: QueryScope): Promise<LiveValue> {
   const { deps, query } = call;
   const options = windowOptionsOf(definition, query);
+  // The page follows the window, so the rows of bundled CRDs may arrive later.
+  if (definition.type === customResourceDefinition.type && options.limit > 0)
+    void deps.offered?.ensureStored(() => true);
   const source = await loadRowSource(deps, definition);
   const readFirst = (view: RowView, onChange: () => void): Promise<OrderedObjects> => {
     const content = view.refresh();

@@ -92,7 +92,7 @@ function bundleSection(definitions: readonly CustomResourceDefinition[], manual:
       ...rows,
     ].join('\n');
   });
-  const intro = `These custom resources are installed on first use. See ${manual}.`;
+  const intro = `These custom resources are [bundled](bundled-crds.md). See ${manual}.`;
   return [`## ${definitions[0]!.spec.group}/v1`, intro, ...tables].join('\n\n');
 }
 

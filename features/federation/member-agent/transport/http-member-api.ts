@@ -7,6 +7,7 @@ import type { MemberApi, ObjectKind, ObjectListener, ObjectRef, Selection } from
 import type { ApiEndpoint } from '../../../../client/transport/api-endpoint.js';
 import { ApiRequests, type RequestSettings } from '../../../../client/transport/api-requests.js';
 import { type Collection, followCollection, listCollection } from '../../../../client/transport/follow-collection.js';
+import { STORED_ONLY } from '../../../../schemas/custom/crd-bundles.js';
 
 const FIELD_MANAGER = 'troupe-federation';
 const API_VERSION = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9][-a-z0-9]*$/;
@@ -84,7 +85,9 @@ export class HttpMemberApi implements MemberApi {
   async #collectionOf({ apiVersion, kind, namespace, label = '', fieldSelector = '' }: Selection): Promise<Collection> {
     const path = await this.#collectionPath({ apiVersion, kind }, namespace);
     const query = `labelSelector=${encodeURIComponent(label)}&fieldSelector=${encodeURIComponent(fieldSelector)}`;
-    return { apiVersion, kind, path: `${path}?${query}&` };
+    // The agent looks for types that may have objects, which must not install a Troupe member's unused bundles.
+    const stored = kind === 'CustomResourceDefinition' ? `${STORED_ONLY}&` : '';
+    return { apiVersion, kind, path: `${path}?${query}&${stored}` };
   }
 
   async #pathOf(ref: ObjectRef): Promise<string> {

@@ -6,13 +6,15 @@ import { alertReceiverDefinition } from '../../../../schemas/monitoring/alert-re
 import { ApiStage } from '../../../harness/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+/** Bypasses the installation of bundles. */
+const STORED = `${DEFINITIONS}?storedOnly=true`;
 const GROUP = '/apis/gateway.networking.k8s.io/v1';
 
 const started = (t: ExecutionContext) =>
   ApiStage.start(t, { controllers: ['customresourcedefinition-names-controller'], isOffering: true });
 
 const definitionsIn = async (api: ApiStage): Promise<string[]> =>
-  (await api.ok('GET', DEFINITIONS)).items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
+  (await api.ok('GET', STORED)).items.map(({ metadata }: { metadata: { name: string } }) => metadata.name);
 
 /** Drives the control plane until a pending request completes, and returns its result. */
 async function late<T>(api: ApiStage, asked: Promise<T>): Promise<T> {
@@ -23,14 +25,16 @@ async function late<T>(api: ApiStage, asked: Promise<T>): Promise<T> {
 }
 
 test('the Gateway API names in discovery match the bundled CRDs', (t) => {
-  const shown = gatewayApiDefinitions().map(({ metadata: { name }, spec: { group, names, scope, versions } }) => {
-    const served = versions.filter((one) => one.served);
-    const short = served.map((one) => [one.name, [one.storage, one.subresources?.status !== undefined]]);
-    return { name, group, names, scope, versions: Object.fromEntries(short) };
-  });
-  const named = gatewayApiNames.map(({ metadata: { name }, spec: { group, names, scope, versions } }) => {
+  const shown = gatewayApiDefinitions().map(
+    ({ metadata: { name, labels }, spec: { group, names, scope, versions } }) => {
+      const served = versions.filter((one) => one.served);
+      const short = served.map((one) => [one.name, [one.storage, one.subresources?.status !== undefined]]);
+      return { name, labels, group, names, scope, versions: Object.fromEntries(short) };
+    },
+  );
+  const named = gatewayApiNames.map(({ metadata: { name, labels }, spec: { group, names, scope, versions } }) => {
     const short = versions.map((one) => [one.name, [one.storage, one.subresources !== undefined]]);
-    return { name, group, names, scope, versions: Object.fromEntries(short) };
+    return { name, labels, group, names, scope, versions: Object.fromEntries(short) };
   });
   t.deepEqual(named, shown);
 });
@@ -63,7 +67,7 @@ test('a bundled type stays in discovery while its CRD is not established yet', a
   const api = await ApiStage.start(t, { controllers: [], isOffering: true });
   const before = await api.ok('GET', GROUP);
   for (const definition of gatewayApiDefinitions().filter(({ spec }) => spec.names.kind === 'Gateway'))
-    await api.ok('POST', DEFINITIONS, definition);
+    await api.ok('POST', STORED, definition);
   await api.until(() => api.stage.controlPlane.kinds.customType('gateways.gateway.networking.k8s.io') !== undefined);
   t.deepEqual(await api.ok('GET', GROUP), before);
 });
@@ -72,7 +76,7 @@ test('bundled Gateway API CRDs are not installed if the user has installed their
   const api = await started(t);
   const gateways = gatewayApiDefinitions().find(({ spec }) => spec.names.kind === 'Gateway')!;
   const annotations = { ...gateways.metadata.annotations, 'gateway.networking.k8s.io/channel': 'experimental' };
-  await api.ok('POST', DEFINITIONS, { ...gateways, metadata: { ...gateways.metadata, annotations } });
+  await api.ok('POST', STORED, { ...gateways, metadata: { ...gateways.metadata, annotations } });
   await api.until(async () => (await api.request('GET', `${GROUP}/gateways`)).status === 200);
   t.is((await api.request('GET', `${GROUP}/httproutes`)).status, 404);
   t.deepEqual(await definitionsIn(api), ['gateways.gateway.networking.k8s.io']);
@@ -87,7 +91,7 @@ test('the first request for Sites installs only the CRDs of their group, and the
       metadata: { name },
       spec,
     });
-  t.is((await api.ok('GET', '/apis/troupe.dev/v1')).resources[0].name, 'sites');
+  t.true((await api.ok('GET', '/apis/troupe.dev/v1')).resources.some(({ name }: { name: string }) => name === 'sites'));
   t.deepEqual(await definitionsIn(api), []);
   t.is((await late(api, post('shop'))).status, 201);
   const installed = [
@@ -128,7 +132,7 @@ test("one of Troupe's CRDs that an earlier version stored gets the new fields", 
   const statusOf = (crd: typeof earlier) => crd.spec.versions[0].schema.openAPIV3Schema.properties.status.properties;
   earlier.metadata = { name: earlier.metadata.name };
   delete statusOf(earlier).unposted;
-  t.falsy(statusOf(await api.ok('POST', DEFINITIONS, earlier)).unposted);
+  t.falsy(statusOf(await api.ok('POST', STORED, earlier)).unposted);
   await late(api, api.ok('GET', '/apis/troupe.dev/v1/alertreceivers'));
   t.truthy(statusOf(await api.ok('GET', `${DEFINITIONS}/${earlier.metadata.name}`)).unposted);
 });
