@@ -52,6 +52,15 @@ export const apiChecks: readonly Check[] = [
     short: { minutes: 1, args: ['test/conformance/operators/manifests'] },
   },
   {
+    name: 'real-clients',
+    about:
+      "OpenTofu creates and updates an object of each kind and an HTTPRoute, and each plan is then empty. Ansible's `k8s_cp` copies 100 MB both ways",
+    run: ['test/real-clients/main.ts'],
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['gateway/discovery', 'gateway/offered', 'gateway/streams'],
+    minutes: 4,
+  },
+  {
     name: 'sdk',
     about:
       "In an empty project with the packed package, the SDK's examples compile, pass `troupe extension test` and run in real containers beside extensions that loop or crash. Operators and admission rules also run against kube-apiserver. `extension test` finds nine planted bugs within 100 seeds, and passes their correct versions, five realistic operators and the examples. `bugs`, `troupe` or `kubernetes` runs one part. Go or `KUBEBUILDER_ASSETS` can replace micromamba",
