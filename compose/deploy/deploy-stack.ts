@@ -36,6 +36,8 @@ export interface DeployOptions extends BuildOptions, Naming {
   readonly node: string | undefined;
   readonly pull: PullPolicy | undefined;
   readonly forceRecreate: boolean;
+  /** Limits `forceRecreate` to the services that the command names, without their dependencies. */
+  readonly forced?: readonly string[];
   readonly removeOrphans?: boolean;
   /** Reduces the plan for the whole file to the services that the command names. */
   readonly narrow?: (plan: Plan) => Plan;
@@ -98,7 +100,8 @@ export async function deployStack(
     { loaded, built: images, pods, pull: options.dryRun ? 'never' : options.pull },
     ports,
   );
-  if (options.forceRecreate) for (const { name } of conversion.services) recreated.add(name);
+  if (options.forceRecreate)
+    for (const name of options.forced ?? Object.keys(loaded.project.services)) recreated.add(name);
   const known = { survey, pods: listed, images: new ImageVolumes() };
   const plan = await preparePlan(
     {

@@ -180,3 +180,17 @@ on('a quota without room for the history does not stop an update', async (t, { k
   t.regex(errors, /cannot be rolled back later: .*exceeded quota[^]*web was rolled back/);
   t.is(await modeOf(k, 'web'), 'good');
 });
+
+on(
+  '`up -d --wait` sees a failure, and --force-recreate spares the dependencies of a named service',
+  async (t, { troupe }) => {
+    const [stack, k] = [new StackCli(troupe.kubeconfig), troupe.kubectl.in('habit')];
+    const version = (more = {}) => file({ db: app('any', VOLUME), web: app('any', { depends_on: ['db'], ...more }) });
+    await stack.deploy('habit', version());
+    const [db, web] = [await uidsOf(k, 'db'), await uidsOf(k, 'web')];
+    await stack.deploy('--force-recreate habit web', version());
+    t.deepEqual(await uidsOf(k, 'db'), db);
+    t.notDeepEqual(await uidsOf(k, 'web'), web);
+    t.regex(await stack.fails('up -d --wait -c - habit', version(BROKEN)), /web was rolled back/);
+  },
+);

@@ -1,6 +1,6 @@
 /** `troupe stack deploy`. */
 import path from 'node:path';
-import { type Deployed, deployStack } from '../../../compose/deploy/deploy-stack.js';
+import { type Deployed, type DeployOptions, deployStack } from '../../../compose/deploy/deploy-stack.js';
 import { dockerCommand } from '../../../compose/deploy/docker-command.js';
 import type { PullPolicy } from '../../../compose/deploy/refresh-images.js';
 import { idOf, serviceOf } from '../../../compose/deploy/stack-objects.js';
@@ -12,7 +12,7 @@ import type { StackApi } from '../../../compose/deploy/stack-api.js';
 import type { Plan } from '../../../compose/deploy/plan.js';
 import { resolveTarget } from './resolve-target.js';
 import { type ClusterOptions, checkServices, reporter, reportingFailure, shortList } from './stack-session.js';
-import type { Doubt, Naming } from '../../../compose/deploy/other-projects.js';
+import type { Doubt } from '../../../compose/deploy/other-projects.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { columnsOf } from '../../output/table.js';
 import { stdout } from '../../../server/process/terminal.js';
@@ -64,7 +64,8 @@ export const deploy = (command: string, words: readonly string[], flags: DeployF
     const narrow = services.length > 0 ? (plan: Plan) => narrowPlan(plan, chosen) : undefined;
     const stack = loaded.project.name;
     const mayBeMistyped = command === 'up' && name !== undefined && flags.projectName === undefined;
-    await deployProject(name, loaded, { ...flags, mayBeMistyped }, narrow, async (deployed, api) => {
+    const forced = narrow && services;
+    await deployProject(name, loaded, { ...flags, mayBeMistyped, forced }, narrow, async (deployed, api) => {
       printChanges(deployed, flags.dryRun);
       const isServed = flags.dryRun || (await printDomains(api, deployed.plan, flags.detach ? 0 : flags.timeout));
       const where = `in namespace ${api.namespace}`;
@@ -79,7 +80,7 @@ export const deploy = (command: string, words: readonly string[], flags: DeployF
 export async function deployProject(
   name: string | undefined,
   loaded: LoadedProject,
-  flags: DeployFlags & Pick<Naming, 'mayBeMistyped'>,
+  flags: DeployFlags & Pick<DeployOptions, 'mayBeMistyped' | 'forced'>,
   narrow: ((plan: Plan) => Plan) | undefined,
   report?: (deployed: Deployed, api: StackApi) => Promise<void>,
 ): Promise<void> {

@@ -120,12 +120,15 @@ function addDeploy(stack: Command): void {
       ]),
     )
     .option('--node <name>', 'Node that has the sources of the bind mounts (default: this machine)');
-  // Compose's flags for what `deploy` always does.
+  // Compose's flags for what `deploy` does by default. As there, `-d --wait` waits.
   for (const flag of ['--build', '--wait']) deploy.addOption(new Option(flag).hideHelp());
   withNamespace(deploy, "Namespace to deploy into, which may exist (default: a new one with the stack's name)")
     .addHelpText('after', examples('stack deploy', ['', '-c compose.yaml -c compose.prod.yaml shop', '--dry-run shop']))
     .action(async (_name, _services, options) =>
-      (await import('./deploy.js')).deploy(stack.args[0]!, deploy.args, options),
+      (await import('./deploy.js')).deploy(stack.args[0]!, deploy.args, {
+        ...options,
+        detach: options.detach && !options.wait,
+      }),
     );
 }
 
