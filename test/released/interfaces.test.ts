@@ -24,6 +24,8 @@ const recorded = process.env['TROUPE_RECORD_RELEASE'];
 const why = whyNoCluster();
 const title =
   'commands, flags, variables, npm scripts, API paths, printed JSON and SDK exports of released versions are still there';
+/** 25f69c8 gave the first answer only until the CRD of ServiceExports was stored, and then the second, like Kubernetes. */
+const CORRECTED = new Map([['multicluster.x-k8s.io prefers v1alpha1', 'multicluster.x-k8s.io prefers v1beta1']]);
 
 if (why) test.skip(`${title} (skipped: ${why})`, () => {});
 else
@@ -40,7 +42,7 @@ else
         const factsOf = (all: readonly string[]) => (what === 'commands' ? all.flatMap(commandFacts) : all);
         const kept = new Set(factsOf(today[what]));
         t.deepEqual(
-          factsOf(lines).filter((fact) => !kept.has(fact)),
+          factsOf(lines).filter((fact) => !kept.has(CORRECTED.get(fact) ?? fact)),
           [],
           `${what} of ${release} that are gone`,
         );
