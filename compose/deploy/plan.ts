@@ -63,7 +63,7 @@ export async function planDeployment(
   const plan = async (object: Manifest, mustComplete?: boolean): Promise<Step | undefined> => {
     const existing = live.get(idOf(object));
     if (existing && !belongsTo(stack, existing))
-      return refuse(object, 'exists and does not belong to this stack: delete it, or use another namespace');
+      return refuse(object, 'exists and does not belong to this stack: use another name or namespace');
     if (existing?.kind === CLAIM && isTerminating(existing))
       return refuse(object, 'is being deleted: stop the pods that use it, then deploy again');
     return planStep(target, object, existing, mustComplete).catch(onRejection(object));

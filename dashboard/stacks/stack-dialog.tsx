@@ -13,6 +13,7 @@ import { type Column, Table } from '../ui/table.js';
 import { Text } from '../ui/text.js';
 import { OperationDialog } from './operation-dialog.js';
 import { control, readRollback, type Rollback, rollBack, type StackTarget } from './operations.js';
+import { tiedText } from '../../compose/deploy/tied-services.js';
 
 export type StackAction = keyof typeof CONTROLS | 'rollback';
 
@@ -92,6 +93,11 @@ function RollbackDialog({ target, command, hasStopped, onClose }: Props): ReactE
       {data && !isUndone && <Changes plan={data.plan} />}
       {data && !isUndone && hasStopped && (
         <Notice>Services that are rolled back also start. Others stay stopped.</Notice>
+      )}
+      {data && data.plan.tied.length > 0 && (
+        <Notice tone="warning">
+          <Text>{`Note that ${tiedText(data.plan.tied)}.`}</Text>
+        </Notice>
       )}
       {withData.length > 0 && (
         <>

@@ -28,8 +28,8 @@ export const stackUpdateMutations: readonly TestedMutation[] = [
   {
     ...inFile('safe-update'),
     name: 'a stack rolls back a service with data',
-    find: '.some(writesData)',
-    replace: '.length < 0',
+    find: '].some(writesData)',
+    replace: '].length < 0',
   },
   {
     ...inFile('revisions'),
