@@ -16,8 +16,11 @@ export interface TerminalOptions {
   readonly onOpen?: () => void;
   /** Output. If it returns a promise, further output is held back while too much is unprocessed. */
   readonly onData: (bytes: Uint8Array) => void | Promise<void>;
-  /** Called once, unless `close` was called. `exitCode` is set if the process ran and exited, otherwise `error`. */
-  readonly onClose: (outcome: { readonly exitCode?: number; readonly error?: ApiError }) => void;
+  /**
+   * Called once, unless `close` was called. `exitCode` is set if the process ran and exited, otherwise `error`.
+   * Unless the request `wasSent`, no process has started.
+   */
+  readonly onClose: (outcome: { readonly exitCode?: number; readonly error?: ApiError }, wasSent: boolean) => void;
 }
 
 export interface TerminalSocket {
@@ -44,6 +47,7 @@ export function openTerminal({ path, onOpen, onData, onClose }: TerminalOptions)
   const socket = new WebSocket(socketUrl(dashboardPaths.terminal));
   const queued: Uint8Array<ArrayBuffer>[] = [];
   let isOpen = false;
+  let wasSent = false;
   let outcome: Outcome = { error: new ApiError({ code: 0, message: 'The connection was lost.' }) };
 
   const sendMessage = (message: PageMessage): void => {
@@ -67,7 +71,10 @@ export function openTerminal({ path, onOpen, onData, onClose }: TerminalOptions)
   // A refreshed session keeps the terminal open.
   socket.addEventListener('close', session.subscribe(sendToken));
   socket.binaryType = 'arraybuffer';
-  socket.onopen = sendToken;
+  socket.onopen = () => {
+    wasSent = true;
+    sendToken();
+  };
   socket.onmessage = ({ data }: MessageEvent<string | ArrayBuffer>) => {
     if (typeof data !== 'string') return void receiveFrame(new Uint8Array(data));
     const message = JSON.parse(data) as ListenerMessage;
@@ -79,7 +86,7 @@ export function openTerminal({ path, onOpen, onData, onClose }: TerminalOptions)
   };
   socket.onclose = ({ code }) => {
     if (code === CLOSE_UNAUTHORIZED) void recoverSession(sessionToken());
-    onClose(outcome);
+    onClose(outcome, wasSent);
   };
   return {
     write: (input) => sendFrame(channels.stdin, input),

@@ -77,6 +77,9 @@ on('a terminal follows its size, treats output as text, and explains a missing s
   const { page } = tab;
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await tab.evaluate("navigator.clipboard.writeText('mine')");
+  // The first connection fails before it is open, as after a network change.
+  await tab.evaluate(`{ const Real = WebSocket; let count = 0;
+    WebSocket = class extends Real { constructor(url) { super(url); if (/terminal/.test(url) && count++ === 0) this.close() } }; 0 }`);
   const { dock, run } = await openTerminal(tab);
   const columnsOf = async (mark: string, command = '') =>
     Number((await run(`${command}echo ${mark} $(stty size)`, new RegExp(`${mark} \\d+ \\d+`))).split(' ')[2]);

@@ -87,6 +87,9 @@ export class DashboardTab {
       if (stops === TAB_STOPS_MAX) throw new Error(`the Tab key does not reach ${target.toString()}`);
       await this.page.keyboard.press('Tab');
     }
+    // Unlike a click, a key does not wait while permissions are being checked. A test may also press a disabled button.
+    const disabled = target.and(this.page.locator('[aria-disabled=true]'));
+    await disabled.waitFor({ state: 'detached', timeout: deadlineFor(1_500) }).catch(() => undefined);
     await this.page.keyboard.press(key);
   }
 

@@ -22,6 +22,8 @@ const SHELLS: readonly (readonly string[])[] = [
   ['bash', '-c', `${SET_TERM}; exec bash`],
   ['/busybox/sh', '-c', `${SET_TERM}; exec /busybox/sh`],
 ];
+/** Chrome aborts pending connections whenever a container starts on the same machine, and delays repeated ones itself. */
+const RETRIES_MAX = 5;
 const NOT_EXECUTABLE = new Set([126, 127]);
 const NOT_FOUND = /executable file not found|no such file or directory/i;
 
@@ -30,7 +32,7 @@ export function startShell(terminal: Terminal, target: ShellTarget, report: (sta
   const path = resourcePath(resources.pods, target.namespace, target.name, 'exec');
   let socket: TerminalSocket | undefined;
   let hasInput = false;
-  const connect = (attempt: number): void => {
+  const connect = (attempt: number, retries = 0): void => {
     const command = SHELLS[attempt];
     // Through the write queue, so that it also erases the pending output of a failed attempt.
     if (attempt > 0) terminal.write('\u001bc');
@@ -40,8 +42,9 @@ export function startShell(terminal: Terminal, target: ShellTarget, report: (sta
       path: withQuery(path, { container: target.container, command, stdin: true, stdout: true, tty: true }),
       onOpen: () => report({ phase: 'connected' }),
       onData: (bytes) => new Promise((resolve) => terminal.write(bytes, resolve)),
-      onClose({ exitCode, error }) {
+      onClose({ exitCode, error }, wasSent) {
         socket = undefined;
+        if (!wasSent && retries < RETRIES_MAX) return connect(attempt, retries + 1);
         const isMissing = exitCode === undefined ? NOT_FOUND.test(error?.message ?? '') : NOT_EXECUTABLE.has(exitCode);
         if (isMissing && !hasInput) connect(attempt + 1);
         else
