@@ -11,7 +11,7 @@ import { ignoring, type Kind, WORKLOAD_KINDS } from './stack-api.js';
 import { isWorkload, serviceOf } from './stack-objects.js';
 import { templateOf } from './stamp-workloads.js';
 
-/** Of each service. */
+/** The limit applies to each service. */
 const EARLIER_BUILDS_MAX = 2;
 const USER_KINDS: readonly Kind[] = [...WORKLOAD_KINDS, 'ReplicaSet', 'StatefulSet', 'CronJob'];
 

@@ -30,7 +30,7 @@ export interface RestoredObject {
 }
 
 export interface RollbackPlan {
-  /** Of the newest deployment that is undone. */
+  /** The time of the newest deployment that is undone. */
   readonly deployedAt: string;
   readonly services: readonly RolledBackService[];
   readonly restored: readonly RestoredObject[];
@@ -135,7 +135,7 @@ function checkChange(stack: string, { id, service, before, isCollected }: Change
   if (!before) return;
   const refuse = (cause: string) =>
     new Error(`cannot roll back, because ${cause}: deploy the earlier Compose file instead`);
-  // Whoever may write Secrets can forge a revision, and must not get more than a stack's objects from it.
+  // A user who may write Secrets can forge a revision, and must not get more than a stack's objects from it.
   if (idOf(before) !== id || before.kind === CLAIM || !STACK_KINDS.includes(before.kind as Kind))
     throw refuse(`the record of ${id} is damaged`);
   if (live.has(id) && !belongsTo(stack, live.get(id)!)) throw refuse(`${id} does not belong to this stack`);

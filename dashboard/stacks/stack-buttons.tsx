@@ -13,7 +13,7 @@ import type { StackAction } from './stack-dialog.js';
 const StackDialog = lazyComponent(async () => (await import('./stack-dialog.js')).StackDialog);
 
 interface Props extends ButtonLook {
-  /** Of a stack's services. */
+  /** The workloads of a stack's services. */
   readonly workloads: readonly KubeObject[];
   readonly isWholeStack?: boolean;
   readonly onlyRollback?: boolean;

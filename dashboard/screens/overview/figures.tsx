@@ -132,7 +132,7 @@ function Share({ label, value, max, format, note = '' }: ShareProps): ReactEleme
   );
 }
 
-/** Of the fullest node, which a sum would hide. */
+/** Shows the fullest node, which a sum would hide. */
 function FreeDisk({ usages }: Pick<AmountProps, 'usages'>): ReactElement {
   const disks = (usages ?? []).flatMap(({ name, disk }) =>
     disk ? { name, ...disk, free: disk.availableBytes / disk.capacityBytes } : [],

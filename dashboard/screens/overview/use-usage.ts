@@ -32,7 +32,7 @@ function usagesOf(item: KubeObject): Usage[] {
   }));
 }
 
-/** Of each node, or of each container in `namespaces`, which is empty for all. */
+/** Returns the usage of each node, or of each container in `namespaces`, which is empty for all. */
 export function useUsage(plural: 'nodes' | 'pods' | undefined, namespaces: readonly string[]): Live<Usage[]> {
   const scopes = plural === 'pods' && namespaces.length > 0 ? namespaces : [undefined];
   return useLive<Usage[]>(plural && `usage ${plural} ${scopes.join()}`, (publisher) => {
