@@ -182,8 +182,7 @@ export class LabMachine {
       'image',
       'import',
       '-',
-      '--data',
-      this.directory,
+      ...(this.plan.startFunction === 'run_bare' ? [] : ['--data', this.directory]),
     ];
     const child = spawn('nsenter', ['-a', '-t', this.pid ?? '', ...line], { stdio: ['pipe', 'ignore', 'pipe'] });
     archive.pipe(child.stdin.on('error', () => {}));
