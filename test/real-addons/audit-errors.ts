@@ -1,0 +1,28 @@
+/** Programs hide errors by retrying, so the check reads them from the audit log. */
+import { createReadStream } from 'node:fs';
+import { createInterface } from 'node:readline';
+
+export interface AuditError {
+  /** The program in the User-Agent, the code, the verb and the resource: `velero 403 list pods`. */
+  readonly line: string;
+  readonly count: number;
+  readonly lastMessage: string;
+  /** Every controller gets these: a missing object, a conflict, an expired list, or a namespace that is being deleted. */
+  readonly isRoutine: boolean;
+}
+
+/** Returns the groups sorted by program. A power failure can cut a line short, so such lines are left out. */
+export async function readAuditErrors(file: string): Promise<AuditError[]> {
+  const groups = new Map<string, AuditError>();
+  for await (const text of createInterface({ input: createReadStream(file) })) {
+    if (!/"code":[45]/.test(text) || !text.endsWith('}')) continue;
+    const { userAgent = 'unknown', verb, objectRef, requestURI, responseStatus } = JSON.parse(text);
+    const { code, message: lastMessage = '' } = responseStatus;
+    const resource = [objectRef?.resource, objectRef?.subresource].filter(Boolean).join('/');
+    const line = `${userAgent.split(/[/ ]/)[0]} ${code} ${verb} ${resource || requestURI.split('?')[0]}`;
+    const isRoutine = [404, 409, 410].includes(code) || lastMessage.includes('because it is being terminated');
+    const key = `${line} ${isRoutine}`;
+    groups.set(key, { line, count: (groups.get(key)?.count ?? 0) + 1, lastMessage, isRoutine });
+  }
+  return [...groups.values()].sort((a, b) => a.line.localeCompare(b.line));
+}
