@@ -2,11 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { findHelm } from '../../features/helm/runner/find-helm.js';
+import { Progress } from '../../server/process/progress.js';
 import { buildPrograms } from './programs.js';
 
 const helm = await findHelm();
 if ('reason' in helm) throw new Error(helm.reason);
-const env = { ...process.env, TROUPE_ACME_PROGRAMS: buildPrograms(helm.path) };
+const env = { ...process.env, TROUPE_ACME_PROGRAMS: await buildPrograms(helm.path, new Progress()) };
 const runner = path.resolve(import.meta.dirname, '..', '..', 'tools', 'test-runner', 'run-tests.js');
 const { status } = spawnSync(process.execPath, [runner, '--timeout=15m', 'test/acme'], { stdio: 'inherit', env });
 process.exitCode = status ?? 1;

@@ -22,6 +22,7 @@ export class S3Server {
     AWS_ACCESS_KEY_ID: randomBytes(10).toString('hex'),
     AWS_SECRET_ACCESS_KEY: randomBytes(20).toString('hex'),
   };
+  readonly url: string;
   /** restic creates the bucket. */
   readonly target: string;
   readonly #directory = mkdtempSync(path.join(tmpdir(), 'troupe-s3-'));
@@ -31,7 +32,8 @@ export class S3Server {
     private readonly options: Required<S3Options>,
     private readonly ports: readonly number[],
   ) {
-    this.target = `s3:http://${options.address}:${ports[0]}/backups`;
+    this.url = `http://${options.address}:${ports[0]}`;
+    this.target = `s3:${this.url}/backups`;
     const { AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey } = this.credentials;
     const identity = {
       name: 'backups',
@@ -56,11 +58,12 @@ export class S3Server {
       .join('');
   }
 
-  async restart(): Promise<void> {
+  /** `entering` can name another network that has the same address. */
+  async restart(entering = this.options.entering): Promise<void> {
     await this.kill();
     const directory = this.#directory;
     const [file, ...args] = [
-      this.options.entering,
+      entering,
       ['setpriv', '--pdeathsig', 'KILL', provideWeed(), '-logtostderr', 'server', '-master.telemetry=false'],
       ['-ip=127.0.0.1', '-ip.bind=127.0.0.1', `-s3.ip.bind=${this.options.address}`, '-s3.port.iceberg=0'],
       ['-s3', `-s3.config=${directory}/s3.json`, `-dir=${directory}`],

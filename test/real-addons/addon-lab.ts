@@ -92,7 +92,7 @@ export class AddonLab {
     // Names outside the cluster resolve nowhere, and the machines share a disk that others may have filled.
     const node = [`--runtime=${this.runtime}`, '--dns-upstream=127.0.0.1:5353', '--kubelet-port=10250'];
     node.push('--eviction-hard=nodefs.available<1Gi');
-    const audit = ['--audit-policy=/etc/audit.json', '--audit-log-path=/var/lib/audit.log', '--audit-log-maxsize=2000'];
+    const audit = ['--audit-policy=/etc/audit.json', '--audit-log-maxsize=2000'];
     const flags = [...audit, `--load-balancer-pool=${balancerAddresses}`, '--node-taints=dedicated=api:NoSchedule'];
     await mustRunOn(this.control, 'init', ...node, ...flags);
     const token = parseJoinToken(await mustRunOn(this.control, 'machines', 'token', '--uses=2'));
@@ -102,7 +102,7 @@ export class AddonLab {
   }
 
   get auditLog(): string {
-    return this.control.fileIn('var/lib/audit.log');
+    return this.control.fileIn('var/lib/troupe-machine/gateway/audit.log');
   }
 
   load(images: readonly StandInImage[]): Promise<void> {

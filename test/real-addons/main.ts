@@ -69,6 +69,12 @@ async function check(lab: AddonLab, addons: readonly Addon[]): Promise<void> {
   await forEach(lab, addons, 'main job', use(1));
   await progress.step('Cutting the power of the control plane', () => lab.powerCycle(lab.control));
   await forEach(lab, addons, 'main job after the restart', use(2));
+  await forEach(
+    lab,
+    addons.filter((addon) => 'finish' in addon),
+    'last part',
+    (addon) => addon.finish!(lab),
+  );
   await reviewAuditLog(lab, addons);
   for (const { name } of addons) progress.print(`${name} ${failed.has(name) ? 'failed' : 'passed'} on ${lab.runtime}`);
 }

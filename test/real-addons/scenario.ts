@@ -13,6 +13,8 @@ export interface AddonScenario {
   install(lab: AddonLab): Promise<void>;
   /** The add-on's main job, in a new namespace. It runs again after a restart of the control plane. */
   use(k: KubectlSession, lab: AddonLab): Promise<void>;
+  /** A last part of the job, which is too expensive to run twice. */
+  finish?(lab: AddonLab): Promise<void>;
   /** For an add-on that disturbs others, as by cutting a worker's power. It comes last, with no other at work. */
   readonly runsAlone?: boolean;
   /** Match `LINE: MESSAGE` of audit errors that the scenario provokes, or that Kubernetes would give the add-on too. */

@@ -4,7 +4,7 @@ export const networkChecks: readonly Check[] = [
   {
     name: 'acme',
     about:
-      'A stack with a domain is deployed 20 times under HTTPS load, once with a wrong tag, and Troupe is restarted and killed. cert-manager obtains and renews the certificate from Pebble. Both are built once, into `~/.cache/troupe-acme`',
+      'A stack with a domain is deployed 20 times under HTTPS load, once with a wrong tag, and Troupe is restarted and killed. cert-manager obtains and renews the certificate from Pebble',
     run: ['test/acme/main.ts'],
     needs: ['root', 'dockerd', 'Go', 'Helm 4'],
     covers: [
