@@ -131,6 +131,7 @@ export async function deployStack(
   }
   await ports.prepareVolumes?.(plan);
   const store = await HistoryStore.open(api, stack, survey.objects);
+  if (store.damage) ports.reporter.warn(store.damage);
   const run = { ...options, ...ports, api, stack, store, isDistributed: isDistributed(survey.namespace) };
   const isRecorded = (await recordDeployment(plan, known, run)) !== undefined;
   await markExternal(api, stack, plan, survey);

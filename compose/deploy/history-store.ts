@@ -60,6 +60,8 @@ export class HistoryStore {
     private readonly stack: string,
     private readonly objects: Map<string, KubeObject>,
     private stored: readonly Stored[],
+    /** Set if the history ends at an unreadable revision, because a rollback past it would undo too much. */
+    readonly damage: string | undefined,
   ) {}
 
   /** `objects` include the namespace's Secrets and ConfigMaps. What an interrupted save has left is ignored. */
@@ -68,11 +70,18 @@ export class HistoryStore {
     const padded = ({ metadata }: KubeObject) => metadata.name.replaceAll(/\d+/g, (digits) => digits.padStart(9, '0'));
     const sorted = partsIn(own).sort((a, b) => (padded(a) < padded(b) ? -1 : 1));
     const byNumber = new Map<number, Stored>();
-    for (const parts of Map.groupBy(sorted, ({ metadata }) => PART_NAME.exec(metadata.name)![1]).values()) {
+    const unreadable: number[] = [];
+    for (const [version, parts] of Map.groupBy(sorted, ({ metadata }) => PART_NAME.exec(metadata.name)![1]!)) {
       const revision = await decode(parts).catch(() => undefined);
       if (revision) byNumber.set(revision.number, { revision, parts });
+      // An interrupted save leaves only full parts of the newest revision.
+      else if (!parts.includes(sorted.at(-1)!) || parts.some(({ data }) => data?.part?.length !== PART_LENGTH))
+        unreadable.push(Number.parseInt(version, 10));
     }
-    return new HistoryStore(api, stack, new Map(own.map((one) => [idOf(one), one])), [...byNumber.values()].reverse());
+    const lost = unreadable.findLast((number) => !byNumber.has(number));
+    const stored = [...byNumber.values()].filter(({ revision }) => revision.number > (lost ?? 0)).reverse();
+    const damage = lost ? `revision ${lost} is damaged, so only later deployments can be rolled back` : undefined;
+    return new HistoryStore(api, stack, new Map(own.map((one) => [idOf(one), one])), stored, damage);
   }
 
   get history(): History {

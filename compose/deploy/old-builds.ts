@@ -45,7 +45,8 @@ export async function collectOldBuilds(built: ReadonlyMap<string, ImageFact>, ru
   const old = lists.flat().filter((image) => ![...current, ...recent].includes(image));
   if (old.length === 0) return;
 
-  const users = (await api.in(undefined).listAll(USER_KINDS).catch(ignoring(403))) ?? (await api.listAll(USER_KINDS));
+  const users = await api.in(undefined).listAll(USER_KINDS).catch(ignoring(403));
+  if (!users) return reporter.progress('kept earlier builds, which namespaces that you cannot read may use');
   const isOwnOldSet = (one: KubeObject) =>
     one.kind === 'ReplicaSet' &&
     one['spec'].replicas === 0 &&

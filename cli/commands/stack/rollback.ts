@@ -35,6 +35,7 @@ export const rollback = (words: readonly string[], flags: RollbackFlags): Promis
         api.find('Namespace', api.namespace!).catch(ignoring(403)),
       ]);
       const store = await HistoryStore.open(api, stack, objects);
+      if (store.damage) reporter.warn(store.damage);
       const known = new Set([
         ...workloads.map(serviceNameOf),
         ...servicesOf(store.history.flatMap(({ changes }) => changes)),

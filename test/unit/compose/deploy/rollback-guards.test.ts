@@ -1,11 +1,13 @@
+import { gzipSync } from 'node:zlib';
 import test from 'ava';
-import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { HistoryStore } from '../../../../compose/deploy/history-store.js';
+import { collectOldBuilds } from '../../../../compose/deploy/old-builds.js';
 import { checkKeptData, type RollbackRun } from '../../../../compose/deploy/roll-back-stack.js';
 import type { RollbackPlan } from '../../../../compose/deploy/rollback-plan.js';
 import { StackApi } from '../../../../compose/deploy/stack-api.js';
 import { lockName } from '../../../../compose/deploy/stack-lock.js';
-import { labelsOfStack, stackAnnotations, toLabelValue } from '../../../../schemas/stacks/stack-labels.js';
+import { labelsOfStack, stackAnnotations, stackLabels, toLabelValue } from '../../../../schemas/stacks/stack-labels.js';
 import { KEEPS_VOLUMES_FEATURE } from '../../../../schemas/stacks/undeclared-volumes.js';
 
 const metadata = { name: 'web', labels: labelsOfStack('shop', 'web') };
@@ -38,6 +40,49 @@ test('only Secrets and ConfigMaps are copied from a revision', async (t) => {
   );
   await t.throwsAsync(store.copy({ apiVersion: 'v1', kind: 'Node', metadata }), { message: /damaged/ });
   await t.notThrowsAsync(store.copy({ apiVersion: 'v1', kind: 'Secret', metadata }));
+});
+
+test('the history ends at a damaged revision, but not at an interrupted save', async (t) => {
+  const whole = (number: number) => gzipSync(JSON.stringify({ number, changes: [] })).toString('base64');
+  const open = async (parts: Record<string, string>) => {
+    const secrets = Object.entries(parts).map(([version, part]) => ({
+      kind: 'Secret',
+      type: 'stack.troupe.dev/revision.v1',
+      metadata: { name: `revision.shop.${version}.0`, labels: { [stackLabels.history]: 'shop' } },
+      data: { part },
+    }));
+    const { history, damage } = await HistoryStore.open(
+      answering(() => ({})),
+      'shop',
+      secrets as never,
+    );
+    return [history.map(({ number }) => number), damage?.split(',')[0]];
+  };
+  t.deepEqual(await open({ '1.0': whole(1), '2.0': 'AAAA', '3.0': whole(3) }), [[3], 'revision 2 is damaged']);
+  t.deepEqual(await open({ '1.0': whole(1), '2.0': 'AAAA' }), [[], 'revision 2 is damaged']);
+  t.deepEqual(await open({ '1.0': whole(1), '2.0': 'A'.repeat(1_200_000) }), [[1], undefined]);
+  t.deepEqual(await open({ '1.0': whole(1), '2.0': whole(2), '2.1': 'AAAA' }), [[2, 1], undefined]);
+});
+
+test('no build is deleted by an account that cannot see who else uses it', async (t) => {
+  const deletions = async (isAllowed: boolean): Promise<string[]> => {
+    const api = answering((path) => {
+      if (isAllowed || path.includes('/namespaces/')) return { items: [] };
+      throw new ServerError({ code: 403, reason: 'Forbidden', message: 'forbidden' } as never);
+    });
+    const commands: string[] = [];
+    const docker = { read: async (words: string[]) => commands.push(words.join(' ')) && 'old old\n' };
+    const run = {
+      api,
+      stack: 'shop',
+      docker,
+      store: await HistoryStore.open(api, 'shop', []),
+      reporter: { progress() {} },
+    };
+    await collectOldBuilds(new Map([['web', { reference: 'web:new' } as never]]), run as unknown as RollbackRun);
+    return commands.filter((command) => command.startsWith('image rm'));
+  };
+  t.deepEqual([await deletions(true), await deletions(false)], [['image rm -- web:old'], []]);
 });
 
 test("a stack's name and its label give the same lock", (t) => {
