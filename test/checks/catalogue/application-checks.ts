@@ -92,6 +92,17 @@ export const applicationChecks: readonly Check[] = [
     short: { minutes: 1, args: ['--match=values are layered*'] },
   },
   {
+    name: 'real-addons',
+    about:
+      "Twenty add-ons do their main jobs on fleets of three machines, half of them on containerd, and again after the control plane loses power. The audit log's errors are grouped by User-Agent. `keda` or `docker` selects add-ons ([test/real-addons](../../test/real-addons/README.md))",
+    run: ['test/real-addons/main.ts'],
+    programs: [...CLUSTER_PROGRAMS, 'haproxy'],
+    needs: ['root', 'dockerd', 'Debian', 'Go', 'Helm 4', 'micromamba'],
+    covers: ['gateway/aggregation', 'gateway/offered'],
+    minutes: 40,
+    short: { minutes: 4, args: ['kube-state-metrics'] },
+  },
+  {
     name: 'stack-upgrade',
     about:
       'PostgreSQL in stacks that the last release deployed keeps every row through an upgrade and the everyday commands. `TROUPE_TEST_RELEASE` selects another commit or a built checkout',
