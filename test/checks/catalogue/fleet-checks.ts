@@ -71,6 +71,17 @@ export const fleetChecks: readonly Check[] = [
     short: { minutes: 3, args: ['--match=promise 8*', '--match=a single node*'] },
   },
   {
+    name: 'postgres-operator',
+    about:
+      "CloudNativePG with three synchronous instances keeps every acknowledged row through an `upgrade` from the last release, and a `power-failure` and a `drain` of the primary's machine",
+    run: ['test/postgres-operator/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd', 'Debian', 'Go'],
+    covers: ['actors/controllers/disruption', 'fleet/maintenance/drain-machine.ts'],
+    minutes: 8,
+    short: { minutes: 4, args: ['drain'] },
+  },
+  {
     name: 'operations',
     about:
       "Operator procedures on lab machines, in a cloud's network unless they need virtual IPs. `backups` runs one; `manual` and `three-machines` run this manual's commands; `released-upgrade` starts from the last release",
