@@ -52,7 +52,7 @@ async function forEach(lab: AddonLab, addons: readonly Addon[], title: string, w
 
 async function reviewAuditLog(lab: AddonLab, addons: readonly Addon[]): Promise<void> {
   // The scenarios check kubectl's errors themselves.
-  const expected = [/^kubectl /, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
+  const expected = [/^kubectl\b/, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
   progress.print('Errors in the audit log, by User-Agent:');
   for (const { line, count, lastMessage, isRoutine } of await readAuditErrors(lab.auditLog)) {
     const isExpected = isRoutine || expected.some((pattern) => pattern.test(`${line}: ${lastMessage}`));

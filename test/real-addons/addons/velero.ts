@@ -11,7 +11,9 @@ import { anObject, aServer, parseManifests } from '../manifests.js';
 import type { AddonScenario } from '../scenario.js';
 
 const module = 'github.com/vmware-tanzu/velero';
-const VELERO = { module, directory: 'cmd/velero' };
+/** The shared version has another API. */
+const edits = ['-replace=github.com/gobwas/glob=github.com/gobwas/glob@v0.2.3'];
+const VELERO = { module, directory: 'cmd/velero', edits };
 const [IMAGE, PLUGIN] = ['troupe.test/velero:1', 'troupe.test/velero-plugin-for-aws:1'];
 const CHECKSUMS = [
   'exec',
@@ -57,7 +59,7 @@ export const scenario: AddonScenario = {
       '/velero-restore-helper': await buildGoProgram({ module, directory: 'cmd/velero-restore-helper' }, progress),
     };
     const plugin = await buildGoProgram(
-      { module: `${module}-plugin-for-aws`, directory: 'velero-plugin-for-aws' },
+      { module: `${module}-plugin-for-aws`, directory: 'velero-plugin-for-aws', edits },
       progress,
     );
     const Entrypoint = ['cp', '/plugin', '/target/velero-plugin-for-aws'];
