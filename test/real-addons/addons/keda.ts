@@ -7,12 +7,14 @@ import { anObject, aServer, kustomize } from '../manifests.js';
 import type { AddonScenario } from '../scenario.js';
 
 const module = 'github.com/kedacore/keda/v2';
+/** The shared version has another API. */
+const edits = ['-replace=github.com/prometheus/client_golang=github.com/prometheus/client_golang@v1.24.1'];
 const REDIS = 'troupe.test/redis:1';
 
 export const scenario: AddonScenario = {
   async obtain(progress) {
     const image = (name: string, file: string, directory: string) =>
-      goImage(`ghcr.io/kedacore/${name}:main`, file, { module, directory }, progress);
+      goImage(`ghcr.io/kedacore/${name}:main`, file, { module, directory, edits }, progress);
     return [
       await image('keda', '/keda', 'cmd/operator'),
       await image('keda-metrics-apiserver', '/keda-adapter', 'cmd/adapter'),
