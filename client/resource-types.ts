@@ -1,4 +1,5 @@
 /** API discovery, and resolution of resource arguments such as `po`, `deploy/web` and `pods,nodes`. */
+import { unknownKindMessage } from '../schemas/custom/crd-bundles.js';
 import { apiVersionOf } from '../schemas/meta/group-version.js';
 import { type Call, type ClusterClient, queryText } from './cluster-client.js';
 import type { Collection } from './transport/follow-collection.js';
@@ -75,7 +76,7 @@ export class ResourceTypes {
   /** Like `find`, but throws kubectl's error if there is no such type. */
   requireForObject(apiVersion: string, kind: string): ResourceType {
     const found = this.find(apiVersion, kind);
-    if (!found) throw new Error(`no matches for kind "${kind}" in version "${apiVersion}"`);
+    if (!found) throw new Error(unknownKindMessage(apiVersion, kind));
     return found;
   }
 

@@ -5,6 +5,7 @@ import { findObject } from '../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../client/resource-types.js';
 import type { ApiObject } from '../../client/session.js';
 import { warningsOf } from '../../client/transport/read-response.js';
+import { unknownKindMessage } from '../../schemas/custom/crd-bundles.js';
 import { ADOPTED_ANNOTATION, FILE_ANNOTATION } from '../../schemas/manifests/manifest-file.js';
 import { isHelmChart } from './embed-archive.js';
 import { chooseDefinitions, entryOf, keyOf } from './object-keys.js';
@@ -73,8 +74,7 @@ async function applyObject(
 ): Promise<Failure | undefined> {
   const { object, file } = manifest;
   const type = types.find(object.apiVersion, object.kind);
-  if (!type)
-    return failure(manifest, `no matches for kind "${object.kind}" in version "${object.apiVersion}"`, 'kind', true);
+  if (!type) return failure(manifest, unknownKindMessage(object.apiVersion, object.kind), 'kind', true);
   const namespace = type.namespaced ? object.metadata.namespace || 'default' : undefined;
   const annotations: Record<string, string> = { ...object.metadata.annotations, [FILE_ANNOTATION]: file };
   const body = { ...object, metadata: { ...object.metadata, namespace, annotations } };

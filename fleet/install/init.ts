@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
-import { type Fleet, type FleetPorts, formatOf } from '../../schemas/fleet/machines.js';
+import { FIXED_PORTS, fleetPorts, STORE_PORT } from '../../schemas/fleet/fleet-ports.js';
+import { type Fleet, formatOf } from '../../schemas/fleet/machines.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { chooseServiceRange } from '../../server/control-plane/choose-service-range.js';
 import { assertClusterName } from '../../server/cluster/settings.js';
@@ -48,18 +49,6 @@ export interface InitOptions extends MachineSetupOptions, SettingOptions {
   readonly apiAddress?: string;
   readonly certificateYears?: number;
 }
-
-/** These differ from the default ports of Debian's services, which may run on the same machine. */
-export const fleetPorts: FleetPorts = {
-  api: 6443,
-  join: 16443,
-  nats: 14222,
-  natsRoutes: 14248,
-  redis: 16379,
-  keeper: 12379,
-};
-
-const STORE_PORT = 16380;
 
 /** The token printed by `init` lets workers join for one hour. */
 const agentToken = { isControl: false, uses: 100, hours: 1 };
@@ -152,8 +141,7 @@ function apiPortOf({ api }: InitOptions): number {
     throw new Error(
       `--api ${api.host}: the API of a fleet listens on all addresses; use --api 0.0.0.0:${api.port}, and --api-address for a virtual IP`,
     );
-  const { api: _, ...others } = fleetPorts;
-  if (api.port < 1024 || [...Object.values(others), others.keeper + 1, STORE_PORT, STORE_PORT + 1].includes(api.port))
+  if (api.port < 1024 || FIXED_PORTS.includes(api.port))
     throw new Error(
       `--api: port ${api.port} is not available: choose a port from 1024 up that the fleet does not use itself`,
     );

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { parseThresholds } from '../../node-agent/housekeeping/thresholds.js';
 import { upstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import { silentLogger } from '../../runtime/process/logger.js';
+import { FIXED_PORTS, fleetPorts } from '../../schemas/fleet/fleet-ports.js';
 import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { CONTROL_PLANE_LABEL, forbiddenNodeLabels, isMachineSetting } from '../../schemas/kinds/core/node-labels.js';
@@ -99,6 +100,9 @@ function checkNode(options: NodeOptions): void {
   if (options.systemReserved !== undefined) parseSystemReserved(options.systemReserved);
   if (options.evictionHard !== undefined) parseThresholds(options.evictionHard);
   if (options.shutdownGracePeriod !== undefined) durationMs(options.shutdownGracePeriod);
+  // An agent that got the port first would keep the server from starting.
+  if ([fleetPorts.api, ...FIXED_PORTS].includes(options.kubeletPort ?? 0))
+    throw new Error(`--kubelet-port ${options.kubeletPort}: the control plane uses this port; the usual one is 10250`);
   checkLabels(options.nodeLabels ?? {});
 }
 

@@ -10,9 +10,16 @@ const WHERE = 'in --authentication-config (docs/security/authentication.md#anony
 const isAnonymous = ({ kind, name }: { readonly kind: string; readonly name: string }): boolean =>
   kind === 'Group' ? ANONYMOUS.groups.includes(name) : kind === 'User' && name === ANONYMOUS.name;
 
+const hasWrongKind = ({ kind, name }: { readonly kind: string; readonly name: string }): boolean =>
+  isAnonymous({ kind: kind === 'User' ? 'Group' : 'User', name });
+
 /** `binding` is a RoleBinding or ClusterRoleBinding. */
 export function anonymousBindingWarnings(binding: KubeObject, rules: AnonymousRules | undefined): string[] {
   const { subjects, roleRef, metadata } = binding;
+  if (subjects?.some(hasWrongKind) && !subjects.some(isAnonymous))
+    return [
+      'this binding has no effect on anonymous clients: system:anonymous is a User, and system:unauthenticated a Group',
+    ];
   if (!subjects?.some(isAnonymous) || (rules?.isEnabled !== false && roleRef.name === 'system:public-info-viewer'))
     return [];
   if (!rules?.isEnabled) return [`this binding has no effect on anonymous clients: set anonymous.enabled ${WHERE}`];

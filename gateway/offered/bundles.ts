@@ -1,6 +1,7 @@
 /** The API groups whose CRDs come with Troupe. */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { bundleNameOf } from '../../schemas/custom/crd-bundles.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -46,8 +47,7 @@ const gatewayApi: Bundle = {
   },
 };
 
-const nameOf = ({ spec }: CustomResourceDefinition): string =>
-  spec.names.kind === 'ServiceExport' ? 'multicluster-services' : spec.group.split('.')[0]!;
+const nameOf = ({ spec }: CustomResourceDefinition): string => bundleNameOf(spec.group, spec.names.kind)!;
 
 const ownBundle = (definitions: readonly CustomResourceDefinition[]): Bundle => ({
   name: nameOf(definitions[0]!),

@@ -1,5 +1,5 @@
 /** Makes requests for CRDs find the enabled bundles, whether or not an earlier request has stored them. */
-import { BUNDLES_FLAG } from '../../schemas/custom/crd-bundles.js';
+import { BUNDLES_FLAG, switchesOf } from '../../schemas/custom/crd-bundles.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import type { VerbName } from '../access/verb-name.js';
 import { listOptionsOf, watchOptionsOf } from '../lists/list-options.js';
@@ -47,6 +47,6 @@ export const withBundles =
   };
 
 export function disabledBundleError(type: string, { name }: Bundle): StatusError {
-  const switches = name === 'gateway-api' ? `${BUNDLES_FLAG} or --edge off` : BUNDLES_FLAG;
+  const switches = switchesOf(name);
   return new StatusError(404, 'NotFound', `${type} is not served, because ${switches} disables the bundle ${name}`);
 }

@@ -6,12 +6,15 @@ import { parseDuration } from '../../schemas/cel/values/time.js';
 import { parseUrl } from '../../schemas/go/url.js';
 import type { TokenFlags } from './token-flags.js';
 
-const BLOCK = /-----BEGIN [A-Z ]+-----[^-]*-----END [A-Z ]+-----/g;
+/** `openssl ecparam -genkey` writes the curve's name before the key. */
+const BLOCK = /-----BEGIN (?!EC PARAMETERS)[A-Z ]+-----[^-]*-----END [A-Z ]+-----/g;
 
 /** Throws an Error that names the flag and the file. */
 function readKeys(flag: string, file: string, read: (pem: string) => KeyObject): readonly KeyObject[] {
   try {
-    const keys = (readFileSync(file, 'utf8').match(BLOCK) ?? []).map(read);
+    const blocks: readonly string[] = readFileSync(file, 'utf8').match(BLOCK) ?? [];
+    const keys = blocks.filter((pem) => read !== createPrivateKey || pem.includes('PRIVATE KEY')).map(read);
+    if (keys.length === 0 && blocks.length > 0) throw new Error('signing needs the private key, not the public one');
     if (keys.length === 0) throw new Error('no PEM-encoded key found');
     for (const key of keys) algorithmOf(key);
     return keys;

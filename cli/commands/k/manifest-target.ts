@@ -1,4 +1,5 @@
 /** Resolves a manifest to the API object that it describes. */
+import { unknownKindMessage } from '../../../schemas/custom/crd-bundles.js';
 import { pathOf, type ResourceType, shownName } from '../../../client/resource-types.js';
 import type { ApiObject, Session } from '../../../client/session.js';
 
@@ -18,7 +19,7 @@ export class ManifestError extends Error {}
 export function targetOf(session: Session, object: ApiObject, given: string | undefined): ManifestTarget {
   const { apiVersion, kind, metadata } = object;
   const type = session.types.find(apiVersion, kind);
-  if (!type) throw new ManifestError(`error: no matches for kind "${kind}" in version "${apiVersion}"`);
+  if (!type) throw new ManifestError(`error: ${unknownKindMessage(apiVersion, kind)}`);
   if (!metadata.name) throw new ManifestError(`error: a ${kind} has no metadata.name`);
   const own = type.namespaced ? metadata.namespace : undefined;
   if (own && given && own !== given)

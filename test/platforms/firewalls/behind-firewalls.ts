@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
-import { fleetPorts } from '../../../fleet/install/init.js';
+import { fleetPorts } from '../../../schemas/fleet/fleet-ports.js';
 import { routerAddress } from '../../../tools/lab/addresses.js';
 import { BareLab } from '../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';

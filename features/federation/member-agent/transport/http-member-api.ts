@@ -7,7 +7,7 @@ import type { MemberApi, ObjectKind, ObjectListener, ObjectRef, Selection } from
 import type { ApiEndpoint } from '../../../../client/transport/api-endpoint.js';
 import { ApiRequests, type RequestSettings } from '../../../../client/transport/api-requests.js';
 import { type Collection, followCollection, listCollection } from '../../../../client/transport/follow-collection.js';
-import { STORED_ONLY } from '../../../../schemas/custom/crd-bundles.js';
+import { STORED_ONLY, unknownKindMessage } from '../../../../schemas/custom/crd-bundles.js';
 
 const FIELD_MANAGER = 'troupe-federation';
 const API_VERSION = /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[a-z0-9][-a-z0-9]*$/;
@@ -105,7 +105,7 @@ export class HttpMemberApi implements MemberApi {
       if (served) this.#resources.set(root, served.resources);
     }
     const resource = find();
-    if (!resource) throw new StatusError(404, 'NotFound', `no matches for kind "${kind}" in version "${apiVersion}"`);
+    if (!resource) throw new StatusError(404, 'NotFound', unknownKindMessage(apiVersion, kind));
     return `${root}${resource.namespaced && namespace ? `/namespaces/${segment(namespace)}` : ''}/${resource.name}`;
   }
 }

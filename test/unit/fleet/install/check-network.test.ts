@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import test from 'ava';
-import { fleetPorts } from '../../../../fleet/install/init.js';
+import { fleetPorts } from '../../../../schemas/fleet/fleet-ports.js';
 import type { JoinTarget } from '../../../../fleet/join/join-client.js';
 import { checkNetwork } from '../../../../fleet/install/check-network.js';
 import type { JoinToken } from '../../../../schemas/fleet/join-token.js';

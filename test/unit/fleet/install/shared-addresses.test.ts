@@ -1,5 +1,5 @@
 import test from 'ava';
-import { fleetPorts } from '../../../../fleet/install/init.js';
+import { fleetPorts } from '../../../../schemas/fleet/fleet-ports.js';
 import { availabilityWarning, subnetProblem } from '../../../../fleet/install/shared-addresses.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 import { poolProblems } from '../../../../fleet/settings/pool-problems.js';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { fleetPorts } from '../../../../fleet/install/init.js';
+import { fleetPorts } from '../../../../schemas/fleet/fleet-ports.js';
 import { machineProblems } from '../../../../fleet/maintenance/machine-health.js';
 import { readProcessStatus, STARTING, ProcessStatusFile } from '../../../../fleet/state/process-status.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';

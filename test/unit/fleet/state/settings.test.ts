@@ -8,7 +8,7 @@ import { readWebhookConnection } from '../../../../server/webhooks/webhook-conne
 import { settingCatalog } from '../../../../fleet/settings/setting-flags.js';
 import { checkSettings } from '../../../../fleet/settings/check-settings.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
-import { fleetPorts } from '../../../../fleet/install/init.js';
+import { fleetPorts } from '../../../../schemas/fleet/fleet-ports.js';
 import { settingHashes, findSettingsMismatch, workerSettings } from '../../../../fleet/settings/join-settings.js';
 import { nodePatch } from '../../../../fleet/settings/machine-settings.js';
 import { processSettings, withoutFiles } from '../../../../fleet/settings/process-settings.js';
@@ -109,6 +109,9 @@ test('settings that would keep a process from starting are rejected, naming the 
     [{ '--load-balancer-pool': ['many'] }, /--load-balancer-pool/],
     [{ '--service-cidr': ['10.42.0.0/16'], '--cluster-cidr': ['10.42.0.0/16'] }, /overlaps/],
     [{ '--apiserver-cert-extra-sans': ['https://api'] }, /neither a DNS name nor an IP address/],
+    [{ '--disable-crd-bundles': ['helm', 'backup'] }, /once, as --disable-crd-bundles helm,backup/],
+    [{ '--kubelet-port': ['6443'] }, /^--kubelet-port 6443: the control plane uses/],
+    [{ '--kubelet-port': ['12380'] }, /^--kubelet-port 12380: the control plane uses/],
     [{ '--system-reserved': ['gpu=1'] }, /--system-reserved/],
     [{ '--node-labels': ['node-role.kubernetes.io/control-plane='] }, /Troupe sets/],
     [{ '--node-labels': ['node-restriction.kubernetes.io/pci=yes'] }, /may not set .* on itself/],

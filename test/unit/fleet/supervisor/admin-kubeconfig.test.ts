@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { loadKubeconfig } from '../../../../client/kubeconfig/load-kubeconfig.js';
-import { fleetPorts } from '../../../../fleet/install/init.js';
+import { fleetPorts } from '../../../../schemas/fleet/fleet-ports.js';
 import { adminKubeconfig } from '../../../../fleet/supervisor/admin-kubeconfig.js';
 import { kubeconfig } from '../../../../gateway/access/kubeconfig.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';

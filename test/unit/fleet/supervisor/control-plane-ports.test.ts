@@ -1,5 +1,5 @@
 import test from 'ava';
-import { fleetPorts } from '../../../../fleet/install/init.js';
+import { fleetPorts } from '../../../../schemas/fleet/fleet-ports.js';
 import { controlPlaneRules } from '../../../../fleet/supervisor/control-plane-ports.js';
 import type { MachineRecord } from '../../../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';

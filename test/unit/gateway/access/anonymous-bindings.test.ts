@@ -22,3 +22,8 @@ test('a binding that has an effect gets no warning', (t) => {
   t.is(warningsOf('view', { isEnabled: true }), '');
   t.is(warningsOf(ISSUER, { isEnabled: true }), '');
 });
+
+test('a binding that confuses the anonymous user with its group gets a warning', (t) => {
+  t.regex(warningsOf(ISSUER, { isEnabled: true }, { ...NOBODY, kind: 'User' }), /is a User/);
+  t.regex(warningsOf(ISSUER, { isEnabled: true }, { ...NOBODY, name: 'system:anonymous' }), /is a User/);
+});

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { servedVersions } from '../../../../gateway/aggregation/served-versions.js';
-import { BUNDLE_NAMES } from '../../../../schemas/custom/crd-bundles.js';
+import { BUNDLE_NAMES, unknownKindMessage } from '../../../../schemas/custom/crd-bundles.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { applyBundleSwitches } from '../../../../server/api/bundle-switches.js';
 import { bundles } from '../../../../server/api/served-extensions.js';
@@ -35,6 +35,13 @@ async function start(t: ExecutionContext, controllers = CONTROLLERS) {
 
 test('each bundle has its own switch', (t) => {
   t.deepEqual(bundles.map(({ name }) => name).sort(), [...BUNDLE_NAMES]);
+});
+
+test("a client's error for a missing kind names the kind's bundle", (t) => {
+  for (const { name, names } of bundles)
+    for (const { spec } of names)
+      t.true(unknownKindMessage(`${spec.group}/v1`, spec.names.kind).includes(`bundle ${name} is`));
+  t.is(unknownKindMessage('toys.test/v1', 'Toy'), 'no matches for kind "Toy" in version "toys.test/v1"');
 });
 
 test('the first list of CRDs has all bundles, and changes neither discovery nor OpenAPI', async (t) => {

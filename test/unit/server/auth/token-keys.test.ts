@@ -22,10 +22,16 @@ test('token keys are read from private and public key files, and invalid values 
     rules.verifiers?.map(({ type }) => type),
     ['public', 'public', 'public'],
   );
+  const curve = '-----BEGIN EC PARAMETERS-----\nBgUrgQQAIg==\n-----END EC PARAMETERS-----\n';
+  const mixed = file('mixed.pem', curve + open + (privateKey.export({ type: 'sec1', format: 'pem' }) as string));
+  t.true(
+    parseTokenRules({ serviceAccountSigningKeyFile: mixed, serviceAccountKeyFile: [mixed] }).signer?.equals(privateKey),
+  );
 
   const weak = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
   const flag = '--service-account-signing-key-file';
   for (const [name, why] of [
+    [known, 'signing needs the private key, not the public one'],
     [file('empty', 'x'), 'no PEM-encoded key found'],
     [file('ed25519', weak), 'cannot sign tokens with a key of type ed25519: use RSA, or EC with P-256, P-384 or P-521'],
   ] as const)
