@@ -3,7 +3,9 @@
  * power failure and a drain. TROUPE_TEST_RELEASE selects the commit or built checkout that the upgrade starts from.
  */
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
+import Docker from 'dockerode';
 import { Progress } from '../../server/process/progress.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
@@ -87,6 +89,7 @@ async function drain(): Promise<void> {
 
 try {
   await lab.ready();
+  for (const { docker } of lab.machines) await patiently(() => new Docker(docker).ping());
   await progress.step('Loading images', () => loadStandInImages(images, lab.machines, 'docker', progress));
   await progress.step('Creating a fleet of four machines', createFleet);
   await progress.step('Installing CloudNativePG', () => installOperator(k, ON_CONTROL_PLANE));
@@ -106,7 +109,7 @@ try {
   }
 } catch (error) {
   for (const line of ['get nodes,pods -A -o wide', 'events', 'logs -l cnpg.io/cluster=db --prefix'])
-    progress.print((await k.run(line)).stdout);
+    if (existsSync(k.kubeconfig)) progress.print((await k.run(line)).stdout);
   progress.print(lastLogLines(lab.machines));
   throw error;
 } finally {
