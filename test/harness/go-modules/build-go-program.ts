@@ -17,6 +17,8 @@ const FLAGS = ['-mod=mod', '-trimpath', '-gcflags=all=-N -l -dwarf=false', '-gcf
 export interface GoProgram {
   /** A module that go.mod in this directory requires, or `PATH@VERSION` for one that needs its own libraries. */
   readonly module: string;
+  /** Builds `PATH@VERSION` with the shared libraries. The few that it needs newer change for no other program. */
+  readonly sharesLibraries?: boolean;
   /** The main package's directory in the module. */
   readonly directory?: string;
   /** The text of a main package, for a module that is published without one. It may import internal packages. */
@@ -54,7 +56,8 @@ export async function buildGoProgram(program: GoProgram, progress: Progress): Pr
   const main = path.join(pathOf(module), directory);
   const key = createHash('sha256').update(JSON.stringify([program, goModuleVersion(module)]));
   const build = async (into: string): Promise<void> => {
-    const own = module.includes('@') && readFileSync(path.join(await goModuleSource(module), 'go.mod'), 'utf8');
+    const hasOwn = module.includes('@') && !program.sharesLibraries;
+    const own = hasOwn && readFileSync(path.join(await goModuleSource(module), 'go.mod'), 'utf8');
     writeFileSync(path.join(into, 'go.mod'), own || SHARED_MODULE);
     await go(into, 'mod', 'edit', `-module=${pathOf(module)}/launcher`, `-require=${withVersion(module)}`, ...edits);
     if (launcher) writeFileSync(path.join(into, 'main.go'), launcher);
