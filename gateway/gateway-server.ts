@@ -98,11 +98,11 @@ export class GatewayCore {
     this.server = new ApiServer(deps, this.authenticator, discovery, requests, aggregator);
   }
 
-  /** Closes watches cleanly and makes /readyz fail, so that load balancers stop sending requests. */
+  /** Closes watches cleanly and makes /readyz fail, so that load balancers stop sending requests. May be repeated. */
   beginShutdown(): void {
-    this.#isStopping = true;
     this.watches.closeAll();
-    this.server.deps.federation?.stop();
+    if (!this.#isStopping) this.server.deps.federation?.stop();
+    this.#isStopping = true;
   }
 
   /** The server address that discovery publishes. */
@@ -176,7 +176,7 @@ export class GatewayServer {
 
   /** Closes watches cleanly, waits for running requests, then closes the servers. */
   async stop(idleGraceMs = 0): Promise<void> {
-    this.core.beginShutdown();
-    await Promise.all([this.#https, ...this.#others].map((server) => server.stop(idleGraceMs)));
+    const begin = () => this.core.beginShutdown();
+    await Promise.all([this.#https.stop(idleGraceMs, begin), ...this.#others.map((server) => server.stop(begin))]);
   }
 }

@@ -186,8 +186,11 @@ export class HttpsServer {
    * second. Idle HTTP/1.1 connections stay open until none has been used for `idleGraceMs`: a client that gets
    * `Connection: close` loses no request, whereas one whose request crosses the closing of the connection does. That
    * client takes the next connection from its pool, however long it has been idle.
+   *
+   * `closeWatches` is called after GOAWAY, because clients resume a watch at once, and list everything again if that
+   * one is cut off. It is then called repeatedly, for watches that begin later.
    */
-  async stop(idleGraceMs = 0): Promise<void> {
+  async stop(idleGraceMs = 0, closeWatches?: () => void): Promise<void> {
     // The listener closes first. Otherwise a client that reconnects at once could land in its queue, and be reset.
     await this.#acceptQueued();
     // The HTTP server's own `close` would also destroy idle connections at once.
@@ -195,9 +198,13 @@ export class HttpsServer {
     this.#isStopping = true;
     for (const response of this.#busy.values()) if (response && !response.headersSent) response.shouldKeepAlive = false;
     for (const session of this.#sessions) if (!this.#unused.has(session)) session.close();
+    closeWatches?.();
     const startMs = performance.now();
     this.#activeAtMs = startMs;
-    const closeOverdue = () => this.#closeOverdue(performance.now() - startMs, idleGraceMs);
+    const closeOverdue = () => {
+      closeWatches?.();
+      this.#closeOverdue(performance.now() - startMs, idleGraceMs);
+    };
     // Timers run before sockets are read, so after a stall a connection with a waiting request would seem idle.
     const timer = setInterval(() => setImmediate(closeOverdue), IDLE_CHECK_MS);
     await closed;

@@ -39,12 +39,12 @@ export class LazyHttpsServer {
   }
 
   /** Gives running requests one second to finish. */
-  async stop(): Promise<void> {
+  async stop(closeWatches?: () => void): Promise<void> {
     const closed = new Promise<void>((resolve) => void this.#listener.close(() => resolve()));
     const timer = setTimeout(() => {
       for (const socket of this.#sockets) socket.destroy();
     }, GRACE_MS);
-    await this.#server?.stop();
+    await this.#server?.stop(0, closeWatches);
     await closed;
     clearTimeout(timer);
   }

@@ -9,9 +9,12 @@ import { connect as connectTls } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
 import type { ApiResponse, ResponseSink } from '../../gateway/api-request.js';
 import type { ApiServer } from '../../gateway/core.js';
+import { GatewayServer } from '../../gateway/gateway-server.js';
 import { HttpsServer } from '../../gateway/http/https-server.js';
 import { waitFor } from '../harness/deadlines.js';
+import { startStage } from '../harness/stage.js';
 import { tlsFiles } from '../harness/tls-files.js';
+import { gatewayOptions } from '../unit/gateway/on-stage.js';
 
 const slowMs = 2_500;
 /** Less than the 20 seconds after which a stopping server closes all connections anyway. */
@@ -94,6 +97,39 @@ test('an endless response does not keep a server from stopping', async (t) => {
   await Promise.all([server.stop(), once(watch, 'close')]);
   const tookMs = performance.now() - beganMs;
   t.true(tookMs > 500 && tookMs < promptMs, `it stopped after ${tookMs} ms`);
+});
+
+const WATCH = '/api/v1/configmaps?watch=true';
+
+async function aGateway(t: ExecutionContext) {
+  const { admin, ...tls } = await tlsFiles();
+  const gateway = new GatewayServer(gatewayOptions((await startStage()).controlPlane), tls);
+  t.teardown(() => gateway.stop());
+  return { gateway, admin, port: await gateway.start('127.0.0.1', 0) };
+}
+
+test('a watch ends only after GOAWAY, so that its client does not resume it on the stopping gateway', async (t) => {
+  const { gateway, admin, port } = await aGateway(t);
+  const session = connect(`https://127.0.0.1:${port}`, admin);
+  const watch = session.request({ ':path': WATCH }).resume();
+  t.like(await once(watch, 'response'), [{ ':status': 200 }]);
+  // Long turns of the event loop, as under load, delay the closing of the listener.
+  const load = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5));
+  t.teardown(() => clearInterval(load));
+  const [hadGoAway] = await Promise.all([once(watch, 'end').then(() => session.closed), gateway.stop()]);
+  t.true(hadGoAway);
+});
+
+test('a watch that begins during the shutdown ends cleanly', async (t) => {
+  const { gateway, admin, port } = await aGateway(t);
+  const agent = new Agent({ ...admin, keepAlive: true, maxSockets: 1 });
+  const watch = async () => (await once(get(`https://127.0.0.1:${port}${WATCH}`, { agent }), 'response'))[0];
+  const first = await watch();
+  const stopped = gateway.stop(promptMs);
+  await text(first);
+  const second = await watch();
+  t.is(second.statusCode, 200);
+  await t.notThrowsAsync(Promise.all([text(second), stopped]));
 });
 
 const REQUEST = 'GET /fast HTTP/1.1\r\nHost: api\r\n\r\n';
