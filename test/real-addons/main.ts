@@ -52,7 +52,9 @@ async function forEach(lab: AddonLab, addons: readonly Addon[], title: string, w
 
 async function reviewAuditLog(lab: AddonLab, addons: readonly Addon[]): Promise<void> {
   // The scenarios check kubectl's errors themselves.
-  const expected = [/^kubectl\b/, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
+  // After the power failure, clients are told to retry until a host has recovered the type.
+  const recovering = / 503 .*: the store was restarted or restored/;
+  const expected = [/^kubectl\b/, recovering, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
   progress.print('Errors in the audit log, by User-Agent:');
   for (const { line, count, lastMessage, isRoutine } of await readAuditErrors(lab.auditLog)) {
     const isExpected = isRoutine || expected.some((pattern) => pattern.test(`${line}: ${lastMessage}`));
