@@ -10,7 +10,7 @@ import { renderChart } from '../downloads.js';
 import { goImage } from '../go-image.js';
 import { anObject, aServer, readManifests } from '../manifests.js';
 import type { AddonScenario } from '../scenario.js';
-import { VAULT_IMAGE, vaultImage } from './vault.js';
+import { VAULT_CALL, VAULT_IMAGE, vaultImage } from './vault.js';
 
 const NAME = 'external-secrets';
 const PATH = `github.com/${NAME}/${NAME}`;
@@ -55,7 +55,7 @@ export const scenario: AddonScenario = {
   },
 
   async use(k) {
-    const inVault = (script: string) => k.ok(['exec', 'deploy/vault', '--', 'sh', '-ec', script]);
+    const inVault = (script: string) => k.ok(['exec', 'deploy/vault', '--', 'sh', '-ec', script], VAULT_CALL);
     await installManifests(k, aServer('vault', VAULT, 8200));
     const reviewer = `--clusterrole=system:auth-delegator --serviceaccount=${k.namespace}:default`;
     await k.ok(`create clusterrolebinding ${k.namespace} ${reviewer}`);

@@ -18,12 +18,14 @@ const ADDRESS = '10.250.0.230';
 export const scenario: AddonScenario = {
   runsAlone: true,
 
-  obtain: (progress) =>
-    Array.fromAsync(['controller', 'speaker'], async (directory) => ({
+  async obtain(progress) {
+    const image = async (directory: string) => ({
       names: [`quay.io/metallb/${directory}:${goModuleVersion(module)}`],
       files: { [`/${directory}`]: await buildGoProgram({ module, directory, edits }, progress) },
       config: { Entrypoint: [`/${directory}`] },
-    })),
+    });
+    return [await image('controller'), await image('speaker')];
+  },
 
   async install(lab) {
     const k = lab.k.in('metallb-system');

@@ -19,6 +19,8 @@ const VALUES = [
   // The injector is a separate program.
   'injector.enabled=false',
 ];
+/** Each command of a script starts an executable of 400 MB. */
+export const VAULT_CALL = { timeoutMs: 300_000 };
 const PUBLIC_PATHS = '/.well-known/openid-configuration /openid/v1/jwks /healthz /livez /readyz /version';
 
 export async function vaultImage(progress: Progress): Promise<StandInImage> {
@@ -45,7 +47,7 @@ async function publishIssuer(lab: AddonLab): Promise<void> {
 /** Runs a script in Vault's pod. `saved` prints a line of what the initialization printed. */
 function inVault(lab: AddonLab, script: string): Promise<string> {
   const saved = 'saved() { sed -n "s/.*$1: //p" /vault/data/keys; }';
-  return lab.k.in('vault').ok(['exec', 'vault-0', '--', 'sh', '-ec', `${saved}\n${script}`]);
+  return lab.k.in('vault').ok(['exec', 'vault-0', '--', 'sh', '-ec', `${saved}\n${script}`], VAULT_CALL);
 }
 
 export const scenario: AddonScenario = {
