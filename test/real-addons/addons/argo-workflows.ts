@@ -1,0 +1,66 @@
+/** A workflow passes an output from one step to the next, which fails once and is retried. */
+import assert from 'node:assert/strict';
+import { buildGoProgram, goModuleSource } from '../../harness/go-modules/build-go-program.js';
+import { installManifests, waitFor } from '../addon-lab.js';
+import { anObject, BUSYBOX, kustomize, type Manifest, readManifests } from '../manifests.js';
+import type { AddonScenario } from '../scenario.js';
+
+const PATH = 'github.com/argoproj/argo-workflows/v4';
+/** It needs the method ProtoMessage, which the shared version of k8s.io/api no longer has. */
+const module = `${PATH}@v4.0.5`;
+/** The controller then uses the executor with the tag `latest`, which the manifests have too. */
+const program = { module, variables: { [`${PATH}.version`]: 'untagged' } };
+
+const aStep = (name: string, script: string, rest: object = {}): object => ({
+  name,
+  container: { image: BUSYBOX, command: ['sh', '-ec', `${script} > /tmp/word`] },
+  outputs: { parameters: [{ name: 'word', valueFrom: { path: '/tmp/word', default: '' } }] },
+  ...rest,
+});
+
+const parameters = [{ name: 'word', value: '{{steps.first.outputs.parameters.word}}' }];
+const steps = [
+  [{ name: 'first', template: 'first' }],
+  [{ name: 'second', template: 'second', arguments: { parameters } }],
+];
+const templates = [
+  { name: 'main', steps },
+  aStep('first', 'echo hello'),
+  aStep('second', '[ {{retries}} = 1 ]; echo {{inputs.parameters.word}} again', {
+    inputs: { parameters: [{ name: 'word' }] },
+    retryStrategy: { limit: 1 },
+  }),
+];
+
+export const scenario: AddonScenario = {
+  async obtain(progress) {
+    const image = async (name: string, User: string) => ({
+      names: [`quay.io/argoproj/${name}:latest`],
+      files: { [`/bin/${name}`]: await buildGoProgram({ ...program, directory: `cmd/${name}` }, progress) },
+      config: { User },
+    });
+    return [await image('workflow-controller', '8737'), await image('argoexec', '0')];
+  },
+
+  async install(lab) {
+    const all = await kustomize(`${await goModuleSource(module)}/manifests/cluster-install`);
+    // The server is the web interface, whose compiled pages are not in the module.
+    const objects = all.filter(({ metadata }) => !metadata.name.startsWith('argo-server'));
+    objects.find(({ kind }) => kind === 'ConfigMap').data = { executor: 'imagePullPolicy: Never' };
+    await installManifests(lab.k.in('argo'), objects);
+  },
+
+  async use(k) {
+    const roles = readManifests(`${await goModuleSource(module)}/manifests/quick-start/base/**/executor-*.yaml`);
+    const spec = { entrypoint: 'main', templates };
+    await k.apply(...roles, anObject('argoproj.io/v1alpha1', 'Workflow', 'steps', { spec }));
+    await waitFor(k, 'wait --for=condition=Completed workflow/steps');
+    const { phase, message, nodes } = (await k.get('workflow/steps')).status;
+    assert.equal(phase, 'Succeeded', message);
+    const step = (name: string) => Object.values<Manifest>(nodes).find(({ displayName }) => displayName === name);
+    assert.equal(step('second(0)').outputs.exitCode, '1');
+    assert.equal(step('second(1)').outputs.parameters[0].value, 'hello again');
+    await k.ok('delete workflow/steps');
+    await waitFor(k, 'wait --for=delete pods --all');
+  },
+};
