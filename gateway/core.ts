@@ -66,7 +66,7 @@ export class ApiServer implements RequestHandler {
     try {
       const { path, query } = splitTarget(request.target);
       const { accessLease } = this.deps;
-      const renewal = accessLease && !isPublic(request.method, path) ? accessLease.held() : undefined;
+      const renewal = accessLease && !isPublic(request, path) ? accessLease.held() : undefined;
       if (renewal) await renewal;
       const remote = this.aggregator?.apiOf(request.target);
       if (remote) return releaseTicket(visit, await this.#proxy(remote, request, startedMs, visit));
@@ -171,7 +171,7 @@ export class ApiServer implements RequestHandler {
         runWithRecheck(run, { deps: this.deps, request, query: new Query(query), attributes }),
       );
     }
-    if (this.deps.anonymous || !isPublic(request.method, path)) {
+    if (this.deps.anonymous || !isPublic(request, path)) {
       const attributes = pathAttributes(await this.#access.userOf(request), request.method, path);
       await visit?.enter(attributes);
       await this.#access.authorize(attributes, request.audit);

@@ -1,4 +1,5 @@
 /** Serves the non-resource paths: discovery, OpenAPI, version, health and metrics. */
+import { isImpersonating } from '../access/impersonation/impersonation-headers.js';
 import type { ApiRequest, ApiResponse } from '../api-request.js';
 import { MethodNotAllowedError } from '../http-errors.js';
 import { mediaRanges } from '../negotiation.js';
@@ -51,7 +52,9 @@ type Page = (request: ApiRequest) => ApiResponse | Promise<ApiResponse>;
  */
 const PUBLIC = new Set(['/healthz', '/livez', '/readyz', '/version', '/version/']);
 
-export const isPublic = (method: string, path: string): boolean => method === 'GET' && PUBLIC.has(path);
+/** Whether a request is answered without looking at its user. An impersonation is always authorized and classified. */
+export const isPublic = (request: ApiRequest, path: string): boolean =>
+  request.method === 'GET' && PUBLIC.has(path) && !isImpersonating(request);
 
 export class Discovery {
   /** Cached bodies by path and format. Cleared when the served kinds change. */
