@@ -103,10 +103,8 @@ export function retentionWrites(
   const ofSet = whenDeleted === 'Delete' ? controllerRef(set) : undefined;
   const wanted = !isWanted && whenScaled === 'Delete' ? podRef : ofSet;
   return claimsOf(set, ordinal, known).flatMap((claim) => {
-    const ownerReferences = referencePatch(claim, wanted, [podRef, controllerRef(set)]);
-    return ownerReferences
-      ? [{ type, patch: claim, by: { metadata: { ownerReferences, ...inheritedFrom(set) } } }]
-      : [];
+    const references = referencePatch(claim, wanted, [podRef, controllerRef(set)]);
+    return references ? [{ type, patch: claim, by: { metadata: { ...references, ...inheritedFrom(set) } } }] : [];
   });
 }
 
@@ -129,12 +127,15 @@ function referencePatch(
   { ownerReferences = [] }: OwnershipInfo,
   wanted: OwnerReference | undefined,
   ours: readonly OwnerReference[],
-): object[] | undefined {
+): object | undefined {
   const isOurs = ({ uid }: OwnerReference) => ours.some((reference) => reference.uid === uid);
   if (ownerReferences.some((reference) => reference.controller && !isOurs(reference))) return undefined;
   const surplus = ownerReferences.filter((reference) => isOurs(reference) && reference.uid !== wanted?.uid);
   const isPresent = !wanted || ownerReferences.some(({ uid, controller }) => uid === wanted.uid && controller);
   if (surplus.length === 0 && isPresent) return undefined;
   const removals = surplus.map(({ uid }) => ({ $patch: 'delete', uid }));
-  return isPresent ? removals : [wanted, ...removals];
+  if (isPresent) return { ownerReferences: removals };
+  // Kubernetes appends its reference, whereas a strategic merge would put it first.
+  const order = [...ownerReferences.filter((reference) => !isOurs(reference)), wanted].map(({ uid }) => ({ uid }));
+  return { ownerReferences: [wanted, ...removals], '$setElementOrder/ownerReferences': order };
 }

@@ -3,6 +3,7 @@ import { decideStateful } from '../../../../../../actors/controllers/workloads/s
 import { statefulPodsView } from '../../../../../../actors/controllers/workloads/stateful-set/stateful-pod.js';
 import { statefulSet } from '../../../../../../schemas/kinds/apps/stateful-set.js';
 import type { ControllerRevision, StatefulSet, OwnershipInfo } from '../../../../../../schemas/meta/object.js';
+import { applyStrategicMergePatch } from '../../../../../../schemas/patch/strategic-merge.js';
 import { aPod, controlledBy, nowMs, textOf } from '../workload-cases.js';
 
 function aSet(spec: object = {}, image = 'x', more: object = {}): StatefulSet {
@@ -280,6 +281,18 @@ test('the owner references of PVCs follow the retention policy', (t) => {
   t.deepEqual(scaledDown[0][1], { $patch: 'delete', uid: 'u' });
   const stranger = { ...setRef, uid: 'stranger' };
   t.deepEqual(references(retention('Delete', 'Delete'), aClaim({ ownerReferences: [stranger] })), []);
+});
+
+test("a PVC's new controller follows its other owners", (t) => {
+  const metadata = { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'm', uid: 'other' }, podRef] };
+  const [{ by }] = writesOf(retention('Delete', 'Delete'), aClaim(metadata), ['0 new ready']).writes;
+  const patched = applyStrategicMergePatch(metadata, by.metadata, {
+    fieldOf: () => ({ strategy: 'merge', mergeKey: 'uid' }),
+  });
+  t.deepEqual(
+    patched.ownerReferences.map(({ uid }) => uid),
+    ['other', 'u'],
+  );
 });
 
 test('with whenScaled Delete, a pod owns its PVC before it is deleted, and scaling up reverts that', (t) => {
