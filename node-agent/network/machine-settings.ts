@@ -10,10 +10,16 @@ import type { RuleTableConfig } from './services/rule-table.js';
 
 const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
 const INTERFACE_SETTINGS = '/proc/sys/net/ipv4/conf';
+const CLOSE_WAIT = '/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait';
+/** By default, a half-closed connection loses its address translation after a silent minute. kube-proxy sets an hour. */
+const CLOSE_WAIT_SECONDS = { byDefault: '60', wanted: '3600' };
 
 /** Idempotent. Throws if the machine lacks IPv6 and `six` is set. */
 export async function ensureMachineSettings({ gateway, services, six }: RuleTableConfig): Promise<void> {
   if ((await readFile(FORWARDING, 'utf8')).trim() !== '1') await writeFile(FORWARDING, '1');
+  // The file appears with the kernel's module. An administrator's own value stays.
+  if ((await readFile(CLOSE_WAIT, 'utf8').catch(() => '')).trim() === CLOSE_WAIT_SECONDS.byDefault)
+    await writeFile(CLOSE_WAIT, CLOSE_WAIT_SECONDS.wanted).catch(() => undefined);
   // The route to `lo` lets local processes open connections to Services, and keeps traffic that no rule matches from
   // leaving the machine.
   const isRouted = (await machineRoutes()).some(

@@ -79,6 +79,16 @@ export const machineScenarios: Scenarios = {
       await ensureMachineSettings({ ...config, six });
       assert.equal(state(), complete, removal);
     }
+    const closeWait = '/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait';
+    shell('nft "add table ip tracked; add chain ip tracked c; add rule ip tracked c ct state new"'); // Loads the module.
+    for (const [before, after] of [
+      [60, 3600],
+      [120, 120],
+    ]) {
+      shell(`echo ${before} > ${closeWait}`);
+      await ensureMachineSettings(config);
+      assert.equal(Number(shell(`cat ${closeWait}`)), after);
+    }
   },
 
   /** CRI-O reports only the file of such a sandbox's network namespace. */
