@@ -60,13 +60,29 @@ export function controlPlanePlan(options: ControlPlaneOptions): MachinePlan {
 
 export type LabRuntime = 'docker' | 'containerd';
 
+export interface WorkerOptions {
+  /** In the format of `troupe node --dns-upstream`. */
+  readonly dnsUpstream?: string;
+  readonly kubeletPort?: number;
+  /** The address in the machine's /etc/resolv.conf, which is otherwise the host's. */
+  readonly resolver?: string;
+  /** Directories whose changes the host does not see, for pods that write to host paths or mount below them. */
+  readonly privateDirectories?: readonly string[];
+}
+
 /** `number` starts at 1. */
-export function workerPlan(number: number, dnsUpstream = '', runtime: LabRuntime = 'docker'): MachinePlan {
+export function workerPlan(number: number, options: WorkerOptions = {}, runtime: LabRuntime = 'docker'): MachinePlan {
   return {
     name: `machine-${number}`,
     address: machineAddress(number),
     startFunction: 'run_node',
-    settings: { LAB_DNS_UPSTREAM: dnsUpstream, LAB_RUNTIME: runtime },
+    settings: {
+      LAB_DNS_UPSTREAM: options.dnsUpstream ?? '',
+      LAB_KUBELET_PORT: String(options.kubeletPort ?? ''),
+      LAB_RESOLVER: options.resolver ?? '',
+      LAB_PRIVATE: options.privateDirectories?.join(' ') ?? '',
+      LAB_RUNTIME: runtime,
+    },
   };
 }
 

@@ -13,6 +13,7 @@ import {
   labDirectoryPrefix,
   type MachinePlan,
   removeDeadMachines,
+  type WorkerOptions,
   workerPlan,
 } from './lab-machine.js';
 import { type LabNetwork, startNetwork } from './lab-network.js';
@@ -20,7 +21,7 @@ import { type LabNetwork, startNetwork } from './lab-network.js';
 /** Outside the checkout, because the path of a Unix socket is limited to 107 characters. */
 export const labsDirectory = '/var/tmp';
 
-export interface LabOptions {
+export interface LabOptions extends WorkerOptions {
   readonly machines: number;
   /** Docker by default. Machines take the list's runtimes in turn. */
   readonly runtimes?: readonly LabRuntime[] | undefined;
@@ -28,8 +29,6 @@ export interface LabOptions {
   readonly nats: string;
   readonly redis: string;
   readonly serviceCidr?: string | undefined;
-  /** In the format of `troupe node --dns-upstream`. */
-  readonly dnsUpstream?: string;
   /** Called when a machine is powered off or on again. */
   readonly onPowerChange: (machine: LabMachine) => void;
 }
@@ -46,12 +45,12 @@ export class Lab {
 
   private constructor(
     readonly network: LabNetwork,
-    { machines, onPowerChange, dnsUpstream, runtimes = [], ...programs }: LabOptions,
+    { machines, onPowerChange, runtimes = [], ...options }: LabOptions,
   ) {
     const begin = (plan: MachinePlan) => new LabMachine(plan, this, onPowerChange);
-    this.controlPlane = begin(controlPlanePlan({ ...programs, apiPort: network.apiPort }));
+    this.controlPlane = begin(controlPlanePlan({ ...options, apiPort: network.apiPort }));
     this.machines = Array.from({ length: machines }, (_, index) =>
-      begin(workerPlan(index + 1, dnsUpstream, runtimes[index % runtimes.length])),
+      begin(workerPlan(index + 1, options, runtimes[index % runtimes.length])),
     );
   }
 

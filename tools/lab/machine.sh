@@ -95,16 +95,30 @@ run_control_plane() {
 }
 
 run_node() {
+  for directory in $LAB_PRIVATE; do
+    mkdir -p "$LAB_FOLDER/disk$directory" "$LAB_FOLDER/overlay$directory"
+    chmod --reference="$directory" "$LAB_FOLDER/disk$directory"
+    mount -t overlay overlay "$directory" \
+      -o "lowerdir=$directory,upperdir=$LAB_FOLDER/disk$directory,workdir=$LAB_FOLDER/overlay$directory"
+  done
+  if [ -n "$LAB_RESOLVER" ]; then
+    echo "nameserver $LAB_RESOLVER" > "$LAB_FOLDER/resolv.conf"
+    # With systemd-resolved, the file is a link into /run, which is empty here.
+    target=$(realpath -m /etc/resolv.conf)
+    case $target in /run/*) install -D /dev/null "$target" ;; esac
+    mount --bind "$LAB_FOLDER/resolv.conf" "$target"
+  fi
+  mount --make-rshared / # As systemd does. Mount propagation needs it.
   if [ "$LAB_RUNTIME" = docker ]; then
     start_engine "$LAB_FOLDER" -H unix:///run/docker.sock --exec-opt native.cgroupdriver=cgroupfs
     export DOCKER_HOST="unix://$LAB_FOLDER/docker.sock"
   else
     busybox ip link set lo up
     mount -t tmpfs tmpfs /var/log
-    mount --make-rshared /
   fi
   export TROUPE_READY_FD=8
   until troupe node --bus "$LAB_BUS" --runtime "$LAB_RUNTIME" --data "$LAB_FOLDER/node" \
+    ${LAB_KUBELET_PORT:+--kubelet-port "$LAB_KUBELET_PORT"} \
     ${LAB_DNS_UPSTREAM:+--dns-upstream "$LAB_DNS_UPSTREAM"} 8>> "$LAB_FOLDER/ready"; do sleep 1; done &
 }
 
