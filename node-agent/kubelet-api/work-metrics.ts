@@ -2,7 +2,9 @@
 import type { MetricsRegistry } from '../../runtime/metrics/metrics-registry.js';
 import { point } from '../../runtime/metrics/prometheus-text.js';
 import type { Clock } from '../../runtime/process/clock.js';
-import type { ContainerRuntime } from '../containers/container-runtime.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { reasonOf } from '../pod/container-status.js';
+import type { ContainerRuntime, ContainerState } from '../containers/container-runtime.js';
 
 const BUCKETS_SECONDS = [0.01, 0.05, 0.25, 1, 2.5, 5, 10, 30, 60, 120, 600];
 
@@ -28,6 +30,7 @@ type Operations = Record<keyof typeof OPERATIONS, (...args: never[]) => Promise<
 export class WorkMetrics {
   readonly #stepSeconds;
   readonly #startSeconds;
+  readonly #exits;
   readonly #evictions: Map<string, number>;
 
   /** `signals` are those of the eviction thresholds. They start at zero, so that `rate` sees the first eviction. */
@@ -47,6 +50,8 @@ export class WorkMetrics {
       'The time from admitting a pod until its first regular container has started.',
       BUCKETS_SECONDS,
     );
+    const exitLabels = ['container_type', 'exit_code', 'reason'];
+    this.#exits = registry.counter('kubelet_terminated_containers_total', 'Containers that have exited.', exitLabels);
     this.#evictions = new Map(signals.map((signal) => [signal, 0]));
     registry.collect(() => [
       {
@@ -96,6 +101,13 @@ export class WorkMetrics {
   /** `admittedMs` is a monotonic time. */
   podStarted(admittedMs: number): void {
     this.#startSeconds.observe((this.clock.monotonic() - admittedMs) / 1000);
+  }
+
+  containerExited({ spec }: Pod, state: ContainerState): void {
+    const isIn = (containers?: readonly { name: string }[]) => containers?.some(({ name }) => name === state.name);
+    const type = isIn(spec.containers) ? 'container' : `${isIn(spec.initContainers) ? 'init' : 'ephemeral'}_container`;
+    const { exitCode = 137 } = state;
+    this.#exits.inc({ container_type: type, exit_code: String(exitCode), reason: reasonOf(state, exitCode) });
   }
 
   podEvicted(signal: string): void {

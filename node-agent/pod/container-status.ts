@@ -152,7 +152,7 @@ function terminatedOf(
   };
 }
 
-function reasonOf(state: ContainerState, exitCode: number): string {
+export function reasonOf(state: ContainerState, exitCode: number): string {
   if (state.error === LOST) return 'ContainerStatusUnknown';
   // Docker also sets OOMKilled if only a child process was killed.
   if (state.oomKilled && exitCode === 137) return 'OOMKilled';

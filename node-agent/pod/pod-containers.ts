@@ -286,7 +286,10 @@ export class PodContainers {
     const ended = state.state === 'exited';
     const message =
       ended && container ? await terminationMessage(this.services, this.#host.pod, container, state) : undefined;
+    const wasExited = this.record.byId(state.id)?.current.state === 'exited';
     const stale = this.record.observe(state, message);
+    const current = this.record.byId(state.id)?.current;
+    if (current?.state === 'exited' && !wasExited) this.services.workMetrics?.containerExited(this.#host.pod, current);
     // On failure, the pod's cleanup removes it.
     if (stale) void this.services.runtime.removeContainer(stale).catch(() => undefined);
     if (ended) this.#probes.remove(state.name);

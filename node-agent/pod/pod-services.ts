@@ -86,7 +86,7 @@ export interface PodServices extends Contained {
    */
   readonly isStillRouted?: (podIP: string) => boolean;
   /** Absent on simulated nodes. */
-  readonly workMetrics?: Pick<WorkMetrics, 'timeStep' | 'podStarted' | 'podEvicted'> | undefined;
+  readonly workMetrics?: Omit<WorkMetrics, 'instrument'> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

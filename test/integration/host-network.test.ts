@@ -17,7 +17,7 @@ const titles = {
   remove: 'the firewall rules of released versions are replaced, and removal leaves the firewall as it was',
   problems: 'each firewall problem is named, with a command that fixes it',
   ipvsRouting: 'the routing rules of IPVS have the protocol that networkd spares, and return when deleted',
-  settings: 'the gateway address, the Service routes and forwarding return when removed',
+  settings: 'the gateway address, the Service routes and forwarding return when removed, and CLOSE_WAIT lasts an hour',
   sandboxWithoutProcess: 'a sandbox without a process is connected again, gets loopback DNS, and shows new clients',
   spoofing: "a pod cannot send with another pod's address under loose rp_filter, and a disabled filter is restored",
   address: "a new node takes the address of the default route's interface, and an existing node keeps its address",
