@@ -1,5 +1,5 @@
 /** Decides whether a suite's run passes the check. */
-import type { Spec, SuiteResult } from './run-suite.js';
+import type { Spec, SuiteResult } from '../harness/ginkgo-report.js';
 import type { Suite } from './suites.js';
 
 const MESSAGE_LENGTH_MAX = 600;

@@ -6,9 +6,10 @@ import { parseArgs } from 'node:util';
 import { onPath } from '../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../server/process/progress.js';
 import { selectParts } from '../checks/parts.js';
+import type { Spec } from '../harness/ginkgo-report.js';
 import { buildSuite } from './build-suite.js';
 import { judgeSuite } from './judge-suite.js';
-import { RESULTS_DIRECTORY, runSuite, type Spec } from './run-suite.js';
+import { RESULTS_DIRECTORY, runSuite } from './run-suite.js';
 import { SUITES } from './suites.js';
 
 const progress = new Progress();

@@ -1,12 +1,13 @@
 /** Runs one Ginkgo suite, and reads its report. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { findExecutable } from '../../server/dependencies/inspect-dependency.js';
 import type { Progress } from '../../server/process/progress.js';
 import { deadlineFor } from '../harness/deadlines.js';
+import { readSpecs, type SuiteResult } from '../harness/ginkgo-report.js';
 import { root } from '../harness/source-rules.js';
 import type { BuiltSuite } from './build-suite.js';
 
@@ -17,26 +18,6 @@ export interface SuiteRun extends BuiltSuite {
   readonly focus: string | undefined;
   /** Lets envtest start the kube-apiserver and etcd on the PATH instead. */
   readonly isOnKubernetes: boolean;
-}
-
-export interface Spec {
-  readonly text: string;
-  readonly state: 'passed' | 'failed' | 'skipped';
-  readonly message: string;
-}
-
-export interface SuiteResult {
-  readonly specs: readonly Spec[];
-  /** Whether the suite, and `troupe test-cluster` around it, exited with 0. */
-  readonly hasSucceeded: boolean;
-}
-
-interface SpecReport {
-  readonly ContainerHierarchyTexts: readonly string[] | null;
-  readonly LeafNodeType: string;
-  readonly LeafNodeText: string;
-  readonly State: string;
-  readonly Failure?: { readonly Message: string };
 }
 
 /**
@@ -73,10 +54,7 @@ export async function runSuite(run: SuiteRun, progress: Progress): Promise<Suite
   }
   const [code] = await exited;
   if (!existsSync(report)) throw new Error(`${run.name} wrote no report; see ${log}`);
-  const [{ SpecReports }] = JSON.parse(readFileSync(report, 'utf8')) as [{ SpecReports: readonly SpecReport[] }];
-  // The report also lists the steps before and after the suite.
-  const specs = SpecReports.filter(({ LeafNodeType, State }) => LeafNodeType === 'It' || State !== 'passed');
-  return { specs: specs.map(toSpec), hasSucceeded: code === 0 };
+  return { specs: readSpecs(report), hasSucceeded: code === 0 };
 }
 
 function environmentOf({ isOnKubernetes }: SuiteRun): NodeJS.ProcessEnv {
@@ -89,12 +67,4 @@ function environmentOf({ isOnKubernetes }: SuiteRun): NodeJS.ProcessEnv {
     KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT: timeout,
   };
   return { GOMEGA_DEFAULT_EVENTUALLY_TIMEOUT: `${deadlineFor(5_000)}ms`, ...(isOnKubernetes && kubernetes) };
-}
-
-function toSpec({ ContainerHierarchyTexts, LeafNodeType, LeafNodeText, State, Failure }: SpecReport): Spec {
-  return {
-    text: [...(ContainerHierarchyTexts ?? []), LeafNodeText || LeafNodeType].join(' '),
-    state: State === 'passed' ? 'passed' : State === 'skipped' || State === 'pending' ? 'skipped' : 'failed',
-    message: Failure?.Message ?? '',
-  };
 }

@@ -1,6 +1,19 @@
 import { type Check, tests } from '../check.js';
 
+const KUBERNETES_SPECS = {
+  needs: ['root', 'Debian', 'dockerd', 'Go', 'micromamba'],
+  covers: ['actors', 'admission', 'gateway', 'networking', 'node-agent', 'schemas'],
+  short: { minutes: 3, args: ['--sample'] },
+} as const;
+
 export const apiChecks: readonly Check[] = [
+  {
+    name: 'conformance',
+    about: "Kubernetes' 462 conformance specs on two machines with Docker. `--focus REGEX` selects specs, and `--titles` lists them",
+    run: ['test/kubernetes-specs/main.ts', 'conformance'],
+    ...KUBERNETES_SPECS,
+    minutes: 60,
+  },
   {
     name: 'connections',
     about: '10,000 idle connections, and twenty 10 MB lists beside 500 watches on one session',
@@ -40,6 +53,13 @@ export const apiChecks: readonly Check[] = [
     covers: ['actors', 'admission', 'features', 'gateway', 'networking', 'schemas'],
     minutes: 40,
     short: { minutes: 2, env: { TROUPE_TEST_LONG: '' } },
+  },
+  {
+    name: 'further-specs',
+    about: '[312 further specs of Kubernetes](test-results.md#further-specs-of-kubernetes), against a list of expected failures. It takes the arguments of `conformance`; `--zones` runs the specs that need several zones, on six machines',
+    run: ['test/kubernetes-specs/main.ts', 'further-specs'],
+    ...KUBERNETES_SPECS,
+    minutes: 25,
   },
   {
     name: 'operators',

@@ -1,0 +1,2 @@
+import type { Expectation } from './judge-specs.js';
+export const EXPECTATIONS: readonly Expectation[] = [];
