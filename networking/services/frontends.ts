@@ -88,7 +88,7 @@ export function frontendsOf(
       externalFrontend(service, { ...port, port: number }, { kind, address }, chosen(slices, port, address, node));
     return [
       ...service.clusterIPs.map((address) => {
-        const frontend = clusterFrontend(service, port, address, chosen(slices, port, address, node));
+        const frontend = clusterFrontend(service, port, address, chosen(slices, port, address, node, true));
         const isTaken = isApi(node.api, address, port) && !(node.api.isSpare && frontend.ends.length > 0);
         return isTaken ? { ...frontend, ends: [node.api!.endpoint] } : frontend;
       }),
@@ -172,6 +172,7 @@ function chosen(
   port: Port,
   address: string,
   node: NodeNetworkContext,
+  isClusterIP = false,
 ): ChosenEndpoints {
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const candidates = slices.flatMap((slice) => (slice.family === family ? candidatesOf(slice, port) : []));
@@ -182,6 +183,7 @@ function chosen(
     if (!end.terminating || !unique.has(name)) unique.set(name, end);
   }
   const all = [...unique.values()];
+  if (!isClusterIP) return chooseEndpoints(all, node);
   // The cluster DNS Service lists its own address as an endpoint: each node answers there itself until pods do.
   const others = all.filter((end) => end.address !== address);
   const endpoints = chooseEndpoints(others, node);

@@ -47,6 +47,13 @@ test('the API Service routes to the local API endpoint, unless that is only a fa
   t.deepEqual(other?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
 
+test("a node port routes to the host-network endpoint at the node's own address, like to any other", (t) => {
+  const slices = [ends({ ...here, addresses: place.addresses }, {})];
+  const targets = (service: ServiceItem) => frontendsOf(service, slices, place)[0]!.ends.map(({ address }) => address);
+  t.deepEqual(targets(onNode).sort(), ['10.1.0.2', '192.0.2.1']);
+  t.deepEqual(targets(localOutside), ['192.0.2.1']);
+});
+
 const cases: readonly Case[] = [
   { title: 'all ready endpoints get traffic, on any node', service: plain, states: [here, {}], externalTarget: [1, 2] },
   { title: 'an unready endpoint gets no traffic', service: plain, states: [unready, {}], externalTarget: [2] },
