@@ -8,6 +8,7 @@ import type { ApiResponse } from '../api-request.js';
 import { decodeBody } from '../request-body.js';
 import { aboutCall, type ResourceCall } from '../resource-call.js';
 import { checkCreatePermission } from './create-permission.js';
+import { readEntry } from './get.js';
 import { checkReplacement } from './object-identity.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
 import { negotiateWrite, writtenResponse } from './written-response.js';
@@ -33,16 +34,20 @@ export function checkPreconditions(call: ResourceCall, current: KubeObject, want
   }
 }
 
-function checkVersion(call: ResourceCall, { resourceVersion }: Preconditions, target: WriteTarget): void {
+function checkVersion(call: ResourceCall, { resourceVersion }: Preconditions): void {
   const { definition, path } = call;
-  if (resourceVersion !== undefined) {
-    if (/^[1-9]\d*$/.test(resourceVersion)) return;
+  if (resourceVersion !== undefined && !/^[1-9]\d*$/.test(resourceVersion)) {
     const reason = 'must be an unsigned integer';
     throw new InvalidError({ ...definition, name: path.name as string }, [
       invalid('metadata.resourceVersion', resourceVersion, reason),
     ]);
   }
-  if (!definition.requiresResourceVersionOnUpdate || (definition.createOnUpdate && target === '')) return;
+}
+
+/** As in Kubernetes, a missing object is reported before a missing resourceVersion. */
+async function refuseUnversioned(call: ResourceCall): Promise<never> {
+  const { definition, path } = call;
+  await readEntry(call);
   throw new InvalidError({ ...definition, name: path.name as string }, [
     invalid('metadata.resourceVersion', 0, 'must be specified for an update'),
   ]);
@@ -55,8 +60,10 @@ export async function updateAs(call: ResourceCall, target: WriteTarget): Promise
   const object = decodeBody(call, call.definition, options.fieldValidation) as KubeObject;
   checkReplacement(call, object);
   const preconditions = preconditionsOf(object);
-  checkVersion(call, preconditions, target);
+  checkVersion(call, preconditions);
   const mayCreate = call.definition.createOnUpdate && target === '' && preconditions.resourceVersion === undefined;
+  if (call.definition.requiresResourceVersionOnUpdate && preconditions.resourceVersion === undefined && !mayCreate)
+    return refuseUnversioned(call);
   const written = await call.client.replace(call.definition.type, object, {
     ...options,
     fieldManager: fieldManagerOf(call),

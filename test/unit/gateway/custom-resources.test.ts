@@ -119,6 +119,7 @@ test('the schema is enforced, unknown fields are reported, and strategic merge p
   t.false(strategic.body.message.includes('strategic'));
   const unversioned = await api.request('PUT', `${SHOPS}/a`, aShop('a'));
   t.regex(unversioned.body.message, /metadata\.resourceVersion: Invalid value: 0: must be specified for an update$/);
+  t.is((await api.request('PUT', `${SHOPS}/missing`, aShop('missing'))).status, 404);
 });
 
 test('the scale subresource uses the paths in the CRD, and a Table has its printer columns', async (t) => {
