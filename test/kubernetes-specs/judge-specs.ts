@@ -9,8 +9,8 @@ export interface Expectation {
   /** A part of the spec's message, so that the entry does not hide another failure. */
   readonly message: string;
   readonly cause: string;
-  /** The specs may pass on another machine. Any other unexpected pass fails the check. */
-  readonly isMachineLimit?: boolean;
+  /** The cause depends on the machine or on timing. Any other unexpected pass fails the check. */
+  readonly mayPass?: boolean;
 }
 
 const MESSAGE_LENGTH_MAX = 600;
@@ -32,7 +32,7 @@ export function judgeSpecs(
     if (state === expected?.state && message.includes(expected.message))
       notes.push(`As expected, ${state}: ${text}\n${indent(expected.cause)}`);
     else if (state !== 'passed') problems.push(`Unexpectedly ${state}: ${text}\n${indent(message)}`);
-    else if (expected) (expected.isMachineLimit ? notes : problems).push(`Unexpectedly passed: ${text}`);
+    else if (expected) (expected.mayPass ? notes : problems).push(`Unexpectedly passed: ${text}`);
   }
   const count = (state: Spec['state']) => specs.filter((spec) => spec.state === state).length;
   if (!hasSucceeded && count('failed') === 0) problems.push('The suite exited with an error, although no spec failed');

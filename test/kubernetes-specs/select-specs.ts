@@ -27,6 +27,8 @@ export function selectSpecs(
   { sample = false, zones = false } = {},
 ): string[] {
   return titles
-    .filter((title) => list === 'conformance' ? title.includes('[Conformance]') : !LEFT_OUT.some((rule) => rule.test(title)))
+    .filter((title) =>
+      list === 'conformance' ? title.includes('[Conformance]') : !LEFT_OUT.some((rule) => rule.test(title)),
+    )
     .filter((title) => (!sample || SAMPLES[list].test(title)) && (!zones || ZONAL.test(title)));
 }

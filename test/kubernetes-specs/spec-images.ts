@@ -38,6 +38,13 @@ user-defined-in-image:x:1000:
 group-defined-in-image:x:50000:user-defined-in-image
 `;
 
+async function fromTrixie(name: string, program: string): Promise<string> {
+  const directory = await cachedDirectory(`trixie-${name}`, (into) =>
+    unpackPackage(into, { name, suite: 'trixie', withDependencies: false }),
+  );
+  return path.join(directory, 'usr', 'bin', program);
+}
+
 /** `specs` are the titles of those that will run. */
 export async function describeImages(specs: readonly string[], progress: Progress): Promise<StandInImage[]> {
   const sources = path.join(await goModuleSource(KUBERNETES), 'test', 'images');
@@ -45,10 +52,10 @@ export async function describeImages(specs: readonly string[], progress: Progres
   const pause = await cachedDirectory('pause', async (into) =>
     writeFileSync(path.join(into, 'pause'), pauseElf(process.arch === 'arm64' ? 'aarch64' : 'x86_64'), { mode: 0o755 }),
   );
-  // The shell of older versions drops variables with unusual names.
-  const busybox = await cachedDirectory('trixie-busybox-static', (into) =>
-    unpackPackage(into, { name: 'busybox-static', suite: 'trixie', withDependencies: false }),
-  );
+  const busybox = await fromTrixie('busybox-static', 'busybox'); // Bookworm's crashes on `wget -T`.
+  // Debian's BusyBox shell drops variables with unusual names, but conformance specs expect its error messages.
+  const isConformance = specs.some((spec) => spec.includes('[Conformance]'));
+  const shell = isConformance ? { link: 'busybox' } : await fromTrixie('bash-static', 'bash-static');
   const pet = (name: string): StandInImage => ({
     names: named(name),
     files: {
@@ -65,6 +72,7 @@ export async function describeImages(specs: readonly string[], progress: Progres
       files: {
         agnhost,
         'agnhost-2': { link: 'agnhost' },
+        'usr/bin/busybox': busybox,
         coredns: { text: COREDNS },
         'localhost.crt': path.join(sources, 'agnhost', 'porter', 'localhost.crt'),
         'localhost.key': path.join(sources, 'agnhost', 'porter', 'localhost.key'),
@@ -81,7 +89,7 @@ export async function describeImages(specs: readonly string[], progress: Progres
       files: { pause: path.join(pause, 'pause') },
       config: { Entrypoint: ['/pause'], User: '65535:65535' },
     },
-    { names: named('busybox:1.37.0-2'), files: { 'bin/busybox': path.join(busybox, 'usr', 'bin', 'busybox') }, config: { Cmd: ['sh'] } },
+    { names: named('busybox:1.37.0-2'), files: { 'bin/busybox': busybox, 'bin/sh': shell }, config: { Cmd: ['sh'] } },
     { names: named('nonroot:1.5'), config: { Cmd: ['sh'], User: '1234' } },
     { names: named('glibc-dns-testing:2.1.1', 'distroless-iptables:v0.9.10'), base },
     { names: named('nginx:1.27.0-2', 'nginx:1.28.0-2'), base, config: { Cmd: ['nginx', '-g', 'daemon off;'] } },

@@ -9,7 +9,8 @@ const KUBERNETES_SPECS = {
 export const apiChecks: readonly Check[] = [
   {
     name: 'conformance',
-    about: "Kubernetes' 462 conformance specs on two machines with Docker. `--focus REGEX` selects specs, and `--titles` lists them",
+    about:
+      "Kubernetes' 462 conformance specs on two machines with Docker. `--focus REGEX` selects specs, and `--titles` lists them",
     run: ['test/kubernetes-specs/main.ts', 'conformance'],
     ...KUBERNETES_SPECS,
     minutes: 60,
@@ -56,7 +57,8 @@ export const apiChecks: readonly Check[] = [
   },
   {
     name: 'further-specs',
-    about: '[312 further specs of Kubernetes](test-results.md#further-specs-of-kubernetes), against a list of expected failures. It takes the arguments of `conformance`; `--zones` runs the specs that need several zones, on six machines',
+    about:
+      '[312 further specs of Kubernetes](test-results.md#further-specs-of-kubernetes) on containerd, against a list of expected failures. It takes the arguments of `conformance`; `--zones` runs the specs that need several zones, on six machines',
     run: ['test/kubernetes-specs/main.ts', 'further-specs'],
     ...KUBERNETES_SPECS,
     minutes: 25,
