@@ -75,6 +75,7 @@ export function frontendsOf(
   slices: readonly EndpointSliceItem[],
   node: NodeNetworkContext,
 ): Frontend[] {
+  if (service.hasOtherProxy) return [];
   if (service.allPorts) return service.clusterIPs.map((address) => allPortsFrontend(address, slices));
   const { balancerIPs = [], nodeIPs = [], externalIPs = [], sourceRanges } = service;
   // Another node's address is left to that node, where a host process may be using the port.

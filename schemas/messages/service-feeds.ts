@@ -15,6 +15,8 @@ export type Protocol = 'TCP' | 'UDP' | 'SCTP';
 
 /** A Service. Its key in the feed is `namespace/name`. */
 export interface ServiceItem {
+  /** Another Service proxy handles it, so it gets DNS records but no rules. */
+  readonly hasOtherProxy?: true;
   readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'ExternalName';
   /** Empty for an ExternalName Service, and for a headless Service, whose name resolves to its endpoints. */
   readonly clusterIPs: readonly string[];
@@ -90,6 +92,7 @@ export const serviceFeed: NodeFeed<ServiceItem> = {
   type: 'services',
   project: (service: KubeObject & Service) => {
     const item = service.spec && serviceItem(service.spec, service.status, announcerOf(service));
+    if (item && service.metadata.labels?.[PROXY_NAME_LABEL] !== undefined) return { ...item, hasOtherProxy: true };
     const imports = service.metadata.labels?.[IMPORT_LABEL];
     if (item && imports) return { ...item, imports };
     if (item?.type !== 'ClusterIP') return item;
@@ -98,6 +101,8 @@ export const serviceFeed: NodeFeed<ServiceItem> = {
     return hasAllPorts(service.metadata) ? { ...item, allPorts: true } : item;
   },
 };
+
+const PROXY_NAME_LABEL = 'service.kubernetes.io/service-proxy-name';
 
 export const endpointSliceFeed: NodeFeed<EndpointSliceItem> = {
   name: 'ends',

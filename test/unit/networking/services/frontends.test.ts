@@ -1,5 +1,10 @@
 import test from 'ava';
-import type { EndpointItem, EndpointSliceItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
+import {
+  type EndpointItem,
+  type EndpointSliceItem,
+  type ServiceItem,
+  serviceFeed,
+} from '../../../../schemas/messages/service-feeds.js';
 import { frontendsOf } from '../../../../networking/services/frontends.js';
 
 const place = { node: 'a', zone: 'z1', addresses: ['192.0.2.1'] };
@@ -52,6 +57,13 @@ test("a node port routes to the host-network endpoint at the node's own address,
   const targets = (service: ServiceItem) => frontendsOf(service, slices, place)[0]!.ends.map(({ address }) => address);
   t.deepEqual(targets(onNode).sort(), ['10.1.0.2', '192.0.2.1']);
   t.deepEqual(targets(localOutside), ['192.0.2.1']);
+});
+
+test('a Service that names another proxy keeps its address for DNS, but has no frontend', (t) => {
+  const metadata = { name: 'web', labels: { 'service.kubernetes.io/service-proxy-name': 'other' } };
+  const item = serviceFeed.project({ metadata, spec: plain } as never)!;
+  t.deepEqual(item.clusterIPs, plain.clusterIPs);
+  t.deepEqual(frontendsOf(item, [ends({})], place), []);
 });
 
 const cases: readonly Case[] = [
