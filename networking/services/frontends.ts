@@ -176,7 +176,9 @@ function chosen(
   isClusterIP = false,
 ): ChosenEndpoints {
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
-  const candidates = slices.flatMap((slice) => (slice.family === family ? candidatesOf(slice, port) : []));
+  const candidates = slices.flatMap((slice) =>
+    slice.family === family && !slice.isHeadless ? candidatesOf(slice, port) : [],
+  );
   // An endpoint can be in two slices while it moves, and a terminating pod's address may already belong to a new pod.
   const unique = new Map<string, CandidateEndpoint>();
   for (const end of candidates) {

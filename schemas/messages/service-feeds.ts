@@ -61,6 +61,8 @@ export interface ServicePortItem {
 
 /** An EndpointSlice, keyed by the slice's key. A Service can have several per IP family. */
 export interface EndpointSliceItem {
+  /** Service rules leave it out, as kube-proxy does. */
+  readonly isHeadless?: true;
   /** The key of the Service. */
   readonly service: string;
   readonly family: 'IPv4' | 'IPv6';
@@ -170,6 +172,7 @@ function toEndpointSliceItem({
     })),
     ends: (endpoints ?? []).map(toEndpointItem),
     ...(cluster && { cluster }),
+    ...(metadata.labels?.['service.kubernetes.io/headless'] !== undefined && { isHeadless: true as const }),
   };
 }
 

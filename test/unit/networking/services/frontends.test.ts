@@ -3,6 +3,7 @@ import {
   type EndpointItem,
   type EndpointSliceItem,
   type ServiceItem,
+  endpointSliceFeed,
   serviceFeed,
 } from '../../../../schemas/messages/service-feeds.js';
 import { frontendsOf } from '../../../../networking/services/frontends.js';
@@ -64,6 +65,13 @@ test('a Service that names another proxy keeps its address for DNS, but has no f
   const item = serviceFeed.project({ metadata, spec: plain } as never)!;
   t.deepEqual(item.clusterIPs, plain.clusterIPs);
   t.deepEqual(frontendsOf(item, [ends({})], place), []);
+});
+
+test('an EndpointSlice with the headless label gets no traffic', (t) => {
+  const labels = { 'kubernetes.io/service-name': 'web', 'service.kubernetes.io/headless': '' };
+  const slice = { metadata: { labels }, addressType: 'IPv4', ports: [port], endpoints: [{ addresses: ['10.1.0.9'] }] };
+  const slices = [endpointSliceFeed.project(slice as never)!, ends({})];
+  t.deepEqual(frontendsOf(plain, slices, place)[0]?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
 
 const cases: readonly Case[] = [
