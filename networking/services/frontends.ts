@@ -75,6 +75,7 @@ export function frontendsOf(
   slices: readonly EndpointSliceItem[],
   node: NodeNetworkContext,
 ): Frontend[] {
+  if (service.hasOtherProxy) return [];
   if (service.allPorts) return service.clusterIPs.map((address) => allPortsFrontend(address, slices));
   const { balancerIPs = [], nodeIPs = [], externalIPs = [], sourceRanges } = service;
   // Another node's address is left to that node, where a host process may be using the port.
@@ -88,7 +89,7 @@ export function frontendsOf(
       externalFrontend(service, { ...port, port: number }, { kind, address }, chosen(slices, port, address, node));
     return [
       ...service.clusterIPs.map((address) => {
-        const frontend = clusterFrontend(service, port, address, chosen(slices, port, address, node));
+        const frontend = clusterFrontend(service, port, address, chosen(slices, port, address, node, true));
         const isTaken = isApi(node.api, address, port) && !(node.api.isSpare && frontend.ends.length > 0);
         return isTaken ? { ...frontend, ends: [node.api!.endpoint] } : frontend;
       }),
@@ -172,9 +173,12 @@ function chosen(
   port: Port,
   address: string,
   node: NodeNetworkContext,
+  isClusterIP = false,
 ): ChosenEndpoints {
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
-  const candidates = slices.flatMap((slice) => (slice.family === family ? candidatesOf(slice, port) : []));
+  const candidates = slices.flatMap((slice) =>
+    slice.family === family && !slice.isHeadless ? candidatesOf(slice, port) : [],
+  );
   // An endpoint can be in two slices while it moves, and a terminating pod's address may already belong to a new pod.
   const unique = new Map<string, CandidateEndpoint>();
   for (const end of candidates) {
@@ -182,6 +186,7 @@ function chosen(
     if (!end.terminating || !unique.has(name)) unique.set(name, end);
   }
   const all = [...unique.values()];
+  if (!isClusterIP) return chooseEndpoints(all, node);
   // The cluster DNS Service lists its own address as an endpoint: each node answers there itself until pods do.
   const others = all.filter((end) => end.address !== address);
   const endpoints = chooseEndpoints(others, node);

@@ -1,5 +1,11 @@
 import test from 'ava';
-import type { EndpointItem, EndpointSliceItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
+import {
+  type EndpointItem,
+  type EndpointSliceItem,
+  type ServiceItem,
+  endpointSliceFeed,
+  serviceFeed,
+} from '../../../../schemas/messages/service-feeds.js';
 import { frontendsOf } from '../../../../networking/services/frontends.js';
 
 const place = { node: 'a', zone: 'z1', addresses: ['192.0.2.1'] };
@@ -45,6 +51,27 @@ test('the API Service routes to the local API endpoint, unless that is only a fa
   );
   const [other] = frontendsOf({ ...plain, clusterIPs: ['10.96.0.6'] }, [ends({})], { ...place, api });
   t.deepEqual(other?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
+});
+
+test("a node port routes to the host-network endpoint at the node's own address, like to any other", (t) => {
+  const slices = [ends({ ...here, addresses: place.addresses }, {})];
+  const targets = (service: ServiceItem) => frontendsOf(service, slices, place)[0]!.ends.map(({ address }) => address);
+  t.deepEqual(targets(onNode).sort(), ['10.1.0.2', '192.0.2.1']);
+  t.deepEqual(targets(localOutside), ['192.0.2.1']);
+});
+
+test('a Service that names another proxy keeps its address for DNS, but has no frontend', (t) => {
+  const metadata = { name: 'web', labels: { 'service.kubernetes.io/service-proxy-name': 'other' } };
+  const item = serviceFeed.project({ metadata, spec: plain } as never)!;
+  t.deepEqual(item.clusterIPs, plain.clusterIPs);
+  t.deepEqual(frontendsOf(item, [ends({})], place), []);
+});
+
+test('an EndpointSlice with the headless label gets no traffic', (t) => {
+  const labels = { 'kubernetes.io/service-name': 'web', 'service.kubernetes.io/headless': '' };
+  const slice = { metadata: { labels }, addressType: 'IPv4', ports: [port], endpoints: [{ addresses: ['10.1.0.9'] }] };
+  const slices = [endpointSliceFeed.project(slice as never)!, ends({})];
+  t.deepEqual(frontendsOf(plain, slices, place)[0]?.ends, [{ address: '10.1.0.1', port: 8_080 }]);
 });
 
 const cases: readonly Case[] = [
