@@ -132,7 +132,10 @@ const { metafile } = await build({
 // One file: loading a chunk takes real time, which a seed cannot control, and sharing would split the server's chunks.
 const simulator = await build({
   ...options,
-  entryPoints: [path.join(compiled, 'simulator/extension/simulator-worker.js')],
+  entryPoints: {
+    'simulator-worker': path.join(compiled, 'simulator/extension/simulator-worker.js'),
+    'rehearsal-worker': path.join(compiled, 'simulator/rehearsal/rehearsal-worker.js'),
+  },
 });
 
 // `troupe/sdk` runs in users' own processes, and the runner in the pods of their extensions. Each is one file.

@@ -27,6 +27,8 @@ const reportIntervalMs = 10_000;
 export interface DrainOptions extends MachinesOptions {
   readonly force: boolean;
   readonly dryRun?: boolean;
+  /** In a dry run, prints what the evictions would do to workloads. */
+  readonly preview?: (nodes: readonly string[], client: ClusterClient) => Promise<void>;
 }
 
 /** Prints where the nodes' volumes will go, and returns the function that moves them. Throws if they cannot move. */
@@ -56,7 +58,7 @@ export async function drainMachine(name: string, options: DrainOptions, planMove
     const scratch = pods.filter(hasLocalData).map(keyOfObject);
     if (scratch.length > 0)
       progress.print(`Warning: these pods lose their emptyDir or ephemeral volumes: ${scratch.join(', ')}.`);
-    if (options.dryRun) return undefined;
+    if (options.dryRun) return void (await options.preview?.(nodes, client));
     await setCordoned(nodes, true, client);
     if (moveVolumes) {
       // Before the evictions, so that the pods run during the copy.

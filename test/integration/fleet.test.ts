@@ -97,6 +97,7 @@ inLab(`init and the printed join command create a cluster, and reset removes it 
   );
   for (const verb of ['drain', 'replace', 'remove'])
     t.regex((await runOn(m1, 'machines', verb, 'm2', '--dry-run')).stderr, /Claims: default\/orders\. .*No changes/s);
+  t.regex((await runOn(m1, 'machines', 'drain', 'm2', '--dry-run')).stderr, /\nDraining m2-1.*Not simulated/s);
   t.regex(await k('get', 'nodes'), /^m2-1 +Ready /m);
   await mustRunOn(m1, 'backup', '/var/lib/backup');
   t.regex(

@@ -3,6 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { exampleDisplayPath } from '../../../server/process/installation.js';
 import { withOperatorFlags, parseJsonFormat } from '../../flags/shared-flags.js';
+import { addRehearse } from './rehearse/rehearse-commands.js';
 
 export function addChaos(program: Command): void {
   const chaos = program
@@ -14,6 +15,7 @@ export function addChaos(program: Command): void {
       `\nPods and actors can be killed in any cluster.\nOther faults need one that was created with --allow-chaos.\n${examples(
         'chaos',
         [
+          'rehearse weakest',
           'kill actor auctioneer/main',
           'kill pod app=hello',
           `run --plan ${exampleDisplayPath('experiment.yaml')}`,
@@ -22,6 +24,7 @@ export function addChaos(program: Command): void {
         ],
       )}`,
     );
+  addRehearse(chaos, parseSeed);
   withOperatorFlags(chaos.command('kill'))
     .description("Kill a pod or an actor, revoke a shard's ownership, or kill a process with SIGKILL")
     .argument('<what>', 'One of pod, actor, shard, host, gateway or agent')

@@ -241,7 +241,7 @@ function addMachines(program: Command): void {
     .description('Evict pods from a machine and hand over its control-plane roles, so that it can be shut down')
     .argument('<name>', 'Machine name')
     .option('--force', 'Also evict pods that no controller will recreate', false)
-    .option('--dry-run', 'Name the data that would be affected, without changing anything')
+    .option('--dry-run', 'Name the data and workloads that would be affected, without changing anything')
     .option('--move-volumes', 'First move its built-in volumes to other nodes; needs backups to be enabled')
     .option('--to <node>', 'Where to move the volumes (default: suitable nodes in the same site)')
     .addHelpText('after', examples('machines', ['drain m2', 'drain m2 --move-volumes']))

@@ -26,10 +26,14 @@ export async function drain(
   name: string,
   options: DrainOptions & { readonly moveVolumes?: boolean; readonly to?: string },
 ): Promise<void> {
+  const preview: DrainOptions['preview'] = async (nodes, client) => {
+    if (options.moveVolumes) stderr.line('The rehearsal does not move volumes, so it shows their pods as Pending.');
+    await (await import('../chaos/rehearse/main.js')).previewDrain(nodes, client);
+  };
   if (options.moveVolumes)
-    return drainMachine(name, options, (nodes, client) => prepareMoves(client, nodes, options.to));
+    return drainMachine(name, { ...options, preview }, (nodes, client) => prepareMoves(client, nodes, options.to));
   if (options.to !== undefined) throw new Error('--to needs --move-volumes');
-  return drainMachine(name, options);
+  return drainMachine(name, { ...options, preview });
 }
 
 async function prepareMoves(client: ClusterClient, from: readonly string[], to?: string): Promise<() => Promise<void>> {

@@ -130,6 +130,17 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 1, env: { TROUPE_POWER_CUT_SEEDS: '1' } },
   },
   {
+    name: 'rehearsal',
+    about:
+      "Steps on 50 generated clusters are rehearsed, then performed on Kubernetes' control plane: none is wrongly safe, and 45 agree. The arguments are the count and the first seed",
+    run: ['test/rehearsal/main.ts'],
+    programs: ['kubectl'],
+    needs: ['root', 'Debian', 'micromamba'],
+    covers: ['simulator/rehearsal', 'cli/commands/chaos/rehearse'],
+    minutes: 20,
+    short: { minutes: 2, args: ['4'] },
+  },
+  {
     name: 'slow-host',
     about:
       '300 `--agents` with 110 `--pods` each reconnect to a host with 0.1 `--cores` while 10 pods each are `--replaced`. The rollout finishes, and so does one in which the host loses its lease',

@@ -1,0 +1,129 @@
+/** `troupe chaos rehearse`: takes or reads a copy, asks the simulator, and prints the report. */
+import { lstatSync } from 'node:fs';
+import path from 'node:path';
+import { ClusterClient, type ConnectOptions } from '../../../../client/cluster-client.js';
+import type { ApiObject } from '../../../../client/session.js';
+import { writeFileAtomicSync } from '../../../../runtime/process/atomic-file.js';
+import { keyOfObject, type KubeObject } from '../../../../schemas/meta/object.js';
+import { Progress } from '../../../../server/process/progress.js';
+import { stderr, stdout } from '../../../../server/process/terminal.js';
+import type { ClusterCopy, Question } from '../../../../simulator/rehearsal/model/cluster-copy.js';
+import type { Report } from '../../../../simulator/rehearsal/model/report.js';
+import { RehearsalThread } from '../../../../simulator/rehearsal/rehearsal-thread.js';
+import { readManifests } from '../../k/manifests.js';
+import { formatCopy, readCopy } from './copy-file.js';
+import { formatExperiment } from './experiment.js';
+import { htmlReport } from './html-report.js';
+import { Sanitizer } from './sanitizer.js';
+import { applyStep, deleteStep, nodeStep, type Source } from './steps.js';
+import { takeCopy } from './take-copy.js';
+import { reportLines } from './text-report.js';
+
+export interface RehearseOptions extends ConnectOptions {
+  readonly from?: string;
+  readonly seed?: number;
+  readonly output?: 'json';
+  readonly html?: string;
+  readonly experiment?: string;
+  readonly workload?: string;
+  readonly namespace?: string;
+  readonly selector?: string;
+  readonly filename?: readonly string[];
+  readonly failures?: '1' | '2';
+}
+
+export type Action = Question['action'] | 'save';
+
+const EXIT_CODES = { safe: 0, harm: 1, unknown: 2 };
+
+/** Sets the exit code. An error gives that of `unknown`, because 1 means harm. */
+export async function rehearse(action: Action, words: readonly string[], options: RehearseOptions): Promise<void> {
+  try {
+    if (action === 'save') await save(words[0]!, options);
+    else process.exitCode = EXIT_CODES[(await answer(action, words, options)).verdict];
+  } catch (error) {
+    const { message, stack } = error as Error;
+    stderr.message(`troupe: cannot rehearse: ${process.env['TROUPE_DEBUG'] ? stack : message.replace(/^error: /, '')}`);
+    process.exitCode = EXIT_CODES.unknown;
+  }
+}
+
+/** For `troupe machines drain --dry-run`, whose exit code does not depend on the prediction. */
+export async function previewDrain(nodes: readonly string[], client: ClusterClient): Promise<void> {
+  try {
+    const copy = await new Progress().step('Copying the cluster', () => takeCopy(client));
+    stderr.lines(reportLines(await simulate(copy, nodeStep(copy, 'drain', nodes))));
+  } catch (error) {
+    stderr.line(`Warning: the effect on workloads is unknown: ${(error as Error).message}.`);
+  }
+}
+
+async function save(file: string, options: RehearseOptions): Promise<void> {
+  const { copy } = await openSource(options, []);
+  write(file, formatCopy(copy));
+  if (copy.unreadable.length === 0) return;
+  stderr.line(`Warning: the copy is incomplete. Grant the permission to list ${copy.unreadable.join(', ')}.`);
+  process.exitCode = EXIT_CODES.unknown;
+}
+
+async function answer(action: Question['action'], words: readonly string[], options: RehearseOptions): Promise<Report> {
+  const { namespace, filename = [], html, experiment, workload } = options;
+  if (workload !== undefined && experiment === undefined) throw new Error('--workload needs --experiment');
+  const manifests = await readManifests(filename);
+  if (action === 'apply' && manifests.length === 0) throw new Error(`${filename.join(', ')} has no objects`);
+  const stray = namespace && manifests.find(({ metadata }) => (metadata.namespace || namespace) !== namespace);
+  if (stray) throw new Error(`${stray.kind} ${keyOfObject(stray)} is not in the namespace ${namespace}`);
+  const source = await openSource(options, manifests);
+  const questionOf = (): Question => {
+    if (action === 'weakest') return { action, namespace, failures: options.failures === '2' ? 2 : 1 };
+    if (action === 'apply') return applyStep(source, manifests, `Applying ${filename.join(', ')}`);
+    return action === 'delete' ? deleteStep(source, words) : nodeStep(source.copy, action, words, options.selector);
+  };
+  const report = await simulate(source.copy, questionOf(), options.seed);
+  if (options.output === 'json') stdout.json(report);
+  else stdout.lines(reportLines(report));
+  if (html !== undefined) write(html, htmlReport(report));
+  if (experiment !== undefined) {
+    const plan = formatExperiment(report, workload);
+    if (plan) write(experiment, plan);
+    else stderr.line(`${experiment} was not written: there is no outage that an experiment can confirm.`);
+  }
+  return report;
+}
+
+async function openSource(options: RehearseOptions, manifests: readonly ApiObject[]): Promise<Source> {
+  const [{ from, namespace }, originals] = [options, new Map<string, KubeObject>()];
+  if (from !== undefined) {
+    if (manifests.length > 0) stderr.line('A saved copy lacks parts of pod templates, so each one counts as changed.');
+    const copy = readCopy(resolve(from));
+    return { copy, namespace: namespace ?? 'default', sanitizer: new Sanitizer('applied-'), originals };
+  }
+  const [sanitizer, names] = [new Sanitizer(), new Set(manifests.map(({ metadata }) => metadata.name))];
+  const remember = (type: string, object: KubeObject) => {
+    if (names.has(object.metadata.name)) originals.set(`${type} ${keyOfObject(object)}`, object);
+  };
+  const client = await ClusterClient.connect(options, { retry: 'throttled' });
+  const copying = new Progress().step('Copying the cluster', () => takeCopy(client, sanitizer, remember));
+  const copy = await copying.finally(() => client.close());
+  return { copy, namespace: namespace ?? client.namespace, sanitizer, originals };
+}
+
+function simulate(copy: ClusterCopy, question: Question, seed = 1): Promise<Report> {
+  const thread = new RehearsalThread(new URL('./rehearsal-worker.js', import.meta.url));
+  return thread.rehearse({ copy, question, seed }, (text) => stderr.line(`${text} …`)).finally(() => thread.close());
+}
+
+/** npm runs scripts in the package's directory, and names the user's in INIT_CWD. */
+const resolve = (file: string): string => path.resolve(process.env['INIT_CWD'] ?? '.', file);
+
+function write(file: string, text: string): void {
+  try {
+    // The rename would replace a device or a link, such as /dev/stdout.
+    if (lstatSync(resolve(file), { throwIfNoEntry: false })?.isFile() === false)
+      throw new Error('it is not a regular file');
+    writeFileAtomicSync(resolve(file), text, 0o644);
+  } catch (error) {
+    throw new Error(`failed to write ${file}: ${(error as Error).message}`);
+  }
+  stderr.line(`Wrote ${file}.`);
+}

@@ -1,0 +1,18 @@
+# All that `troupe chaos rehearse` needs. Grant it with a ClusterRoleBinding. See docs/operations/rehearsal.md.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rehearsal
+rules:
+  - apiGroups: [""]
+    resources: [nodes, namespaces, pods, replicationcontrollers, persistentvolumes, persistentvolumeclaims, resourcequotas, limitranges, serviceaccounts, configmaps]
+    verbs: [list]
+  - apiGroups: [apps, batch, policy]
+    resources: [deployments, replicasets, statefulsets, daemonsets, controllerrevisions, jobs, poddisruptionbudgets]
+    verbs: [list]
+  - apiGroups: [storage.k8s.io, scheduling.k8s.io, node.k8s.io]
+    resources: [storageclasses, csidrivers, csinodes, priorityclasses, runtimeclasses]
+    verbs: [list]
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations, mutatingadmissionpolicies, validatingadmissionpolicies]
+    verbs: [list]

@@ -1,0 +1,42 @@
+/** Runs rehearsals in a thread with bounded memory. This file imports none of the simulator. */
+import { on } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import type { ClusterCopy, Question } from './model/cluster-copy.js';
+import type { Report } from './model/report.js';
+
+export interface RehearsalRequest {
+  readonly copy: ClusterCopy;
+  readonly question: Question;
+  readonly seed: number;
+}
+
+/** Keeps the whole command within 2 GB. */
+const resourceLimits = { maxOldGenerationSizeMb: 1_400, maxYoungGenerationSizeMb: 96 };
+
+/** Answers one request at a time. Call `close` at the end. */
+export class RehearsalThread {
+  #worker: Worker | undefined;
+
+  /** `bundle` is that of rehearsal-worker.ts. */
+  constructor(private readonly bundle: URL) {}
+
+  async rehearse(request: RehearsalRequest, onProgress?: (text: string) => void): Promise<Report> {
+    this.#worker ??= new Worker(this.bundle, { resourceLimits });
+    this.#worker.postMessage(request);
+    try {
+      for await (const [message] of on(this.#worker, 'message', { close: ['exit'] })) {
+        if (typeof message !== 'string') return message as Report;
+        onProgress?.(message);
+      }
+      throw new Error('the simulation exited without a result');
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#worker?.terminate();
+    this.#worker = undefined;
+  }
+}

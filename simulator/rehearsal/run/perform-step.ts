@@ -1,0 +1,114 @@
+/** Does to the copy what the user or the failure would do to the cluster, and waits for the consequences. */
+import { StatusError } from '../../../schemas/errors.js';
+import { kindOfObject } from '../../../schemas/kind-registry.js';
+import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
+import { matchesSelector } from '../../../schemas/meta/label-selector.js';
+import {
+  keyOfObject,
+  type KubeObject,
+  type Node,
+  type Pod,
+  type PodDisruptionBudget,
+} from '../../../schemas/meta/object.js';
+import { parseTime } from '../../../schemas/meta/time.js';
+import { hasFinished, staysOnNode } from '../../../schemas/workloads/drain-rules.js';
+import { objectsOf, type Step } from '../model/cluster-copy.js';
+import type { Run } from './run.js';
+
+export function performStep(run: Run, step: Step): Promise<void> {
+  if ('nodes' in step) return (step.action === 'drain' ? drain : lose)(run, step.nodes);
+  run.problems.push(...step.refusals);
+  return (step.action === 'apply' ? apply : remove)(run, step.objects);
+}
+
+/** Resolves with the API's message if it refuses the request. */
+const refusalOf = (request: Promise<unknown>): Promise<string | undefined> =>
+  request.then(
+    () => undefined,
+    (error: Error) => (error instanceof StatusError ? error.message : Promise.reject(error)),
+  );
+
+async function drain(run: Run, nodes: readonly string[]): Promise<void> {
+  const { client, state } = run;
+  for (const name of nodes)
+    await client.patch('nodes', name, { patchType: 'merge', patch: { spec: { unschedulable: true } } });
+  const isOnNodes = (pod: Pod) => nodes.includes(pod.spec.nodeName ?? '') && !staysOnNode(pod) && !hasFinished(pod);
+  const listPods = () => [...state.of<Pod>('pods').values()].filter(isOnNodes);
+  const first = new Set(listPods().map(({ metadata }) => metadata.uid));
+  const eviction = { reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' };
+  await run.settle(async () => {
+    for (const pod of listPods()) {
+      const { uid, deletionTimestamp } = pod.metadata;
+      if (first.has(uid) && !deletionTimestamp)
+        await refusalOf(client.evictWithinBudgets(keyOfObject(pod), { ...eviction, preconditions: { uid } }));
+    }
+  });
+  for (const pod of listPods()) {
+    const { uid } = pod.metadata;
+    const cause = first.has(uid) ? describeBlocker(run, pod) : 'its new pod returns to the cordoned node';
+    run.blockers.set(state.workloads.byUid.get(uid), cause);
+  }
+}
+
+function describeBlocker({ state }: Run, { metadata }: Pod): string {
+  if (metadata.deletionTimestamp) return `pod ${metadata.name} does not finish terminating`;
+  const names = objectsOf<PodDisruptionBudget>(state.copy, 'poddisruptionbudgets.policy')
+    .filter((budget) => budget.metadata.namespace === metadata.namespace)
+    .filter(({ spec }) => matchesSelector(spec?.selector, metadata.labels))
+    .map((budget) => budget.metadata.name);
+  if (names.length > 1) return `a pod with several PodDisruptionBudgets cannot be evicted (${names.join(', ')})`;
+  return names[0] ? `PodDisruptionBudget ${names[0]} allows no disruption` : 'its eviction is refused';
+}
+
+async function lose(run: Run, nodes: readonly string[]): Promise<void> {
+  run.stopNodes(nodes);
+  const members = objectsOf<Node>(run.state.copy, 'nodes')
+    .filter(({ metadata }) => metadata.labels?.[CONTROL_PLANE_LABEL] !== undefined)
+    .sort((a, b) => parseTime(a.metadata.creationTimestamp) - parseTime(b.metadata.creationTimestamp))
+    .map(({ metadata }) => metadata.name);
+  const down = members.filter((name) => !run.state.liveNodes.has(name));
+  if (!down.some((name) => nodes.includes(name))) return run.settle();
+  if (2 * down.length >= members.length) {
+    run.problems.push(`the control plane loses its quorum (${down.length} of ${members.length} nodes are down)`);
+    return run.controlPlane.kill();
+  }
+  // Either the first node or three nodes vote. Troupe records which in Secrets.
+  if (run.state.copy.isTroupe && (down.length > 1 || down[0] === members[0]))
+    run.doubts.push('it recovers only if most voting control-plane nodes remain, which `troupe machines` shows');
+  return run.settle();
+}
+
+async function apply(run: Run, objects: readonly KubeObject[]): Promise<void> {
+  for (const object of objects) {
+    const [{ type }, key] = [kindOfObject(object)!, keyOfObject(object)];
+    const { labels, annotations } = object.metadata;
+    const change = ({ metadata }: KubeObject) => ({ ...object, metadata: { ...metadata, labels, annotations } });
+    const uid = run.state.of(type).get(key)?.metadata.uid;
+    const refusal = await refusalOf(uid ? run.client.update(type, key, uid, change) : run.client.create(type, object));
+    if (refusal) run.problems.push(`${object.kind} ${key} is refused: ${refusal}`);
+  }
+  await run.settle();
+}
+
+async function remove(run: Run, objects: readonly KubeObject[]): Promise<void> {
+  const accepted: KubeObject[] = [];
+  for (const object of objects) {
+    const [{ type }, key] = [kindOfObject(object)!, keyOfObject(object)];
+    const refusal = await refusalOf(run.client.delete(type, key, { propagationPolicy: 'Background' }));
+    if (refusal) run.problems.push(`the deletion of ${object.kind} ${key} is refused: ${refusal}`);
+    else accepted.push(object);
+    if (type === 'nodes') run.stopNodes([key]);
+  }
+  await run.settle();
+  for (const object of accepted) {
+    const left = run.state.of(kindOfObject(object)!.type).get(keyOfObject(object))?.metadata;
+    const cause = left?.finalizers?.join(', ') ?? 'its pods or contents';
+    if (left?.uid === object.metadata.uid)
+      run.problems.push(`the deletion of ${object.kind} ${keyOfObject(object)} waits for ${cause}`);
+  }
+  for (const key of run.initial.of('persistentvolumeclaims').keys()) {
+    const isEphemeral = run.initial.of('persistentvolumeclaims').get(key)!.metadata.ownerReferences?.[0]?.kind === 'Pod';
+    if (!isEphemeral && !run.state.of('persistentvolumeclaims').has(key))
+      run.problems.push(`claim ${key} is deleted, and its data may be too`);
+  }
+}

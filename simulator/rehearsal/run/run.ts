@@ -1,0 +1,143 @@
+/** One simulation of a copy. It records how many pods of each workload serve over time. */
+import { sleep } from '../../../runtime/process/clock.js';
+import { MemoryStore } from '../../../runtime/snapshots/memory-store.js';
+import type { LogEntry, SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
+import type { EventRecorder, ResourceClient } from '../../../runtime/writes/resource-client.js';
+import { parseCanonical } from '../../../schemas/meta/canonical.js';
+import type { KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
+import { parseTime } from '../../../schemas/meta/time.js';
+import type { SimProcess } from '../../world/sim-process.js';
+import { World } from '../../world/world.js';
+import { objectsOf } from '../model/cluster-copy.js';
+import { ClusterState } from '../model/cluster-state.js';
+import { readinessOf, type Workload } from '../model/workloads.js';
+import { arrivalOrder } from './arrival-order.js';
+import { Kubelets } from './kubelets.js';
+import { startControllers } from './start-controllers.js';
+
+/** The interval of heartbeats, and of kubectl's retries of an eviction. */
+const TICK_MS = 5_000;
+/** Longer than a node's grace period plus the default toleration, and than the start of any pod. */
+const QUIET_MS = 600_000;
+/** Ends a run whose pods never stop changing. */
+const RUN_MS_MAX = 4 * 3_600_000;
+
+export class Run {
+  readonly world: World;
+  readonly state: ClusterState;
+  readonly controlPlane: SimProcess;
+  /** Only of the workloads that changed. Times are in seconds since the step. */
+  readonly timelines = new Map<Workload, [seconds: number, ready: number][]>();
+  /** Why a controller last failed to create a pod. */
+  readonly createErrors = new Map<Workload | undefined, string>();
+  /** Why a drain cannot remove a pod. */
+  readonly blockers = new Map<Workload | undefined, string>();
+  readonly preempted = new Set<Workload | undefined>();
+  readonly problems: string[] = [];
+  /** These apply to every workload that changed. */
+  readonly doubts: string[] = [];
+  client!: ResourceClient;
+  kubelets: Kubelets | undefined;
+  #isLoaded = false;
+  #stepMs = Number.POSITIVE_INFINITY;
+  #changedMs = 0;
+  #quietMs = QUIET_MS;
+
+  constructor(
+    readonly initial: ClusterState,
+    seed: number,
+  ) {
+    this.world = new World(seed);
+    this.world.advanceWallClock(parseTime(initial.copy.takenAt) - this.world.nowMs);
+    this.controlPlane = this.world.life('control-plane');
+    this.state = new ClusterState(initial.copy);
+  }
+
+  /** Throws if the simulation fails. */
+  async execute(fill: (store: SnapshotStore) => Promise<unknown>, step: () => Promise<void>): Promise<void> {
+    let isDone = false;
+    this.#start(fill)
+      .then(step)
+      .then(
+        () => (isDone = true),
+        (error: Error) => this.world.fail(error),
+      );
+    await this.world.run(() => isDone);
+    const { failure } = this.world;
+    if (failure || !isDone)
+      throw new Error(`the simulation failed: ${failure?.message.split('\n')[0] ?? 'it stalled'}`, { cause: failure });
+  }
+
+  /** Resolves once nothing changes anymore. `retry` runs at first, and after changes. */
+  async settle(retry?: () => Promise<void>): Promise<void> {
+    const { world } = this;
+    for (this.#changedMs = world.elapsedMs; world.elapsedMs - this.#changedMs < this.#quietMs; ) {
+      if (world.elapsedMs > RUN_MS_MAX) return void this.doubts.push('pods still change after four hours');
+      if (world.elapsedMs - this.#changedMs < 2 * TICK_MS) await retry?.();
+      await sleep(world.nature.clock, TICK_MS);
+    }
+  }
+
+  stopNodes(names: readonly string[]): void {
+    for (const name of names) this.state.liveNodes.delete(name);
+    for (const workload of this.state.workloads.all.values())
+      if (workload.pods.values().some(({ spec }) => names.includes(spec.nodeName ?? ''))) this.#sample(workload);
+  }
+
+  async #start(fill: (store: SnapshotStore) => Promise<unknown>): Promise<void> {
+    const { world, state, controlPlane: life } = this;
+    const { clock, turn } = world.nature;
+    const onDurable = (type: string, entries: readonly LogEntry[]) => {
+      if (this.#isLoaded) for (const entry of entries) this.#record(type, entry);
+    };
+    const store = new MemoryStore({ clock, turn, incarnation: 'disk', onDurable });
+    await fill(store);
+    this.#isLoaded = true;
+    const events: EventRecorder = {
+      record: ({ reason, involved, message }) => {
+        if (reason === 'FailedCreate') this.createErrors.set(state.workloads.byUid.get(involved.uid), message);
+        if (reason === 'Preempted') this.preempted.add(state.workloads.byUid.get(involved.uid));
+      },
+    };
+    const [nodes, { isTroupe }] = [objectsOf<Node>(state.copy, 'nodes'), state.copy];
+    const plugins = [arrivalOrder(world, nodes)];
+    const { client, heartbeats } = await startControllers({ life, store, isTroupe, plugins, events });
+    this.client = client;
+    this.kubelets = new Kubelets(this.initial, state, life.clock, client);
+    const notReady = nodes.filter((node) => readinessOf(node) === 'False').map(({ metadata }) => metadata.name);
+    const beat = () => {
+      for (const name of [...state.liveNodes, ...notReady]) heartbeats.record(name);
+      life.clock.after(TICK_MS, beat);
+    };
+    beat();
+    await sleep(clock, TICK_MS); // The controllers make their first pass.
+    this.#stepMs = world.elapsedMs;
+  }
+
+  #record(type: string, { kind, key, bytes }: LogEntry): void {
+    if (key === undefined || !bytes) return;
+    const [before, object, isDeleted] = [this.state.of(type).get(key), parseCanonical(bytes), kind === 'delete'];
+    const former = this.state.workloads.byUid.get(object.metadata.uid);
+    const workload = this.state.record(type, object, isDeleted);
+    if (type === 'poddisruptionbudgets.policy') this.#changedMs = this.world.elapsedMs;
+    if (!workload) return;
+    if (type === 'pods' && !isDeleted) this.kubelets?.observe(object as Pod);
+    if (former && former !== workload) this.#sample(former);
+    if (isDeleted || former !== workload || !before || essenceOf(before) !== essenceOf(object)) this.#sample(workload);
+  }
+
+  #sample(workload: Workload): void {
+    this.#changedMs = this.world.elapsedMs;
+    this.#quietMs = Math.max(this.#quietMs, QUIET_MS + 1_000 * (workload.object?.['spec']?.minReadySeconds ?? 0));
+    const [timeline, ready] = [this.timelines.get(workload) ?? [], this.state.serving(workload).length];
+    const seconds = Math.max(0, Math.round((this.#changedMs - this.#stepMs) / 1_000));
+    if (timeline.at(-1)?.[1] !== ready) timeline.push([seconds, ready]);
+    this.timelines.set(workload, timeline);
+  }
+}
+
+/** Leaves out what controllers rewrite without any effect on pods. */
+function essenceOf(object: KubeObject): string {
+  if (object.kind !== 'Pod') return `${object.metadata.generation}`;
+  return `${(object as Pod).spec.nodeName} ${!object.metadata.deletionTimestamp} ${readinessOf(object as Pod)}`;
+}
