@@ -55,7 +55,11 @@ export class DisruptionController implements Controller {
     const scales = await this.#scales.open(views);
     context.watch(this.#budgets, (_, key) => [key]);
     context.watch(this.#pods, (pod) => this.#keysOf(pod));
-    for (const view of scales) context.watch(view, ({ namespace }) => this.#scaledKeys(namespace));
+    // Most writes change only a workload's status, and each budget would scan the namespace's pods again.
+    for (const view of scales)
+      context.watchChanges(view, ({ before, after }) =>
+        deepEqual(before, after) ? [] : this.#scaledKeys((after ?? before)!.namespace),
+      );
   }
 
   #keysOf({ namespace, labels }: PodItem): ObjectKey[] {

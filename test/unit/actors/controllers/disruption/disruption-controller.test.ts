@@ -50,7 +50,7 @@ const start = async (catalog = new KindCatalog(kinds)) => {
     spec,
   });
   const run = () => stage.run(controller);
-  return { stage, run, status: () => stage.get(BUDGETS, 'default', 'web').status };
+  return { stage, controller, run, status: () => stage.get(BUDGETS, 'default', 'web').status };
 };
 
 const condition = (status: 'True' | 'False') => ({
@@ -176,4 +176,23 @@ test('a pod whose controller is not found blocks all evictions', async (t) => {
     reason: 'SyncFailed',
     message: 'found no controllers for pod "a"',
   });
+});
+
+test("a budget is computed again when a workload's replicas change, but not when only its status does", async (t) => {
+  const { stage, controller, run } = await start();
+  stage.store.put(BUDGETS, aBudget({ maxUnavailable: 1 }));
+  await run();
+  const reconcile = controller.reconcile.bind(controller);
+  let runs = 0;
+  controller.reconcile = (...args) => {
+    runs++;
+    return reconcile(...args);
+  };
+  const deployment = stage.get('deployments.apps', 'default', 'web');
+  stage.store.put('deployments.apps', { ...deployment, status: { readyReplicas: 1 } });
+  await run();
+  t.is(runs, 0);
+  stage.store.put('deployments.apps', { ...deployment, spec: { ...deployment.spec, replicas: 5 } });
+  await run();
+  t.is(runs, 1);
 });
