@@ -4,14 +4,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { formatCopy } from '../../cli/commands/chaos/rehearse/copy-file.js';
-import { troupeEntryPoint } from '../../test/harness/troupe-process.js';
+import { program } from '../../test/rehearsal/run-rehearse.js';
 import { aBudget, ZONE } from '../../test/rehearsal/manifests.js';
 import { SettledCluster } from '../../test/rehearsal/settled-cluster.js';
 import type { Benchmark, Figure } from '../harness/report.js';
 
 const PODS = Number(process.env['BENCH_PODS'] ?? 1_000);
 const COMMANDS = ['drain n0', 'lose n0', `lose -l ${ZONE}=a`, 'weakest'];
-const PRINT_USAGE = 'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
+const PRINT_USAGE =
+  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
 
 /** Three nodes per 100 pods. Ten Deployments have one replica, each on another node, and the others have ten. */
 function buildCluster(): SettledCluster {
@@ -27,7 +28,7 @@ function buildCluster(): SettledCluster {
 }
 
 function measure(command: string, file: string): Figure {
-  const args = ['--import', PRINT_USAGE, troupeEntryPoint, 'chaos', 'rehearse', ...command.split(' '), '--from', file];
+  const args = ['--import', PRINT_USAGE, ...program, 'chaos', 'rehearse', ...command.split(' '), '--from', file];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   if (status !== 1) throw new Error(`${command} did not find the single replicas: ${stderr}`);
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.trim().split('\n').at(-1)!) as NodeJS.ResourceUsage;

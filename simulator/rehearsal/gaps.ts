@@ -45,7 +45,10 @@ export class Gaps {
     this.#hooks = types
       .flatMap((type) => objectsOf(initial.copy, type))
       .flatMap(({ kind, metadata, webhooks, spec }) =>
-        ((webhooks ?? [spec?.matchConstraints]) as Hook[]).map((hook) => ({ ...hook, name: `${kind} ${metadata.name}` })),
+        ((webhooks ?? [spec?.matchConstraints]) as Hook[]).map((hook) => ({
+          ...hook,
+          name: `${kind} ${metadata.name}`,
+        })),
       );
     this.#skipped = 'skipped' in question ? question.skipped : [];
     const ready = objectsOf<Pod>(initial.copy, 'pods').filter((pod) => initial.isServing(pod));

@@ -10,7 +10,7 @@ export interface RehearsalRequest {
   readonly seed: number;
 }
 
-/** Keeps the whole command within 2 GB. */
+/** Enough for the largest copy. Node's heap flags take precedence. */
 const resourceLimits = { maxOldGenerationSizeMb: 1_400, maxYoungGenerationSizeMb: 96 };
 
 /** Answers one request at a time. Call `close` at the end. */

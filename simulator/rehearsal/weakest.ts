@@ -63,7 +63,8 @@ export function findWeakness(
 }
 
 function suggestFix(state: ClusterState, workload: Workload, { ready, lostPods }: Outcome, title: string): string {
-  if (lostPods.length < ready.before) return 'raise its priorityClassName, or add capacity, so that it is not preempted';
+  if (lostPods.length < ready.before)
+    return 'raise its priorityClassName, or add capacity, so that it is not preempted';
   const pods = state.serving(workload);
   const [{ spec }, isZone] = [pods[0]!, title.startsWith('Losing zone ')];
   const [domain, key] = isZone ? ['zone', ZONE] : ['node', HOST];

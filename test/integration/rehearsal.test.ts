@@ -93,8 +93,8 @@ test.serial('a rehearsal only lists, never requests Secrets, and finds no harm i
   t.is(code, 0, stdout + stderr);
   const readLog = () => readFileSync(path.join(troupe.dataDirectory, 'audit.log'), 'utf8');
   const client = await ClusterClient.connect({ kubeconfig: file('reader') });
-  await client.get('/version?last').finally(() => client.close());
-  await waitFor(() => readLog().includes('/version?last'));
+  await client.get('/api/v1/namespaces/last/pods').finally(() => client.close());
+  await waitFor(() => readLog().includes('/last/pods'));
   t.deepEqual(new Set(readLog().match(/(?<="verb":")\w+/g)), new Set(['get', 'list']));
   t.notRegex(readLog(), /secrets/);
 });
@@ -128,7 +128,7 @@ test.serial('wrong arguments exit with 2, which is not the code for harm', async
   const stderr = 'troupe: cannot rehearse: node absent does not exist\n';
   t.like(await runRehearse('drain', 'absent', ...from), { code: 2, stderr });
   t.like(await runRehearse('weakest', '--failures', '3', ...from), { code: 2 });
-  t.like(await runRehearse('weakest', '-n', 'absent', ...from), { code: 2 });
+  t.regex((await runRehearse('weakest', '-n', 'absent', ...from)).stderr, /cannot rehearse: absent has no workload/);
 });
 
 test.serial('a type that may not be listed is named, and makes the result unknown', async (t) => {

@@ -30,7 +30,11 @@ export function generateCase(seed: number): Case {
     const hasVolume = !isRobust && random.chance(0.15);
     const replicas = hasVolume ? 1 : random.between(isRobust ? 2 : 1, 4);
     const kind = hasVolume || random.chance(isRobust ? 0.1 : 0.25) ? 'StatefulSet' : 'Deployment';
-    const app = hasVolume ? { pod: mounting(name) } : random.chance(isRobust ? 0.2 : 0.7) ? constrain(name, random) : {};
+    const app = hasVolume
+      ? { pod: mounting(name) }
+      : random.chance(isRobust ? 0.2 : 0.7)
+        ? constrain(name, random)
+        : {};
     apps.set(name, { ...app, kind, replicas, cpu: random.between(2, 10), pod: { ...app.pod, tolerations } });
     if (hasVolume) objects.push(...aVolume(name, localTo(random.pick(names))));
     const budgets = [{ maxUnavailable: 1 }, { minAvailable: '50%' }, { minAvailable: isRobust ? 1 : replicas }];

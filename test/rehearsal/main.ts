@@ -6,6 +6,8 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { formatCopy } from '../../cli/commands/chaos/rehearse/copy-file.js';
+import { takeCopy } from '../../cli/commands/chaos/rehearse/take-copy.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
 import { isOutage, type Report } from '../../simulator/rehearsal/model/report.js';
@@ -42,7 +44,10 @@ async function startKubernetes(programs: string): Promise<RealCluster> {
   const kubeconfig = path.resolve('kubeconfig');
   await startKubeApiserver(programs, process.cwd(), kubeconfig);
   const type = { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration' };
-  writeFileSync('scheduler.json', JSON.stringify({ ...type, clientConnection: { kubeconfig }, podMaxBackoffSeconds: 1 }));
+  writeFileSync(
+    'scheduler.json',
+    JSON.stringify({ ...type, clientConnection: { kubeconfig }, podMaxBackoffSeconds: 1 }),
+  );
   const flags = {
     'kube-scheduler': '--config scheduler.json',
     'kube-controller-manager': `--kubeconfig kubeconfig --node-monitor-grace-period 12s --node-monitor-period 1s
@@ -69,7 +74,7 @@ async function rehearse(cluster: RealCluster, { step }: Case, seed: number): Pro
     writeFileSync(`manifest-${seed}.json`, JSON.stringify(step.manifest));
     return ['-f', `manifest-${seed}.json`];
   };
-  await runRehearse('save', `copy-${seed}.json`);
+  writeFileSync(`copy-${seed}.json`, formatCopy(await takeCopy(cluster.client)));
   const { stdout, stderr } = await runRehearse(step.action, ...wordsOf(), '-o', 'json');
   if (!stdout) throw new Error(stderr);
   writeFileSync(`report-${seed}.json`, stdout);
@@ -81,7 +86,12 @@ const harmOf = ({ scenarios }: Report): string[] =>
   scenarios[0]!.outcomes.flatMap((outcome) => {
     const { workload, effect, ready, blocksDrain } = outcome;
     const isShort = effect === 'stuck' || effect === 'degraded' || (isOutage(outcome) && ready.after < ready.before);
-    const harm = [isOutage(outcome) && 'down', isShort && 'short', blocksDrain && 'blocks', effect === 'unknown' && effect];
+    const harm = [
+      isOutage(outcome) && 'down',
+      isShort && 'short',
+      blocksDrain && 'blocks',
+      effect === 'unknown' && effect,
+    ];
     return harm.flatMap((word) => (word ? `${workload.split('/')[2]} ${word}` : []));
   });
 

@@ -28,7 +28,7 @@ export class RealCluster {
   readonly #wereDown = new Set<string>();
   #changedMs = 0;
 
-  constructor(private readonly client: ClusterClient) {}
+  constructor(readonly client: ClusterClient) {}
 
   /** Never resolves. */
   async runKubelets(): Promise<never> {
@@ -106,7 +106,8 @@ export class RealCluster {
   async #measure(app: KubeObject) {
     const { metadata, spec, status } = await this.client.get<KubeObject>(pathTo(app));
     const [ready, wanted] = [this.serving(metadata.name).length, spec.replicas ?? this.#live.size];
-    const isStuck = metadata.generation! > 1 && [ready, status.updatedReplicas, status.replicas].some((n) => n !== wanted);
+    const isStuck =
+      metadata.generation! > 1 && [ready, status.updatedReplicas, status.replicas].some((n) => n !== wanted);
     return { ready, missing: wanted - ready, isStuck };
   }
 

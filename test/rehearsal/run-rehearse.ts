@@ -1,4 +1,15 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { root } from '../harness/source-rules.js';
 import { runTroupe } from '../harness/troupe-process.js';
+
+/** Node's arguments, as for users. Only the bundle has the simulator's thread. */
+export const program = [
+  ...readFileSync(path.join(root, 'cli', 'node-flags'), 'utf8')
+    .trim()
+    .split(' '),
+  path.join(root, 'build', 'bundle', 'main.js'),
+];
 
 interface Result {
   readonly code: number;
@@ -8,7 +19,7 @@ interface Result {
 
 /** Runs `troupe chaos rehearse`, and resolves whatever its exit code. */
 export const runRehearse = (...args: string[]): Promise<Result> =>
-  runTroupe(['chaos', 'rehearse', ...args]).then(
+  runTroupe(['chaos', 'rehearse', ...args], { program }).then(
     (printed) => ({ code: 0, ...printed }),
     ({ code, stdout, stderr }: Result) => ({ code, stdout, stderr }),
   );

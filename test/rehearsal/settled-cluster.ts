@@ -16,6 +16,22 @@ const tolerations = [
   { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 },
 ];
 
+/** Adds what the controllers of a real cluster have written. */
+function markRolledOut(deployment: KubeObject, set: KubeObject, replicas: number): void {
+  const prefix = 'deployment.kubernetes.io/';
+  const counts = { observedGeneration: 1, replicas, readyReplicas: replicas, availableReplicas: replicas };
+  const reasons = Object.entries({ Available: 'MinimumReplicasAvailable', Progressing: 'NewReplicaSetAvailable' });
+  const met = reasons.map(([type, reason]) => ({ type, reason, status: 'True', lastTransitionTime: CREATED }));
+  deployment['status'] = { ...counts, updatedReplicas: replicas, conditions: met };
+  deployment.metadata.annotations![`${prefix}revision`] = '1';
+  set['status'] = { ...counts, fullyLabeledReplicas: replicas };
+  set.metadata.annotations = {
+    [`${prefix}revision`]: '1',
+    [`${prefix}desired-replicas`]: `${replicas}`,
+    [`${prefix}max-replicas`]: `${Math.ceil(1.25 * replicas)}`,
+  };
+}
+
 export class SettledCluster {
   readonly objects: KubeObject[] = [];
 
@@ -40,10 +56,14 @@ export class SettledCluster {
     const revision = `${name}-1`;
     const labels = { app: name, ...(app.kind && { 'controller-revision-hash': revision }) };
     const child = (own: string) => ({ ...inShop(own), labels, ownerReferences: [controllerRef(owner)] });
-    if (owner.kind === 'Deployment')
-      owner = this.add(anObject('apps/v1', 'ReplicaSet', child(revision), { spec: { template, selector, replicas } }));
-    else if (owner.kind !== 'Job')
-      this.add(anObject('apps/v1', 'ControllerRevision', child(revision), { revision: 1, data: revisionData(template) }));
+    if (owner.kind === 'Deployment') {
+      const set = anObject('apps/v1', 'ReplicaSet', child(revision), { spec: { template, selector, replicas } });
+      markRolledOut(owner, set, nodes.length);
+      owner = this.add(set);
+    } else if (owner.kind !== 'Job')
+      this.add(
+        anObject('apps/v1', 'ControllerRevision', child(revision), { revision: 1, data: revisionData(template) }),
+      );
     return nodes.map((node, i) => {
       const priority = app.pod?.priorityClassName ? 1_000 : 0;
       const spec = { tolerations, ...template.spec, priority, nodeName: `n${node}` };

@@ -10,7 +10,7 @@ import { type ClusterCopy, isAdmissionType } from '../model/cluster-copy.js';
 export function encodeCopy(copy: ClusterCopy): (store: SnapshotStore) => Promise<unknown> {
   const lists = Object.entries(copy.objects).filter(([type]) => !isAdmissionType(type));
   const uids = new Set(lists.flatMap(([, objects]) => objects.map(({ metadata }) => metadata.uid)));
-  const version = { revision: 0, storeGeneration: 0 };
+  const version = { revision: 0, storeGeneration: 0, runId: '', slot: 0 }; // The store assigns its own.
   const encode = (object: KubeObject) => {
     const metadata = { ...object.metadata };
     // The garbage collector keeps the dependents of an owner whose API it does not know.

@@ -30,8 +30,8 @@ const refusalOf = (request: Promise<unknown>): Promise<string | undefined> =>
 
 async function drain(run: Run, nodes: readonly string[]): Promise<void> {
   const { client, state } = run;
-  for (const name of nodes)
-    await client.patch('nodes', name, { patchType: 'merge', patch: { spec: { unschedulable: true } } });
+  const cordon = (node: Node): Node => ({ ...node, spec: { ...node.spec, unschedulable: true } });
+  for (const name of nodes) await client.update('nodes', name, state.of('nodes').get(name)!.metadata.uid, cordon);
   const isOnNodes = (pod: Pod) => nodes.includes(pod.spec.nodeName ?? '') && !staysOnNode(pod) && !hasFinished(pod);
   const listPods = () => [...state.of<Pod>('pods').values()].filter(isOnNodes);
   const first = new Set(listPods().map(({ metadata }) => metadata.uid));
@@ -107,7 +107,8 @@ async function remove(run: Run, objects: readonly KubeObject[]): Promise<void> {
       run.problems.push(`the deletion of ${object.kind} ${keyOfObject(object)} waits for ${cause}`);
   }
   for (const key of run.initial.of('persistentvolumeclaims').keys()) {
-    const isEphemeral = run.initial.of('persistentvolumeclaims').get(key)!.metadata.ownerReferences?.[0]?.kind === 'Pod';
+    const isEphemeral =
+      run.initial.of('persistentvolumeclaims').get(key)!.metadata.ownerReferences?.[0]?.kind === 'Pod';
     if (!isEphemeral && !run.state.of('persistentvolumeclaims').has(key))
       run.problems.push(`claim ${key} is deleted, and its data may be too`);
   }

@@ -81,7 +81,7 @@ export class Run {
   stopNodes(names: readonly string[]): void {
     for (const name of names) this.state.liveNodes.delete(name);
     for (const workload of this.state.workloads.all.values())
-      if (workload.pods.values().some(({ spec }) => names.includes(spec.nodeName ?? ''))) this.#sample(workload);
+      if ([...workload.pods.values()].some(({ spec }) => names.includes(spec.nodeName ?? ''))) this.#sample(workload);
   }
 
   async #start(fill: (store: SnapshotStore) => Promise<unknown>): Promise<void> {

@@ -25,7 +25,7 @@ export async function readHelps(words: readonly string[] = []): Promise<Help[]> 
   const main = path.join(root, 'build', 'bundle', 'main.js');
   const { stdout: help } = await promisify(execFile)(process.execPath, [main, ...words, '--help'], { cwd: root });
   const helps: Help[] = [[['troupe', ...words].join(' '), help]];
-  const depthMax = words[0] === 'upgrade' ? 3 : 2;
+  const depthMax = words[0] === 'upgrade' || words[1] === 'rehearse' ? 3 : 2;
   for (const name of words.length < depthMax ? subcommandsIn(help) : [])
     helps.push(...(await readHelps([...words, name])));
   return helps;

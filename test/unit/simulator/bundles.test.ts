@@ -6,6 +6,8 @@ import { root } from '../../harness/source-rules.js';
 
 test("only the simulator's own threads contain it, so no server loads it", (t) => {
   const hasSimulator = (file: string) => readFileSync(path.join(root, file), 'utf8').includes('order of steps');
-  const names = bundleFiles(root).filter(hasSimulator).map((file) => path.basename(file));
+  const names = bundleFiles(root)
+    .filter(hasSimulator)
+    .map((file) => path.basename(file));
   t.deepEqual(names.sort(), ['rehearsal-worker.js', 'simulator-worker.js']);
 });

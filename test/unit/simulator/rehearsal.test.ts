@@ -10,7 +10,17 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { ClusterCopy, Question } from '../../../simulator/rehearsal/model/cluster-copy.js';
 import { isOutage, type Report } from '../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../simulator/rehearsal/rehearsal-thread.js';
-import { aBudget, anApp, anObject, aPriorityClass, aVolume, inShop, localTo, mounting, ZONE } from '../../rehearsal/manifests.js';
+import {
+  aBudget,
+  anApp,
+  anObject,
+  aPriorityClass,
+  aVolume,
+  inShop,
+  localTo,
+  mounting,
+  ZONE,
+} from '../../rehearsal/manifests.js';
 import { SettledCluster } from '../../rehearsal/settled-cluster.js';
 
 const thread = new RehearsalThread(new URL('../../../bundle/rehearsal-worker.js', import.meta.url));
@@ -55,7 +65,10 @@ test.serial("a lost node's pods are down at once, and Kubernetes replaces them l
   const [foreign, own] = reports.map((report) => outcomesOf(report).find((it) => nameOf(it) === 'single')!);
   t.like(effectsOf(reports[0]!), { db: 'staysDown', single: 'down', web: 'recovers', agent: 'recovers' });
   t.deepEqual(foreign!.timeline[1], [0, 0]);
-  t.deepEqual([foreign, own].map((it) => Math.round(it!.downSeconds! / 10)), [37, 34]);
+  t.deepEqual(
+    [foreign, own].map((it) => Math.round(it!.downSeconds! / 10)),
+    [37, 34],
+  );
 });
 
 test.serial('a lost quorum is reported, and nothing is replaced without it', async (t) => {
@@ -96,7 +109,12 @@ test.serial('operators, other schedulers, webhooks, unreadable types and drift a
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Pg', name: 'pg', uid: 'pg', controller: true }];
   const rules = [{ apiGroups: [''], resources: ['pods/eviction'] }];
   const aWebhook = (objectSelector: object) =>
-    anObject('admissionregistration.k8s.io/v1', 'ValidatingWebhookConfiguration', { name: 'guard' }, { webhooks: [{ rules, objectSelector }] });
+    anObject(
+      'admissionregistration.k8s.io/v1',
+      'ValidatingWebhookConfiguration',
+      { name: 'guard' },
+      { webhooks: [{ rules, objectSelector }] },
+    );
   const changes: Record<string, (cluster: SettledCluster) => unknown> = {
     'no harm found': (cluster) => cluster.add(aWebhook({ matchLabels: { app: 'other' } })),
     'unknown.*guard may change or refuse pods': (cluster) => cluster.add(aWebhook({})),
@@ -123,16 +141,19 @@ test.serial('pods that fit only in some orders are harm, and the report says tha
   t.regex(textOf(await drain(cluster.source, 'n0')), /large +stays at 1 of 2.*Insufficient cpu.*seeds disagree/s);
 });
 
-test.serial('apply rolls out exactly when the template changes, also in a field that the copy leaves out', async (t) => {
-  const cluster = new SettledCluster(2);
-  const withValue = (value: string) => ({ kind: 'StatefulSet' as const, container: { env: [{ name: 'A', value }] } });
-  cluster.run('db', [0], withValue('old'));
-  t.deepEqual(effectsOf(await apply(cluster.source, anApp('db', withValue('old')))), {});
-  t.deepEqual(effectsOf(await apply(cluster.source, anApp('db', withValue('new')))), { db: 'down' });
-  t.deepEqual(effectsOf(await apply(cluster.source, anApp('db', { kind: 'StatefulSet' }))), { db: 'down' });
-  const saved = { ...cluster.source, originals: new Map(), sanitizer: new Sanitizer('applied-') };
-  t.deepEqual(effectsOf(await apply(saved, anApp('db', withValue('new')))), { db: 'down' });
-});
+test.serial(
+  'apply rolls out exactly when the template changes, also in a field that the copy leaves out',
+  async (t) => {
+    const cluster = new SettledCluster(2);
+    const withValue = (value: string) => ({ kind: 'StatefulSet' as const, container: { env: [{ name: 'A', value }] } });
+    cluster.run('db', [0], withValue('old'));
+    t.deepEqual(effectsOf(await apply(cluster.source, anApp('db', withValue('old')))), {});
+    t.deepEqual(effectsOf(await apply(cluster.source, anApp('db', withValue('new')))), { db: 'down' });
+    t.deepEqual(effectsOf(await apply(cluster.source, anApp('db', { kind: 'StatefulSet' }))), { db: 'down' });
+    const saved = { ...cluster.source, originals: new Map(), sanitizer: new Sanitizer('applied-') };
+    t.deepEqual(effectsOf(await apply(saved, anApp('db', withValue('new')))), { db: 'down' });
+  },
+);
 
 test.serial('apply reports stuck rollouts, quotas, missing configuration and invalid manifests', async (t) => {
   const cluster = new SettledCluster(3);
@@ -176,7 +197,8 @@ test.serial('weakest agrees with an exhaustive search on six nodes', async (t) =
   const pairs = names.flatMap((a, i) => names.slice(i + 1).map((b) => [a, b])); // They include the zones.
   const smallest: Record<string, readonly string[]> = {};
   for (const nodes of [...names.map((name) => [name]), ...pairs])
-    for (const outcome of outcomesOf(await lose({ copy }, ...nodes)).filter(isOutage)) smallest[nameOf(outcome)] ??= nodes;
+    for (const outcome of outcomesOf(await lose({ copy }, ...nodes)).filter(isOutage))
+      smallest[nameOf(outcome)] ??= nodes;
   const report = await ask(copy, { action: 'weakest', failures: 2 });
   const found = report.weaknesses!.flatMap((it) =>
     report.scenarios.filter(({ title }) => title === it.failure).map(({ nodes }) => [nameOf(it), nodes]),

@@ -26,7 +26,11 @@ export const METADATA = {
 const conditions = keep('type status reason lastTransitionTime lastUpdateTime');
 const securityContext = keep(`privileged capabilities allowPrivilegeEscalation runAsUser runAsNonRoot seccompProfile
   appArmorProfile seLinuxOptions procMount sysctls`);
-const container = { ...keep('name image resources ports restartPolicy'), securityContext, volumeMounts: keep('name mountPath readOnly') };
+const container = {
+  ...keep('name image resources ports restartPolicy'),
+  securityContext,
+  volumeMounts: keep('name mountPath readOnly'),
+};
 const claim = { metadata: METADATA, spec: true } as const;
 const podSpec = {
   ...keep(`nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName schedulingGates priority
@@ -63,7 +67,10 @@ const match = keep('rules resourceRules namespaceSelector objectSelector');
 
 /** By type, besides METADATA. */
 export const COPIED_FIELDS: Readonly<Record<string, Readonly<Record<string, Shape>>>> = {
-  nodes: { spec: keep('taints unschedulable'), status: { ...keep('capacity allocatable declaredFeatures'), conditions } },
+  nodes: {
+    spec: keep('taints unschedulable'),
+    status: { ...keep('capacity allocatable declaredFeatures'), conditions },
+  },
   namespaces: { spec: true, status: keep('phase') },
   pods: { spec: podSpec, status: { ...keep('phase startTime qosClass nominatedNodeName'), conditions } },
   'deployments.apps': workload,

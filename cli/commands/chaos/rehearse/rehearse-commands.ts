@@ -9,7 +9,12 @@ const EXIT_CODES = '\nExits with code 0 if no harm was found, 1 for harm, and 2 
 const NAMESPACE = ['-n, --namespace <name>', "Namespace of the objects (default: the kubeconfig's)"] as const;
 
 export function addRehearse(chaos: Command, parseSeed: (text: string) => number): void {
-  const lines = ['weakest --html report.html', 'drain m2', 'lose -l topology.kubernetes.io/zone=a', 'apply -f app.yaml'];
+  const lines = [
+    'weakest --html report.html',
+    'drain m2',
+    'lose -l topology.kubernetes.io/zone=a',
+    'apply -f app.yaml',
+  ];
   const shown = lines.map((line) => `rehearse ${line}`);
   const rehearse = chaos
     .command('rehearse')

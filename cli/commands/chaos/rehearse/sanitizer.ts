@@ -41,7 +41,9 @@ export class Sanitizer {
   #template(template: PodTemplateSpec): PodTemplateSpec {
     const whole = cloneJson({ metadata: { annotations: template.metadata?.annotations ?? {} }, spec: template.spec });
     defaultPodTemplate(whole);
-    const digest = createHash('sha256').update(JSON.stringify(revisionData(whole))).digest('base64');
+    const digest = createHash('sha256')
+      .update(JSON.stringify(revisionData(whole)))
+      .digest('base64');
     if (!this.#templateIds.has(digest)) this.#templateIds.set(digest, this.prefix + this.#templateIds.size);
     const kept = pick(template, TEMPLATE) as PodTemplateSpec;
     annotate(kept, { [TEMPLATE_ID]: this.#templateIds.get(digest)!, ...requirementsOf(template.spec) });

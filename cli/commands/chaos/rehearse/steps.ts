@@ -103,7 +103,10 @@ function mergeManifest(definition: KindDefinition, manifest: ApiObject, live: Ku
   let object = decode(manifest, 'Strict');
   if (live) {
     const [{ dropped, excluded }, values] = [fieldsToPrune(live, manifest, definition), valuesOf(definition)];
-    object = decode(merged<ApiObject>(withoutFields(live, union(dropped, excluded), values), manifest, values), 'Ignore');
+    object = decode(
+      merged<ApiObject>(withoutFields(live, union(dropped, excluded), values), manifest, values),
+      'Ignore',
+    );
   }
   definition.applyDefaults(object);
   // The simulation validates only the fields that a copy keeps. Other groups are valid only after admission.
