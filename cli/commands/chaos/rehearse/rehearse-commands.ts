@@ -18,6 +18,7 @@ export function addRehearse(chaos: Command, parseSeed: (text: string) => number)
   const shown = lines.map((line) => `rehearse ${line}`);
   const rehearse = chaos
     .command('rehearse')
+    .helpCommand(false)
     .description('Predict what a failure or a change would do, on a simulated copy of any Kubernetes cluster')
     .addHelpText('after', EXIT_CODES + examples('chaos', shown))
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2)); // A wrong flag is not harm.
