@@ -1,4 +1,5 @@
 /** A fleet with an audit log: one control-plane node, and two workers that run all pods. */
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -119,7 +120,7 @@ export class AddonLab {
   /** Cuts a machine's power, and restores it after `whileOff`. */
   async powerCycle(machine: LabMachine, whileOff?: () => Promise<unknown>): Promise<void> {
     cutPower(machine);
-    while (machine.pid) await pause(100);
+    await patiently(() => assert.equal(machine.pid, undefined));
     try {
       await whileOff?.();
     } finally {

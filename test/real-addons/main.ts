@@ -26,8 +26,11 @@ async function obtain(name: string): Promise<Addon[]> {
   try {
     return [{ ...scenario, name, images: await scenario.obtain(progress) }];
   } catch (error) {
-    if (!(error instanceof NotObtainable)) throw error;
-    reportSkip(name, `${name} did not run: ${error.message}`);
+    if (error instanceof NotObtainable) reportSkip(name, `${name} did not run: ${error.message}`);
+    else {
+      failed.add(name);
+      progress.print(`${name}: failed to obtain its programs: ${(error as Error).message}`);
+    }
     return [];
   }
 }

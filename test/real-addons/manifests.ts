@@ -44,7 +44,8 @@ export const containersOf = (objects: readonly Manifest[]): Manifest[] =>
 export function adaptToLab(objects: readonly Manifest[]): void {
   for (const container of containersOf(objects)) {
     Object.assign(container, { imagePullPolicy: 'Never', resources: {} });
-    container.env = [...(container.env ?? []), { name: 'AWS_EC2_METADATA_DISABLED', value: 'true' }];
+    const name = 'AWS_EC2_METADATA_DISABLED';
+    container.env = [...(container.env ?? []).filter((one: Manifest) => one.name !== name), { name, value: 'true' }];
     for (const probe of [container.startupProbe, container.livenessProbe, container.readinessProbe])
       if (probe) Object.assign(probe, { timeoutSeconds: 10, failureThreshold: 30 });
   }

@@ -94,7 +94,7 @@ export const applicationChecks: readonly Check[] = [
   {
     name: 'real-addons',
     about:
-      "Twenty add-ons do their main jobs on fleets of three machines, half of them on containerd, and again after the control plane loses power. The audit log's errors are grouped by User-Agent. `keda` or `docker` selects add-ons ([test/real-addons](../../test/real-addons/README.md))",
+      "Add-ons do their main jobs on fleets of three machines, half of them on containerd, and again after the control plane loses power. The audit log's errors are grouped by User-Agent. `keda` or `docker` selects add-ons ([test/real-addons](../../test/real-addons/README.md))",
     run: ['test/real-addons/main.ts'],
     programs: [...CLUSTER_PROGRAMS, 'haproxy'],
     needs: ['root', 'dockerd', 'Debian', 'Go', 'Helm 4', 'micromamba'],
