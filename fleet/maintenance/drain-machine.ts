@@ -58,7 +58,10 @@ export async function drainMachine(name: string, options: DrainOptions, planMove
     const scratch = pods.filter(hasLocalData).map(keyOfObject);
     if (scratch.length > 0)
       progress.print(`Warning: these pods lose their emptyDir or ephemeral volumes: ${scratch.join(', ')}.`);
-    if (options.dryRun) return void (await options.preview?.(nodes, client));
+    if (options.dryRun) {
+      await options.preview?.(nodes, client);
+      return undefined;
+    }
     await setCordoned(nodes, true, client);
     if (moveVolumes) {
       // Before the evictions, so that the pods run during the copy.

@@ -33,8 +33,9 @@ export function withAdmissionFlags(command: Command): Command {
 export function withBundlesFlag(command: Command): Command {
   const known: readonly string[] = BUNDLE_NAMES;
   const help = `Comma-separated bundles of CRDs not to install: ${known.join(', ')} (see docs/reference/bundled-crds.md)`;
-  return command.option(`${BUNDLES_FLAG} <list>`, help, (text: string, before: string = text) => {
-    if (before !== text) throw new InvalidArgumentError(`Give the flag once, as ${BUNDLES_FLAG} ${before},${text}.`);
+  return command.option(`${BUNDLES_FLAG} <list>`, help, (text: string, before: string | undefined) => {
+    if (before !== undefined && before !== text)
+      throw new InvalidArgumentError(`Give the flag once, as ${BUNDLES_FLAG} ${before},${text}.`);
     if (parseBundleNames(text).every((name) => known.includes(name))) return text;
     throw new InvalidArgumentError(`The bundles are ${known.join(', ')}.`);
   });

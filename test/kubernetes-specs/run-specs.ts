@@ -50,7 +50,12 @@ export async function runSpecs(lab: Lab, run: SpecRun, progress: Progress): Prom
   );
   const ginkgoFlags = [
     `--procs=${Math.min(specs.length, PROCESSES_MAX)}`,
-    ...['-v', '--no-color', '--silence-skips', '--timeout=4h', `--output-dir=${results}`, '--json-report=report.json'],
+    '-v',
+    '--no-color',
+    '--silence-skips',
+    '--timeout=4h',
+    `--output-dir=${results}`,
+    '--json-report=report.json',
     `--focus=^Kubernetes e2e suite (\\Q${specs.join('\\E|\\Q')}\\E)$`,
   ];
   const suiteFlags = ['--provider=skeleton', `--num-nodes=${lab.machines.length}`, `--kubectl-path=${run.kubectl}`];

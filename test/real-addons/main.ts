@@ -92,7 +92,11 @@ for (const runtime of ['docker', 'containerd'] as const) {
     if (selected.includes(runtime) || selected.includes(name)) addons.push(...(await obtain(name)));
   if (addons.length === 0) continue;
   const lab = await AddonLab.start(runtime, progress);
-  await check(lab, addons).finally(() => lab.stop());
+  try {
+    await check(lab, addons);
+  } finally {
+    await lab.stop();
+  }
 }
 if (failed.size > 0) {
   progress.print(`Failed: ${[...failed].join(', ')}`);

@@ -108,9 +108,13 @@ async function openSource(options: RehearseOptions, manifests: readonly ApiObjec
   return { copy, namespace: namespace ?? client.namespace, sanitizer, originals };
 }
 
-function simulate(copy: ClusterCopy, question: Question, seed = 1): Promise<Report> {
+async function simulate(copy: ClusterCopy, question: Question, seed = 1): Promise<Report> {
   const thread = new RehearsalThread(new URL('./rehearsal-worker.js', import.meta.url));
-  return thread.rehearse({ copy, question, seed }, (text) => stderr.line(`${text} …`)).finally(() => thread.close());
+  try {
+    return await thread.rehearse({ copy, question, seed }, (text) => stderr.line(`${text} …`));
+  } finally {
+    await thread.close();
+  }
 }
 
 /** npm runs scripts in the package's directory, and names the user's in INIT_CWD. */
