@@ -23,6 +23,8 @@ test('every command with -o json prints JSON, and escapes none of its own line f
   await rawApi(kubeconfig)('POST', '/api/v1/namespaces/default/pods', JSON.stringify(pod));
   const plan = path.join(dataDirectory, 'plan.yaml');
   writeFileSync(plan, 'steps: [{ do: kill actor pods/default/web }]');
+  const manifest = path.join(dataDirectory, 'settings.yaml');
+  writeFileSync(manifest, 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }');
   const operands: Readonly<Record<string, readonly string[]>> = {
     'k get': ['pods'],
     'stack ps': ['shop'],
@@ -30,6 +32,10 @@ test('every command with -o json prints JSON, and escapes none of its own line f
     'explain-placement': ['web'],
     'network trace': ['web', 'kubernetes'],
     'chaos run': ['--plan', plan],
+    'chaos rehearse drain': ['-l', 'kubernetes.io/hostname'],
+    'chaos rehearse lose': ['-l', 'kubernetes.io/hostname'],
+    'chaos rehearse apply': ['-f', manifest],
+    'chaos rehearse delete': ['pod/web'],
   };
   t.true(commands.length > 30);
   for (const { name, help } of commands.filter((command) => !UNAVAILABLE.test(command.name))) {
