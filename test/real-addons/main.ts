@@ -55,7 +55,7 @@ async function forEach(lab: AddonLab, addons: readonly Addon[], title: string, w
 
 async function reviewAuditLog(lab: AddonLab, addons: readonly Addon[]): Promise<void> {
   // The scenarios check kubectl's errors themselves.
-  // After the power failure, clients are told to retry until a host has recovered the type.
+  // After the power failure, the API returns 503 until a host has reloaded the resource type.
   const recovering = / 503 .*: the store was restarted or restored/;
   const expected = [/^kubectl\b/, recovering, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
   progress.print('Errors in the audit log, by User-Agent:');

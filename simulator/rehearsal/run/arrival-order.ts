@@ -7,7 +7,7 @@ import type { World } from '../../world/world.js';
 
 const DELAY_MS_MAX = 500;
 
-/** Of three consecutive seeds, one puts small pods first, one large pods, and one shuffles them. */
+/** The seed modulo 3 selects the order: random, small pods first, or large pods first. */
 export function arrivalOrder(world: World, nodes: readonly Node[]): AdmissionPlugin {
   const random = world.random('arrivals');
   const shares = ['cpu', 'memory'].map((name) => {
