@@ -226,7 +226,10 @@ export class ApiServerFactory {
     await ensure(bootstrapObjects(known));
     const reconcilerDeps = { ...this.ports, caches: this.caches, ensure };
     const apiService = await reconcileApiService(reconcilerDeps, known);
-    cleanups.push(() => apiService.stop(), await reconcileFlowControl(reconcilerDeps));
+    cleanups.push(
+      () => apiService.stop(),
+      await reconcileFlowControl(reconcilerDeps, this.clients.clientFor('gateway')),
+    );
     if (!reconcilerDeps.caches.isSoleWriter)
       cleanups.push(() => withdrawApiEndpoint(reconcilerDeps, known), reconcileApiEndpoints(reconcilerDeps, known));
     return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };

@@ -1,18 +1,37 @@
 /**
  * Restores the default FlowSchemas and priority levels when they are deleted or changed, unless their auto-update
- * annotation is off.
+ * annotation is off. Also reports on each FlowSchema whether its priority level exists.
  */
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
+import { NotFoundError } from '../../schemas/errors.js';
 import { flowControlObjects } from '../../schemas/kinds/flow-control/flow-control-objects.js';
+import { withDanglingCondition } from '../../schemas/kinds/flow-control/reconcile-flow-control.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
 import { type ReconcilerDependencies, reconcileObjects } from '../control-plane/object-reconciler.js';
 
-const TYPES = ['flowschemas', 'prioritylevelconfigurations'].map((plural) => `${plural}.flowcontrol.apiserver.k8s.io`);
-const NAMES = new Set(flowControlObjects.map(({ metadata }) => metadata.name));
+const SCHEMAS = 'flowschemas.flowcontrol.apiserver.k8s.io';
+const LEVELS = 'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io';
 
 /** Resolves with the function that stops it. */
-export const reconcileFlowControl = (deps: ReconcilerDependencies): Promise<() => void> =>
+export const reconcileFlowControl = (deps: ReconcilerDependencies, client: ResourceClient): Promise<() => void> =>
   reconcileObjects(deps, {
-    types: TYPES,
-    isTouched: ({ key }) => NAMES.has(key),
+    types: [SCHEMAS, LEVELS],
+    isTouched: () => true,
     objects: () => flowControlObjects,
-    failure: 'failed to restore the default FlowSchemas and priority levels',
+    updateStatuses: () => reportDangling(deps, client),
+    failure: 'failed to reconcile the FlowSchemas and priority levels',
   });
+
+async function reportDangling({ caches, clock }: ReconcilerDependencies, client: ResourceClient): Promise<void> {
+  const [schemas, levels] = await Promise.all([caches.of(SCHEMAS), caches.of(LEVELS)]);
+  const change = (schema: KubeObject) =>
+    withDanglingCondition(schema, (level) => levels.get(level) !== undefined, clock.now());
+  const outdated = schemas.list().filter(({ object }) => change(object));
+  await Promise.all(
+    outdated.map(({ object: { metadata } }) =>
+      client.updateStatus(SCHEMAS, metadata.name, metadata.uid!, change).catch((error: unknown) => {
+        if (!(error instanceof NotFoundError)) throw error;
+      }),
+    ),
+  );
+}

@@ -26,6 +26,8 @@ interface ManagedObjects {
   readonly types: readonly string[];
   readonly isTouched: (change: ChangeEvent) => boolean;
   readonly objects: () => readonly Draft[];
+  /** Runs at the start, and after each restoration. */
+  readonly updateStatuses?: () => Promise<void>;
   /** The log message for a failed attempt. */
   readonly failure: string;
 }
@@ -33,12 +35,13 @@ interface ManagedObjects {
 /** Resolves with the function that stops it. */
 export async function reconcileObjects(
   { caches, clock, turn, logger, ensure }: ReconcilerDependencies,
-  { types, isTouched, objects, failure }: ManagedObjects,
+  { types, isTouched, objects, updateStatuses, failure }: ManagedObjects,
 ): Promise<() => void> {
   let failures = 0;
   const queue = new WorkQueue(clock, turn, 1, async () => {
     try {
       await ensure(objects());
+      await updateStatuses?.();
       failures = 0;
     } catch (error) {
       logger.warn({ error: (error as Error).message }, failure);
@@ -51,6 +54,7 @@ export async function reconcileObjects(
       if (changes.some(isTouched)) queue.addAfter(KEY, DELAY_MS);
     }),
   );
+  if (updateStatuses) queue.add(KEY);
   return () => {
     for (const unsubscribe of unsubscribers) unsubscribe();
     queue.stop();

@@ -1,6 +1,8 @@
-/** Updates the default FlowSchemas and priority levels to this version's specs, unless a user has customized them. */
+/** Computes the API server's own changes to FlowSchemas and priority levels. Pure. */
+import { setCondition } from '../../meta/conditions.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
+import { formatTime } from '../../meta/time.js';
 import { AUTO_UPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS } from './flow-control-objects.js';
 
 interface Expected {
@@ -38,4 +40,18 @@ export function reconcileFlowControlObject(existing: KubeObject, expected: Expec
 function desiredSpec({ spec }: KubeObject, expected: Expected): unknown {
   const { spec: wanted, metadata } = expected;
   return metadata.name === 'exempt' && spec?.exempt ? { ...(wanted as object), exempt: spec.exempt } : wanted;
+}
+
+/** Returns a FlowSchema's status with a current `Dangling` condition, or undefined if it already has that. */
+export function withDanglingCondition(
+  { spec, status }: KubeObject,
+  hasLevel: (name: string) => boolean,
+  nowMs: number,
+): object | undefined {
+  const level: string = spec.priorityLevelConfiguration.name;
+  const state = hasLevel(level)
+    ? { status: 'False', reason: 'Found', message: `The priority level "${level}" exists` }
+    : { status: 'True', reason: 'NotFound', message: `Ignored, because the priority level "${level}" does not exist` };
+  const conditions = setCondition(status?.conditions, { type: 'Dangling', ...state }, formatTime(nowMs));
+  return conditions === status?.conditions ? undefined : { ...status, conditions };
 }
