@@ -52,7 +52,7 @@ export function processSettings(all: SettingValues, role: ProcessRole, directory
   const { flags, files } = pickSettings(all, (flag) => settingCatalog().get(flag)?.roles.includes(role) === true);
   const args = Object.entries(flags).flatMap(([flag, values]) => {
     if (values.length === 0) return [flag];
-    // A gateway reads only the last occurrence of this flag.
+    // A gateway of an earlier version reads only the last occurrence of this flag.
     if (flag === '--apiserver-cert-extra-sans') return [`${flag}=${values.join(',')}`];
     const isStored = (value: string) => isFileOf(flag, value) && value in files;
     return values.map((value) => `${flag}=${isStored(value) ? path.join(directory, value) : value}`);

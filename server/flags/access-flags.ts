@@ -1,5 +1,6 @@
 /** Defines the authentication, authorization, admission and audit flags. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { addToList } from './list-flag.js';
 import { withTeamDashboardFlags } from './dashboard-flags.js';
 import { BUNDLE_NAMES, BUNDLES_FLAG, parseBundleNames } from '../../schemas/custom/crd-bundles.js';
 
@@ -22,8 +23,9 @@ export function withAdmissionFlags(command: Command): Command {
     .option(
       '--enable-admission-plugins <list>',
       'Comma-separated admission plugins to enable in addition to the defaults (see docs/security/admission.md)',
+      addToList,
     )
-    .option('--disable-admission-plugins <list>', 'Comma-separated admission plugins to disable')
+    .option('--disable-admission-plugins <list>', 'Comma-separated admission plugins to disable', addToList)
     .option(
       '--admission-control-config-file <file>',
       'AdmissionConfiguration file with settings for admission plugins',
@@ -108,11 +110,12 @@ export function withAccessFlags(command: Command): Command {
     .option(
       '--requestheader-allowed-names <list>',
       "Common names allowed in these proxies' certificates (default: any)",
+      addToList,
     )
-    .addOption(new Option('--requestheader-username-headers <list>').hideHelp())
-    .addOption(new Option('--requestheader-uid-headers <list>').hideHelp())
-    .addOption(new Option('--requestheader-group-headers <list>').hideHelp())
-    .addOption(new Option('--requestheader-extra-headers-prefix <list>').hideHelp())
+    .addOption(new Option('--requestheader-username-headers <list>').argParser(addToList).hideHelp())
+    .addOption(new Option('--requestheader-uid-headers <list>').argParser(addToList).hideHelp())
+    .addOption(new Option('--requestheader-group-headers <list>').argParser(addToList).hideHelp())
+    .addOption(new Option('--requestheader-extra-headers-prefix <list>').argParser(addToList).hideHelp())
     .addOption(
       new Option(
         '--authorization-config <file>',

@@ -1,5 +1,6 @@
 /** The flags of the server processes: `up`, `host`, `gateway` and `node`. A fleet derives its settings from them. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { addToList } from './list-flag.js';
 import { examples } from '../process/command-line.js';
 import { exampleDisplayPath } from '../process/installation.js';
 import { evictionDefaults } from './eviction-defaults.js';
@@ -77,7 +78,7 @@ export function defineUp(program: Command): Command {
     .addOption(new Option('--node-container <switch>', nodeContainerHelp).choices(['on', 'off']))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
-    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
+    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
     .option('--no-seccomp-default', seccompHelp)
     .option('--system-reserved <list>', reservedHelp)
     .option('--image-credential-provider-config <file>', providersHelp)
@@ -201,6 +202,7 @@ export function defineGateway(program: Command): Command {
     .option(
       '--apiserver-cert-extra-sans <list>',
       "Additional names and addresses for the serving certificate, such as a load balancer's",
+      addToList,
     )
     .option(
       '--goaway-chance <fraction>',
@@ -241,7 +243,7 @@ export function defineNode(program: Command): Command {
     .addOption(runtimeOption('docker if available'))
     .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
     .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
-    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
+    .option('--allowed-unsafe-sysctls <list>', sysctlsHelp, addToList)
     .option('--no-seccomp-default', seccompHelp)
     .option('--system-reserved <list>', reservedHelp)
     .option('--image-credential-provider-config <file>', providersHelp)
