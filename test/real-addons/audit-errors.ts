@@ -20,7 +20,9 @@ export async function readAuditErrors(file: string): Promise<AuditError[]> {
     const { code, message: lastMessage = '' } = responseStatus;
     const resource = [objectRef?.resource, objectRef?.subresource].filter(Boolean).join('/');
     const line = `${userAgent.split(/[/ ]/)[0]} ${code} ${verb} ${resource || requestURI.split('?')[0]}`;
-    const isRoutine = [404, 409, 410].includes(code) || lastMessage.includes('because it is being terminated');
+    const isMissingObject = code === 404 && / not found$/.test(lastMessage);
+    const isRoutine =
+      isMissingObject || [409, 410].includes(code) || lastMessage.includes('because it is being terminated');
     const key = `${line} ${isRoutine}`;
     groups.set(key, { line, count: (groups.get(key)?.count ?? 0) + 1, lastMessage, isRoutine });
   }

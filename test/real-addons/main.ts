@@ -9,9 +9,9 @@ import { type AddonScenario, NotObtainable } from './scenario.js';
 
 /** The files in addons/. Those of a runtime share a lab. */
 const ADDONS: Readonly<Record<LabRuntime, string>> = {
-  docker:
-    'cert-manager cloudnative-pg external-dns flux keda kube-state-metrics metrics-server prometheus-operator velero kyverno',
-  containerd: 'argo-cd argo-workflows coredns external-secrets ingress-nginx istio metallb strimzi traefik vault',
+  docker: 'cert-manager cloudnative-pg flux keda kube-state-metrics metrics-server velero kyverno',
+  containerd:
+    'argo-cd argo-workflows coredns external-dns external-secrets ingress-nginx istio metallb prometheus-operator strimzi traefik vault',
 };
 /** Scenarios mostly wait, so several run at a time. */
 const CONCURRENCY = 4;

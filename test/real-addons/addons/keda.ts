@@ -7,8 +7,11 @@ import { anObject, aServer, kustomize } from '../manifests.js';
 import type { AddonScenario } from '../scenario.js';
 
 const module = 'github.com/kedacore/keda/v2';
-/** The shared version has another API. */
-const edits = ['-replace=github.com/prometheus/client_golang=github.com/prometheus/client_golang@v1.24.1'];
+/** The shared version of the first has another API, and KEDA's version of the second needs older libraries. */
+const edits = [
+  '-replace=github.com/prometheus/client_golang=github.com/prometheus/client_golang@v1.24.1',
+  '-require=sigs.k8s.io/custom-metrics-apiserver@v1.37.0',
+];
 const REDIS = 'troupe.test/redis:1';
 
 export const scenario: AddonScenario = {
