@@ -15,6 +15,10 @@ import type { AddonScenario } from '../scenario.js';
 const COUNT = 'select count(*) from numbers';
 
 export const scenario: AddonScenario = {
+  // It looks for optional APIs.
+  expectedErrors: [
+    /^manager 404 get \/apis\/(security.openshift.io|snapshot.storage.k8s.io|monitoring.coreos.com)\/v1:/,
+  ],
   obtain: obtainImages,
   install: (lab) => installOperator(lab.k),
   async use(k) {
