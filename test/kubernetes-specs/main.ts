@@ -3,6 +3,7 @@
  * specs, unchanged, on a lab of two machines. `--sample` selects a few quick ones. `--zones` runs those that need
  * several zones, on six machines. `--titles` only prints the selection.
  */
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { Progress } from '../../server/process/progress.js';
@@ -16,7 +17,7 @@ import { judgeSpecs } from './judge-specs.js';
 import { assignZones, prepareLab, WORKER_OPTIONS } from './prepare-lab.js';
 import { E2E_TEST, GINKGO } from './programs.js';
 import { listSpecs, runSpecs } from './run-specs.js';
-import { selectSpecs } from './select-specs.js';
+import { batchOf, selectSpecs } from './select-specs.js';
 import { describeImages } from './spec-images.js';
 
 /** Many further specs need privileged containers, which Docker 20 cannot start if the machine withholds a capability. */
@@ -45,11 +46,20 @@ async function main(): Promise<void> {
   const ginkgo = await buildGoProgram(GINKGO, progress);
   const kubectl = await progress.step('Providing kubectl', async () => fromCondaForge('kubectl', KUBECTL));
   const images = await describeImages(specs, progress);
-  const run = { specs, e2eTest, ginkgo, kubectl, results: path.join(root, 'build', 'kubernetes-specs', list) };
+  const run = { e2eTest, ginkgo, kubectl, results: path.join(root, 'build', 'kubernetes-specs', list) };
   const check = async (lab: Lab): Promise<boolean> => {
     await prepareLab(lab, RUNTIMES[list], specs, images, progress);
     if (values.zones) assignZones(lab, kubectl);
-    const result = await progress.step(`Running ${specs.length} specs`, () => runSpecs(lab, run, progress));
+    rmSync(run.results, { recursive: true, force: true });
+    const batches = [];
+    for (const [name, some] of Map.groupBy(specs, batchOf)) {
+      const batch = { ...run, specs: some, results: path.join(run.results, name) };
+      batches.push(await progress.step(`Running ${some.length} specs`, () => runSpecs(lab, batch, progress)));
+    }
+    const result = {
+      specs: batches.flatMap((one) => one.specs),
+      hasSucceeded: batches.every((one) => one.hasSucceeded),
+    };
     const { lines, isPassed } = judgeSpecs(specs, result, values.zones ? [] : EXPECTATIONS);
     process.stdout.write(`${lines.join('\n')}\n`);
     progress.print(`${isPassed ? 'Passed' : 'Failed'}. The logs and the report are in ${run.results}.`);

@@ -16,7 +16,7 @@ export interface SpecRun {
   readonly e2eTest: string;
   readonly ginkgo: string;
   readonly kubectl: string;
-  /** The directory for the report and the logs, which is emptied first. */
+  /** The directory for the report and the logs. */
   readonly results: string;
 }
 
@@ -39,8 +39,8 @@ export async function runSpecs(lab: Lab, run: SpecRun, progress: Progress): Prom
   const { directory, pid } = lab.controlPlane;
   const [report, log] = [path.join(results, 'report.json'), path.join(results, 'specs.log')];
   const [suite, registries] = [path.join(directory, 'e2e.test'), path.join(directory, 'registries.yaml')];
-  rmSync(results, { recursive: true, force: true });
   mkdirSync(results, { recursive: true });
+  rmSync(suite, { force: true });
   symlinkSync(run.e2eTest, suite); // Ginkgo recognizes a compiled suite by its extension.
   writeFileSync(
     registries,

@@ -21,6 +21,10 @@ const SAMPLES = {
 };
 const ZONAL = /Topology Hints|Traffic Distribution/;
 
+/** Some specs must finish within a pod's grace period, so they do not share the cores with the others. */
+export const batchOf = (title: string): string =>
+  /fallback to .*terminating endpoints/.test(title) ? 'timed' : 'main';
+
 export function selectSpecs(
   titles: readonly string[],
   list: keyof typeof SAMPLES,
