@@ -71,6 +71,12 @@ export const EXPECTATIONS: readonly Expectation[] = [
     cause: "The lab's runtimes have no handler named test-handler",
   },
   {
+    titles: ['NodePort and HealthCheckNodePort correctly'],
+    state: 'skipped',
+    message: 'at least 3 schedulable nodes',
+    cause: 'Two machines are too few; --zones runs this spec',
+  },
+  {
     titles: ['Topology Hints', 'Traffic Distribution'],
     state: 'skipped',
     message: 'zone',

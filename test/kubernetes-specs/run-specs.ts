@@ -6,6 +6,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import type { Progress } from '../../server/process/progress.js';
+import { controlPlaneAddress } from '../../tools/lab/addresses.js';
 import type { Lab } from '../../tools/lab/lab.js';
 import { readSpecs, type SuiteResult } from '../harness/ginkgo-report.js';
 import { REGISTRY } from './spec-images.js';
@@ -59,6 +60,8 @@ export async function runSpecs(lab: Lab, run: SpecRun, progress: Progress): Prom
     `--focus=^Kubernetes e2e suite (\\Q${specs.join('\\E|\\Q')}\\E)$`,
   ];
   const suiteFlags = ['--provider=skeleton', `--num-nodes=${lab.machines.length}`, `--kubectl-path=${run.kubectl}`];
+  // kubectl uses no HTTP proxy for a loopback address, so the spec of proxies would skip.
+  suiteFlags.push(`--host=https://${controlPlaneAddress}:6443`);
   const child = spawn('nsenter', ['-a', '-t', pid!, run.ginkgo, ...ginkgoFlags, suite, '--', ...suiteFlags], {
     // Without the user's home and variables, no spec finds an SSH key, a proxy or a cloud's credentials.
     env: {

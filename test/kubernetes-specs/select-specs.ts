@@ -19,11 +19,12 @@ const SAMPLES = {
   'further-specs':
     /ServerSideApply|request timeout|client-go should negotiate|health handlers|can be classified|NodeAuthenticator|hairpin|CLOSE_WAIT|terminated_containers/,
 };
-const ZONAL = /Topology Hints|Traffic Distribution/;
+/** These need more than two machines. */
+const ZONAL = /Topology Hints|Traffic Distribution|HealthCheckNodePort correctly/;
 
-/** Some specs must finish within a pod's grace period, so they do not share the cores with the others. */
+/** Specs with tight deadlines, such as a pod's grace period, do not share the cores with the others. */
 export const batchOf = (title: string): string =>
-  /fallback to .*terminating endpoints/.test(title) ? 'timed' : 'main';
+  /terminating endpoints(?= when)|1000 times/.exec(title)?.[0].replaceAll(' ', '-') ?? 'main';
 
 export function selectSpecs(
   titles: readonly string[],
