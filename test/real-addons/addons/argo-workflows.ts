@@ -1,6 +1,8 @@
 /** A workflow passes an output from one step to the next, which fails once and is retried. */
 import assert from 'node:assert/strict';
-import { buildGoProgram, goModuleSource } from '../../harness/go-modules/build-go-program.js';
+import { cpSync, symlinkSync } from 'node:fs';
+import { buildGoProgram, goModuleSource, goModuleVersion } from '../../harness/go-modules/build-go-program.js';
+import { cachedDirectory } from '../../platforms/debian-root.js';
 import { installManifests, waitFor } from '../addon-lab.js';
 import { anObject, BUSYBOX, kustomize, type Manifest, readManifests } from '../manifests.js';
 import type { AddonScenario } from '../scenario.js';
@@ -10,6 +12,13 @@ const PATH = 'github.com/argoproj/argo-workflows/v4';
 const module = `${PATH}@v4.0.5`;
 /** The controller then uses the executor with the tag `latest`, which the manifests have too. */
 const program = { module, variables: { [`${PATH}.version`]: 'untagged' } };
+
+/** The executor's Linux file is a symbolic link, which Go modules leave out. */
+const withLinuxFile = (): Promise<string> =>
+  cachedDirectory(`argo-workflows-${goModuleVersion(module)}`, async (into) => {
+    cpSync(await goModuleSource(module), into, { recursive: true });
+    symlinkSync('signal_darwin.go', `${into}/workflow/executor/osspecific/signal_linux.go`);
+  });
 
 const aStep = (name: string, script: string, rest: object = {}): object => ({
   name,
@@ -34,12 +43,13 @@ const templates = [
 
 export const scenario: AddonScenario = {
   async obtain(progress) {
-    const image = async (name: string, User: string) => ({
+    const image = async (name: string, User: string, more: object = {}) => ({
       names: [`quay.io/argoproj/${name}:latest`],
-      files: { [`/bin/${name}`]: await buildGoProgram({ ...program, directory: `cmd/${name}` }, progress) },
+      files: { [`/bin/${name}`]: await buildGoProgram({ ...program, directory: `cmd/${name}`, ...more }, progress) },
       config: { User },
     });
-    return [await image('workflow-controller', '8737'), await image('argoexec', '0')];
+    const edits = [`-replace=${PATH}=${await withLinuxFile()}`];
+    return [await image('workflow-controller', '8737'), await image('argoexec', '0', { edits })];
   },
 
   async install(lab) {
