@@ -8,6 +8,7 @@ import { helmFeature } from '../features/helm/helm-feature.js';
 import { logsFeature } from '../features/logs/logs-feature.js';
 import { manifestsFeature } from '../features/manifests/manifests-feature.js';
 import { monitoringFeature } from '../features/monitoring/monitoring-feature.js';
+import { podFaultsFeature } from '../features/pod-faults/pod-faults-feature.js';
 import { problemsFeature } from '../features/problems/problems-feature.js';
 
 export const features: readonly Feature[] = [
@@ -20,4 +21,5 @@ export const features: readonly Feature[] = [
   dashboardFeature(),
   extensionsFeature(),
   backupsFeature(),
+  podFaultsFeature(),
 ];

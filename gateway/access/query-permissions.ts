@@ -51,6 +51,8 @@ export const queryPermissions = {
   'GET /troupe/v1/faults': () => ofHosts('list', 'faults'),
   'POST /troupe/v1/faults': () => ofHosts('create', 'faults'),
   'DELETE /troupe/v1/faults': () => ofHosts('deletecollection', 'faults'),
+  'POST /troupe/v1/pod-faults': () => ({ ...core('create', 'podfaults'), group: 'troupe.dev' }),
+  'DELETE /troupe/v1/pod-faults': () => ({ ...core('delete', 'podfaults'), group: 'troupe.dev' }),
   'GET /troupe/v1/logs': logPermission,
   'DELETE /troupe/v1/logs': () => core('delete', 'nodes', 'log'),
   'GET /troupe/v1/deleted-volumes': () => core('list', 'persistentvolumeclaims'),

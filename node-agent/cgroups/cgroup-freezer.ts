@@ -17,6 +17,15 @@ export class FreezeExpiredError extends Error {
   override readonly name = 'FreezeExpiredError';
 }
 
+interface Freeze {
+  readonly parents: readonly string[];
+  readonly giveWay: (() => void) | undefined;
+  readonly thawed: Promise<unknown>;
+}
+
+/** The freezes of all freezers in this process. A cgroup has only one state, so the first thaw would end them all. */
+const freezes = new Set<Freeze>();
+
 export class CgroupFreezer {
   /** `recordFile` lists the cgroups while they may be frozen. Freezes that overlap need different files. */
   constructor(
@@ -34,8 +43,26 @@ export class CgroupFreezer {
   /**
    * Resolves with the length of the pause in milliseconds if the cgroups were frozen during all of `work`. Otherwise it
    * rejects without waiting for `work`, at the limit with FreezeExpiredError. The cgroups are thawed in either case.
+   *
+   * A freeze with `giveWay` is refused if another has one of its cgroups. If another needs one later, it calls `giveWay`,
+   * which must end `work`, and waits for the thaw.
    */
-  async whileFrozen(parents: readonly string[], limitMs: number, work: () => Promise<void>): Promise<number> {
+  async whileFrozen(
+    parents: readonly string[],
+    limitMs: number,
+    work: () => Promise<void>,
+    giveWay?: () => void,
+  ): Promise<number> {
+    const others = [...freezes].filter((other) => other.parents.some((parent) => parents.includes(parent)));
+    if (giveWay && others.length > 0) throw new Error('the pod is already frozen by a backup or another fault');
+    for (const other of others) other.giveWay?.();
+    const vacated = Promise.allSettled(others.flatMap((other) => (other.giveWay ? [other.thawed] : [])));
+    const freeze = { parents, giveWay, thawed: vacated.then(() => this.#freeze(parents, limitMs, work)) };
+    freezes.add(freeze);
+    return freeze.thawed.finally(() => freezes.delete(freeze));
+  }
+
+  async #freeze(parents: readonly string[], limitMs: number, work: () => Promise<void>): Promise<number> {
     // Not flushed, because a power failure thaws everything.
     await writeFile(this.recordFile, parents.join('\n'));
     const args = [this.mount, String(limitMs), ...parents.map((parent) => this.#directoryOf(parent))];

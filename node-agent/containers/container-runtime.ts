@@ -3,6 +3,7 @@
  * (test/contract/container-runtime.ts). Names follow the CRI: a sandbox holds a pod's network and IPC namespaces, and
  * containers join it. All state that must survive an agent restart is in labels.
  */
+import type { NetworkNamespace } from './pod-interfaces.js';
 import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
 import type { LogOptions } from '../../schemas/messages/node-link.js';
@@ -452,6 +453,8 @@ export interface ContainerRuntime {
    * closes.
    */
   logs(id: string, options: LogOptions, stream: BusStream): Promise<void>;
+  /** Absent if containers are only simulated. Throws `not-found`. */
+  networkNamespace?(sandboxId: string): Promise<NetworkNamespace | undefined>;
   /** Connects to a port in the sandbox's network namespace and copies data in both directions. */
   portForward(sandboxId: string, port: number, stream: BusStream): Promise<void>;
 

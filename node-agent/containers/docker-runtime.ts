@@ -367,6 +367,10 @@ export class DockerRuntime implements ContainerRuntime {
     return found && (await import('./docker/stats.js')).engineStats(found);
   }
 
+  async networkNamespace(sandboxId: string): Promise<number> {
+    return (await this.sandboxes.target(sandboxId)).pid;
+  }
+
   async portForward(sandboxId: string, port: number, stream: BusStream): Promise<void> {
     const target = await this.sandboxes.target(sandboxId);
     await forward(await dialSandbox(target, port, this.options), stream);

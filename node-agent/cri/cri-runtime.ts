@@ -271,6 +271,10 @@ export class CriRuntime implements ContainerRuntime {
     return (await import('./streams.js')).attach(this.#client, await this.#get(id), options, stream);
   }
 
+  async networkNamespace(sandboxId: string): Promise<number | string | undefined> {
+    return (await this.#sandboxes.get(sandboxId)).namespace;
+  }
+
   /** Tries the pod's addresses first, which is cheap, and then its `localhost`, which is what the kubelet uses. */
   async portForward(sandboxId: string, port: number, stream: BusStream): Promise<void> {
     const { sandbox, config } = await this.#sandboxes.get(sandboxId);

@@ -1,6 +1,8 @@
-/** The ports through which features keep a node's logs, usage history and backups. An agent runs without them. */
+/** The ports through which features keep a node's logs, usage history, backups and faults. All are optional. */
+import type { BusStream } from '../../bus/stream.js';
 import type { BackupJob, JobState } from '../../schemas/messages/backup-jobs.js';
 import type { MachineFacts } from '../kubelet-api/node-sample.js';
+import type { PodServices } from '../pod/pod-services.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import type { NodeAgentDependencies } from './agent-dependencies.js';
 import type { NodeQueryHandler } from './node-queries.js';
@@ -10,6 +12,7 @@ import type { UpLink } from './up-link.js';
 export interface AgentFeatures {
   readonly createLogs?: ((agent: AgentView) => AgentLogs) | undefined;
   readonly createBackups?: ((agent: AgentView) => AgentBackups) | undefined;
+  readonly createFaults?: ((agent: AgentView) => AgentFaults) | undefined;
   readonly createHistory?: ((host: Pick<HostAccess, 'usage'>, agent: AgentView) => AgentHistory) | undefined;
 }
 
@@ -21,6 +24,7 @@ export interface AgentView
   readonly link: Pick<UpLink, 'ask'>;
   readonly machine: MachineFacts;
   readonly pods: () => Iterable<PodWorker>;
+  readonly event: PodServices['event'];
   readonly namespaceUidOf: (worker: PodWorker) => string | undefined;
 }
 
@@ -44,6 +48,23 @@ export interface AgentBackups {
   start(): Promise<void>;
   poll(job: BackupJob): Promise<JobState>;
   cancel(id: string): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export interface AgentFaults {
+  readonly query: NodeQueryHandler;
+  /** Thaws what the last agent has left frozen. */
+  start(): Promise<void>;
+  /** Undefined before the first fault. */
+  active(): ActiveFaults | undefined;
+}
+
+export interface ActiveFaults {
+  /** Called before anything of a pod is stopped, because frozen processes do not handle signals. Idempotent. */
+  thaw(uid: string): void;
+  isFrozen(containerId: string): boolean;
+  /** Takes over for a pod with a network fault, which the runtime would bypass by falling back to `localhost`. */
+  portForward(worker: PodWorker, port: number, stream: BusStream): Promise<void> | undefined;
   stop(): Promise<void>;
 }
 

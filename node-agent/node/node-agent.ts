@@ -45,7 +45,7 @@ import { UpLink } from './up-link.js';
 import type { PodTraces } from './pod-traces.js';
 import type { TraceParents } from '../../schemas/messages/traces.js';
 import { recordVolumeOwner } from '../pod/inherited-volumes.js';
-import type { AgentBackups, AgentHistory, AgentLogs, AgentView } from './agent-features.js';
+import type { AgentBackups, AgentFaults, AgentHistory, AgentLogs, AgentView } from './agent-features.js';
 import { LazyHealing } from './lazy-healing.js';
 
 export class NodeAgent {
@@ -67,6 +67,7 @@ export class NodeAgent {
   readonly #healing: LazyHealing | undefined;
   readonly #logs: AgentLogs | undefined;
   readonly #backups: AgentBackups | undefined;
+  readonly #faults: AgentFaults | undefined;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
   readonly #desired = new DesiredState();
@@ -140,10 +141,12 @@ export class NodeAgent {
       link,
       machine,
       pods: () => pods.all(),
+      event: this.recordPodEvent,
       namespaceUidOf: (worker) => namespaceUids.of(worker),
     };
     this.#logs = deps.createLogs?.(view);
     this.#backups = deps.createBackups?.(view);
+    const faults = (this.#faults = deps.createFaults?.(view));
     this.#healing =
       deps.loadHealing &&
       new LazyHealing(deps.loadHealing, {
@@ -215,11 +218,12 @@ export class NodeAgent {
     this.#history = deps.host && deps.createHistory?.(deps.host, view);
     const queries: Record<string, NodeQueryHandler> = {
       ...this.#logs?.queries,
+      ...(faults && { podFault: faults.query }),
       ...trashQueries(deps.volumes),
       history: this.#history?.query ?? (async () => {}),
       claims: async (_, send) => send(await this.#streams.claimUsage()),
     };
-    this.#streams = new NodeStreams({ ...deps, machine, site, queries, pods: () => pods.all() });
+    this.#streams = new NodeStreams({ ...deps, machine, site, queries, faults, pods: () => pods.all() });
     const shrinkLogs = async (fraction: number) => this.#logs?.shrink(fraction);
     const housekeepingDeps = {
       ...deps,
@@ -317,6 +321,7 @@ export class NodeAgent {
     if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
     // Thaws pods before their probes begin.
     if (volumes.builtIn) await this.#backups?.start();
+    if (this.#faults) await this.#faults.start();
     await this.#runtime.connect();
     const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
     this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
@@ -349,6 +354,7 @@ export class NodeAgent {
       this.#logs?.stop(),
       this.#healing?.stop(),
       this.#backups?.stop(),
+      this.#faults?.active()?.stop(),
     ]);
   }
 
@@ -367,6 +373,7 @@ export class NodeAgent {
       ...this.#deps,
       slots: new ExecSlots(agentLimits.execProbesMax, this.#deps.clock),
       config,
+      faults: this.#faults,
       claims: this.claims,
       clusterDomain,
       clusterDns,
@@ -388,6 +395,7 @@ export class NodeAgent {
       requiredCredentials: async (...image) => this.#housekeeping?.requiredCredentials(...image),
       applyPodCgroups: (uid) => this.#shares.apply(uid),
       changed: (actor) => {
+        if (actor.terminating) this.#faults?.active()?.thaw(actor.uid);
         this.#shares.changed();
         this.#logs?.podChanged(actor);
         this.#endpoints.podChanged();

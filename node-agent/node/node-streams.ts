@@ -6,6 +6,7 @@ import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { IngressProxyStatus } from '../../networking/proxy/ingress-proxy-status.js';
+import type { AgentFaults } from './agent-features.js';
 import { InternalError } from '../../schemas/errors.js';
 import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { ClaimUsage, UsageSample } from '../../schemas/messages/node-usage.js';
@@ -54,6 +55,7 @@ export interface HostAccess {
 }
 
 export interface NodeStreamsDependencies {
+  readonly faults?: AgentFaults | undefined;
   readonly nodeName: string;
   readonly runtime: ContainerRuntime;
   readonly clock: Clock;
@@ -133,7 +135,7 @@ export class NodeStreams {
   }
 
   #toPod(open: PodStreamOpen, stream: BusStream): Promise<void> {
-    return serveStream(this.deps.runtime, (wanted) => this.#find(wanted), open, stream);
+    return serveStream(this.deps.runtime, (wanted) => this.#find(wanted), open, stream, this.deps.faults?.active());
   }
 
   #find({ namespace, pod }: PodStreamOpen): PodWorker | undefined {

@@ -33,6 +33,7 @@ export interface SimulatedFleetDependencies extends Contained {
   readonly loadHousekeeping?: LoadHousekeeping | undefined;
   readonly machine?: MachineOptions;
   readonly createLogs?: AgentFeatures['createLogs'];
+  readonly createFaults?: AgentFeatures['createFaults'];
   readonly createBackups?: AgentFeatures['createBackups'];
 }
 
@@ -135,6 +136,7 @@ export class SimulatedFleet {
       dataStore: state,
       ...(loadHousekeeping && { loadHousekeeping }),
       createLogs: this.deps.createLogs,
+      createFaults: this.deps.createFaults,
       createBackups: this.deps.createBackups,
       loadHealing: this.#loadHealing,
       heartbeats: this.#heartbeats,

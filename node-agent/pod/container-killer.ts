@@ -20,7 +20,7 @@ export interface KillRequest {
   readonly podIP: string;
 }
 
-export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger' | 'isStillRouted'>;
+export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger' | 'isStillRouted' | 'faults'>;
 
 interface PendingKill {
   readonly order: KillRequest;
@@ -74,6 +74,7 @@ export class ContainerKiller {
   }
 
   #begin(pod: Pod, order: KillRequest): PendingKill {
+    this.services.faults?.active()?.thaw(pod.metadata.uid);
     this.services.event(pod, 'Normal', 'Killing', order.message, order.state.name);
     const hook = new AbortController();
     const hookFinished = this.#preStop(pod, order, hook.signal).then(() => void (killing.isInHook = false));

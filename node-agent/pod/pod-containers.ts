@@ -58,11 +58,12 @@ export class PodContainers {
     this.#isOfStack = stackOf(host.pod) !== undefined;
     this.#tasks = tasks;
     this.#killer = new ContainerKiller(services);
-    const { runtime, transport, slots, clock, random } = services;
+    const { runtime, transport, slots, faults, clock, random } = services;
     this.#probes = new PodProbes({
       runtime,
       transport,
       slots,
+      faults,
       clock,
       random,
       recordEvent: (name, reason, message) => services.event(host.pod, 'Warning', reason, message, name),

@@ -16,6 +16,7 @@ import type { ClusterDns } from '../network/resolv-conf.js';
 import type { ExecSlots } from '../probes/exec-slots.js';
 import type { ProbeTransport } from '../probes/probe-transport.js';
 import type { PodVolumes, VolumeSources } from '../volumes/pod-volumes.js';
+import type { AgentFaults } from '../node/agent-features.js';
 import type { PodWorker } from './pod-worker.js';
 import type { FindNamespace } from '../volumes/unclaimed-volumes.js';
 import type { Contained } from '../../runtime/containment/containment.js';
@@ -98,6 +99,7 @@ export interface PodServices extends Contained {
   /** See `NamespaceUids`. */
   namespaceUidOf(podUid: string): string | undefined;
   readonly findNamespace: FindNamespace;
+  readonly faults?: AgentFaults | undefined;
   /** Applies the pod-level cgroup settings of this pod, and of all that have changed. Never rejects. */
   applyPodCgroups(podUid: string): Promise<void>;
   /** Records an Event. Never throws or blocks. */

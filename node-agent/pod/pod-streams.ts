@@ -6,6 +6,7 @@ import { BadRequestError, InternalError, NotFoundError, StatusError, type Status
 import { type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import { RuntimeError } from '../containers/container-runtime.js';
+import type { ActiveFaults } from '../node/agent-features.js';
 import type { PodWorker } from './pod-worker.js';
 import { containerNamed, namesOfContainers, findTerminatedStatus } from './pod-facts.js';
 import { readExecSettings } from '../../schemas/stacks/exec-settings.js';
@@ -19,12 +20,13 @@ export async function serveStream(
   find: Find,
   open: PodStreamOpen,
   stream: BusStream,
+  faults?: ActiveFaults,
 ): Promise<void> {
   try {
     const actor = find(open);
     if (!actor || (open.uid && actor.uid !== open.uid))
       throw new NotFoundError({ group: '', resource: 'pods', name: open.pod });
-    await serve(runtime, actor, open, stream);
+    await serve(runtime, actor, open, stream, faults);
     stream.close();
   } catch (error) {
     stream.close(toStatusError(error as Error));
@@ -42,6 +44,7 @@ async function serve(
   actor: PodWorker,
   open: PodStreamOpen,
   stream: BusStream,
+  faults: ActiveFaults | undefined,
 ): Promise<void> {
   if (open.kind === 'portForward') {
     const { sandbox } = actor;
@@ -49,7 +52,7 @@ async function serve(
       throw new BadRequestError(
         `unable to forward port because pod is not running. Current status=${actor.status().phase}`,
       );
-    return runtime.portForward(sandbox.id, open.port, stream);
+    return faults?.portForward(actor, open.port, stream) ?? runtime.portForward(sandbox.id, open.port, stream);
   }
   if (open.kind === 'logs') return runtime.logs(idForLogs(actor, open), open.options, stream);
   const held = open.kind === 'attach' ? findHeld(actor.uid, open.container) : undefined;

@@ -3,6 +3,7 @@ import type { Container } from '../../schemas/meta/object.js';
 import { type ContainerRuntime, RuntimeError } from '../containers/container-runtime.js';
 import { expand } from '../../schemas/kinds/pod/expansion.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
+import type { AgentFaults } from '../node/agent-features.js';
 import type { ExecSlots } from './exec-slots.js';
 import { type HttpGet, httpRequest, portOf } from './http-request.js';
 import type { HttpProbeRequest, ProbeTransport } from './probe-transport.js';
@@ -24,6 +25,7 @@ export interface ProbeMeans {
   readonly runtime: ContainerRuntime;
   readonly transport: ProbeTransport;
   readonly slots: ExecSlots;
+  readonly faults?: AgentFaults | undefined;
 }
 
 /**
@@ -52,6 +54,9 @@ export async function runProbe(probe: Probe, target: ProbeTarget, deps: ProbeMea
 async function tryOnce(probe: Probe, target: ProbeTarget, deps: ProbeMeans): Promise<ProbeResult> {
   const timeoutMs = (probe.timeoutSeconds || 1) * 1_000;
   try {
+    // The runtime would report an error, which does not count, or hang and hold a slot that other pods need.
+    if (probe.exec && deps.faults?.active()?.isFrozen(target.containerId))
+      return { kind: 'failure', message: 'the pod is frozen' };
     if (probe.exec)
       return await deps.slots.run(target.podIP, () =>
         execProbe(expandedCommand(probe.exec?.command ?? [], target.container), target, deps, timeoutMs),

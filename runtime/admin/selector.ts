@@ -13,7 +13,7 @@ export function pick(candidates: readonly string[], select: string, what: string
 }
 
 /** Takes linear time. A regular expression would backtrack on a pattern with many wildcards. */
-function matches(select: string, name: string): boolean {
+export function matches(select: string, name: string): boolean {
   const [first = '', ...others] = select.split('*');
   const last = others.pop();
   if (last === undefined) return name === select;

@@ -79,6 +79,8 @@ const NEEDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'GET /troupe/v1/window': { resource: 'pods' },
   'POST /troupe/v1/deleted-volumes': { node: 'node-1', volume: 'x' },
   'DELETE /troupe/v1/deleted-volumes': { node: 'node-1', volume: 'x' },
+  'POST /troupe/v1/pod-faults': { pod: 'x', id: 'x', action: 'freeze', forMs: '1000' },
+  'DELETE /troupe/v1/pod-faults': { pod: 'x', id: 'x' },
   'GET /troupe/v1/history/nodes': { namespace: '' },
 };
 

@@ -26,8 +26,8 @@ const PATHS: Readonly<Record<string, string>> = {
   dashboard: '/troupe/v1/namespaces',
 };
 
-/** That one has only a controller. */
-const serving = features.filter(({ name }) => name !== 'extensions');
+/** One has only a controller, and the other serves no GET. */
+const serving = features.filter(({ name }) => name !== 'extensions' && name !== 'pod-faults');
 
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
 const labels = { app: 'web' };
@@ -42,6 +42,7 @@ for (const { name: absent } of features)
     const countReady = async () => (await api('GET', `${DEPLOYMENTS}/web`)).body.status?.readyReplicas;
     t.is(await until(countReady, (count) => count === 2), 2);
     for (const { name } of serving) t.is((await api('GET', PATHS[name]!)).status, name === absent ? 404 : 200, name);
+    t.is((await api('POST', '/troupe/v1/pod-faults')).status, absent === 'pod-faults' ? 404 : 400);
     t.is((await troupe.stop()).code, 0);
   });
 

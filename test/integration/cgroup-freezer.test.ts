@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
+import { freezeCgroup } from '../../features/pod-faults/freeze-cgroup.js';
 import { CgroupFreezer, FreezeExpiredError } from '../../node-agent/cgroups/cgroup-freezer.js';
 import { CGROUP_MOUNT, isUnifiedMount } from '../../node-agent/cgroups/cgroup-tree.js';
 import type { StartAsRoot } from '../../runtime/process/root-process.js';
@@ -96,6 +97,22 @@ for (const mount of [CGROUP_MOUNT, `${CGROUP_MOUNT}/unified`].filter(
     );
     await echo();
     t.false(existsSync(record));
+  });
+
+  asRoot(`a chaos freeze expires, gives way to a backup, and is refused during one (${version})`, async (t) => {
+    const { freezer, parent, isFrozen, echo } = startPod(t, mount);
+    const isRefused = () => t.throwsAsync(freezeCgroup(freezer, parent, HOUR_MS), { message: /already frozen/ });
+    const fault = await freezeCgroup(freezer, parent, HOUR_MS);
+    await isRefused();
+    t.true(isFrozen());
+    await freezer.whileFrozen([parent], HOUR_MS, async () => {
+      t.regex((await fault.end()).interruption!, /a backup/);
+      await isRefused();
+      t.true(isFrozen());
+    });
+    const short = await freezeCgroup(freezer, parent, 2_000);
+    await echo();
+    t.is((await short.end()).interruption, undefined);
   });
 
   asRoot(`promise 1: work during which the pod was thawed fails (${version})`, async (t) => {

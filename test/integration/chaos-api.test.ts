@@ -118,6 +118,47 @@ test.serial('each verb needs its own cluster-wide permission, and faults are aud
   });
 });
 
+test.serial('a fault in a pod needs `edit` in its namespace, and valid parameters', async (t) => {
+  const { api } = t.context;
+  const { name } = (await api('GET', '/api/v1/namespaces/default/pods')).body.items[0].metadata;
+  const valid = { namespace: 'default', pod: name, id: 'a', action: 'freeze', forMs: '1000' };
+  const send = (user: string, changes: Record<string, string> = {}, method = 'POST') =>
+    api(method, `/troupe/v1/pod-faults?${new URLSearchParams({ ...valid, ...changes }).toString()}`, undefined, {
+      headers: { 'impersonate-user': user },
+    });
+  for (const role of ['view', 'edit']) {
+    const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: role };
+    const binding = { metadata: { name: `faults-${role}` }, roleRef, subjects: [{ kind: 'User', name: role }] };
+    await api('POST', '/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings', JSON.stringify(binding));
+  }
+  await waitFor(async () => (await send('edit')).status !== 403);
+  for (const method of ['POST', 'DELETE']) t.is((await send('view', {}, method)).status, 403);
+  const cases: readonly [Record<string, string>, number, RegExp][] = [
+    [{}, 409, /^node \S+: the node is simulated/],
+    [{ namespace: 'kube-system' }, 403, /cannot create resource "podfaults"/],
+    [{ namespace: '' }, 403, /cluster scope/],
+    [{ uid: 'earlier' }, 404, /not found/],
+    [{ id: 'a b' }, 400, /id must be/],
+    [{ action: 'melt' }, 400, /action must be/],
+    [{ forMs: '600001' }, 400, /forMs must be/],
+    [{ action: 'drop-packets' }, 400, /rate must be/],
+    [{ rate: '1' }, 400, /"rate" is not supported/],
+    [{ dryRun: 'All' }, 400, /"dryRun" is not supported/],
+  ];
+  for (const [changes, code, message] of cases) {
+    const { body } = await send('edit', changes);
+    t.is(body.code, code, body.message);
+    t.regex(body.message, message);
+  }
+});
+
+test.serial('a fault in a pod that cannot be applied fails the run, even if it is a random one', async (t) => {
+  const plan = 'for: 1m\nload: { writesPerSecond: 0 }\nrates: [{ every: 100ms, do: isolate pods app=hello --for 5s }]';
+  const { code, stdout } = await startExperiment(t.context.troupe, plan).ended;
+  t.is(code, 1);
+  t.regex(stdout, /the pods had their faults +broken .*the node is simulated/);
+});
+
 test.serial('invalid faults are refused with a Status, and kill nothing', async (t) => {
   const { api } = t.context;
   const cases: readonly [string, string, number, RegExp][] = [

@@ -4,6 +4,13 @@
  */
 import { busEffects, type ClusterFault, killTargets, pauseTargets } from '../../../schemas/chaos/faults-api.js';
 import { type BusEffect, chaosLimits } from '../../../schemas/messages/chaos.js';
+import {
+  type PodFault,
+  type PodFaultAction,
+  podFaultActions,
+  podFaultLimits,
+} from '../../../schemas/chaos/pod-faults-api.js';
+import type { PodSelection } from './select-pods.js';
 import { ChaosError } from './chaos-error.js';
 import { durationMs, durationText } from '../../../server/process/durations.js';
 
@@ -13,13 +20,22 @@ interface PodKill {
   readonly select: string;
 }
 
-export type Action = ClusterFault | PodKill;
+export interface TimedPodFault extends PodSelection {
+  readonly kind: 'pod';
+  readonly fault: PodFault;
+}
+
+/** An action that also has a command of its own. */
+export type CommandAction = ClusterFault | PodKill;
+export type Action = CommandAction | TimedPodFault;
 
 export const isPodKill = (action: Action): action is PodKill => action.kind === 'kill' && action.what === 'pod';
 
-/** Through the API, pods and actors can be killed in any cluster. */
+export const targetsPods = (action: Action): boolean => action.kind === 'pod' || isPodKill(action);
+
+/** Through the API, any cluster accepts faults in pods, and kills of actors. */
 export const needsAllowChaos = (action: Action): boolean =>
-  action.kind !== 'kill' || (action.what !== 'pod' && action.what !== 'actor');
+  !targetsPods(action) && (action.kind !== 'kill' || action.what !== 'actor');
 
 const effects: readonly string[] = busEffects;
 const flagsOf: Readonly<Record<string, readonly string[]>> = {
@@ -28,6 +44,9 @@ const flagsOf: Readonly<Record<string, readonly string[]>> = {
   drop: ['rate', 'for'],
   delay: ['rate', 'for', 'by'],
   duplicate: ['rate', 'for'],
+  isolate: ['node', 'for'],
+  'drop-packets': ['node', 'rate', 'for'],
+  freeze: ['node', 'for'],
 };
 
 const defaultDelay = '200ms';
@@ -49,6 +68,8 @@ export function parseAction(line: string): Action {
     );
   if (verb === 'kill') return parseKill(rest[0]!, rest[1]!);
   if (verb === 'pause') return parsePause(rest[0]!, rest[1]!, requireFlag(flags, 'for', line));
+  const podAction = podFaultActions.find((known) => known === verb);
+  if (podAction) return parsePodFault(podAction, rest, flags, line);
   return parseBusFault(verb as BusEffect, rest[0]!, {
     rate: flags.get('rate') ?? '1',
     for: requireFlag(flags, 'for', line),
@@ -56,8 +77,26 @@ export function parseAction(line: string): Action {
   });
 }
 
+function parsePodFault(
+  action: PodFaultAction,
+  [what, select = '']: readonly string[],
+  flags: ReadonlyMap<string, string>,
+  line: string,
+): TimedPodFault {
+  const invalid = (why: string) => new ChaosError(`${quoted(line)}: ${why}`);
+  const { forMsMin, rateMin } = podFaultLimits;
+  if (what !== 'pod' && what !== 'pods') throw invalid(`write ${action} pod for one match, or ${action} pods for all`);
+  const [forMs, node] = [faultDurationMs(requireFlag(flags, 'for', line)), flags.get('node')];
+  if (forMs < forMsMin) throw invalid(`--for must be at least ${durationText(forMsMin)}`);
+  if (node === '' || (node?.includes(',') && node.includes('*')))
+    throw invalid('--node takes names with commas between them, or one pattern');
+  const rate = action === 'drop-packets' ? Number(flags.get('rate')) : undefined;
+  if (rate !== undefined && !(rate >= rateMin && rate <= 1)) throw invalid(`--rate must be from ${rateMin} to 1`);
+  return { kind: 'pod', what, select, node, fault: { action, forMs, rate } };
+}
+
 /** Throws ChaosError if `what` cannot be killed. */
-export function parseKill(what: string, select: string): Action {
+export function parseKill(what: string, select: string): CommandAction {
   if (what === 'pod') return { kind: 'kill', what, select };
   const target = killTargets.find((known) => known === what);
   if (!target)
@@ -66,7 +105,7 @@ export function parseKill(what: string, select: string): Action {
 }
 
 /** Throws ChaosError if `what` cannot be paused or `time` is not a duration. */
-export function parsePause(what: string, select: string, time: string): Action {
+export function parsePause(what: string, select: string, time: string): CommandAction {
   const target = pauseTargets.find((known) => known === what);
   if (!target) throw new ChaosError(`cannot pause ${quoted(what)}: use ${orList(pauseTargets)}`);
   return { kind: 'pause', what: target, select, forMs: faultDurationMs(time) };
@@ -77,7 +116,7 @@ export function parseBusFault(
   effect: BusEffect,
   subject: string,
   options: { readonly rate: string; readonly for: string; readonly by?: string | undefined },
-): Action {
+): CommandAction {
   const rate = Number(options.rate);
   if (options.rate.trim() === '' || !(rate >= 0 && rate <= 1))
     throw new ChaosError(`the rate must be a number from 0 to 1, not ${quoted(options.rate)}`);
@@ -89,6 +128,11 @@ export function parseBusFault(
 export function actionText(action: Action): string {
   if (action.kind === 'kill') return `kill ${action.what} ${action.select}`;
   if (action.kind === 'pause') return `pause ${action.what} ${action.select} --for ${durationText(action.forMs)}`;
+  if (action.kind === 'pod') {
+    const { what, select, node, fault } = action;
+    const flags = `${node ? ` --node ${node}` : ''}${fault.rate ? ` --rate ${fault.rate}` : ''}`;
+    return `${fault.action} ${what} ${select}${flags} --for ${durationText(fault.forMs)}`;
+  }
   const { effect, subject, rate, delayMs, forMs } = action.fault;
   const by = effect === 'delay' ? ` --by ${durationText(delayMs)}` : '';
   return `${effect} ${subject} --rate ${rate}${by} --for ${durationText(forMs)}`;

@@ -6,10 +6,11 @@ import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
 import { durationText } from '../../../server/process/durations.js';
 import { SeededRandom } from '../../../server/process/seeded-random.js';
 import type { ClusterAdmin } from '../actors/cluster-admin.js';
-import { type Action, actionDurationMs, actionText, isPodKill, needsAllowChaos } from './actions.js';
+import { type Action, actionDurationMs, actionText, isPodKill, needsAllowChaos, targetsPods } from './actions.js';
 import { ClusterObserver } from './cluster-observer.js';
 import { killPod } from './kill-pod.js';
 import { actionsOf, buildSchedule, type Plan, type ScheduledFault } from './plan.js';
+import type { PodFaults } from './pod-faults.js';
 import { type Check, type FaultRecord, judgeExperiment, type RunReport } from './report.js';
 import { type Probe, SteadyStateMonitor } from './steady-state/monitor.js';
 
@@ -17,8 +18,10 @@ export interface RunDependencies {
   readonly admin: ClusterAdmin;
   /** Over NATS, killing an actor needs `--allow-chaos` too. */
   readonly isOverNats: boolean;
-  /** Present if the plan has a steady state or kills pods, and if a load can be generated. */
+  /** Present if the plan has a steady state or targets pods, and if a load can be generated. */
   readonly client: ClusterClient | undefined;
+  /** Present with `client`. */
+  readonly podFaults: PodFaults | undefined;
   /** The namespace of the pods to kill. */
   readonly namespace: string;
   /** Present for an experiment. */
@@ -37,7 +40,7 @@ export class ChaosRun {
   readonly #observer: ClusterObserver | undefined;
   readonly #monitor: SteadyStateMonitor | undefined;
   readonly #done: FaultRecord[] = [];
-  readonly #denials: Check[] = [];
+  readonly #injectionFailures: Check[] = [];
   /** Aborted, with the reason, when the run fails. */
   readonly #failure = new AbortController();
   readonly #stop: AbortSignal;
@@ -60,8 +63,8 @@ export class ChaosRun {
     this.#stop = AbortSignal.any([interrupt, this.#failure.signal]);
     const namespace = `chaos-${process.pid.toString(36)}-${seed.toString(36)}`;
     const load = client && writesPerSecond > 0 ? { client, namespace, writesPerSecond } : undefined;
-    // An experiment that only kills pods needs no permission outside its namespace.
-    if (!probes || load || !actionsOf(plan).every(isPodKill)) this.#observer = new ClusterObserver(admin, load);
+    // An experiment that only targets pods needs no permission outside its namespace.
+    if (!probes || load || !actionsOf(plan).every(targetsPods)) this.#observer = new ClusterObserver(admin, load);
     const listener = { onChange: (line: string) => this.#log(line), onViolation: (why: string) => this.#fail(why) };
     if (probes) this.#monitor = new SteadyStateMonitor(probes, new SystemClock(), listener);
   }
@@ -112,24 +115,34 @@ export class ChaosRun {
       this.#done.push({ atMs, action: text, struck: isBus ? `${messages.length} processes` : `${target} ${name}` });
       this.#recovering.set(
         this.#done.length - 1,
-        isBus ? actionDurationMs(action) + performance.now() : performance.now() + effectMs,
+        isBus || action.kind === 'pod' ? actionDurationMs(action) + performance.now() : performance.now() + effectMs,
       );
       this.#log(isBus ? `${text}, in ${messages.length} processes` : `${text}: ${messages.join('; ')}`);
     } catch (error) {
       const why = (error as Error).message;
       this.#done.push({ atMs, action: text, why });
+      if (action.kind === 'pod') return this.#failPodFault(`failed to inject "${text}": ${why}`);
       this.#log(`skipped: ${text}: ${why}`);
       // Otherwise the run would pass without having tested anything.
       const isDenied = error instanceof ServerError && [401, 403].includes(error.status.code ?? 0);
-      if (isDenied) this.#denials.push({ name: 'the faults were permitted', verdict: 'broken', detail: why });
+      if (isDenied) this.#injectionFailures.push({ name: 'the faults were permitted', verdict: 'broken', detail: why });
       if (isDenied || (this.#monitor && isStep)) this.#fail(`failed to inject "${text}": ${why}`);
     }
   }
 
   #send(action: Action): Promise<FaultResult> {
-    const { admin, client, namespace } = this.deps;
+    const { admin, client, namespace, podFaults } = this.deps;
+    if (action.kind === 'pod')
+      return podFaults!.inject(action, this.#random, (why) =>
+        this.#failPodFault(`"${actionText(action)}" may not have lasted as planned: ${why}`),
+      );
     if (isPodKill(action)) return killPod(client!, namespace, action.select, this.#random);
     return admin.inject(action, this.#random);
+  }
+
+  #failPodFault(detail: string): void {
+    this.#injectionFailures.push({ name: 'the pods had their faults', verdict: 'broken', detail });
+    this.#fail(detail);
   }
 
   #markRecovered(): void {
@@ -143,14 +156,18 @@ export class ChaosRun {
     }
   }
 
-  /** Clears the bus faults, waits for pauses to expire, and gives the cluster up to `recoveryMs` to recover. */
+  /** Ends bus and pod faults, waits for pauses to expire, and gives the cluster up to `recoveryMs` to recover. */
   async #recover(): Promise<void> {
-    const { admin, print } = this.deps;
-    if (this.#hasBusFaults) {
+    const { admin, podFaults, print } = this.deps;
+    if (this.#hasBusFaults || podFaults?.isActive) {
       print('Stopping all faults.');
-      await admin
-        .clear()
-        .catch((error: Error) => print(`failed to stop some faults, which will expire on their own: ${error.message}`));
+      if (this.#hasBusFaults)
+        await admin
+          .clear()
+          .catch((error: Error) =>
+            print(`failed to stop some faults, which will expire on their own: ${error.message}`),
+          );
+      await podFaults?.endAll();
       for (const [index, fromMs] of this.#recovering) this.#recovering.set(index, Math.min(fromMs, performance.now()));
     }
     const asleepMs = this.#pausedUntilMs - this.#sinceStart();
@@ -173,7 +190,7 @@ export class ChaosRun {
     const whyNoLoad = this.plan.writesPerSecond > 0 ? 'without --kubeconfig' : 'the plan has no load';
     const observed = await this.#observer?.finish(lastedMs, steadyState ? undefined : whyNoLoad);
     const { cluster } = this.deps.admin;
-    const checks = [...(observed?.checks ?? []), ...this.#denials];
+    const checks = [...(observed?.checks ?? []), ...this.#injectionFailures];
     const report = { cluster, seed: this.seed, lastedMs, endedEarly, faults: this.#done, ...observed, checks };
     if (!steadyState) return report;
     const facts = { notSteadyBefore, failure: this.#failure.signal.reason, isInterrupted: this.interrupt.aborted };

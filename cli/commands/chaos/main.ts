@@ -4,11 +4,11 @@ import { SystemRandom } from '../../../runtime/process/random.js';
 import { durationText } from '../../../server/process/durations.js';
 import { columnsOf } from '../../output/table.js';
 import { type AdminOptions, withAdmin } from '../actors/cluster-admin.js';
-import { type Action, actionText, actionDurationMs, isPodKill } from './actions.js';
+import { type CommandAction, actionText, actionDurationMs, isPodKill } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { killPod } from './kill-pod.js';
 
-export function act(action: Action, options: AdminOptions): Promise<void> {
+export function act(action: CommandAction, options: AdminOptions): Promise<void> {
   if (isPodKill(action)) return actOnPod(action.select, options);
   return withAdmin(options, async (admin) => {
     const { messages } = await admin.inject(action, new SystemRandom());

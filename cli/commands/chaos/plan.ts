@@ -4,7 +4,7 @@
  * `steadyState` is an experiment: it tests the user's application.
  */
 import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
-import { type Action, actionDurationMs, isPodKill, parseAction } from './actions.js';
+import { type Action, actionDurationMs, parseAction, targetsPods } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { duration, list, number, readMapping, readNamespace, text, within } from './plan-fields.js';
 import { parseChecks, type SteadyStateCheck } from './steady-state/parse-checks.js';
@@ -12,7 +12,7 @@ import type { SeededRandom } from '../../../server/process/seeded-random.js';
 
 export interface Plan {
   readonly name: string | undefined;
-  /** The namespace of the checks and the pods to kill. The default is the kubeconfig's. */
+  /** The namespace of the checks and the target pods. The default is the kubeconfig's. */
   readonly namespace: string | undefined;
   readonly steadyState: readonly SteadyStateCheck[] | undefined;
   readonly seed: number | undefined;
@@ -70,8 +70,8 @@ export function parsePlan(file: Uint8Array | string): Plan {
   const forMs = plan['for'] === undefined ? defaultMs : duration(plan['for'], 'for', limits.forMsMax);
   if (stepsMs > forMs) throw new ChaosError(`the steps take longer (${stepsMs / 1_000} s) than the plan`);
   if (plan['name'] !== undefined && !steadyState) throw new ChaosError('name applies only to a plan with steadyState');
-  if (plan['namespace'] !== undefined && !steadyState && !actionsOf({ steps, rates }).some(isPodKill))
-    throw new ChaosError('namespace applies only to a plan that has steadyState or kills pods');
+  if (plan['namespace'] !== undefined && !steadyState && !actionsOf({ steps, rates }).some(targetsPods))
+    throw new ChaosError('namespace applies only to a plan that has steadyState or faults in pods');
   const defaultWrites = steadyState && plan['load'] === undefined ? 0 : defaults.writesPerSecond;
   return {
     name: plan['name'] === undefined ? undefined : text(plan['name'], 'name'),

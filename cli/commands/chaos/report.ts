@@ -11,7 +11,8 @@ export interface FaultRecord {
   readonly why?: string;
   /**
    * The time until every shard had an owner, a new write was acknowledged and the steady state held, measured from when
-   * the fault took effect or, for a bus fault, from when it ended. Undefined if the cluster did not recover.
+   * the fault took effect or, for a bus fault or a timed fault in pods, from when it ended. Undefined if the cluster
+   * did not recover.
    */
   readonly recoveryMs?: number | undefined;
 }

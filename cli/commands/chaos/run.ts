@@ -1,13 +1,15 @@
 /** `troupe chaos run`: executes a seeded plan or experiment against a running cluster, and prints a report. */
 import { readFileSync } from 'node:fs';
 import { ClusterClient } from '../../../client/cluster-client.js';
+import { SystemClock } from '../../../runtime/process/clock.js';
 import { Progress } from '../../../server/process/progress.js';
 import { type AdminOptions, connectAdmin, jsonLinesOf } from '../actors/cluster-admin.js';
-import { isPodKill } from './actions.js';
+import { targetsPods } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { ChaosRun } from './chaos-run.js';
 import { handleInterrupt } from './interrupt.js';
 import { actionsOf, type Plan, parsePlan } from './plan.js';
+import { PodFaults } from './pod-faults.js';
 import { exitCodeOf, reportLines } from './report.js';
 import { createProbes } from './steady-state/probes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
@@ -28,10 +30,11 @@ export async function run(options: RunOptions): Promise<void> {
   try {
     client = await clientFor(options, plan, progress);
     const namespace = plan.namespace ?? client?.namespace ?? 'default';
-    const probes = plan.steadyState && (await createProbes(plan.steadyState, client!, namespace));
+    const podFaults = client && new PodFaults(client, namespace, new SystemClock());
+    const probes = plan.steadyState && (await createProbes(plan.steadyState, client!, namespace, podFaults!.isDown));
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
     const print = (line: string): void => void stderr.line(line);
-    const deps = { admin, isOverNats: options.bus !== undefined, client, namespace, probes, print };
+    const deps = { admin, isOverNats: options.bus !== undefined, client, podFaults, namespace, probes, print };
     const report = await new ChaosRun(plan, seed, deps, interrupt.signal).run();
     const lines = options.output === 'json' ? jsonLinesOf(report) : ['', ...reportLines(report)];
     stdout.lines(lines);
@@ -45,7 +48,7 @@ export async function run(options: RunOptions): Promise<void> {
 
 /** Returns undefined if the plan needs no API, or has only a load and `--bus` is given without a kubeconfig. */
 async function clientFor(options: RunOptions, plan: Plan, progress: Progress): Promise<ClusterClient | undefined> {
-  if (plan.steadyState || actionsOf(plan).some(isPodKill))
+  if (plan.steadyState || actionsOf(plan).some(targetsPods))
     return ClusterClient.connect(options, { retry: 'throttled' });
   if (plan.writesPerSecond === 0) return undefined;
   if (options.bus === undefined || options.kubeconfig || options.data || options.context || process.env['KUBECONFIG'])

@@ -180,6 +180,8 @@ system:volume-scheduler
 view +edit <view
 troupe:metrics-reader +view
   read metrics.k8s.io:nodes,pods
+troupe:pod-fault-user +edit
+  create,delete troupe.dev:podfaults
 troupe:volume-backup-reader +view
   read backup.troupe.dev:backupruns,volumebackups,volumetransfers
 troupe:volume-backup-user +edit

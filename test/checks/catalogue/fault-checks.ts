@@ -141,6 +141,21 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 2, args: ['4'] },
   },
   {
+    name: 'pod-faults',
+    about:
+      "On a Docker and a containerd machine: the chaos `tutorial` as written, the `effects` of isolating, dropping packets and freezing, a faulted pod's `lifecycle`, and `expiry` after SIGKILL of the command and the agents",
+    run: ['test/pod-faults/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd'],
+    covers: [
+      'features/pod-faults',
+      'cli/commands/chaos',
+      'node-agent/cgroups/cgroup-freezer.ts',
+      'docs/getting-started/find-a-weakness.md',
+    ],
+    minutes: 4,
+  },
+  {
     name: 'slow-host',
     about:
       '300 `--agents` with 110 `--pods` each reconnect to a host with 0.1 `--cores` while 10 pods each are `--replaced`. The rollout finishes, and so does one in which the host loses its lease',

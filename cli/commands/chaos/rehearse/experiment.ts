@@ -5,11 +5,20 @@ import { findingsOf } from './text-report.js';
 
 /** The kinds that the check `ready` accepts. */
 const KINDS = ['deployment', 'statefulset', 'daemonset', 'replicaset'];
+/** Too short for a liveness probe with the default settings to restart a container. */
+const DURATION = '15s';
 
-/** Maps the loss of nodes to faults in the workload's own pods. Unlike names, a selector still works after a fix. */
-function faultsOf({ lostPods, selector }: Outcome): string[] {
+/**
+ * Maps a failure to faults in the workload's own pods: a drain deletes them, and a lost node cuts them off. Unlike
+ * names, a selector and `--node *` still work after a fix has replaced and moved the pods.
+ */
+function faultsOf({ action, scenarios }: Report, outcome: Outcome): string[] {
+  const { lostPods, selector } = outcome;
   const isUsable = selector.includes('=') && !selector.includes(' ');
-  return lostPods.map((name) => `kill pod ${isUsable ? selector : name}`);
+  if (action === 'drain') return lostPods.map((name) => `kill pod ${isUsable ? selector : name}`);
+  if (!isUsable) return lostPods.map((name) => `isolate pod ${name} --for ${DURATION}`);
+  const { nodes } = scenarios.find(({ outcomes }) => outcomes.includes(outcome))!;
+  return [`isolate pods ${selector} --node ${nodes.length === 1 ? '*' : nodes.join(',')} --for ${DURATION}`];
 }
 
 /** Without `workload`, it takes the first suitable finding. Returns undefined if there is none. */
@@ -27,6 +36,6 @@ export function formatExperiment(report: Report, workload?: string): string | un
     name: `${kind}/${name} survives the loss of ${outcome.lostPods.length} of its pods`,
     namespace,
     steadyState: [{ ready: `${kind}/${name}`, atLeast: 1 }],
-    steps: faultsOf(outcome).map((fault) => ({ do: fault })),
+    steps: faultsOf(report, outcome).map((fault) => ({ do: fault })),
   });
 }

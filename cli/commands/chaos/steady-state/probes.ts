@@ -25,6 +25,7 @@ export async function createProbes(
   checks: readonly SteadyStateCheck[],
   client: ClusterClient,
   defaultNamespace: string,
+  isDown: (pod: Pod) => boolean,
 ): Promise<Probe[]> {
   const types = await ResourceTypes.of(client);
   const samplerOf = (check: SteadyStateCheck): Sampler => {
@@ -33,7 +34,7 @@ export async function createProbes(
     if (check.kind === 'noNewProblems') return problemSampler(client, namespace);
     const where = pathOf(types.named(check.object.type), namespace, check.object.name);
     if (check.kind === 'ready')
-      return async () => countReady(client, namespace, await client.get(where), check.atLeast);
+      return async () => countReady(client, namespace, await client.get(where), check.atLeast, isDown);
     return async () => compareCondition(await client.get(where), check.type, check.status);
   };
   return checks.map((check) => ({
@@ -51,12 +52,13 @@ async function countReady(
   namespace: string,
   { spec, status }: Workload,
   atLeast: number | undefined,
+  isDown: (pod: Pod) => boolean,
 ): Promise<string | undefined> {
   const labelSelector = selectorText(spec?.selector);
   const desired = spec?.replicas ?? status?.desiredNumberScheduled;
   if (!labelSelector || desired === undefined) return 'it is not a workload with replicas and a pod selector';
   const { items } = await client.get<{ items: Pod[] }>(`/api/v1/namespaces/${namespace}/pods`, { labelSelector });
-  const ready = items.filter(isReady).length;
+  const ready = items.filter((pod) => isReady(pod) && !isDown(pod)).length;
   // A workload that is scaled to zero proves nothing.
   return ready >= (atLeast ?? Math.max(1, desired)) ? undefined : `${ready} of ${desired} pods are ready`;
 }

@@ -1,0 +1,90 @@
+/** Injects a run's `isolate`, `drop-packets` and `freeze` faults, ends them, and confirms that each has lasted. */
+import { randomUUID } from 'node:crypto';
+import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { Clock } from '../../../runtime/process/clock.js';
+import type { FaultResult } from '../../../schemas/chaos/faults-api.js';
+import { POD_FAULTS_PATH, type PodFaultResult } from '../../../schemas/chaos/pod-faults-api.js';
+import type { Pod } from '../../../schemas/meta/object.js';
+import type { TimedPodFault } from './actions.js';
+import { selectPods } from './select-pods.js';
+
+/** All pods of a fault are requested at once, so that it begins at the same time. */
+const podsMax = 100;
+const namesShownMax = 3;
+
+interface Injected {
+  readonly uid: string;
+  readonly isOutage: boolean;
+  /** Idempotent. Never rejects. */
+  end(): Promise<void>;
+}
+
+export class PodFaults {
+  readonly #injected = new Set<Injected>();
+
+  constructor(
+    private readonly client: Pick<ClusterClient, 'get' | 'json'>,
+    private readonly namespace: string,
+    private readonly clock: Clock,
+  ) {}
+
+  get isActive(): boolean {
+    return this.#injected.size > 0;
+  }
+
+  /** Whether this run has isolated or frozen the pod. Without a probe, its status would not show that. */
+  readonly isDown = ({ metadata }: Pod): boolean =>
+    [...this.#injected].some(({ uid, isOutage }) => isOutage && uid === metadata.uid);
+
+  /** Rejects if any pod did not get the fault. Call `endAll` even then. */
+  async inject(
+    action: TimedPodFault,
+    random: { next(): number },
+    onInterrupted: (why: string) => void,
+  ): Promise<FaultResult> {
+    const pods = await selectPods(this.client, this.namespace, action, random);
+    if (pods.length > podsMax) throw new Error(`${pods.length} pods match, but a fault can have at most ${podsMax}`);
+    for (const result of await Promise.allSettled(pods.map((pod) => this.#injectInto(pod, action, onInterrupted))))
+      if (result.status === 'rejected') throw result.reason;
+    const names = pods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+    const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : '';
+    const [target, name] = [names.length > 1 ? 'pods' : 'pod', names.slice(0, namesShownMax).join(', ') + more];
+    return { target, name, messages: [`applied to ${names.join(', ')}`] };
+  }
+
+  /** Never rejects. */
+  async endAll(): Promise<void> {
+    await Promise.all([...this.#injected].map((one) => one.end()));
+  }
+
+  async #injectInto(pod: Pod, { fault }: TimedPodFault, onInterrupted: (why: string) => void): Promise<void> {
+    const { namespace, name, uid } = pod.metadata;
+    const query = { namespace, pod: name, uid, id: randomUUID() };
+    const remove = () => this.client.json<PodFaultResult>('DELETE', POD_FAULTS_PATH, { query });
+    const settings = { action: fault.action, forMs: String(fault.forMs), rate: fault.rate?.toString() };
+    try {
+      await this.client.json('POST', POD_FAULTS_PATH, { query: { ...query, ...settings } });
+    } catch (error) {
+      const code = error instanceof ServerError ? (error.status.code ?? 500) : 500;
+      if (code >= 500) await remove().catch(() => {}); // The request may have reached the node.
+      const isUnsupported = code === 404 && !isPodGone(error);
+      const why = isUnsupported ? 'the cluster lacks this fault: it needs a newer Troupe' : (error as Error).message;
+      throw new Error(`pod ${name}: ${why}`);
+    }
+    const end = async (): Promise<void> => {
+      timer.cancel();
+      const { interruption } = await remove().catch((error: Error) => ({
+        interruption: isPodGone(error) ? undefined : `${error.message} (the fault expires on its own)`,
+      }));
+      this.#injected.delete(injected);
+      if (interruption !== undefined) onInterrupted(`pod ${name}: ${interruption}`);
+    };
+    let ended: Promise<void> | undefined;
+    const injected: Injected = { uid, isOutage: (fault.rate ?? 1) === 1, end: () => (ended ??= end()) };
+    const timer = this.clock.after(fault.forMs, () => void injected.end());
+    this.#injected.add(injected);
+  }
+}
+
+const isPodGone = (error: unknown): boolean =>
+  error instanceof ServerError && error.status.code === 404 && error.status.details?.kind === 'pods';

@@ -1,0 +1,104 @@
+/** Tracks the faults of a node's pods. No fault depends on this class to expire. */
+import type { BusStream } from '../../bus/stream.js';
+import { dialFirst, forward } from '../../node-agent/containers/forward.js';
+import type { ActiveFaults, AgentView } from '../../node-agent/node/agent-features.js';
+import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
+import type { Timer } from '../../runtime/process/clock.js';
+import type { PodFault, PodFaultQuery, PodFaultResult } from '../../schemas/chaos/pod-faults-api.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+
+export interface Injection {
+  isActive(): boolean;
+  /** Idempotent. Never rejects. */
+  end(): Promise<PodFaultResult>;
+}
+
+export interface Injector {
+  /** Resolves when the fault is in force. It then expires even if the agent dies. */
+  inject(worker: PodWorker, id: string, fault: PodFault): Promise<Injection>;
+  /** Ends a fault of an earlier agent, if it exists. Never rejects. */
+  removeUnknown(worker: PodWorker, id: string): Promise<void>;
+}
+
+interface TrackedFault {
+  readonly worker: PodWorker;
+  readonly fault: PodFault;
+  readonly started: Promise<Injection>;
+  readonly cleanup: Timer;
+  injection?: Injection;
+}
+
+/** Each network fault adds rules that every packet of the pod passes. */
+const FAULTS_PER_POD_MAX = 16;
+/** How long after a fault's expiry its client can still learn whether it was interrupted. */
+const RETENTION_MS = 60_000;
+
+export class NodeFaults implements ActiveFaults {
+  /** By the pod's UID and the fault's ID. */
+  readonly #faults = new Map<string, TrackedFault>();
+
+  constructor(
+    private readonly agent: Pick<AgentView, 'pods' | 'clock' | 'event'>,
+    private readonly injector: Injector,
+  ) {}
+
+  /** Starting a fault is idempotent, and rejects with the reason if it cannot be applied. */
+  async handle({ uid, id, fault }: PodFaultQuery): Promise<PodFaultResult> {
+    const [key, worker] = [`${uid} ${id}`, [...this.agent.pods()].find((one) => one.uid === uid)];
+    const known = this.#faults.get(key);
+    if (fault) {
+      if (!worker?.sandbox?.running || worker.terminating) throw new Error('the pod is not running');
+      if (known && !deepEqual(known.fault, fault)) throw new Error(`the pod has another fault with the id ${id}`);
+      await (known ? known.started : this.#start(key, worker, id, fault));
+      return {};
+    }
+    if (known) return this.#end(key, known);
+    if (worker) await this.injector.removeUnknown(worker, id);
+    return { interruption: "the node's agent does not know the fault, and may have restarted" };
+  }
+
+  thaw(uid: string): void {
+    for (const { worker, fault, started } of this.#faults.values())
+      if (worker.uid === uid && fault.action === 'freeze') started.then((one) => one.end()).catch(() => {});
+  }
+
+  isFrozen(containerId: string): boolean {
+    return this.#isActive(({ worker, fault }) => fault.action === 'freeze' && worker.runningIds.includes(containerId));
+  }
+
+  portForward(target: PodWorker, port: number, stream: BusStream): Promise<void> | undefined {
+    if (!this.#isActive(({ worker, fault }) => fault.action !== 'freeze' && worker === target)) return undefined;
+    return dialFirst(target.sandbox?.ips ?? [], port, this.agent.clock).then((socket) => forward(socket, stream));
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#faults].map(([key, tracked]) => this.#end(key, tracked)));
+  }
+
+  #isActive(matches: (tracked: TrackedFault) => boolean): boolean {
+    return [...this.#faults.values()].some((tracked) => tracked.injection?.isActive() && matches(tracked));
+  }
+
+  async #start(key: string, worker: PodWorker, id: string, fault: PodFault): Promise<void> {
+    if ([...this.#faults.values()].filter((one) => one.worker === worker).length >= FAULTS_PER_POD_MAX)
+      throw new Error(`the pod already has ${FAULTS_PER_POD_MAX} faults`);
+    const cleanup = this.agent.clock.after(fault.forMs + RETENTION_MS, () => void this.#end(key, tracked));
+    const tracked: TrackedFault = { worker, fault, cleanup, started: this.injector.inject(worker, id, fault) };
+    this.#faults.set(key, tracked);
+    try {
+      tracked.injection = await tracked.started;
+    } catch (error) {
+      await this.#end(key, tracked);
+      throw error;
+    }
+    this.agent.event(worker.pod, 'Warning', 'FaultInjected', `Chaos fault ${fault.action} for ${fault.forMs / 1_000}s`);
+  }
+
+  /** Never rejects. */
+  async #end(key: string, { worker, started, cleanup }: TrackedFault): Promise<PodFaultResult> {
+    cleanup.cancel();
+    const result = await started.then((one) => one.end()).catch(({ message }: Error) => ({ interruption: message }));
+    this.#faults.delete(key);
+    return worker.terminating ? {} : result;
+  }
+}

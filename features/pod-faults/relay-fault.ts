@@ -1,0 +1,65 @@
+/** POST and DELETE /troupe/v1/pod-faults: checks the request, and passes it to the pod's node. */
+import type { ApiResponse } from '../../gateway/api-request.js';
+import { authorizeWhole } from '../../gateway/node-queries/pod-scope.js';
+import { type QueryCall, querierOf } from '../../gateway/node-queries/query-call.js';
+import type { Query } from '../../gateway/query.js';
+import { jsonResponse } from '../../gateway/respond.js';
+import { boundNodeOf } from '../../gateway/streams/pod-target.js';
+import {
+  type PodFault,
+  podFaultActions,
+  podFaultLimits,
+  type PodFaultQuery,
+  type PodFaultResult,
+} from '../../schemas/chaos/pod-faults-api.js';
+import { BadRequestError, NotFoundError, ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
+import { chaosLimits } from '../../schemas/messages/chaos.js';
+
+const TIMEOUT_MS = 25_000;
+const MESSAGE_LENGTH_MAX = 300;
+/** kubectl adds the last two to any request. */
+const PARAMETERS = ['namespace', 'pod', 'uid', 'id', 'timeout', 'pretty'];
+
+export async function relayFault(call: QueryCall): Promise<ApiResponse> {
+  const { deps, query, request, attributes } = call;
+  const [{ namespace }, name, id] = [attributes, query.get('pod'), query.get('id')];
+  await authorizeWhole(call, { name: name || undefined });
+  if (!namespace || !name) throw new BadRequestError('the parameters namespace and pod are required');
+  if (!/^[a-z0-9-]{1,40}$/.test(id))
+    throw new BadRequestError('id must be 1 to 40 lowercase letters, digits or dashes');
+  const fault = request.method === 'POST' ? parseFault(query) : undefined;
+  // Ignoring a parameter such as `dryRun` would inject a real fault.
+  const unknown = query.names().find((one) => !PARAMETERS.includes(one) && !Object.hasOwn(fault ?? {}, one));
+  if (unknown !== undefined)
+    throw new BadRequestError(`the parameter ${JSON.stringify(unknown.slice(0, 100))} is not supported here`);
+  if (request.body?.length) throw new BadRequestError('this request takes parameters, and no body');
+  const pods = await deps.caches.of('pods');
+  await pods.fresh();
+  const pod = pods.get(`${namespace}/${name}`);
+  if (!pod || pod.uid !== (query.get('uid') || pod.uid)) throw new NotFoundError({ group: '', resource: 'pods', name });
+  return jsonResponse(fault ? 201 : 200, await queryNode(call, boundNodeOf(pod), { uid: pod.uid, id, fault }));
+}
+
+function parseFault(query: Query): PodFault {
+  const number = (name: string, min: number, max: number): number => {
+    const value = Number(query.get(name));
+    if (value >= min && value <= max) return value;
+    throw new BadRequestError(`${name} must be a number from ${min} to ${max}`);
+  };
+  const action = podFaultActions.find((known) => known === query.get('action'));
+  if (!action) throw new BadRequestError(`action must be one of ${podFaultActions.join(', ')}`);
+  const forMs = Math.round(number('forMs', podFaultLimits.forMsMin, chaosLimits.forMsMax));
+  return { action, forMs, ...(action === 'drop-packets' && { rate: number('rate', podFaultLimits.rateMin, 1) }) };
+}
+
+async function queryNode(call: QueryCall, node: string, message: PodFaultQuery): Promise<PodFaultResult> {
+  let result: PodFaultResult | undefined;
+  const receive = (_: string, [item]: readonly PodFaultResult[]): void => {
+    result = { interruption: item!.interruption?.substring(0, MESSAGE_LENGTH_MAX) };
+  };
+  const query = { name: 'podFault', request: () => message, receive };
+  const [failure] = await querierOf(call).queryAll([node], query, TIMEOUT_MS);
+  if (result) return result;
+  const text = `node ${node}: ${failure?.message.replace('Internal error occurred: ', '') ?? 'it sent no result'}`;
+  throw failure?.reason === 'Error' ? new StatusError(409, 'Conflict', text) : new ServiceUnavailableError(text);
+}

@@ -1,0 +1,137 @@
+/** The command's and the node's bookkeeping of faults, connected directly, with a fake kernel. */
+import test from 'ava';
+import { actionText, parseAction, type TimedPodFault } from '../../../../cli/commands/chaos/actions.js';
+import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
+import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { type Injector, NodeFaults } from '../../../../features/pod-faults/node-faults.js';
+import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
+import type { PodFaultAction } from '../../../../schemas/chaos/pod-faults-api.js';
+import type { Pod } from '../../../../schemas/meta/object.js';
+import { ManualClock, settle } from '../../../harness/manual-clock.js';
+
+interface Parameters {
+  readonly uid: string;
+  readonly id: string;
+  readonly action?: PodFaultAction;
+  readonly forMs?: string;
+}
+
+function setUp() {
+  const clock = new ManualClock();
+  const pods = Object.entries({ 'web-0': 'n1', 'web-1': 'n1', 'web-2': 'n2', db: 'n0' }).map(
+    ([name, nodeName]) => ({ metadata: { namespace: 'shop', name, uid: name }, spec: { nodeName } }) as Pod,
+  );
+  const workers = pods.map((pod) => {
+    const { uid } = pod.metadata;
+    return { pod, uid, sandbox: { running: true }, runningIds: [uid], terminating: false };
+  });
+  const kernel = new Map<string, string>();
+  const injector: Injector = {
+    async inject({ uid }, id, { action }) {
+      kernel.set(id, `${action} ${uid}`);
+      return { isActive: () => kernel.has(id), end: async () => ({ interruption: void kernel.delete(id) }) };
+    },
+    removeUnknown: async (_, id) => void kernel.delete(id),
+  };
+  const startAgent = () =>
+    new NodeFaults({ clock, pods: () => workers as unknown as PodWorker[], event() {} }, injector);
+  const node = { faults: startAgent(), losesResponses: false };
+  const client = {
+    get: async () => ({ items: pods }),
+    async json(_: string, __: string, { query: { uid, id, action, forMs } }: { query: Parameters }) {
+      const result = await node.faults.handle({ uid, id, fault: action && { action, forMs: Number(forMs) } });
+      if (node.losesResponses) throw new Error('connection reset');
+      return result;
+    },
+  };
+  const command = new PodFaults(client as unknown as ClusterClient, 'shop', clock);
+  const interruptions: string[] = [];
+  const inject = (line: string) =>
+    command.inject(parseAction(line) as TimedPodFault, { next: () => 0 }, (why) => interruptions.push(why));
+  const pass = async (ms: number) => {
+    await clock.advance(ms);
+    await settle();
+  };
+  return { pods, workers, node, startAgent, command, inject, interruptions, pass, inForce: () => [...kernel.values()] };
+}
+
+test('a fault is formatted as it is parsed, and an invalid one is refused', (t) => {
+  for (const line of ['freeze pod a/b --for 5s', 'drop-packets pods a=b --node m1,m2 --rate 0.25 --for 5s'])
+    t.is(actionText(parseAction(line)), line);
+  for (const [line, message] of Object.entries({
+    'freeze host h1 --for 5s': /write freeze pod/,
+    'freeze pod a': /--for is missing/,
+    'freeze pod a --for 0s': /at least 1s/,
+    'freeze pod a --for 11m': /at most 10 minutes/,
+    'isolate pod a --rate 1 --for 5s': /has no --rate/,
+    'isolate pod a --for 5s --node': /--node takes/,
+    'drop-packets pod a --for 5s': /--rate must be/,
+    'drop-packets pod a --rate 0 --for 5s': /--rate must be/,
+  }))
+    t.throws(() => parseAction(line), { message });
+});
+
+test('a fault strikes one match, all matches, or those of some nodes, and never none', async (t) => {
+  const struck = async (selection: string) => (await setUp().inject(`isolate ${selection} --for 5s`)).name;
+  t.is(await struck('pod web-*'), 'shop/web-0');
+  t.is(await struck('pods *'), 'shop/web-0, shop/web-1, shop/web-2 and 1 more');
+  t.is(await struck('pods web-* --node *'), 'shop/web-0, shop/web-1');
+  t.is(await struck('pods web-* --node n0,n2'), 'shop/web-2');
+  for (const selection of ['pods cache', 'pods db --node n1', 'pods db --node n1,n2'])
+    await t.throwsAsync(struck(selection), { message: /^no .* matches/ });
+});
+
+test('overlapping faults end separately, and only an outage counts a pod as down', async (t) => {
+  const { pods, command, inject, pass, inForce, interruptions } = setUp();
+  await inject('isolate pod web-0 --for 5s');
+  await inject('drop-packets pod web-0 --rate 0.5 --for 9s');
+  t.deepEqual(pods.map(command.isDown), [true, false, false, false]);
+  await pass(5_000);
+  t.deepEqual([inForce(), pods.some(command.isDown)], [['drop-packets web-0'], false]);
+  await pass(4_000);
+  t.deepEqual([inForce(), interruptions, command.isActive], [[], [], false]);
+});
+
+test('a fault that one pod refuses, or whose response is lost, fails and leaves nothing', async (t) => {
+  const { workers, node, command, inject, inForce } = setUp();
+  workers[1]!.terminating = true;
+  await t.throwsAsync(inject('freeze pods web-* --for 5s'), { message: 'pod web-1: the pod is not running' });
+  await command.endAll();
+  node.losesResponses = true;
+  await t.throwsAsync(inject('freeze pod db --for 5s'));
+  t.deepEqual(inForce(), []);
+});
+
+test('a fault is not confirmed by an agent that has restarted or does not respond', async (t) => {
+  const { node, startAgent, inject, pass, interruptions } = setUp();
+  await inject('isolate pod db --for 1s');
+  await inject('isolate pod db --for 2s');
+  node.faults = startAgent();
+  await pass(1_000);
+  node.losesResponses = true;
+  await pass(1_000);
+  t.regex(interruptions.join(), /may have restarted,.*expires on its own/);
+});
+
+test("stopping a container ends only its pod's freeze, and stopping the agent ends all faults", async (t) => {
+  const { node, inject, inForce } = setUp();
+  for (const fault of ['freeze pod db', 'isolate pod db', 'freeze pod web-0']) await inject(`${fault} --for 5s`);
+  node.faults.thaw('db');
+  await settle();
+  t.deepEqual(inForce(), ['isolate db', 'freeze web-0']);
+  t.deepEqual([node.faults.isFrozen('db'), node.faults.isFrozen('web-0')], [false, true]);
+  await node.faults.stop();
+  t.deepEqual(inForce(), []);
+});
+
+test("a node accepts a retry, bounds a pod's faults, and removes abandoned ones", async (t) => {
+  const { node, pass, inForce } = setUp();
+  const start = (id: number, forMs = 1_000) =>
+    node.faults.handle({ uid: 'db', id: String(id), fault: { action: 'isolate', forMs } });
+  for (let id = 0; id < 32; id++) await start(id % 16);
+  await t.throwsAsync(start(0, 2_000), { message: /another fault with the id 0/ });
+  await t.throwsAsync(start(16), { message: /already has 16/ });
+  await pass(61_000);
+  t.deepEqual(inForce(), []);
+  await t.notThrowsAsync(start(16));
+});
