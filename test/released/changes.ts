@@ -83,6 +83,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     by: 'users of a namespace may use its backups',
     change: /^ClusterRole troupe:volume-backup-(reader|user) created$/,
   },
+  { by: 'edit and admin may inject faults into pods', change: /^ClusterRole troupe:pod-fault-user created$/ },
   { by: 'a node says which features it has', change: /^Node \S+ status\.declaredFeatures(\.\d)?$/ },
   {
     by: 'what access rules would refuse is told before they act',
