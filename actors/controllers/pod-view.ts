@@ -1,4 +1,5 @@
 /** A small projection of pods that most controllers share. */
+import { labelIndexKeys } from './label-index.js';
 import { type PodAddress, podAddressOf } from './workloads/pod-address.js';
 import { type PullState, pullStateOf } from './workloads/image-pulls/pull-state.js';
 import { deletionCostOf } from './workloads/pod-deletion-cost.js';
@@ -126,12 +127,13 @@ const indexes = {
     primaryOwner ? [sparesOf(primaryOwner.uid)] : controller ? [controller.uid] : [],
   orphans: (pod: PodItem) => (pod.controller ? [] : [pod.namespace]),
   namespace: (pod: PodItem) => [pod.namespace],
+  label: labelIndexKeys,
   node: (pod: PodItem) => (pod.nodeName ? [pod.nodeName] : []),
 };
 
 /**
- * Indexes: `owner` by the controlling owner's UID, `orphans` (pods without a controller) by namespace, `namespace`, and
- * `node` by node name.
+ * Indexes: `owner` by the controlling owner's UID, `orphans` (pods without a controller) by namespace, `namespace`,
+ * `label`, and `node` by node name.
  */
 export const podsView: ViewSpec<PodItem> = {
   type: 'pods',

@@ -1,5 +1,6 @@
 /** The autoscaler's view of a pod: the state that decides whether it counts, and its resource requests. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
+import { labelIndexKeys } from '../label-index.js';
 import { type Amounts, podRequests } from '../../../schemas/kinds/pod/pod-requests.js';
 import type { Container, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -56,15 +57,6 @@ function projectPod({ metadata, spec, status }: Pod, key: ObjectKey): MeteredPod
     podRequests: spec.resources?.requests && podRequests(spec),
   };
 }
-
-/** Returns the index key for objects with a label, or for all objects of the namespace if no label is given. */
-export const labelIndexKey = (namespace: string, label?: string, value?: string): string =>
-  label === undefined ? namespace : `${namespace}/${label}=${value}`;
-
-const labelIndexKeys = ({ namespace, labels = {} }: MeteredPod): string[] => [
-  labelIndexKey(namespace),
-  ...Object.entries(labels).map(([label, value]) => labelIndexKey(namespace, label, value)),
-];
 
 const isPod = (object: { kind: string }): object is Pod => object.kind === 'Pod';
 

@@ -6,7 +6,8 @@ import type { View } from '../../../runtime/views/view.js';
 import { compileLabelSelector, type LabelPredicate } from '../../../schemas/meta/label-selector.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { messageOf } from '../write-errors.js';
-import { type MeteredPod, labelIndexKey } from './metered-pod.js';
+import { labelIndexKey } from '../label-index.js';
+import type { MeteredPod } from './metered-pod.js';
 
 interface CompiledSelector {
   readonly text: string;

@@ -21,7 +21,8 @@ import {
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';
 import { budgetStatus, disruptedOf, type Disrupted, expectationOf, failedStatus, needsScale } from './budget-status.js';
-import { budgetsView } from './budget-view.js';
+import { budgetsView, labelKeyOf } from './budget-view.js';
+import { labelIndexKeys } from '../label-index.js';
 import { type PodItem, podsView } from '../pod-view.js';
 import { WorkloadScales } from './workload-scales.js';
 
@@ -55,7 +56,7 @@ export class DisruptionController implements Controller {
     const scales = await this.#scales.open(views);
     context.watch(this.#budgets, (_, key) => [key]);
     context.watch(this.#pods, (pod) => this.#keysOf(pod));
-    // Most writes change only a workload's status, and each budget would scan the namespace's pods again.
+    // Most writes change only a workload's status, and each budget would count its pods again.
     for (const view of scales)
       context.watchChanges(view, ({ before, after }) =>
         deepEqual(before, after) ? [] : this.#scaledKeys((after ?? before)!.namespace),
@@ -65,8 +66,9 @@ export class DisruptionController implements Controller {
   #keysOf({ namespace, labels }: PodItem): ObjectKey[] {
     if (this.#budgets.size === 0) return [];
     const keys: ObjectKey[] = [];
-    for (const budget of this.#budgets.by('namespace', namespace)) {
-      if (covers(budget, namespace, labels)) keys.push(keyOfObject(budget));
+    for (const label of labelIndexKeys({ namespace, labels })) {
+      for (const budget of this.#budgets.by('label', label))
+        if (covers(budget, namespace, labels)) keys.push(keyOfObject(budget));
     }
     return keys;
   }
@@ -92,7 +94,7 @@ export class DisruptionController implements Controller {
   #podsOf(budget: PodDisruptionBudget): PodItem[] {
     const { namespace = '' } = budget.metadata;
     const pods: PodItem[] = [];
-    for (const pod of this.#pods.by('namespace', namespace)) {
+    for (const pod of this.#pods.by('label', labelKeyOf(budget))) {
       if (covers(budget, namespace, pod.labels)) pods.push(pod);
     }
     if (pods.length === 0) this.#context.events.record(budget, 'Normal', 'NoPods', 'No matching pods found');

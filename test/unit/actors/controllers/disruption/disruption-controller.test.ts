@@ -196,3 +196,16 @@ test("a budget is computed again when a workload's replicas change, but not when
   await run();
   t.is(runs, 1);
 });
+
+test('a budget follows changes of labels with any form of selector', async (t) => {
+  const matchExpressions = [{ key: 'tier', operator: 'Exists' }];
+  for (const selector of [{ matchLabels: { app: 'web', tier: '' } }, { matchExpressions }]) {
+    const { stage, run, status } = await start();
+    stage.store.put(BUDGETS, aBudget({ minAvailable: 1, selector }));
+    for (const labels of [{ app: 'web' }, { app: 'web', tier: '' }, {}]) {
+      stage.store.put('pods', aPod('a', { metadata: { labels } }));
+      await run();
+      t.is(status().currentHealthy, 'tier' in labels ? 1 : 0);
+    }
+  }
+});
