@@ -53,17 +53,20 @@ export function findingsOf({ weaknesses, scenarios }: Report): Finding[] {
     .map((it) => ({ workload: it.workload, summary: effectText(it), details: detailsOf(it), outcome: it }));
 }
 
-/** The lines that follow the findings. */
-export function notesOf({ weaknesses, scenarios, doubts, notSimulated }: Report): string[] {
+/** The harm and the doubts that belong to no workload. */
+export const alertsOf = ({ weaknesses, scenarios, doubts }: Report) => [
+  ...scenarios.flatMap(({ title, problems }) =>
+    problems.map((it) => ['harm', `${weaknesses ? title : 'Problem'}: ${it}.`] as const),
+  ),
+  ...doubts.map((doubt) => ['unknown', `Unknown: ${doubt}.`] as const),
+];
+
+/** The last lines of a report. */
+export function notesOf({ weaknesses, scenarios, notSimulated }: Report): string[] {
   const others = weaknesses
     ? `Workloads that keep a ready pod: ${weaknesses.filter(({ result }) => result === 'survives').length}.`
     : `Workloads that change without harm: ${scenarios[0]!.outcomes.filter((it) => it.effect === 'recovers').length}.`;
-  return [
-    ...scenarios.flatMap(({ title, problems }) => problems.map((it) => `${weaknesses ? title : 'Problem'}: ${it}.`)),
-    ...doubts.map((doubt) => `Unknown: ${doubt}.`),
-    others,
-    `Not simulated: ${notSimulated.join('; ')}.`,
-  ];
+  return [others, `Not simulated: ${notSimulated.join('; ')}.`];
 }
 
 export function reportLines(report: Report): string[] {
@@ -71,5 +74,5 @@ export function reportLines(report: Report): string[] {
     [`  ${workload}`, summary],
     ...details.map((detail) => ['', `  ${detail}`]),
   ]);
-  return [headline(report), ...columnsOf(rows), ...notesOf(report)];
+  return [headline(report), ...columnsOf(rows), ...alertsOf(report).map(([, text]) => text), ...notesOf(report)];
 }
