@@ -16,3 +16,7 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations, mutatingadmissionpolicies, validatingadmissionpolicies]
     verbs: [list]
+  # Optional: `apply` can recognize an unchanged object of any built-in type that it may list, except Secrets.
+  - apiGroups: ["", networking.k8s.io, autoscaling, batch]
+    resources: [services, ingresses, networkpolicies, horizontalpodautoscalers, cronjobs]
+    verbs: [list]

@@ -4,11 +4,12 @@ import { kindOfObject } from '../../schemas/kind-registry.js';
 import { claimsOf } from '../../schemas/kinds/pod/pod-claims.js';
 import { PROVISIONER } from '../../schemas/kinds/storage/volume-annotations.js';
 import { matchesSelector, type SelectorInput } from '../../schemas/meta/label-selector.js';
-import { keyOfObject, type KubeObject, type PersistentVolumeClaim, type Pod } from '../../schemas/meta/object.js';
+import type { KubeObject, PersistentVolumeClaim, Pod } from '../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
-import { isAdmissionType, objectsOf, type Question, requiredKeys } from './model/cluster-copy.js';
+import { findChangeDoubts, findNewImages } from './change-gaps.js';
+import { isAdmissionType, objectsOf, type Question, requiredKeys, requiredNames } from './model/cluster-copy.js';
 import type { ClusterState } from './model/cluster-state.js';
-import { type Workload, WORKLOAD_TYPES } from './model/workloads.js';
+import type { Workload } from './model/workloads.js';
 
 type Rules = readonly { readonly apiGroups?: readonly string[]; readonly resources?: readonly string[] }[];
 
@@ -21,21 +22,23 @@ interface Hook {
   readonly objectSelector?: SelectorInput;
 }
 
-/** Applying these changes neither placement nor readiness. */
-const INERT_KINDS = ['Service', 'Ingress', 'Secret'];
-/** The deletion of other types harms pods only later, or from within. */
-const DELETABLE_TYPES = [...WORKLOAD_TYPES, 'pods', 'nodes', 'poddisruptionbudgets.policy', 'resourcequotas'];
 const FEDERATED = 'federated namespaces are not simulated';
 
 const present = (texts: readonly (string | false | undefined)[]): string[] => [
   ...new Set(texts.filter((text): text is string => !!text)),
 ];
 
+/** What a pod needs and a copy does not contain. */
+const unseenNeedsOf = (pod: Pod): string[] => [
+  ...requiredKeys(pod, 'Secret').map((key) => `Secret ${key}`),
+  ...requiredNames(pod, 'Key').map((name) => `the key ${name} in ${pod.metadata.namespace}`),
+];
+
 export class Gaps {
   readonly #hooks: readonly Hook[];
-  /** Secrets are never read. These exist because a ready pod needs them, or the step creates them. */
-  readonly #secrets: ReadonlySet<string>;
-  readonly #skipped: readonly { readonly kind: string; readonly key: string }[];
+  /** The Secrets and keys that exist because a ready pod needs them, or the step creates them. */
+  readonly #existing: ReadonlySet<string>;
+  readonly #skipped: readonly string[];
 
   constructor(
     private readonly initial: ClusterState,
@@ -52,8 +55,7 @@ export class Gaps {
       );
     this.#skipped = 'skipped' in question ? question.skipped : [];
     const ready = objectsOf<Pod>(initial.copy, 'pods').filter((pod) => initial.isServing(pod));
-    const applied = this.#skipped.filter(({ kind }) => kind === 'Secret').map(({ key }) => key);
-    this.#secrets = new Set([...ready.flatMap((pod) => requiredKeys(pod, 'Secret')), ...applied]);
+    this.#existing = new Set([...ready.flatMap(unseenNeedsOf), ...this.#skipped]);
   }
 
   /** With one of these, even the harm in a run may come only from the simulation. */
@@ -74,7 +76,8 @@ export class Gaps {
       ...this.#podsOf(workload).flatMap((pod) => [
         ...this.#matchHooks(pod, state),
         !!pod.spec.readinessGates?.length && 'its readiness gates are not simulated',
-        ...requiredKeys(pod, 'Secret').map((key) => !this.#secrets.has(key) && `Secret ${key} may not exist`),
+        ...unseenNeedsOf(pod).map((need) => !this.#existing.has(need) && `${need} may not exist`),
+        ...requiredNames(pod, 'Volume').map((type) => `its inline ${type} volume is not simulated`),
       ]),
     ]);
   }
@@ -83,30 +86,37 @@ export class Gaps {
   get doubts(): string[] {
     const { question, initial } = this;
     const objects = 'objects' in question ? question.objects : [];
-    const isInert = (kind: string) => question.action === 'apply' && objects.length > 0 && INERT_KINDS.includes(kind);
+    const cordoned = question.action === 'drain' ? question.nodes : [];
     const { unreadable } = initial.copy;
     return present([
       unreadable.length > 0 && `these types could not be listed: ${unreadable.join(', ')}`,
-      ...this.#skipped.map(({ kind, key }) => !isInert(kind) && `${kind} ${key} is not simulated`),
+      ...this.#skipped.map((name) => `${name} is not simulated`),
+      ...cordoned.flatMap((name) => this.#matchHooks(initial.of('nodes').get(name)!, initial)),
       ...objects.flatMap((object) => [
         ...this.#matchHooks(object, initial),
         this.#namespaceLabels(object, initial)[FEDERATED_LABEL] && FEDERATED,
-        question.action === 'delete' &&
-          !DELETABLE_TYPES.includes(kindOfObject(object)!.type) &&
-          `not everything that depends on ${object.kind} ${keyOfObject(object)} is simulated`,
+        ...(object.kind === 'Deployment'
+          ? this.#matchHooks(
+              { ...object, kind: 'ReplicaSet', metadata: { ...object.metadata, ...object['spec'].template.metadata } },
+              initial,
+            )
+          : []),
+        ...findChangeDoubts(question.action === 'delete' ? 'delete' : 'apply', object, initial),
       ]),
     ]);
   }
 
   get notSimulated(): string[] {
     const workloads = [...this.initial.workloads.all.values()];
+    const images = this.question.action === 'apply' ? findNewImages(this.question.objects, this.initial) : [];
     const operators = present(workloads.map(({ operator }) => operator));
     return present([
       'applications, traffic and image pulls (new pods are assumed to start)',
       'pod and node autoscalers, CronJobs, and custom settings of the scheduler and controllers',
       this.#hooks.length > 0 && `admission webhooks and policies (${this.#hooks.length})`,
       operators.length > 0 && `the operators of ${operators.join(', ')}`,
-      this.#skipped.map(({ kind, key }) => `${kind} ${key}`).join(', '),
+      images.length > 0 && `whether these new images exist and start: ${images.join(', ')}`,
+      this.#skipped.join(', '),
     ]);
   }
 

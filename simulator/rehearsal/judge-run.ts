@@ -27,11 +27,19 @@ function judgeWorkload(run: Run, workload: Workload, nodes: readonly string[], g
   const wanted = countWanted(workload, state, old);
   const ready = { before: served.length, lowest: Math.min(...counts), after: counts.at(-1)!, wanted };
   const blindSpots = gaps.findBlindSpots(workload, state);
-  const doubts = [...new Set([...blindSpots, ...gaps.findDoubts(workload, state), ...run.doubts])];
+  const doubts = [
+    ...new Set([
+      ...blindSpots,
+      ...gaps.findDoubts(workload, state),
+      ...run.doubts,
+      ...findUntested(workload, old, ready),
+    ]),
+  ];
   const [isBlind, goesDown] = [blindSpots.length > 0, ready.before > 0 && ready.lowest === 0];
   const lost = served.filter(({ spec }) => nodes.includes(spec.nodeName!));
   const effectOf = (): Effect => {
     if (workload.isDeleted) return 'deleted';
+    if (workload.kind === 'Pod' && !goesDown && old?.pods.size && workload.pods.size === 0) return 'deleted';
     if (isBlind) return goesDown ? 'down' : 'unknown';
     if (goesDown) return ready.after === 0 ? 'staysDown' : 'down';
     if (isRolloutStuck(workload.object, old?.object)) return 'stuck';
@@ -57,6 +65,16 @@ function judgeWorkload(run: Run, workload: Workload, nodes: readonly string[], g
     lostPods: lost.map(({ metadata }) => metadata.name),
     selector: selectorText(workload.object?.['spec']?.selector),
   };
+}
+
+/** Returns why a run without harm proves nothing about the workload. */
+function findUntested({ object, pods }: Workload, old: Workload | undefined, ready: Outcome['ready']): string[] {
+  if (!old || ready.wanted === 0) return [];
+  if (ready.before + ready.after === 0 && [...old.pods.values()].some(({ spec }) => spec.nodeName))
+    return ['it has no ready pod now, so its recovery cannot be predicted'];
+  const isChanged = !deepEqual(object?.['spec'].template, old.object?.['spec'].template);
+  const isTried = !object?.['spec'].paused && [...pods.keys()].some((uid) => !old.pods.has(uid));
+  return isChanged && !isTried ? ['no pod starts from its new template yet'] : [];
 }
 
 /** `old` is the workload before the step. */

@@ -31,7 +31,8 @@ export class RehearsalThread {
       throw new Error('the simulation exited without a result');
     } catch (error) {
       await this.close();
-      throw error;
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
+      throw new Error('the simulation ran out of memory; allow more with NODE_OPTIONS=--max-old-space-size=MEGABYTES');
     }
   }
 

@@ -4,14 +4,18 @@ import { judgeRun } from './judge-run.js';
 import type { ClusterCopy, Question, Search, Step } from './model/cluster-copy.js';
 import { ClusterState } from './model/cluster-state.js';
 import { EFFECTS, type Outcome, type Report, type Scenario, type Verdict, verdictOfEffect } from './model/report.js';
+import { isPerNode, type Workload } from './model/workloads.js';
 import { performStep } from './run/perform-step.js';
 import { Run } from './run/run.js';
 import { encodeCopy } from './run/encode-copy.js';
-import { findWeakness, searchedWorkloads, selectFailures } from './weakest.js';
+import { findWeakness, firstOutages, searchedWorkloads, selectFailures } from './weakest.js';
 
 const UNSTABLE = 'it changes in the copy even without the step';
 const DISAGREEMENT = 'the seeds disagree, and this is the worst result';
+const PRIORITY_MIN = -(2 ** 31);
 
+const priorityOf = ({ pods }: Workload): number =>
+  Math.max(PRIORITY_MIN, ...[...pods.values()].map(({ spec }) => spec.priority ?? 0));
 const worstFirst = (a: Outcome, b: Outcome): number =>
   EFFECTS.indexOf(a.effect) - EFFECTS.indexOf(b.effect) || a.ready.after - b.ready.after;
 
@@ -20,6 +24,8 @@ export class Rehearsal {
   readonly #fill: ReturnType<typeof encodeCopy>;
   readonly #gaps: Gaps;
   readonly #seeds: readonly number[];
+  /** Those of the steps' runs. */
+  readonly #runDoubts = new Set<string>();
   #unstable = new Map<string, Outcome>();
 
   constructor(
@@ -36,8 +42,9 @@ export class Rehearsal {
 
   /** The same copy, question and seed give the same report. Throws if the simulation fails. */
   async answer(): Promise<Report> {
-    const [{ question }, { doubts, notSimulated }] = [this, this.#gaps];
+    const [{ question }, { notSimulated }] = [this, this.#gaps];
     const steps = question.action === 'weakest' ? selectFailures(this.#initial, question) : [question];
+    this.onProgress('Simulating the cluster as it is');
     this.#unstable = new Map((await this.#run(this.#seeds[0]!)).outcomes.map((it) => [it.workload, it]));
     const scenarios: Scenario[] = [];
     for (const step of steps) {
@@ -46,6 +53,8 @@ export class Rehearsal {
     }
     const { verdicts, ...findings } =
       question.action === 'weakest' ? this.#judgeSearch(question, scenarios) : judgeStep(scenarios[0]!);
+    // A search counts only outages, which do not depend on the control plane.
+    const doubts = [...this.#gaps.doubts, ...(question.action === 'weakest' ? [] : this.#runDoubts)];
     const isUnknown = doubts.length > 0 || verdicts.includes('unknown');
     const verdict = verdicts.includes('harm') ? 'harm' : isUnknown ? 'unknown' : 'safe';
     const { takenAt } = this.#initial.copy;
@@ -55,6 +64,7 @@ export class Rehearsal {
   async #run(seed: number, step?: Step): Promise<Omit<Scenario, 'title'>> {
     const [run, nodes] = [new Run(this.#initial, seed), step && 'nodes' in step ? step.nodes : []];
     await run.execute(this.#fill, () => (step ? performStep(run, step) : run.settle()));
+    for (const doubt of run.doubts) this.#runDoubts.add(doubt);
     return { nodes, problems: run.problems, outcomes: judgeRun(run, nodes, this.#gaps) };
   }
 
@@ -80,11 +90,22 @@ export class Rehearsal {
 
   #judgeSearch(search: Search, all: readonly Scenario[]) {
     const [state, gaps] = [this.#initial, this.#gaps];
+    const outages = firstOutages(all);
+    // A run may not replace the pods of these, so it cannot show whom they would preempt.
+    const [rival] = [...state.workloads.all.values()]
+      .filter((it) => !isPerNode(it) && gaps.findBlindSpots(it, state).length > 0)
+      .sort((a, b) => priorityOf(b) - priorityOf(a));
+    const rivalPriority = rival ? priorityOf(rival) : PRIORITY_MIN;
     const weaknesses = searchedWorkloads(state, search).map((workload) => {
       const doubts = new Set([...gaps.findBlindSpots(workload, state), ...gaps.findDoubts(workload, state)]);
-      return findWeakness(state, workload, all, this.#unstable.has(workload.id) ? [UNSTABLE] : [...doubts]);
+      if (rivalPriority > priorityOf(workload)) doubts.add(`${rival!.id} is not simulated, and may preempt it`);
+      return findWeakness(
+        state,
+        workload,
+        outages.get(workload.id),
+        this.#unstable.has(workload.id) ? [UNSTABLE] : [...doubts],
+      );
     });
-    if (weaknesses.length === 0) throw new Error(`${search.namespace ?? 'the cluster'} has no workload that runs pods`);
     const ids = new Set(weaknesses.map(({ workload }) => workload));
     const scenarios = all.map((it) => ({ ...it, outcomes: it.outcomes.filter(({ workload }) => ids.has(workload)) }));
     const verdicts = weaknesses.map(

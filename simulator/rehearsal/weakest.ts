@@ -25,6 +25,7 @@ export function selectFailures(state: ClusterState, search: Search): NodeStep[] 
   const nodes = [...state.liveNodes].sort();
   const nodesOf = (pods: readonly Pod[]) => [...new Set(pods.map(({ spec }) => spec.nodeName!))].sort();
   const served = searchedWorkloads(state, search).map((workload) => state.serving(workload));
+  if (served.length === 0) throw new Error(`${search.namespace || 'the cluster'} has no workload that runs pods`);
   const lowest = Math.min(...served.flat().map(({ spec }) => spec.priority ?? 0));
   const movable = [...state.workloads.all.values()].flatMap((it) => (isPerNode(it) ? [] : [...it.pods.values()]));
   const preempting = new Set(nodesOf(movable.filter(({ spec }) => (spec.priority ?? 0) > lowest)));
@@ -47,22 +48,27 @@ export function selectFailures(state: ClusterState, search: Search): NodeStep[] 
   return failures.sort((a, b) => a.nodes.length - b.nodes.length);
 }
 
+type Outage = Outcome & { readonly title: string };
+
+/** By workload. */
+export function firstOutages(scenarios: readonly Scenario[]): Map<string, Outage> {
+  const all = scenarios.flatMap(({ title, outcomes }) => outcomes.filter(isOutage).map((it) => ({ ...it, title })));
+  return new Map(all.reverse().map((it) => [it.workload, it]));
+}
+
 export function findWeakness(
   state: ClusterState,
   workload: Workload,
-  scenarios: readonly Scenario[],
+  outage: Outage | undefined,
   doubts: readonly string[],
 ): Weakness {
   const base = { workload: workload.id, doubts };
   if (state.serving(workload).length === 0) return { ...base, result: doubts.length > 0 ? 'unknown' : 'alreadyDown' };
-  for (const { title, outcomes } of scenarios) {
-    const outcome = outcomes.find((it) => it.workload === workload.id && isOutage(it));
-    if (outcome) return { ...base, result: 'down', failure: title, fix: suggestFix(state, workload, outcome, title) };
-  }
+  if (outage) return { ...base, result: 'down', failure: outage.title, fix: suggestFix(state, workload, outage) };
   return { ...base, result: doubts.length > 0 ? 'unknown' : 'survives' };
 }
 
-function suggestFix(state: ClusterState, workload: Workload, { ready, lostPods }: Outcome, title: string): string {
+function suggestFix(state: ClusterState, workload: Workload, { ready, lostPods, title }: Outage): string {
   if (lostPods.length < ready.before)
     return 'raise its priorityClassName, or add capacity, so that it is not preempted';
   const pods = state.serving(workload);

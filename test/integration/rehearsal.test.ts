@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { formatCopy, readCopy } from '../../cli/commands/chaos/rehearse/copy-file.js';
+import { takeCopy } from '../../cli/commands/chaos/rehearse/take-copy.js';
 import { ClusterClient } from '../../client/cluster-client.js';
+import { SystemClock } from '../../runtime/process/clock.js';
 import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import { waitFor } from '../harness/deadlines.js';
 import { rawApi } from '../harness/raw-api.js';
@@ -38,6 +40,7 @@ const items = [
   anObject('v1', 'Secret', inShop('login'), { stringData: { a: SECRET } }),
   anObject('storage.k8s.io/v1', 'StorageClass', { name: 'a' }, { provisioner: 'a', parameters: { a: SECRET } }),
   ...aVolume('data', { csi, mountOptions: [SECRET] }),
+  anObject('v1', 'Service', inShop('web'), { spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } }),
   anApp('web', app),
   anApp('db', { ...app, kind: 'StatefulSet' }),
   anApp('agent', { ...app, kind: 'DaemonSet' }),
@@ -89,7 +92,17 @@ test.serial('a saved copy has none of the planted secrets', async (t) => {
 });
 
 test.serial('a rehearsal only lists, never requests Secrets, and finds no harm in unchanged manifests', async (t) => {
-  const { code, stdout, stderr } = await asReader('apply', '-f', file('app.json'));
+  const whole = await asReader('apply', '-f', file('app.json'), '-o', 'json');
+  t.deepEqual([whole.code, JSON.parse(whole.stdout).doubts], [2, ['Secret shop/login is not simulated']]);
+  // A new label sends the workloads through the simulation, in which their templates must count as unchanged.
+  const others = items
+    .filter(({ kind }) => kind !== 'Secret')
+    .map((it) => (it.apiVersion === 'apps/v1' ? { ...it, metadata: { ...it.metadata, labels: { a: 'b' } } } : it));
+  const { code, stdout, stderr } = await asReader(
+    'apply',
+    '-f',
+    write('others.json', { apiVersion: 'v1', kind: 'List', items: others }),
+  );
   t.is(code, 0, stdout + stderr);
   const readLog = () => readFileSync(path.join(troupe.dataDirectory, 'audit.log'), 'utf8');
   const client = await ClusterClient.connect({ kubeconfig: file('reader') });
@@ -127,8 +140,35 @@ test.serial('wrong arguments exit with 2, which is not the code for harm', async
   const from = ['--from', file('copy')];
   const stderr = 'troupe: cannot rehearse: node absent does not exist\n';
   t.like(await runRehearse('drain', 'absent', ...from), { code: 2, stderr });
+  t.regex((await runRehearse('lose', '-l', 'a', '-l', 'b', ...from)).stderr, /only once/);
   t.like(await runRehearse('weakest', '--failures', '3', ...from), { code: 2 });
   t.regex((await runRehearse('weakest', '-n', 'absent', ...from)).stderr, /cannot rehearse: absent has no workload/);
+});
+
+test.serial('an output file that would replace an input, or cannot be written, is refused at once', async (t) => {
+  const before = readFileSync(file('copy'));
+  for (const [html, cause] of [
+    [file('copy'), 'another argument names the same file'],
+    [file('absent/a'), 'its directory does not exist'],
+    ['-', 'it is not a regular file'],
+  ] as const) {
+    const stderr = `troupe: cannot rehearse: failed to write ${html}: ${cause}\n`;
+    t.like(await runRehearse('weakest', '--from', file('copy'), '--html', html), { code: 2, stderr });
+  }
+  t.deepEqual(readFileSync(file('copy')), before);
+});
+
+test.serial('a copy has the time of the given clock, and finds policies in an older cluster', async (t) => {
+  const [clock, policies] = [new SystemClock(), 'validatingadmissionpolicies'];
+  clock.now = () => Date.UTC(2999, 0);
+  const client = await ClusterClient.connect({ kubeconfig: troupe.kubeconfig });
+  const json = client.json.bind(client);
+  client.json = (method, where, call) =>
+    where.endsWith(`/v1beta1/${policies}`)
+      ? Promise.resolve({ metadata: {}, items: [{ metadata: { name: 'a' } }] } as never)
+      : json(method, /admissionpolicies$|^\/apis?$/.test(where) ? '/apis/absent/v1/things' : where, call);
+  const { takenAt, objects } = await takeCopy(client, clock).finally(() => client.close());
+  t.deepEqual([takenAt, objects[`${policies}.admissionregistration.k8s.io`]!.length], ['2999-01-01T00:00:00Z', 1]);
 });
 
 test.serial('a type that may not be listed is named, and makes the result unknown', async (t) => {

@@ -9,6 +9,7 @@ import path from 'node:path';
 import { formatCopy } from '../../cli/commands/chaos/rehearse/copy-file.js';
 import { takeCopy } from '../../cli/commands/chaos/rehearse/take-copy.js';
 import { ClusterClient } from '../../client/cluster-client.js';
+import { SystemClock } from '../../runtime/process/clock.js';
 import { Progress } from '../../server/process/progress.js';
 import { isOutage, type Report } from '../../simulator/rehearsal/model/report.js';
 import { findApiServer } from '../federation-lab/kubernetes/programs.js';
@@ -74,7 +75,7 @@ async function rehearse(cluster: RealCluster, { step }: Case, seed: number): Pro
     writeFileSync(`manifest-${seed}.json`, JSON.stringify(step.manifest));
     return ['-f', `manifest-${seed}.json`];
   };
-  writeFileSync(`copy-${seed}.json`, formatCopy(await takeCopy(cluster.client)));
+  writeFileSync(`copy-${seed}.json`, formatCopy(await takeCopy(cluster.client, new SystemClock())));
   const { stdout, stderr } = await runRehearse(step.action, ...wordsOf(), '-o', 'json');
   if (!stdout) throw new Error(stderr);
   writeFileSync(`report-${seed}.json`, stdout);

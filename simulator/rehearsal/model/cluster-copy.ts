@@ -22,8 +22,8 @@ export interface ObjectStep {
   readonly title: string;
   /** For `apply`, these are already merged with the existing objects. */
   readonly objects: readonly KubeObject[];
-  /** The objects whose types are not simulated. */
-  readonly skipped: readonly { readonly kind: string; readonly key: string }[];
+  /** What the manifests may change besides `objects`, such as `Service shop/web`. */
+  readonly skipped: readonly string[];
   /** The errors of invalid manifests. */
   readonly refusals: readonly string[];
 }
@@ -39,8 +39,11 @@ export interface Search {
 
 export type Question = Step | Search;
 
-/** On pods and templates: the ConfigMaps and Secrets without which they cannot start, as `Kind/name,Kind/name`. */
-export const REQUIRES = 'rehearsal.troupe.dev/requires';
+/**
+ * On pods and templates: what they need to start, as `Kind/name,Kind/name`. The kinds are `ConfigMap`, `Secret`, `Key`
+ * (of either), and `Volume` (an inline type that needs a driver).
+ */
+export const REQUIRES = 'troupe-rehearsal/requires';
 
 /** Webhooks and admission policies are copied only to report what they match. They do not run. */
 export const isAdmissionType = (type: string): boolean => type.endsWith('.admissionregistration.k8s.io');
@@ -48,8 +51,11 @@ export const isAdmissionType = (type: string): boolean => type.endsWith('.admiss
 export const objectsOf = <T = KubeObject>(copy: ClusterCopy, type: string): readonly T[] =>
   (copy.objects[type] ?? []) as readonly T[];
 
-/** Returns the keys of the ConfigMaps or Secrets that a pod needs. */
-export const requiredKeys = ({ metadata }: KubeObject, kind: 'ConfigMap' | 'Secret'): string[] =>
+export const requiredNames = ({ metadata }: KubeObject, kind: 'ConfigMap' | 'Secret' | 'Key' | 'Volume'): string[] =>
   (metadata.annotations?.[REQUIRES]?.split(',') ?? [])
     .filter((item) => item.startsWith(kind))
-    .map((item) => metadata.namespace + item.slice(kind.length));
+    .map((item) => item.slice(kind.length + 1));
+
+/** Returns the keys of the ConfigMaps or Secrets that a pod needs. */
+export const requiredKeys = (pod: KubeObject, kind: 'ConfigMap' | 'Secret'): string[] =>
+  requiredNames(pod, kind).map((name) => `${pod.metadata.namespace}/${name}`);

@@ -23,6 +23,8 @@ export interface Workload {
   isDeleted: boolean;
   /** The unfinished pods, by UID. */
   readonly pods: Map<string, Pod>;
+  /** Those of them that serve. ClusterState maintains it. */
+  readonly serving: Set<string>;
 }
 
 export const readinessOf = ({ status }: Node | Pod): string | undefined =>
@@ -59,7 +61,15 @@ export class Workloads {
     const id = `${namespace}/${kind.toLowerCase()}/${name}`;
     const operator = owner?.kind === 'CronJob' ? undefined : owner?.kind;
     if (!this.all.has(id))
-      this.all.set(id, { id, kind, object: undefined, operator, isDeleted: false, pods: new Map() });
+      this.all.set(id, {
+        id,
+        kind,
+        object: undefined,
+        operator,
+        isDeleted: false,
+        pods: new Map(),
+        serving: new Set(),
+      });
     return this.all.get(id)!;
   }
 }

@@ -34,6 +34,8 @@ export class Kubelets {
   /** The name of an unready pod of the copy, by its template. */
   readonly #unready = new Map<string, string>();
   readonly #startMs = new Map<string, number>();
+  /** The keys of the pods that have used a claim, by its key. */
+  readonly #users = new Map<string, Set<string>>();
 
   constructor(
     private readonly initial: ClusterState,
@@ -52,6 +54,8 @@ export class Kubelets {
 
   observe(pod: Pod): void {
     const { uid, deletionTimestamp } = pod.metadata;
+    for (const { key } of claimsOf(pod))
+      this.#users.set(key, (this.#users.get(key) ?? new Set<string>()).add(keyOfObject(pod)));
     const task = `${deletionTimestamp ? 'stop' : 'start'} ${uid}`;
     if (!pod.spec.nodeName || this.#handled.has(task)) return;
     this.#handled.add(task);
@@ -66,8 +70,9 @@ export class Kubelets {
     const missing = requiredKeys(pod, 'ConfigMap').find((key) => !this.state.of('configmaps').has(key));
     if (missing) return `ConfigMap ${missing} does not exist`;
     for (const { key } of claimsOf(pod).filter((claim) => this.#attachesToOneNode(claim.key)))
-      for (const other of this.state.of<Pod>('pods').values()) {
-        const isElsewhere = other.status?.phase === 'Running' && other.spec.nodeName !== pod.spec.nodeName;
+      for (const user of this.#users.get(key) ?? []) {
+        const other = this.state.of<Pod>('pods').get(user);
+        const isElsewhere = other?.status?.phase === 'Running' && other.spec.nodeName !== pod.spec.nodeName;
         if (isElsewhere && claimsOf(other).some((claim) => claim.key === key))
           return `the volume of claim ${key} is still attached to ${other.spec.nodeName}`;
       }

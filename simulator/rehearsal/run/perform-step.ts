@@ -15,10 +15,18 @@ import { hasFinished, staysOnNode } from '../../../schemas/workloads/drain-rules
 import { objectsOf, type Step } from '../model/cluster-copy.js';
 import type { Run } from './run.js';
 
-export function performStep(run: Run, step: Step): Promise<void> {
+/** K3s and RKE2 can run etcd on nodes of its own. */
+const QUORUM_LABELS = [CONTROL_PLANE_LABEL, 'node-role.kubernetes.io/etcd'];
+
+export async function performStep(run: Run, step: Step): Promise<void> {
   if ('nodes' in step) return (step.action === 'drain' ? drain : lose)(run, step.nodes);
   run.problems.push(...step.refusals);
-  return (step.action === 'apply' ? apply : remove)(run, step.objects);
+  await (step.action === 'apply' ? apply : remove)(run, step.objects);
+  for (const [key, { metadata }] of run.initial.of('persistentvolumeclaims')) {
+    const isEphemeral = metadata.ownerReferences?.[0]?.kind === 'Pod';
+    if (!isEphemeral && run.state.of('persistentvolumeclaims').get(key)?.metadata.uid !== metadata.uid)
+      run.problems.push(`claim ${key} is deleted, and its data may be too`);
+  }
 }
 
 /** Resolves with the API's message if it refuses the request. */
@@ -32,7 +40,8 @@ async function drain(run: Run, nodes: readonly string[]): Promise<void> {
   const { client, state } = run;
   const cordon = (node: Node): Node => ({ ...node, spec: { ...node.spec, unschedulable: true } });
   for (const name of nodes) await client.update('nodes', name, state.of('nodes').get(name)!.metadata.uid, cordon);
-  const isOnNodes = (pod: Pod) => nodes.includes(pod.spec.nodeName ?? '') && !staysOnNode(pod) && !hasFinished(pod);
+  const drained = new Set(nodes);
+  const isOnNodes = (pod: Pod) => drained.has(pod.spec.nodeName ?? '') && !staysOnNode(pod) && !hasFinished(pod);
   const listPods = () => [...state.of<Pod>('pods').values()].filter(isOnNodes);
   const first = new Set(listPods().map(({ metadata }) => metadata.uid));
   const eviction = { reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' };
@@ -62,20 +71,27 @@ function describeBlocker({ state }: Run, { metadata }: Pod): string {
 
 async function lose(run: Run, nodes: readonly string[]): Promise<void> {
   run.stopNodes(nodes);
+  return QUORUM_LABELS.every((label) => checkQuorum(run, nodes, label)) ? run.settle() : run.controlPlane.kill();
+}
+
+/** Returns whether most nodes with the label outlive `nodes`, and records the problem if not. */
+function checkQuorum(run: Run, nodes: readonly string[], label: string): boolean {
   const members = objectsOf<Node>(run.state.copy, 'nodes')
-    .filter(({ metadata }) => metadata.labels?.[CONTROL_PLANE_LABEL] !== undefined)
+    .filter(({ metadata }) => metadata.labels?.[label] !== undefined)
     .sort((a, b) => parseTime(a.metadata.creationTimestamp) - parseTime(b.metadata.creationTimestamp))
     .map(({ metadata }) => metadata.name);
   const down = members.filter((name) => !run.state.liveNodes.has(name));
-  if (!down.some((name) => nodes.includes(name))) return run.settle();
+  if (!down.some((name) => nodes.includes(name))) return true;
   if (2 * down.length >= members.length) {
     run.problems.push(`the control plane loses its quorum (${down.length} of ${members.length} nodes are down)`);
-    return run.controlPlane.kill();
+    return false;
   }
   // Either the first node or three nodes vote. Troupe records which in Secrets.
   if (run.state.copy.isTroupe && (down.length > 1 || down[0] === members[0]))
-    run.doubts.push('it recovers only if most voting control-plane nodes remain, which `troupe machines` shows');
-  return run.settle();
+    run.doubts.push(
+      'the control plane keeps working only if most voting control-plane nodes remain, which `troupe machines` shows',
+    );
+  return true;
 }
 
 async function apply(run: Run, objects: readonly KubeObject[]): Promise<void> {
@@ -97,7 +113,10 @@ async function remove(run: Run, objects: readonly KubeObject[]): Promise<void> {
     const refusal = await refusalOf(run.client.delete(type, key, { propagationPolicy: 'Background' }));
     if (refusal) run.problems.push(`the deletion of ${object.kind} ${key} is refused: ${refusal}`);
     else accepted.push(object);
-    if (type === 'nodes') run.stopNodes([key]);
+    if (type !== 'nodes') continue;
+    run.stopNodes([key]);
+    if (QUORUM_LABELS.some((label) => object.metadata.labels?.[label] !== undefined))
+      run.doubts.push(`the removal of ${key} from the control plane is not simulated`);
   }
   await run.settle();
   for (const object of accepted) {
@@ -105,11 +124,5 @@ async function remove(run: Run, objects: readonly KubeObject[]): Promise<void> {
     const cause = left?.finalizers?.join(', ') ?? 'its pods or contents';
     if (left?.uid === object.metadata.uid)
       run.problems.push(`the deletion of ${object.kind} ${keyOfObject(object)} waits for ${cause}`);
-  }
-  for (const key of run.initial.of('persistentvolumeclaims').keys()) {
-    const isEphemeral =
-      run.initial.of('persistentvolumeclaims').get(key)!.metadata.ownerReferences?.[0]?.kind === 'Pod';
-    if (!isEphemeral && !run.state.of('persistentvolumeclaims').has(key))
-      run.problems.push(`claim ${key} is deleted, and its data may be too`);
   }
 }

@@ -21,6 +21,8 @@ const TICK_MS = 5_000;
 const QUIET_MS = 600_000;
 /** Ends a run whose pods never stop changing. */
 const RUN_MS_MAX = 4 * 3_600_000;
+/** A run could not wait for a longer toleration and then settle, so it counts as unlimited. */
+const TOLERATION_SECONDS_MAX = 6_000;
 
 export class Run {
   readonly world: World;
@@ -34,7 +36,7 @@ export class Run {
   readonly blockers = new Map<Workload | undefined, string>();
   readonly preempted = new Set<Workload | undefined>();
   readonly problems: string[] = [];
-  /** These apply to every workload that changed. */
+  /** These apply to the step, and to every workload that changed. */
   readonly doubts: string[] = [];
   client!: ResourceClient;
   kubelets: Kubelets | undefined;
@@ -79,9 +81,12 @@ export class Run {
   }
 
   stopNodes(names: readonly string[]): void {
-    for (const name of names) this.state.liveNodes.delete(name);
-    for (const workload of this.state.workloads.all.values())
-      if ([...workload.pods.values()].some(({ spec }) => names.includes(spec.nodeName ?? ''))) this.#sample(workload);
+    for (const { metadata, spec } of this.state.stopNodes(new Set(names))) {
+      this.#sample(this.state.workloads.byUid.get(metadata.uid)!);
+      for (const { tolerationSeconds = 0 } of spec.tolerations ?? [])
+        if (tolerationSeconds <= TOLERATION_SECONDS_MAX)
+          this.#quietMs = Math.max(this.#quietMs, QUIET_MS / 2 + 1_000 * tolerationSeconds);
+    }
   }
 
   async #start(fill: (store: SnapshotStore) => Promise<unknown>): Promise<void> {
@@ -129,7 +134,7 @@ export class Run {
   #sample(workload: Workload): void {
     this.#changedMs = this.world.elapsedMs;
     this.#quietMs = Math.max(this.#quietMs, QUIET_MS + 1_000 * (workload.object?.['spec']?.minReadySeconds ?? 0));
-    const [timeline, ready] = [this.timelines.get(workload) ?? [], this.state.serving(workload).length];
+    const [timeline, ready] = [this.timelines.get(workload) ?? [], workload.serving.size];
     const seconds = Math.max(0, Math.round((this.#changedMs - this.#stepMs) / 1_000));
     if (timeline.at(-1)?.[1] !== ready) timeline.push([seconds, ready]);
     this.timelines.set(workload, timeline);

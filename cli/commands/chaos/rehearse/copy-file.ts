@@ -5,7 +5,7 @@ import { decodeText } from '../../../../schemas/encoding/yaml/decode-text.js';
 import type { ClusterCopy } from '../../../../simulator/rehearsal/model/cluster-copy.js';
 import { checkSize } from './take-copy.js';
 
-const FORMAT = 'troupe-rehearsal/1';
+const FORMAT = 'troupe-rehearsal/2';
 /** Several times the size of the largest cluster that can be rehearsed. */
 const FILE_MB_MAX = 256;
 

@@ -1,10 +1,8 @@
 /** `troupe chaos rehearse`: takes or reads a copy, asks the simulator, and prints the report. */
-import { lstatSync } from 'node:fs';
-import path from 'node:path';
 import { ClusterClient, type ConnectOptions } from '../../../../client/cluster-client.js';
 import type { ApiObject } from '../../../../client/session.js';
-import { writeFileAtomicSync } from '../../../../runtime/process/atomic-file.js';
-import { keyOfObject, type KubeObject } from '../../../../schemas/meta/object.js';
+import { SystemClock } from '../../../../runtime/process/clock.js';
+import { keyOfObject } from '../../../../schemas/meta/object.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
 import type { ClusterCopy, Question } from '../../../../simulator/rehearsal/model/cluster-copy.js';
@@ -14,9 +12,10 @@ import { readManifests } from '../../k/manifests.js';
 import { formatCopy, readCopy } from './copy-file.js';
 import { formatExperiment } from './experiment.js';
 import { htmlReport } from './html-report.js';
+import { checkOutputs, resolve, write } from './output-files.js';
 import { Sanitizer } from './sanitizer.js';
 import { applyStep, deleteStep, nodeStep, type Source } from './steps.js';
-import { takeCopy } from './take-copy.js';
+import { readOriginals, takeCopy } from './take-copy.js';
 import { reportLines } from './text-report.js';
 
 export interface RehearseOptions extends ConnectOptions {
@@ -51,7 +50,7 @@ export async function rehearse(action: Action, words: readonly string[], options
 /** For `troupe machines drain --dry-run`, whose exit code does not depend on the prediction. */
 export async function previewDrain(nodes: readonly string[], client: ClusterClient): Promise<void> {
   try {
-    const copy = await new Progress().step('Copying the cluster', () => takeCopy(client));
+    const copy = await new Progress().step('Copying the cluster', () => takeCopy(client, new SystemClock()));
     stderr.lines(reportLines(await simulate(copy, nodeStep(copy, 'drain', nodes))));
   } catch (error) {
     stderr.line(`Warning: the effect on workloads is unknown: ${(error as Error).message}.`);
@@ -59,6 +58,7 @@ export async function previewDrain(nodes: readonly string[], client: ClusterClie
 }
 
 async function save(file: string, options: RehearseOptions): Promise<void> {
+  checkOutputs([file], [options.kubeconfig]);
   const { copy } = await openSource(options, []);
   write(file, formatCopy(copy));
   if (copy.unreadable.length === 0) return;
@@ -69,6 +69,7 @@ async function save(file: string, options: RehearseOptions): Promise<void> {
 async function answer(action: Question['action'], words: readonly string[], options: RehearseOptions): Promise<Report> {
   const { namespace, filename = [], html, experiment, workload } = options;
   if (workload !== undefined && experiment === undefined) throw new Error('--workload needs --experiment');
+  checkOutputs([html, experiment], [options.from, options.kubeconfig, ...filename]);
   const manifests = await readManifests(filename);
   if (action === 'apply' && manifests.length === 0) throw new Error(`${filename.join(', ')} has no objects`);
   const stray = namespace && manifests.find(({ metadata }) => (metadata.namespace || namespace) !== namespace);
@@ -80,6 +81,7 @@ async function answer(action: Question['action'], words: readonly string[], opti
     return action === 'delete' ? deleteStep(source, words) : nodeStep(source.copy, action, words, options.selector);
   };
   const report = await simulate(source.copy, questionOf(), options.seed);
+  if (options.from !== undefined) stderr.line(`This is the cluster as it was at ${report.takenAt}.`);
   if (options.output === 'json') stdout.json(report);
   else stdout.lines(reportLines(report));
   if (html !== undefined) write(html, htmlReport(report));
@@ -92,20 +94,20 @@ async function answer(action: Question['action'], words: readonly string[], opti
 }
 
 async function openSource(options: RehearseOptions, manifests: readonly ApiObject[]): Promise<Source> {
-  const [{ from, namespace }, originals] = [options, new Map<string, KubeObject>()];
+  const { from, namespace } = options;
   if (from !== undefined) {
     if (manifests.length > 0) stderr.line('A saved copy lacks parts of pod templates, so each one counts as changed.');
     const copy = readCopy(resolve(from));
-    return { copy, namespace: namespace ?? 'default', sanitizer: new Sanitizer('applied-'), originals };
+    return { copy, namespace: namespace ?? 'default', sanitizer: new Sanitizer('applied-'), originals: new Map() };
   }
-  const [sanitizer, names] = [new Sanitizer(), new Set(manifests.map(({ metadata }) => metadata.name))];
-  const remember = (type: string, object: KubeObject) => {
-    if (names.has(object.metadata.name)) originals.set(`${type} ${keyOfObject(object)}`, object);
-  };
   const client = await ClusterClient.connect(options, { retry: 'throttled' });
-  const copying = new Progress().step('Copying the cluster', () => takeCopy(client, sanitizer, remember));
-  const copy = await copying.finally(() => client.close());
-  return { copy, namespace: namespace ?? client.namespace, sanitizer, originals };
+  const base = { namespace: namespace ?? client.namespace, sanitizer: new Sanitizer() };
+  const read = async () => ({
+    ...base,
+    copy: await takeCopy(client, new SystemClock(), base.sanitizer),
+    originals: await readOriginals(client, manifests, base.namespace),
+  });
+  return new Progress().step('Copying the cluster', read).finally(() => client.close());
 }
 
 async function simulate(copy: ClusterCopy, question: Question, seed = 1): Promise<Report> {
@@ -115,19 +117,4 @@ async function simulate(copy: ClusterCopy, question: Question, seed = 1): Promis
   } finally {
     await thread.close();
   }
-}
-
-/** npm runs scripts in the package's directory, and names the user's in INIT_CWD. */
-const resolve = (file: string): string => path.resolve(process.env['INIT_CWD'] ?? '.', file);
-
-function write(file: string, text: string): void {
-  try {
-    // The rename would replace a device or a link, such as /dev/stdout.
-    if (lstatSync(resolve(file), { throwIfNoEntry: false })?.isFile() === false)
-      throw new Error('it is not a regular file');
-    writeFileAtomicSync(resolve(file), text, 0o644);
-  } catch (error) {
-    throw new Error(`failed to write ${file}: ${(error as Error).message}`);
-  }
-  stderr.line(`Wrote ${file}.`);
 }

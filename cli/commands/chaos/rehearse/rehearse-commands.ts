@@ -1,5 +1,5 @@
 /** Defines `troupe chaos rehearse`. */
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../../../server/process/command-line.js';
 import { withCluster } from '../../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../../flags/shared-flags.js';
@@ -7,6 +7,12 @@ import type { Action, RehearseOptions } from './main.js';
 
 const EXIT_CODES = '\nExits with code 0 if no harm was found, 1 for harm, and 2 if the result is unknown.\n';
 const NAMESPACE = ['-n, --namespace <name>', "Namespace of the objects (default: the kubeconfig's)"] as const;
+
+/** If the last value won, a safe verdict would seem to cover the others too. */
+function once(value: string, previous: string | undefined): string {
+  if (previous !== undefined) throw new InvalidArgumentError('Specify this option only once.');
+  return value;
+}
 
 export function addRehearse(chaos: Command, parseSeed: (text: string) => number): void {
   const lines = [
@@ -40,12 +46,12 @@ export function addRehearse(chaos: Command, parseSeed: (text: string) => number)
       .option('--experiment <file>', 'Write an outage as an experiment for `troupe chaos run`')
       .option('--workload <name>', "The experiment's workload, as the report names it (default: the first)");
   addFailure('weakest', 'Find the smallest failure that takes each workload down, and how to prevent it')
-    .option('-n, --namespace <name>', 'Report only the workloads of this namespace')
+    .option('-n, --namespace <name>', 'Report only the workloads of this namespace', once)
     .addOption(new Option('--failures <count>', 'Nodes that fail at once').choices(['1', '2']).default('1'));
   for (const command of [addFailure('drain', 'Rehearse a drain'), addFailure('lose', 'Rehearse the loss of nodes')])
     command
       .argument('[nodes...]', 'Node names')
-      .option('-l, --selector <labels>', 'Select nodes by label, e.g. topology.kubernetes.io/zone=a');
+      .option('-l, --selector <labels>', 'Select nodes by label, e.g. topology.kubernetes.io/zone=a', once);
   addQuestion('apply', 'Rehearse `kubectl apply`')
     .requiredOption('-f, --filename <file...>', 'Manifest files or directories, or - for standard input')
     .option(...NAMESPACE);

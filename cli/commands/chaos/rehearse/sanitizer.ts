@@ -16,7 +16,10 @@ import { COPIED_FIELDS, METADATA, type Shape, TEMPLATE } from './copied-fields.j
  * Distinguishes templates that differ only in removed fields. It is a serial number, because a hash would let a reader
  * of the copy test guesses of a password.
  */
-const TEMPLATE_ID = 'rehearsal.troupe.dev/template';
+const TEMPLATE_ID = 'troupe-rehearsal/template';
+/** The fields of a pod's volume whose behavior is simulated, or is the same on every node. */
+const PLAIN_VOLUME =
+  /^(name|emptyDir|configMap|secret|projected|downwardAPI|image|hostPath|nfs|ephemeral|persistentVolumeClaim)$/;
 
 export class Sanitizer {
   readonly #templateIds = new Map<string, string>();
@@ -31,7 +34,7 @@ export class Sanitizer {
     const kept = { apiVersion, kind, ...(pick(object, shape, (it) => this.#template(it)) as object) } as KubeObject;
     if (isAdmissionType(type)) return kept;
     if (type === 'pods') annotate(kept, requirementsOf((object as Pod).spec));
-    if (type === 'persistentvolumes') replaceSource(kept as PersistentVolume);
+    if (type === 'persistentvolumes') replaceSource(kept as PersistentVolume, object as PersistentVolume);
     definition.applyDefaults(kept);
     // `apply` needs to know which of the kept fields the last manifest had.
     const last = lastApplied(object);
@@ -71,24 +74,31 @@ function annotate(object: Pick<PodTemplateSpec, 'metadata'>, added: Record<strin
 }
 
 /** A volume's handle and options can hold credentials, but it is invalid without a source. */
-function replaceSource({ metadata, spec }: PersistentVolume): void {
+function replaceSource({ metadata, spec }: PersistentVolume, { spec: original }: PersistentVolume): void {
   if (spec.csi) spec.csi.volumeHandle = metadata.name;
-  else spec.hostPath = { path: '/removed' };
+  else if (original.hostPath || original.local || original.nfs) spec.hostPath = { path: '/removed' };
+  else spec.csi = { driver: 'in-tree', volumeHandle: metadata.name }; // Such a disk also attaches to one node.
 }
 
+type Reference = { name?: string; secretName?: string; optional?: boolean; key?: string; items?: { key?: string }[] };
+
 function requirementsOf(spec: Partial<PodSpec> = {}): Record<string, string> | undefined {
-  type Reference = { name?: string; secretName?: string; optional?: boolean } | undefined;
   const found = new Set<string>();
-  const add = (configMap: Reference, secret: Reference) => {
-    if (configMap && !configMap.optional && configMap.name !== ROOT_CA_CONFIG_MAP)
-      found.add(`ConfigMap/${configMap.name}`);
-    if (secret && !secret.optional) found.add(`Secret/${secret.name ?? secret.secretName}`);
+  const add = (ConfigMap: Reference | undefined, Secret: Reference | undefined) => {
+    for (const [kind, reference] of Object.entries({ ConfigMap, Secret })) {
+      if (!reference || reference.optional || (kind === 'ConfigMap' && reference.name === ROOT_CA_CONFIG_MAP)) continue;
+      const name = reference.name ?? reference.secretName;
+      found.add(`${kind}/${name}`);
+      for (const { key } of reference.items ?? [reference]) if (key) found.add(`Key/${key} of ${kind} ${name}`);
+    }
   };
   for (const { env, envFrom } of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
     for (const { valueFrom } of env ?? []) add(valueFrom?.configMapKeyRef, valueFrom?.secretKeyRef);
     for (const { configMapRef, secretRef } of envFrom ?? []) add(configMapRef, secretRef);
   }
-  for (const volume of spec.volumes ?? [])
+  for (const volume of spec.volumes ?? []) {
+    for (const type in volume) if (!PLAIN_VOLUME.test(type)) found.add(`Volume/${type}`);
     for (const { configMap, secret } of [volume, ...(volume.projected?.sources ?? [])]) add(configMap, secret);
+  }
   return found.size > 0 ? { [REQUIRES]: [...found].join(',') } : undefined;
 }

@@ -2,13 +2,15 @@
 import type { ApiObject } from '../../../../client/session.js';
 import { union } from '../../../../schemas/apply/field-set.js';
 import { valuesOf } from '../../../../schemas/apply/kind-fields.js';
+import { setLastApplied } from '../../../../schemas/apply/last-applied.js';
 import { merged } from '../../../../schemas/apply/merge.js';
 import { withoutFields } from '../../../../schemas/apply/remove-fields.js';
 import { decodeObject } from '../../../../schemas/encoding/decode-object.js';
 import { json } from '../../../../schemas/encoding/media-types.js';
-import { InvalidError, StatusError } from '../../../../schemas/errors.js';
+import { BadRequestError, InvalidError, StatusError } from '../../../../schemas/errors.js';
 import { kindOfObject, kinds } from '../../../../schemas/kind-registry.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
+import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { compileLabelSelector } from '../../../../schemas/meta/label-selector.js';
 import { keyOf, keyOfObject, type KubeObject } from '../../../../schemas/meta/object.js';
 import {
@@ -38,18 +40,19 @@ const find = (copy: ClusterCopy, type: string, key: string): KubeObject | undefi
 export function nodeStep(
   copy: ClusterCopy,
   action: NodeStep['action'],
-  names: readonly string[],
+  words: readonly string[],
   selector?: string,
 ): NodeStep {
-  if (names.length > 0 === !!selector) throw new Error('specify either the names of nodes or -l SELECTOR');
+  const names = words.map((word) => word.replace(/^nodes?\//, '')); // As from `kubectl get -o name`.
+  if (names.length > 0 === !!selector?.trim()) throw new Error('specify either the names of nodes or -l SELECTOR');
   const missing = names.find((name) => !find(copy, 'nodes', name));
   if (missing !== undefined) throw new Error(`node ${missing} does not exist`);
-  const matches = selector && compileLabelSelector(selector);
+  const matches = selector?.trim() && compileLabelSelector(selector);
   const nodes = objectsOf(copy, 'nodes')
     .filter(({ metadata }) => (matches ? matches(metadata.labels) : names.includes(metadata.name)))
     .map(keyOfObject);
   if (nodes.length === 0) throw new Error(`no node matches ${selector}`);
-  const what = selector ? `the nodes with ${selector}` : nodes.join(', ');
+  const what = matches ? `the nodes with ${selector}` : nodes.join(', ');
   return { action, title: `${action === 'drain' ? 'Draining' : 'Losing'} ${what}`, nodes };
 }
 
@@ -74,20 +77,33 @@ export function deleteStep({ copy, namespace }: Source, words: readonly string[]
 }
 
 export function applyStep(source: Source, manifests: readonly ApiObject[], title: string): ObjectStep {
-  const [objects, skipped, refusals] = [[] as KubeObject[], [] as ObjectStep['skipped'][number][], [] as string[]];
+  const [objects, skipped, refusals] = [[] as KubeObject[], [] as string[], [] as string[]];
+  const seen = new Set<string>();
   for (const manifest of manifests) {
     const [{ kind, metadata }, definition] = [manifest, kindOfObject(manifest)];
     if (!metadata.name) throw new Error(`a ${kind} has no metadata.name`);
     const namespace = definition?.namespaced ? metadata.namespace || source.namespace : undefined;
     const key = keyOf(namespace, metadata.name);
-    if (!definition || !isSimulated(definition)) {
-      skipped.push({ kind: definition ? kind : `${manifest.apiVersion} ${kind}`, key });
+    if (!definition) {
+      skipped.push(`${manifest.apiVersion} ${kind} ${keyOfObject(manifest)}`);
       continue;
     }
-    const live = source.originals.get(`${definition.type} ${key}`) ?? find(source.copy, definition.type, key);
+    const id = `${definition.type} ${key}`;
+    if (seen.has(id)) skipped.push(`the merge of several manifests of ${kind} ${key}`);
+    seen.add(id);
+    const original = source.originals.get(id);
+    const live = original ?? (isSimulated(definition) ? find(source.copy, definition.type, key) : undefined);
+    if (live && !original && metadata.resourceVersion)
+      skipped.push(`the check of the resourceVersion of ${kind} ${key}`);
     try {
-      const next = { ...manifest, metadata: { ...metadata, ...(namespace && { namespace }) } };
-      objects.push(source.sanitizer.sanitize(definition, mergeManifest(definition, next, live)));
+      const next = mergeManifest(
+        definition,
+        { ...manifest, metadata: { ...metadata, ...(namespace && { namespace }) } },
+        live,
+      );
+      if (original && isUnchanged(definition, original, next)) continue;
+      if (isSimulated(definition)) objects.push(source.sanitizer.sanitize(definition, next));
+      else skipped.push(`${kind} ${key}`);
     } catch (error) {
       if (!(error instanceof StatusError)) throw error;
       refusals.push(`${kind} ${key} is refused: ${error.message}`);
@@ -96,21 +112,39 @@ export function applyStep(source: Source, manifests: readonly ApiObject[], title
   return { action: 'apply', title, objects, skipped, refusals };
 }
 
+const decode = (definition: KindDefinition, value: object, mode: 'Strict' | 'Ignore') =>
+  decodeObject(Buffer.from(JSON.stringify(value)), json, definition, mode).object as KubeObject;
+
+function isUnchanged(definition: KindDefinition, original: KubeObject, next: KubeObject): boolean {
+  // The items of a list have no kind.
+  const old = decode(definition, { ...original, apiVersion: next.apiVersion, kind: next.kind }, 'Ignore');
+  definition.applyDefaults(old);
+  const comparable = (it: KubeObject) => ({
+    ...setLastApplied({ ...it, metadata: { ...it.metadata, creationTimestamp: '' } }, { metadata: {} }),
+    status: {},
+  });
+  return deepEqual(comparable(old), comparable(next));
+}
+
 /** Merges as `kubectl apply` does. Throws a StatusError if the result is invalid. */
 function mergeManifest(definition: KindDefinition, manifest: ApiObject, live: KubeObject | undefined): KubeObject {
-  const decode = (value: object, mode: 'Strict' | 'Ignore') =>
-    decodeObject(Buffer.from(JSON.stringify(value)), json, definition, mode).object as KubeObject;
-  let object = decode(manifest, 'Strict');
+  let object = decode(definition, manifest, 'Strict');
   if (live) {
+    for (const field of ['uid', 'resourceVersion'] as const)
+      if (object.metadata[field] && live.metadata[field] && object.metadata[field] !== live.metadata[field])
+        throw new BadRequestError(`its metadata.${field} is out of date; remove it from the manifest`);
     const [{ dropped, excluded }, values] = [fieldsToPrune(live, manifest, definition), valuesOf(definition)];
     object = decode(
+      definition,
       merged<ApiObject>(withoutFields(live, union(dropped, excluded), values), manifest, values),
       'Ignore',
     );
   }
   definition.applyDefaults(object);
-  // The simulation validates only the fields that a copy keeps. Other groups are valid only after admission.
-  const errors = definition.group === 'apps' ? definition.validate(object) : [];
+  // The simulation validates only the fields that a copy keeps. In other groups, admission completes the rest.
+  const errors = (isSimulated(definition) ? definition.validate(object) : []).filter(
+    ({ field }) => definition.group === 'apps' || /containers|volumes|annotations|^data/i.test(field),
+  );
   if (errors.length > 0) throw new InvalidError({ ...definition, name: object.metadata.name }, errors);
   return object;
 }

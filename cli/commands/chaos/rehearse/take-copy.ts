@@ -1,8 +1,11 @@
-/** Copies a cluster with list requests only. It never requests Secrets, and of ConfigMaps only the metadata. */
+/** Copies a cluster with list requests only. It never requests Secrets. */
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
-import { pathOf, ResourceTypes } from '../../../../client/resource-types.js';
-import { kindByType } from '../../../../schemas/kind-registry.js';
-import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { pathOf } from '../../../../client/resource-types.js';
+import type { ApiObject } from '../../../../client/session.js';
+import type { Clock } from '../../../../runtime/process/clock.js';
+import { kindByType, kindOfObject } from '../../../../schemas/kind-registry.js';
+import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
+import { keyOfObject, type KubeObject } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 import { exampleDisplayPath } from '../../../../server/process/installation.js';
 import { type ClusterCopy, isAdmissionType } from '../../../../simulator/rehearsal/model/cluster-copy.js';
@@ -12,6 +15,7 @@ import { Sanitizer } from './sanitizer.js';
 /** What fits in the memory of the simulation's thread. */
 const COUNTS_MAX = { nodes: 2_000, pods: 15_000, objects: 60_000 };
 const REQUIRED_TYPES = ['nodes', 'namespaces', 'pods'];
+const WHOLE_CLUSTER = 'Ask an administrator for a saved copy (--from), or for access to all nodes and namespaces';
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
 
 interface Page {
@@ -26,26 +30,16 @@ export function checkSize(objects: ClusterCopy['objects']): void {
       throw new Error(`the cluster has more than ${max.toLocaleString('en-US')} ${name}, which is the limit`);
 }
 
-/** `onObject` sees each object before it is sanitized. */
-export async function takeCopy(
-  client: ClusterClient,
-  sanitizer = new Sanitizer(),
-  onObject?: (type: string, object: KubeObject) => void,
-): Promise<ClusterCopy> {
+export async function takeCopy(client: ClusterClient, clock: Clock, sanitizer = new Sanitizer()): Promise<ClusterCopy> {
   const { gitVersion } = await client.get<{ gitVersion: string }>('/version');
-  const { all: served } = await ResourceTypes.of(client);
   const [objects, unreadable] = [{} as Record<string, KubeObject[]>, [] as string[]];
-  let nowMs = Date.now();
+  let nowMs = clock.now();
   for (const [type, fields] of Object.entries(COPIED_FIELDS)) {
     const definition = kindByType(type)!;
-    // Older clusters serve admission policies in a beta version, or not at all.
-    const resource = isAdmissionType(type) ? served.find((it) => `${it.plural}.${it.group}` === type) : definition;
-    if (!resource) continue;
     const accept = Object.keys(fields).length === 0 ? METADATA_ONLY : 'application/json';
     const list: KubeObject[] = (objects[type] = []);
     try {
-      for await (const object of listObjects(client, pathOf(resource, undefined), accept)) {
-        onObject?.(type, object);
+      for await (const object of listServed(client, definition, accept)) {
         list.push(sanitizer.sanitize(definition, object));
         nowMs = Math.max(nowMs, parseTime(object.metadata.creationTimestamp) || 0); // This clock may be behind.
         checkSize(objects);
@@ -53,7 +47,9 @@ export async function takeCopy(
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       const isForbidden = error.status.code === 403;
-      const fix = isForbidden ? `. ${exampleDisplayPath('rehearsal-role.yaml')} has the permissions` : '';
+      const fix = isForbidden
+        ? `. ${WHOLE_CLUSTER}: ${exampleDisplayPath('rehearsal-role.yaml')} has the permissions`
+        : '';
       if (!isForbidden || REQUIRED_TYPES.includes(type))
         throw new Error(`failed to list ${type}: ${error.message}${fix}`);
       unreadable.push(type);
@@ -62,10 +58,54 @@ export async function takeCopy(
   return { takenAt: formatTime(nowMs), isTroupe: gitVersion.includes('+troupe'), unreadable, objects };
 }
 
-async function* listObjects(client: ClusterClient, where: string, accept: string): AsyncGenerator<KubeObject> {
+/** Reads the whole objects that manifests name, by `type key`. Secrets and unreadable objects are left out. */
+export async function readOriginals(
+  client: ClusterClient,
+  manifests: readonly ApiObject[],
+  namespace: string,
+): Promise<Map<string, KubeObject>> {
+  const originals = new Map<string, KubeObject>();
+  for (const manifest of manifests) {
+    const [{ metadata }, definition] = [manifest, kindOfObject(manifest)];
+    if (!definition || definition.type === 'secrets') continue;
+    const where = pathOf(definition, metadata.namespace || namespace);
+    try {
+      for await (const object of listObjects(client, where, 'application/json', `metadata.name=${metadata.name}`))
+        originals.set(`${definition.type} ${keyOfObject(object)}`, object);
+    } catch (error) {
+      if (!(error instanceof ServerError && [400, 403, 404, 405].includes(error.status.code))) throw error;
+    }
+  }
+  return originals;
+}
+
+/** Older clusters serve admission policies in an earlier version, or not at all. */
+async function* listServed(
+  client: ClusterClient,
+  definition: KindDefinition,
+  accept: string,
+): AsyncGenerator<KubeObject> {
+  for (const version of [definition.version, 'v1beta1', 'v1alpha1'])
+    try {
+      yield* listObjects(client, pathOf({ ...definition, version }, undefined), accept);
+      return;
+    } catch (error) {
+      if (!(isAdmissionType(definition.type) && error instanceof ServerError && error.status.code === 404)) throw error;
+    }
+}
+
+async function* listObjects(
+  client: ClusterClient,
+  where: string,
+  accept: string,
+  fieldSelector?: string,
+): AsyncGenerator<KubeObject> {
   let next: string | undefined;
   do {
-    const page: Page = await client.json('GET', where, { accept, query: { limit: '500', continue: next } });
+    const page: Page = await client.json('GET', where, {
+      accept,
+      query: { limit: '500', continue: next, fieldSelector },
+    });
     yield* page.items ?? [];
     next = page.metadata.continue;
   } while (next);
