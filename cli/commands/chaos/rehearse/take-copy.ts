@@ -73,7 +73,7 @@ export async function readOriginals(
       for await (const object of listObjects(client, where, 'application/json', `metadata.name=${metadata.name}`))
         originals.set(`${definition.type} ${keyOfObject(object)}`, object);
     } catch (error) {
-      if (!(error instanceof ServerError && [400, 403, 404, 405].includes(error.status.code))) throw error;
+      if (!(error instanceof ServerError && [400, 403, 404, 405].includes(error.status.code ?? 0))) throw error;
     }
   }
   return originals;
