@@ -118,7 +118,7 @@ function describeShortage(run: Run, workload: Workload, { after, wanted }: Outco
     return ['no controller replaces it'];
   const describePod = (pod: Pod): string | undefined => {
     if (!pod.spec.nodeName)
-      return `a pod stays Pending: ${conditionOf(pod.status?.conditions, 'PodScheduled')?.message?.split('. preemption:')[0] ?? 'it is not scheduled'}`;
+      return `a pod stays Pending: ${conditionOf(pod.status?.conditions, 'PodScheduled')?.message?.split(/\. (?:preemption:|no new claims)/)[0] ?? 'it is not scheduled'}`;
     if (!run.state.isOnDeadNode(pod)) return run.kubelets!.findObstacle(pod);
     if (after >= wanted || isPerNode(workload)) return undefined;
     if (!pod.metadata.deletionTimestamp)

@@ -108,7 +108,7 @@ test.serial('a rehearsal only lists, never requests Secrets, and finds no harm i
   const client = await ClusterClient.connect({ kubeconfig: file('reader') });
   await client.get('/api/v1/namespaces/last/pods').finally(() => client.close());
   await waitFor(() => readLog().includes('/last/pods'));
-  t.deepEqual(new Set(readLog().match(/(?<="verb":")\w+/g)), new Set(['get', 'list']));
+  t.deepEqual(new Set(readLog().match(/(?<="verb":")\w+/g)), new Set(['list']));
   t.notRegex(readLog(), /secrets/);
 });
 
@@ -165,7 +165,7 @@ test.serial('a copy has the time of the given clock, and finds policies in an ol
   const json = client.json.bind(client);
   client.json = (method, where, call) =>
     where.endsWith(`/v1beta1/${policies}`)
-      ? Promise.resolve({ metadata: {}, items: [{ metadata: { name: 'a' } }] } as never)
+      ? Promise.resolve({ metadata: {}, items: [{ metadata: { name: 'a', creationTimestamp: '' } }] } as never)
       : json(method, /admissionpolicies$|^\/apis?$/.test(where) ? '/apis/absent/v1/things' : where, call);
   const { takenAt, objects } = await takeCopy(client, clock).finally(() => client.close());
   t.deepEqual([takenAt, objects[`${policies}.admissionregistration.k8s.io`]!.length], ['2999-01-01T00:00:00Z', 1]);

@@ -142,7 +142,7 @@ test.serial('a drain respects the volume limits of the other nodes', async (t) =
     cluster.run(`db${i}`, [i], { pod: mounting(`db${i}`) });
     for (const object of aVolume(`db${i}`, { csi: { driver: 'example.com' } })) cluster.add(object);
   }
-  t.regex(await drain(cluster), /stays down.*max volume count/);
+  t.regex(await drain(cluster), /stays down.*max volume count(?!.*preemption)/);
 });
 
 test.serial('weakest doubts a workload that an unsimulated one may preempt, and its page has no green', async (t) => {

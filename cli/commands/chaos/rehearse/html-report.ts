@@ -65,7 +65,8 @@ function renderFindings(findings: readonly Finding[]): string {
   });
   const harmed = findings.filter((finding) => verdictOf(finding) === 'harm').length;
   return `<h2>Findings: ${harmed} with harm, ${findings.length - harmed} unknown</h2>
-<p>Each timeline counts ready pods: ${tag('safe', 'all')} ${tag('fewer', 'fewer')} ${tag('harm', 'none')}</p>
+<p>Each timeline counts ready pods: ${tag('safe', 'all')} ${tag('fewer', 'fewer')} ${tag('harm', 'none')}
+${tag('unknown', 'unknown')}</p>
 ${articles.join('\n')}`;
 }
 
