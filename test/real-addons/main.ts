@@ -57,7 +57,9 @@ async function reviewAuditLog(lab: AddonLab, addons: readonly Addon[]): Promise<
   // The scenarios check kubectl's errors themselves.
   // After the power failure, the API returns 503 until a host has reloaded the resource type.
   const recovering = / 503 .*: the store was restarted or restored/;
-  const expected = [/^kubectl\b/, recovering, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
+  // Programs look for the headers of API Priority and Fairness there. Kubernetes' default roles refuse it too.
+  const ping = / 403 head \/livez\/ping:/;
+  const expected = [/^kubectl\b/, recovering, ping, ...addons.flatMap(({ expectedErrors = [] }) => expectedErrors)];
   progress.print('Errors in the audit log, by User-Agent:');
   for (const { line, count, lastMessage, isRoutine } of await readAuditErrors(lab.auditLog)) {
     const isExpected = isRoutine || expected.some((pattern) => pattern.test(`${line}: ${lastMessage}`));

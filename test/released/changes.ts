@@ -84,6 +84,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     change: /^ClusterRole troupe:volume-backup-(reader|user) created$/,
   },
   { by: 'edit and admin may inject faults into pods', change: /^ClusterRole troupe:pod-fault-user created$/ },
+  { by: 'a FlowSchema says whether its level exists', change: /^FlowSchema \S+ status\.conditions$/ },
   { by: 'a node says which features it has', change: /^Node \S+ status\.declaredFeatures(\.\d)?$/ },
   {
     by: 'what access rules would refuse is told before they act',

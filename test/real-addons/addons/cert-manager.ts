@@ -11,8 +11,6 @@ const IMAGE = 'troupe.test/cert-manager:1';
 const API = 'cert-manager.io/v1';
 
 export const scenario: AddonScenario = {
-  // It only looks for the headers of API Priority and Fairness. Kubernetes' default roles do not allow the path either.
-  expectedErrors: [/^cert-manager 403 head \/livez\/ping/],
   async obtain(progress) {
     const link = { link: '/controller' };
     const files = {
