@@ -29,6 +29,7 @@ export function hostsOf(draft: IngressDraft, ingresses: readonly OwnIngress[], p
   for (const ingress of mains) addPaths(draft, hosts, ingress, policies);
   for (const ingress of ingresses) if (ingress.settings.canary) addCanary(draft, hosts, ingress, policies);
   addDefaultBackends(draft, hosts, mains, policies);
+  for (const ingress of mains) addHostRedirects(draft, hosts, ingress, policies);
   const all = Array.from(hosts, ([name, paths]): VirtualHost => {
     const scope = policies.of(name).clientCertificate?.scope;
     return {
@@ -132,6 +133,22 @@ function addDefaultBackends(
   for (const ingress of candidates) for (const host of hostNamesOf(ingress)) add(ingress, host);
   const catchAll = candidates.find(({ rules }) => !rules) ?? candidates[0];
   if (catchAll) add(catchAll, '');
+}
+
+/** A redirect needs no backend, so it also applies to a host without paths, for the requests that nothing else serves. */
+function addHostRedirects(
+  draft: IngressDraft,
+  hosts: Map<string, HostRules>,
+  ingress: OwnIngress,
+  policies: HostPolicies,
+): void {
+  if (!ingress.settings.route.redirect || ingress.defaultBackend) return;
+  for (const [index, { host = '', http }] of (ingress.rules ?? []).entries()) {
+    const paths = hosts.get(host);
+    if (http || !host || !paths) continue;
+    const context = { ingress, host, policies, id: `${idOf(ingress)}.${index}.0`, path: ROOT, written: { path: '/' } };
+    addRule(draft, paths, host, ingress, { path: ROOT, rules: [ruleOf(draft, context, {})] });
+  }
 }
 
 /** Redirects `www.a.example` to `a.example`, or the reverse, unless an Ingress serves that name. */

@@ -68,3 +68,19 @@ proxyTest('upstream-vhost expands variables, and timeouts of 0 and of many years
   t.is(echoOf(await ask()).headers['host'], 'web.shop.svc:http');
   t.like(echoOf(await ask('/blue/x')).headers, { host: 'blue.a.example', 'x-forwarded-prefix': '/p' });
 });
+
+proxyTest('a host without paths is redirected, except where another Ingress serves it', async (t) => {
+  const spec = { rules: [{ host: 'old.example' }, { host: 'taken.example' }] };
+  const { ask, warnings } = await serveSite(t, {
+    ingresses: [
+      { spec, annotations: moved('https://new.example$request_uri') },
+      { host: 'old.example', path: '/kept' },
+      { host: 'taken.example', path: '/' },
+    ],
+  });
+  t.like(await ask('/a', { host: 'old.example' }), { status: 301, headers: { location: 'https://new.example/a' } });
+  t.like(await ask('/kept', { host: 'old.example' }), { status: 200 });
+  t.like(await ask('/a', { host: 'taken.example' }), { status: 200 });
+  t.like(await ask('/a', { host: 'other.example' }), { status: 404 });
+  t.regex(JSON.stringify(warnings), /taken.example\/ is already served/);
+});
