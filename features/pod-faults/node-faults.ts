@@ -3,7 +3,7 @@ import type { BusStream } from '../../bus/stream.js';
 import { dialFirst, forward } from '../../node-agent/containers/forward.js';
 import type { ActiveFaults, AgentView } from '../../node-agent/node/agent-features.js';
 import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
-import type { Timer } from '../../runtime/process/clock.js';
+import { sleep, type Timer } from '../../runtime/process/clock.js';
 import type { PodFault, PodFaultQuery, PodFaultResult } from '../../schemas/chaos/pod-faults-api.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 
@@ -32,6 +32,9 @@ interface TrackedFault {
 const FAULTS_PER_POD_MAX = 16;
 /** How long after a fault's expiry its client can still learn whether it was interrupted. */
 const RETENTION_MS = 60_000;
+/** How long a freeze waits for containers that are starting or stopping. The gateway waits longer. */
+const SETTLE_MS_MAX = 15_000;
+const SETTLE_POLL_MS = 100;
 
 export class NodeFaults implements ActiveFaults {
   /** By the pod's UID and the fault's ID. */
@@ -66,6 +69,13 @@ export class NodeFaults implements ActiveFaults {
     return this.#isActive(({ worker, fault }) => fault.action === 'freeze' && worker.runningIds.includes(containerId));
   }
 
+  defersStarts(uid: string): boolean {
+    return [...this.#faults.values()].some(
+      ({ worker, fault, injection }) =>
+        worker.uid === uid && fault.action === 'freeze' && (injection?.isActive() ?? true),
+    );
+  }
+
   portForward(target: PodWorker, port: number, stream: BusStream): Promise<void> | undefined {
     if (!this.#isActive(({ worker, fault }) => fault.action !== 'freeze' && worker === target)) return undefined;
     return dialFirst(target.sandbox?.ips ?? [], port, this.agent.clock).then((socket) => forward(socket, stream));
@@ -83,7 +93,7 @@ export class NodeFaults implements ActiveFaults {
     if ([...this.#faults.values()].filter((one) => one.worker === worker).length >= FAULTS_PER_POD_MAX)
       throw new Error(`the pod already has ${FAULTS_PER_POD_MAX} faults`);
     const cleanup = this.agent.clock.after(fault.forMs + RETENTION_MS, () => void this.#end(key, tracked));
-    const tracked: TrackedFault = { worker, fault, cleanup, started: this.injector.inject(worker, id, fault) };
+    const tracked: TrackedFault = { worker, fault, cleanup, started: this.#inject(worker, id, fault) };
     this.#faults.set(key, tracked);
     try {
       tracked.injection = await tracked.started;
@@ -92,6 +102,16 @@ export class NodeFaults implements ActiveFaults {
       throw error;
     }
     this.agent.event(worker.pod, 'Warning', 'FaultInjected', `Chaos fault ${fault.action} for ${fault.forMs / 1_000}s`);
+  }
+
+  async #inject(worker: PodWorker, id: string, fault: PodFault): Promise<Injection> {
+    const { clock } = this.agent;
+    const deadlineMs = clock.monotonic() + SETTLE_MS_MAX;
+    while (fault.action === 'freeze' && worker.isStartingOrStopping) {
+      if (clock.monotonic() >= deadlineMs) throw new Error('a container of the pod is still starting or stopping');
+      await sleep(clock, SETTLE_POLL_MS);
+    }
+    return this.injector.inject(worker, id, fault);
   }
 
   /** Never rejects. */

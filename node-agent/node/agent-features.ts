@@ -63,6 +63,8 @@ export interface ActiveFaults {
   /** Called before anything of a pod is stopped, because frozen processes do not handle signals. Idempotent. */
   thaw(uid: string): void;
   isFrozen(containerId: string): boolean;
+  /** Whether the pod is frozen or about to be. A start would hang, and hold a slot of the runtime that others need. */
+  defersStarts(uid: string): boolean;
   /** Takes over for a pod with a network fault, which the runtime would bypass by falling back to `localhost`. */
   portForward(worker: PodWorker, port: number, stream: BusStream): Promise<void> | undefined;
   stop(): Promise<void>;

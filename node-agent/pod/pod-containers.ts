@@ -12,7 +12,14 @@ import { ContainerConfigError } from './environment.js';
 import { goDuration } from '../../schemas/go/format-duration.js';
 import { type Handler, hookFailure, runHook } from './hooks.js';
 import { withHealthcheck } from './healthcheck-label.js';
-import { containerNamed, type ContainerKind, graceSecondsOf, podText, allContainerStatuses } from './pod-facts.js';
+import {
+  containerNamed,
+  type ContainerKind,
+  graceSecondsOf,
+  namesOfContainers,
+  podText,
+  allContainerStatuses,
+} from './pod-facts.js';
 import { currentOf, type KillDecision, killForFailedProbe } from './pod-observation.js';
 import { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
@@ -89,6 +96,15 @@ export class PodContainers {
     return this.#pulling.size;
   }
 
+  get defersStarts(): boolean {
+    return this.services.faults?.active()?.defersStarts(this.#host.pod.metadata.uid) === true;
+  }
+
+  get isStartingOrStopping(): boolean {
+    const isBusy = (name: string) => this.#tasks.isBusy(`container ${name}`) && !this.#pulling.has(name);
+    return namesOfContainers(this.#host.pod).some(isBusy);
+  }
+
   /** Called when the pod starts terminating. Only readiness probes continue, and postStart hooks are aborted. */
   terminate(): void {
     this.#probes.terminate();
@@ -130,7 +146,7 @@ export class PodContainers {
     const { volumePaths } = this.record;
     const wanted = () => {
       this.#pulling.delete(name);
-      return !this.#host.terminating && !this.#host.closed && !this.record.isPaused;
+      return !this.#host.terminating && !this.#host.closed && !this.record.isPaused && !this.defersStarts;
     };
     const order: StartRequest = {
       pod: this.#host.pod,

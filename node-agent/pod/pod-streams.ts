@@ -61,6 +61,9 @@ async function serve(
     await runtime.attach(id, { ...open, onAttached: held?.release }, stream);
     return writeStatus(stream, 0);
   }
+  // The command would hang, block the container's logs in Docker, and still run after the thaw.
+  if (faults?.isFrozen(id))
+    throw new BadRequestError(`cannot exec into pod ${open.pod}: a chaos fault has frozen it; retry when that ends`);
   const settings = open.allowsSettings ? readExecSettings(open.command) : undefined;
   await writeStatus(
     stream,

@@ -35,6 +35,9 @@ import { PodStandby } from './pod-standby.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { StackLifecycle } from './stack-lifecycle.js';
 
+/** How often a frozen pod with a container to start checks whether it has been thawed. */
+const THAW_POLL_MS = 500;
+
 export class PodWorker {
   readonly uid: string;
   /** The same for all steps and tasks, so that an endless chain of short ones adds up. */
@@ -121,6 +124,11 @@ export class PodWorker {
 
   get probeCounts(): Iterable<ProbeCount> {
     return this.#containers.probeCounts;
+  }
+
+  /** Whether a container is being started or stopped. An image pull does not count. */
+  get isStartingOrStopping(): boolean {
+    return this.#containers.isStartingOrStopping;
   }
 
   /** For a pod that is about to be frozen. Call the returned function once to resume them. */
@@ -333,7 +341,11 @@ export class PodWorker {
   }
 
   #run(actions: readonly PodAction[]): void {
-    for (const action of actions) this.#tasks.tryRun(keyOfAction(action), () => this.#measure(action));
+    for (const action of actions) {
+      if ((action.kind === 'start' || action.kind === 'createSandbox') && this.#containers.defersStarts)
+        this.#tasks.wakeAt(this.#services.clock.monotonic() + THAW_POLL_MS);
+      else this.#tasks.tryRun(keyOfAction(action), () => this.#measure(action));
+    }
   }
 
   #reportResize(): void {

@@ -5,10 +5,10 @@ import { copyImages } from '../../tools/lab/images.js';
 import { selectParts } from '../checks/parts.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { FaultLab, IMAGE } from './fault-lab.js';
-import { effects, expiry, lifecycle } from './scenarios.js';
+import { debugging, effects, expiry, lifecycle } from './scenarios.js';
 import { tutorial } from './tutorial.js';
 
-const parts: Record<string, (lab: FaultLab) => Promise<void>> = { tutorial, effects, lifecycle, expiry };
+const parts: Record<string, (lab: FaultLab) => Promise<void>> = { tutorial, effects, lifecycle, debugging, expiry };
 const names = selectParts(Object.keys(parts), process.argv.slice(2));
 
 await checkInLab(

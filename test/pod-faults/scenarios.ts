@@ -1,9 +1,10 @@
 /** What the faults promise. The namespace `other` has pods with the same names and labels as the targets. */
 import assert from 'node:assert/strict';
+import { availableParallelism } from 'node:os';
 import type { Pod } from '../../schemas/meta/object.js';
 import { waitFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
-import { assertExit, type FaultLab } from './fault-lab.js';
+import { assertExit, type FaultLab, IMAGE } from './fault-lab.js';
 
 const PINGS = 60;
 
@@ -56,6 +57,35 @@ export async function lifecycle(lab: FaultLab): Promise<void> {
   command.child.kill('SIGINT');
   await assertExit(command, 130, /INTERRUPTED/);
   await lab.k.ok('delete pods -l app=probed');
+}
+
+/** Adds as many debug containers to frozen pods as an agent lets Docker start at a time. */
+export async function debugging(lab: FaultLab): Promise<void> {
+  const ephemeralContainers = Array.from({ length: Math.max(4, availableParallelism()) }, (_, index) => ({
+    name: `debug-${index}`,
+    image: IMAGE,
+    command: ['true'],
+  }));
+  const patch = JSON.stringify({ spec: { ephemeralContainers } });
+  const pods = await lab.deploy('default', 'debugged');
+  const command = await lab.inject('freeze pods app=debugged --for 10m');
+  for (const { name } of pods.map(({ metadata }) => metadata)) {
+    await assertExit(lab.shell(`kubectl exec ${name} -- true 2>&1`), 1, /has frozen it/);
+    await lab.k.ok(`logs ${name}`);
+    await assertExit(
+      lab.shell(`kubectl patch pod ${name} --subresource ephemeralcontainers -p '${patch}'`),
+      0,
+      /patched/,
+    );
+  }
+  assert.equal(await lab.countServing(await lab.deploy('other', 'debugged')), 2, 'the other namespace starts pods');
+  assert.equal(await lab.countServing(pods), 0, 'the pods stay frozen');
+  command.child.kill('SIGINT');
+  await assertExit(command, 130, /INTERRUPTED/);
+  for (const index of ephemeralContainers.keys()) {
+    const reason = `{.status.ephemeralContainerStatuses[${index}].state.terminated.reason}`;
+    await lab.k.ok(`wait --for=jsonpath=${reason}=Completed pods -l app=debugged`);
+  }
 }
 
 /** Prints the PIDs of the machine's agent, of the loop that restarts it, and of the freezers. */

@@ -23,7 +23,7 @@ function setUp() {
   );
   const workers = pods.map((pod) => {
     const { uid } = pod.metadata;
-    return { pod, uid, sandbox: { running: true }, runningIds: [uid], terminating: false };
+    return { pod, uid, sandbox: { running: true }, runningIds: [uid], terminating: false, isStartingOrStopping: false };
   });
   const kernel = new Map<string, string>();
   const injector: Injector = {
@@ -134,4 +134,21 @@ test("a node accepts a retry, bounds a pod's faults, and removes abandoned ones"
   await pass(61_000);
   t.deepEqual(inForce(), []);
   await t.notThrowsAsync(start(16));
+});
+
+test('a freeze defers starts in its own pod, and waits a limited time for those that have begun', async (t) => {
+  const { workers, node, inject, pass, inForce } = setUp();
+  const deferring = () => workers.map(({ uid }) => uid).filter((uid) => node.faults.defersStarts(uid));
+  for (const worker of workers) worker.isStartingOrStopping = true;
+  await inject('isolate pod db --for 1m');
+  const accepted = inject('freeze pod web-0 --for 1m');
+  const refused = t.throwsAsync(inject('freeze pod web-1 --for 1m'), { message: /still starting or stopping/ });
+  await settle();
+  t.deepEqual([inForce(), deferring()], [['isolate db'], ['web-0', 'web-1']]);
+  workers[0]!.isStartingOrStopping = false;
+  await pass(16_000);
+  await Promise.all([accepted, refused]);
+  t.deepEqual([inForce(), deferring()], [['isolate db', 'freeze web-0'], ['web-0']]);
+  await pass(60_000);
+  t.deepEqual(deferring(), []);
 });
