@@ -52,6 +52,7 @@ export class NodeFaults implements ActiveFaults {
     if (fault) {
       if (!worker?.sandbox?.running || worker.terminating) throw new Error('the pod is not running');
       if (known && !deepEqual(known.fault, fault)) throw new Error(`the pod has another fault with the id ${id}`);
+      if (known?.injection?.isActive() === false) throw new Error(`the fault ${id} has ended: use another id`);
       await (known ? known.started : this.#start(key, worker, id, fault));
       return {};
     }

@@ -152,3 +152,12 @@ test('a freeze defers starts in its own pod, and waits a limited time for those 
   await pass(60_000);
   t.deepEqual(deferring(), []);
 });
+
+test('repeating the request for a fault that has ended does not report it as in force', async (t) => {
+  const { faults } = setUp().node;
+  const start = () => faults.handle({ uid: 'db', id: 'a', fault: { action: 'freeze', forMs: 1_000 } });
+  await start();
+  faults.thaw('db');
+  await settle();
+  await t.throwsAsync(start(), { message: /has ended/ });
+});
