@@ -66,7 +66,9 @@ export function parsePlan(file: Uint8Array | string): Plan {
   const stepsMs = steps.reduce((sum, { afterMs }) => sum + afterMs, 0);
   if (plan['for'] === undefined && rates.length > 0)
     throw new ChaosError('a plan with rates needs a duration, e.g. for: 2m');
-  const defaultMs = steadyState ? lastFaultEndMs(steps) + observeMs : stepsMs;
+  const hasPodFault = steps.some((step) => step.action.kind === 'pod');
+  const faultsMs = steadyState || hasPodFault ? lastFaultEndMs(steps) : stepsMs;
+  const defaultMs = faultsMs + (steadyState ? observeMs : 0);
   const forMs = plan['for'] === undefined ? defaultMs : duration(plan['for'], 'for', limits.forMsMax);
   if (stepsMs > forMs) throw new ChaosError(`the steps take longer (${stepsMs / 1_000} s) than the plan`);
   if (plan['name'] !== undefined && !steadyState) throw new ChaosError('name applies only to a plan with steadyState');

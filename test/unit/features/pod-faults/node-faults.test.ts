@@ -1,6 +1,7 @@
 /** The command's and the node's bookkeeping of faults, connected directly, with a fake kernel. */
 import test from 'ava';
 import { actionText, parseAction, type TimedPodFault } from '../../../../cli/commands/chaos/actions.js';
+import { parsePlan } from '../../../../cli/commands/chaos/plan.js';
 import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { type Injector, NodeFaults } from '../../../../features/pod-faults/node-faults.js';
@@ -160,4 +161,8 @@ test('repeating the request for a fault that has ended does not report it as in 
   faults.thaw('db');
   await settle();
   await t.throwsAsync(start(), { message: /has ended/ });
+});
+
+test('a plan without a steady state lasts until its pod faults have ended', (t) => {
+  t.is(parsePlan('steps: [{ after: 1s, do: freeze pod db --for 20s }, { do: kill pod web }]').forMs, 21_000);
 });
