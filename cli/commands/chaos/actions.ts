@@ -157,6 +157,8 @@ function split(line: string): { words: string[]; flags: Map<string, string> } {
   for (let i = 0; i < tokens.length; i++) {
     const match = /^--([a-z]+)(?:=(.*))?$/.exec(tokens[i]!);
     if (!match) words.push(tokens[i]!);
+    else if (match[1] === 'node' && flags.has('node'))
+      throw new ChaosError(`${quoted(line)}: --node is repeated; write --node m1,m2`);
     else flags.set(match[1]!, match[2] ?? tokens[++i] ?? '');
   }
   return { words, flags };

@@ -49,7 +49,10 @@ export class PodFaults {
     const names = pods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
     const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : '';
     const [target, name] = [names.length > 1 ? 'pods' : 'pod', names.slice(0, namesShownMax).join(', ') + more];
-    return { target, name, messages: [`applied to ${names.join(', ')}`] };
+    const listed = action.what === 'pods' && action.node?.includes(',') ? action.node.split(',') : [];
+    const unused = listed.filter((node) => !pods.some(({ spec }) => spec.nodeName === node));
+    const notes = unused.map((node) => `no pod matches on node ${node}`);
+    return { target, name, messages: [`applied to ${names.join(', ')}`, ...notes] };
   }
 
   /** Never rejects. */

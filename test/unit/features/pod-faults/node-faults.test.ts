@@ -66,6 +66,7 @@ test('a fault is formatted as it is parsed, and an invalid one is refused', (t) 
     'freeze pod a --for 11m': /at most 10 minutes/,
     'isolate pod a --rate 1 --for 5s': /has no --rate/,
     'isolate pod a --for 5s --node': /--node takes/,
+    'isolate pod a --for 5s --node m1 --node m2': /--node is repeated/,
     'drop-packets pod a --for 5s': /--rate must be/,
     'drop-packets pod a --rate 0 --for 5s': /--rate must be/,
   }))
@@ -78,6 +79,8 @@ test('a fault strikes one match, all matches, or those of some nodes, and never 
   t.is(await struck('pods *'), 'shop/web-0, shop/web-1, shop/web-2 and 1 more');
   t.is(await struck('pods web-* --node *'), 'shop/web-0, shop/web-1');
   t.is(await struck('pods web-* --node n0,n2'), 'shop/web-2');
+  const { messages } = await setUp().inject('isolate pods web-* --node n2,typo --for 5s');
+  t.deepEqual(messages, ['applied to shop/web-2', 'no pod matches on node typo']);
   for (const selection of ['pods cache', 'pods db --node n1', 'pods db --node n1,n2'])
     await t.throwsAsync(struck(selection), { message: /^no .* matches/ });
 });
