@@ -11,10 +11,14 @@ import { selectPods } from './select-pods.js';
 /** All pods of a fault are requested at once, so that it begins at the same time. */
 const podsMax = 100;
 const namesShownMax = 3;
+/** A step begins late if the one before it was slow, so freezes that are planned back to back can overlap. */
+const overlapMsMax = 1_000;
 
 interface Injected {
   readonly uid: string;
   readonly isOutage: boolean;
+  /** Only a freeze has one. It leaves out the time that the injection took. */
+  readonly plannedThawMs: number | undefined;
   /** Idempotent. Never rejects. */
   end(): Promise<void>;
 }
@@ -65,6 +69,9 @@ export class PodFaults {
     const query = { namespace, pod: name, uid, id: randomUUID() };
     const remove = () => this.client.json<PodFaultResult>('DELETE', POD_FAULTS_PATH, { query });
     const settings = { action: fault.action, forMs: String(fault.forMs), rate: fault.rate?.toString() };
+    const [isFreeze, nowMs] = [fault.action === 'freeze', this.clock.monotonic()];
+    for (const one of isFreeze ? [...this.#injected] : [])
+      if (one.uid === uid && (one.plannedThawMs ?? Infinity) < nowMs + overlapMsMax) await one.end();
     try {
       await this.client.json('POST', POD_FAULTS_PATH, { query: { ...query, ...settings } });
     } catch (error) {
@@ -83,7 +90,12 @@ export class PodFaults {
       if (interruption !== undefined) onInterrupted(`pod ${name}: ${interruption}`);
     };
     let ended: Promise<void> | undefined;
-    const injected: Injected = { uid, isOutage: (fault.rate ?? 1) === 1, end: () => (ended ??= end()) };
+    const injected: Injected = {
+      uid,
+      isOutage: (fault.rate ?? 1) === 1,
+      plannedThawMs: isFreeze ? nowMs + fault.forMs : undefined,
+      end: () => (ended ??= end()),
+    };
     const timer = this.clock.after(fault.forMs, () => void injected.end());
     this.#injected.add(injected);
   }

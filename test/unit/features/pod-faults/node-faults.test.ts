@@ -29,6 +29,7 @@ function setUp() {
   const kernel = new Map<string, string>();
   const injector: Injector = {
     async inject({ uid }, id, { action }) {
+      if (action === 'freeze' && [...kernel.values()].includes(`freeze ${uid}`)) throw new Error('already frozen');
       kernel.set(id, `${action} ${uid}`);
       return { isActive: () => kernel.has(id), end: async () => ({ interruption: void kernel.delete(id) }) };
     },
@@ -168,4 +169,14 @@ test('repeating the request for a fault that has ended does not report it as in 
 
 test('a plan without a steady state lasts until its pod faults have ended', (t) => {
   t.is(parsePlan('steps: [{ after: 1s, do: freeze pod db --for 20s }, { do: kill pod web }]').forMs, 21_000);
+});
+
+test('a freeze can follow directly on another, but cannot overlap it', async (t) => {
+  const { inject, pass, inForce, interruptions } = setUp();
+  await inject('freeze pod db --for 5s');
+  await t.throwsAsync(inject('freeze pod db --for 5s'), { message: /already frozen/ });
+  await pass(4_900);
+  await inject('freeze pod db --for 5s');
+  await pass(4_900);
+  t.deepEqual([inForce(), interruptions], [['freeze db'], []]);
 });
