@@ -16,7 +16,7 @@ const overlapMsMax = 1_000;
 
 interface Injected {
   readonly uid: string;
-  readonly isOutage: boolean;
+  isOutage(current: Pod): boolean;
   /** Only a freeze has one. It leaves out the time that the injection took. */
   readonly plannedThawMs: number | undefined;
   /** Idempotent. Never rejects. */
@@ -37,8 +37,8 @@ export class PodFaults {
   }
 
   /** Whether this run has isolated or frozen the pod. Without a probe, its status would not show that. */
-  readonly isDown = ({ metadata }: Pod): boolean =>
-    [...this.#injected].some(({ uid, isOutage }) => isOutage && uid === metadata.uid);
+  readonly isDown = (pod: Pod): boolean =>
+    [...this.#injected].some((one) => one.uid === pod.metadata.uid && one.isOutage(pod));
 
   /** Rejects if any pod did not get the fault. Call `endAll` even then. */
   async inject(
@@ -92,7 +92,7 @@ export class PodFaults {
     let ended: Promise<void> | undefined;
     const injected: Injected = {
       uid,
-      isOutage: (fault.rate ?? 1) === 1,
+      isOutage: (current) => (isFreeze ? !hasRestarted(pod, current) : (fault.rate ?? 1) === 1),
       plannedThawMs: isFreeze ? nowMs + fault.forMs : undefined,
       end: () => (ended ??= end()),
     };
@@ -100,6 +100,18 @@ export class PodFaults {
     this.#injected.add(injected);
   }
 }
+
+const containersOf = ({ status }: Pod) => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];
+
+/** The restart of a running container ends a freeze. Another container may have started just before the freeze. */
+const hasRestarted = (before: Pod, current: Pod): boolean =>
+  containersOf(before).some(
+    ({ name, ready, restartCount }) =>
+      ready && containersOf(current).some((one) => one.name === name && one.restartCount > restartCount),
+  );
 
 const isPodGone = (error: unknown): boolean =>
   error instanceof ServerError && error.status.code === 404 && error.status.details?.kind === 'pods';

@@ -180,3 +180,16 @@ test('a freeze can follow directly on another, but cannot overlap it', async (t)
   await pass(4_900);
   t.deepEqual([inForce(), interruptions], [['freeze db'], []]);
 });
+
+test('a frozen pod counts as up again once a probe has restarted it, but an isolated one does not', async (t) => {
+  const { pods, command, inject } = setUp();
+  const withStatus = (pod: Pod, ready: boolean, restartCount: number) =>
+    ({ ...pod, status: { containerStatuses: [{ name: 'main', ready, restartCount }] } }) as unknown as Pod;
+  for (const [index, pod] of pods.entries()) pods[index] = withStatus(pod, index > 0, 1);
+  for (const fault of ['freeze pods web-*', 'isolate pod db']) await inject(`${fault} --for 1m`);
+  t.true(pods.every(command.isDown));
+  t.deepEqual(
+    pods.map((pod) => command.isDown(withStatus(pod, true, 2))),
+    [true, false, false, true],
+  );
+});
