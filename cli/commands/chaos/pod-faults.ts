@@ -11,10 +11,14 @@ import { selectPods } from './select-pods.js';
 /** All pods of a fault are requested at once, so that it begins at the same time. */
 const podsMax = 100;
 const namesShownMax = 3;
+/** A step begins late if the one before it was slow, so freezes that are planned back to back can overlap. */
+const overlapMsMax = 1_000;
 
 interface Injected {
   readonly uid: string;
-  readonly isOutage: boolean;
+  isOutage(current: Pod): boolean;
+  /** Only a freeze has one. It leaves out the time that the injection took. */
+  readonly plannedThawMs: number | undefined;
   /** Idempotent. Never rejects. */
   end(): Promise<void>;
 }
@@ -33,8 +37,8 @@ export class PodFaults {
   }
 
   /** Whether this run has isolated or frozen the pod. Without a probe, its status would not show that. */
-  readonly isDown = ({ metadata }: Pod): boolean =>
-    [...this.#injected].some(({ uid, isOutage }) => isOutage && uid === metadata.uid);
+  readonly isDown = (pod: Pod): boolean =>
+    [...this.#injected].some((one) => one.uid === pod.metadata.uid && one.isOutage(pod));
 
   /** Rejects if any pod did not get the fault. Call `endAll` even then. */
   async inject(
@@ -49,7 +53,10 @@ export class PodFaults {
     const names = pods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
     const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : '';
     const [target, name] = [names.length > 1 ? 'pods' : 'pod', names.slice(0, namesShownMax).join(', ') + more];
-    return { target, name, messages: [`applied to ${names.join(', ')}`] };
+    const listed = action.what === 'pods' && action.node?.includes(',') ? action.node.split(',') : [];
+    const unused = listed.filter((node) => !pods.some(({ spec }) => spec.nodeName === node));
+    const notes = unused.map((node) => `no pod matches on node ${node}`);
+    return { target, name, messages: [`applied to ${names.join(', ')}`, ...notes] };
   }
 
   /** Never rejects. */
@@ -62,6 +69,9 @@ export class PodFaults {
     const query = { namespace, pod: name, uid, id: randomUUID() };
     const remove = () => this.client.json<PodFaultResult>('DELETE', POD_FAULTS_PATH, { query });
     const settings = { action: fault.action, forMs: String(fault.forMs), rate: fault.rate?.toString() };
+    const [isFreeze, nowMs] = [fault.action === 'freeze', this.clock.monotonic()];
+    for (const one of isFreeze ? [...this.#injected] : [])
+      if (one.uid === uid && (one.plannedThawMs ?? Infinity) < nowMs + overlapMsMax) await one.end();
     try {
       await this.client.json('POST', POD_FAULTS_PATH, { query: { ...query, ...settings } });
     } catch (error) {
@@ -80,11 +90,28 @@ export class PodFaults {
       if (interruption !== undefined) onInterrupted(`pod ${name}: ${interruption}`);
     };
     let ended: Promise<void> | undefined;
-    const injected: Injected = { uid, isOutage: (fault.rate ?? 1) === 1, end: () => (ended ??= end()) };
+    const injected: Injected = {
+      uid,
+      isOutage: (current) => (isFreeze ? !hasRestarted(pod, current) : (fault.rate ?? 1) === 1),
+      plannedThawMs: isFreeze ? nowMs + fault.forMs : undefined,
+      end: () => (ended ??= end()),
+    };
     const timer = this.clock.after(fault.forMs, () => void injected.end());
     this.#injected.add(injected);
   }
 }
+
+const containersOf = ({ status }: Pod) => [
+  ...(status?.initContainerStatuses ?? []),
+  ...(status?.containerStatuses ?? []),
+];
+
+/** The restart of a running container ends a freeze. Another container may have started just before the freeze. */
+const hasRestarted = (before: Pod, current: Pod): boolean =>
+  containersOf(before).some(
+    ({ name, ready, restartCount }) =>
+      ready && containersOf(current).some((one) => one.name === name && one.restartCount > restartCount),
+  );
 
 const isPodGone = (error: unknown): boolean =>
   error instanceof ServerError && error.status.code === 404 && error.status.details?.kind === 'pods';

@@ -1,6 +1,7 @@
 /** The command's and the node's bookkeeping of faults, connected directly, with a fake kernel. */
 import test from 'ava';
 import { actionText, parseAction, type TimedPodFault } from '../../../../cli/commands/chaos/actions.js';
+import { parsePlan } from '../../../../cli/commands/chaos/plan.js';
 import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { type Injector, NodeFaults } from '../../../../features/pod-faults/node-faults.js';
@@ -23,11 +24,12 @@ function setUp() {
   );
   const workers = pods.map((pod) => {
     const { uid } = pod.metadata;
-    return { pod, uid, sandbox: { running: true }, runningIds: [uid], terminating: false };
+    return { pod, uid, sandbox: { running: true }, runningIds: [uid], terminating: false, isStartingOrStopping: false };
   });
   const kernel = new Map<string, string>();
   const injector: Injector = {
     async inject({ uid }, id, { action }) {
+      if (action === 'freeze' && [...kernel.values()].includes(`freeze ${uid}`)) throw new Error('already frozen');
       kernel.set(id, `${action} ${uid}`);
       return { isActive: () => kernel.has(id), end: async () => ({ interruption: void kernel.delete(id) }) };
     },
@@ -65,6 +67,7 @@ test('a fault is formatted as it is parsed, and an invalid one is refused', (t) 
     'freeze pod a --for 11m': /at most 10 minutes/,
     'isolate pod a --rate 1 --for 5s': /has no --rate/,
     'isolate pod a --for 5s --node': /--node takes/,
+    'isolate pod a --for 5s --node m1 --node m2': /--node is repeated/,
     'drop-packets pod a --for 5s': /--rate must be/,
     'drop-packets pod a --rate 0 --for 5s': /--rate must be/,
   }))
@@ -77,6 +80,8 @@ test('a fault strikes one match, all matches, or those of some nodes, and never 
   t.is(await struck('pods *'), 'shop/web-0, shop/web-1, shop/web-2 and 1 more');
   t.is(await struck('pods web-* --node *'), 'shop/web-0, shop/web-1');
   t.is(await struck('pods web-* --node n0,n2'), 'shop/web-2');
+  const { messages } = await setUp().inject('isolate pods web-* --node n2,typo --for 5s');
+  t.deepEqual(messages, ['applied to shop/web-2', 'no pod matches on node typo']);
   for (const selection of ['pods cache', 'pods db --node n1', 'pods db --node n1,n2'])
     await t.throwsAsync(struck(selection), { message: /^no .* matches/ });
 });
@@ -134,4 +139,57 @@ test("a node accepts a retry, bounds a pod's faults, and removes abandoned ones"
   await pass(61_000);
   t.deepEqual(inForce(), []);
   await t.notThrowsAsync(start(16));
+});
+
+test('a freeze defers starts in its own pod, and waits a limited time for those that have begun', async (t) => {
+  const { workers, node, inject, pass, inForce } = setUp();
+  const deferring = () => workers.map(({ uid }) => uid).filter((uid) => node.faults.defersStarts(uid));
+  for (const worker of workers) worker.isStartingOrStopping = true;
+  await inject('isolate pod db --for 1m');
+  const accepted = inject('freeze pod web-0 --for 1m');
+  const refused = t.throwsAsync(inject('freeze pod web-1 --for 1m'), { message: /still starting or stopping/ });
+  await settle();
+  t.deepEqual([inForce(), deferring()], [['isolate db'], ['web-0', 'web-1']]);
+  workers[0]!.isStartingOrStopping = false;
+  await pass(16_000);
+  await Promise.all([accepted, refused]);
+  t.deepEqual([inForce(), deferring()], [['isolate db', 'freeze web-0'], ['web-0']]);
+  await pass(60_000);
+  t.deepEqual(deferring(), []);
+});
+
+test('repeating the request for a fault that has ended does not report it as in force', async (t) => {
+  const { faults } = setUp().node;
+  const start = () => faults.handle({ uid: 'db', id: 'a', fault: { action: 'freeze', forMs: 1_000 } });
+  await start();
+  faults.thaw('db');
+  await settle();
+  await t.throwsAsync(start(), { message: /has ended/ });
+});
+
+test('a plan without a steady state lasts until its pod faults have ended', (t) => {
+  t.is(parsePlan('steps: [{ after: 1s, do: freeze pod db --for 20s }, { do: kill pod web }]').forMs, 21_000);
+});
+
+test('a freeze can follow directly on another, but cannot overlap it', async (t) => {
+  const { inject, pass, inForce, interruptions } = setUp();
+  await inject('freeze pod db --for 5s');
+  await t.throwsAsync(inject('freeze pod db --for 5s'), { message: /already frozen/ });
+  await pass(4_900);
+  await inject('freeze pod db --for 5s');
+  await pass(4_900);
+  t.deepEqual([inForce(), interruptions], [['freeze db'], []]);
+});
+
+test('a frozen pod counts as up again once a probe has restarted it, but an isolated one does not', async (t) => {
+  const { pods, command, inject } = setUp();
+  const withStatus = (pod: Pod, ready: boolean, restartCount: number) =>
+    ({ ...pod, status: { containerStatuses: [{ name: 'main', ready, restartCount }] } }) as unknown as Pod;
+  for (const [index, pod] of pods.entries()) pods[index] = withStatus(pod, index > 0, 1);
+  for (const fault of ['freeze pods web-*', 'isolate pod db']) await inject(`${fault} --for 1m`);
+  t.true(pods.every(command.isDown));
+  t.deepEqual(
+    pods.map((pod) => command.isDown(withStatus(pod, true, 2))),
+    [true, false, false, true],
+  );
 });
