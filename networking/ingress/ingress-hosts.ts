@@ -145,7 +145,7 @@ function addHostRedirects(
   if (!ingress.settings.route.redirect || ingress.defaultBackend) return;
   for (const [index, { host = '', http }] of (ingress.rules ?? []).entries()) {
     const paths = hosts.get(host);
-    if (http || !host || !paths) continue;
+    if (http || !paths) continue;
     const context = { ingress, host, policies, id: `${idOf(ingress)}.${index}.0`, path: ROOT, written: { path: '/' } };
     addRule(draft, paths, host, ingress, { path: ROOT, rules: [ruleOf(draft, context, {})] });
   }

@@ -51,17 +51,14 @@ async function main(): Promise<void> {
     await prepareLab(lab, RUNTIMES[list], specs, images, progress);
     if (values.zones) assignZones(lab, kubectl);
     rmSync(run.results, { recursive: true, force: true });
-    const batches = [];
+    let isPassed = true;
     for (const [name, some] of Map.groupBy(specs, batchOf)) {
       const batch = { ...run, specs: some, results: path.join(run.results, name) };
-      batches.push(await progress.step(`Running ${some.length} specs`, () => runSpecs(lab, batch, progress)));
+      const result = await progress.step(`Running ${some.length} specs`, () => runSpecs(lab, batch, progress));
+      const verdict = judgeSpecs(some, result, values.zones ? [] : EXPECTATIONS);
+      process.stdout.write(`${verdict.lines.join('\n')}\n`);
+      isPassed &&= verdict.isPassed;
     }
-    const result = {
-      specs: batches.flatMap((one) => one.specs),
-      hasSucceeded: batches.every((one) => one.hasSucceeded),
-    };
-    const { lines, isPassed } = judgeSpecs(specs, result, values.zones ? [] : EXPECTATIONS);
-    process.stdout.write(`${lines.join('\n')}\n`);
     progress.print(`${isPassed ? 'Passed' : 'Failed'}. The logs and the report are in ${run.results}.`);
     return isPassed;
   };

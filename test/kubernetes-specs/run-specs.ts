@@ -61,7 +61,7 @@ export async function runSpecs(lab: Lab, run: SpecRun, progress: Progress): Prom
   ];
   const suiteFlags = ['--provider=skeleton', `--num-nodes=${lab.machines.length}`, `--kubectl-path=${run.kubectl}`];
   // kubectl uses no HTTP proxy for a loopback address, so the spec of proxies would skip.
-  suiteFlags.push(`--host=https://${controlPlaneAddress}:6443`);
+  suiteFlags.push(`--host=https://${controlPlaneAddress}:${lab.network.apiPort}`);
   const child = spawn('nsenter', ['-a', '-t', pid!, run.ginkgo, ...ginkgoFlags, suite, '--', ...suiteFlags], {
     // Without the user's home and variables, no spec finds an SSH key, a proxy or a cloud's credentials.
     env: {
