@@ -96,8 +96,11 @@ export class PodContainers {
     return this.#pulling.size;
   }
 
+  /** Whether a backup or a fault freezes the pod. */
   get defersStarts(): boolean {
-    return this.services.faults?.active()?.defersStarts(this.#host.pod.metadata.uid) === true;
+    return (
+      this.#probes.isSuspended || this.services.faults?.active()?.defersStarts(this.#host.pod.metadata.uid) === true
+    );
   }
 
   get isStartingOrStopping(): boolean {

@@ -131,7 +131,7 @@ export class PodWorker {
     return this.#containers.isStartingOrStopping;
   }
 
-  /** For a pod that is about to be frozen. Call the returned function once to resume them. */
+  /** For a pod that is about to be frozen. It also defers starts. Call the returned function once to resume both. */
   suspendProbes(): () => void {
     return this.#containers.suspendProbes();
   }

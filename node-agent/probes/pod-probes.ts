@@ -106,6 +106,10 @@ export class PodProbes implements ProbeResults {
     return () => void this.#resumptions++;
   }
 
+  get isSuspended(): boolean {
+    return this.#suspensions > this.#resumptions;
+  }
+
   remove(name: string): void {
     for (const worker of this.#probed.get(name)?.workers ?? []) worker.stop();
     this.#probed.delete(name);

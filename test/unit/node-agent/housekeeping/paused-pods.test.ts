@@ -147,3 +147,13 @@ test('a cancelled shutdown resumes the pod, and its interrupted init container r
   t.like(node.container('migrate'), { state: 'running', attempt: 1 });
   t.is(node.container(), undefined);
 });
+
+test('no container starts in a pod while a backup freezes it', async (t) => {
+  const node = await startPressedNode(t, { initContainers: [{ name: 'init', image: 'app:1' }] });
+  const resume = node.worker().suspendProbes();
+  await node.wait(40);
+  t.deepEqual([node.container('init')?.state, node.container()], ['exited', undefined]);
+  resume();
+  await node.wait(2);
+  t.like(node.container(), { state: 'running', attempt: 0 });
+});
