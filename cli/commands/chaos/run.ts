@@ -1,5 +1,7 @@
 /** `troupe chaos run`: executes a seeded plan or experiment against a running cluster, and prints a report. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { userDirectory } from '../../user-directory.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { Progress } from '../../../server/process/progress.js';
@@ -59,7 +61,8 @@ async function clientFor(options: RunOptions, plan: Plan, progress: Progress): P
 
 function contents(file: string): Uint8Array {
   try {
-    return readFileSync(file);
+    const own = path.resolve(userDirectory(), file);
+    return readFileSync(existsSync(own) ? own : file);
   } catch (error) {
     throw new ChaosError(`failed to read --plan ${file}: ${(error as Error).message}`);
   }

@@ -15,7 +15,7 @@ const exitSoon = () =>
 
 /** Relative to where the user typed the command, which under `npm run` is not the working directory. */
 const userPath = async (name: string): Promise<string> =>
-  path.resolve((await import('../stack/stack-session.js')).userDirectory(), name);
+  path.resolve((await import('../../user-directory.js')).userDirectory(), name);
 
 function parseReplicas(text: string): number {
   if (!/^[1-9]\d*$/.test(text) || Number(text) > REPLICAS_MAX)

@@ -5,7 +5,8 @@ import { copyIn, copyOut } from '../../../compose/operate/copy-files.js';
 import { type RunScript, scriptsIn } from '../../../compose/operate/run-script.js';
 import { findRunningPods } from './exec.js';
 import { resolveTarget, type TargetOptions } from './resolve-target.js';
-import { reporter, userDirectory, withApi } from './stack-session.js';
+import { userDirectory } from '../../user-directory.js';
+import { reporter, withApi } from './stack-session.js';
 
 /** As in Docker, a local path with a colon starts with `/` or `.`. */
 const remoteOf = (text: string): RegExpExecArray | null =>

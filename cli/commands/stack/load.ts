@@ -2,7 +2,8 @@
 import { loadProject } from '../../../compose/load/load-project.js';
 import { localFiles } from '../../../compose/load/local-files.js';
 import { ComposeError, type LoadedProject } from '../../../compose/project.js';
-import { reporter, userDirectory } from './stack-session.js';
+import { userDirectory } from '../../user-directory.js';
+import { reporter } from './stack-session.js';
 
 export interface ProjectOptions {
   readonly file?: readonly string[];

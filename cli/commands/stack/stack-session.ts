@@ -14,13 +14,6 @@ export interface ClusterOptions extends ConnectOptions {
 
 const NAMES_MAX = 10;
 
-/** npm runs scripts in the package's directory. */
-export const userDirectory = (): string =>
-  (process.env['npm_command'] === 'run' || process.env['npm_command'] === 'run-script') &&
-  process.env['npm_lifecycle_event'] === 'troupe'
-    ? (process.env['INIT_CWD'] ?? process.cwd())
-    : process.cwd();
-
 export const shortList = (names: readonly string[]): string =>
   names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
 

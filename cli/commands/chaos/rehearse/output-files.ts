@@ -3,9 +3,9 @@ import { accessSync, constants, existsSync, lstatSync, realpathSync } from 'node
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../../../runtime/process/atomic-file.js';
 import { stderr } from '../../../../server/process/terminal.js';
+import { userDirectory } from '../../../user-directory.js';
 
-/** npm runs scripts in the package's directory, and names the user's in INIT_CWD. */
-export const resolve = (file: string): string => path.resolve(process.env['INIT_CWD'] ?? '.', file);
+export const resolve = (file: string): string => path.resolve(userDirectory(), file);
 
 const realPathOf = (file: string): string => (existsSync(resolve(file)) ? realpathSync(resolve(file)) : resolve(file));
 
