@@ -38,9 +38,10 @@ export async function reconcileObjects(
   { types, isTouched, objects, updateStatuses, failure }: ManagedObjects,
 ): Promise<() => void> {
   let failures = 0;
+  let hasSeenChange = false;
   const queue = new WorkQueue(clock, turn, 1, async () => {
     try {
-      await ensure(objects());
+      if (hasSeenChange) await ensure(objects());
       await updateStatuses?.();
       failures = 0;
     } catch (error) {
@@ -51,7 +52,9 @@ export async function reconcileObjects(
   const watched = await Promise.all(types.map((type) => caches.of(type)));
   const unsubscribers = watched.map((cache) =>
     cache.subscribe((changes) => {
-      if (changes.some(isTouched)) queue.addAfter(KEY, DELAY_MS);
+      if (!changes.some(isTouched)) return;
+      hasSeenChange = true;
+      queue.addAfter(KEY, DELAY_MS);
     }),
   );
   if (updateStatuses) queue.add(KEY);
