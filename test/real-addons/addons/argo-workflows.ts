@@ -56,7 +56,7 @@ export const scenario: AddonScenario = {
     const all = await kustomize(`${await goModuleSource(module)}/manifests/cluster-install`);
     // The server is the web interface, whose compiled pages are not in the module.
     const objects = all.filter(({ metadata }) => !metadata.name.startsWith('argo-server'));
-    objects.find(({ kind }) => kind === 'ConfigMap').data = { executor: 'imagePullPolicy: Never' };
+    objects.find(({ kind }) => kind === 'ConfigMap').data = { executor: 'imagePullPolicy: Never\n' };
     await installManifests(lab.k.in('argo'), objects);
   },
 
