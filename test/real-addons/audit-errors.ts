@@ -20,7 +20,7 @@ export async function readAuditErrors(file: string): Promise<AuditError[]> {
     const { code, message: lastMessage = '' } = responseStatus;
     const resource = [objectRef?.resource, objectRef?.subresource].filter(Boolean).join('/');
     const line = `${userAgent.split(/[/ ]/)[0]} ${code} ${verb} ${resource || requestURI.split('?')[0]}`;
-    const isMissingObject = code === 404 && / not found$/.test(lastMessage);
+    const isMissingObject = code === 404 && lastMessage.endsWith(' not found');
     const isRoutine =
       isMissingObject || [409, 410].includes(code) || lastMessage.includes('because it is being terminated');
     const key = `${line} ${isRoutine}`;
