@@ -98,9 +98,11 @@ export class PodContainers {
 
   /** Whether a backup or a fault freezes the pod. */
   get defersStarts(): boolean {
-    return (
-      this.#probes.isSuspended || this.services.faults?.active()?.defersStarts(this.#host.pod.metadata.uid) === true
-    );
+    return this.#probes.isSuspended || this.#hasFreezeFault;
+  }
+
+  get #hasFreezeFault(): boolean {
+    return this.services.faults?.active()?.defersStarts(this.#host.pod.metadata.uid) === true;
   }
 
   get isStartingOrStopping(): boolean {
@@ -149,7 +151,7 @@ export class PodContainers {
     const { volumePaths } = this.record;
     const wanted = () => {
       this.#pulling.delete(name);
-      return !this.#host.terminating && !this.#host.closed && !this.record.isPaused && !this.defersStarts;
+      return !this.#host.terminating && !this.#host.closed && !this.record.isPaused && !this.#hasFreezeFault;
     };
     const order: StartRequest = {
       pod: this.#host.pod,
