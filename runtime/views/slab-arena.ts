@@ -6,6 +6,8 @@
 const slabBytes = 4 * 1024 * 1024;
 /** Slabs start small and grow only with the live bytes, because most types have few objects, which may change often. */
 const firstSlabBytes = 16 * 1024;
+/** A new slab has at most this fraction of the live bytes. It is not compacted until it is full, even of dead bytes. */
+const newSlabShare = 0.25;
 /** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
 const sparseShare = 0.75;
 /** Each type has its own arena, and may waste this much. */
@@ -58,7 +60,7 @@ export class SlabArena {
   #next(length: number): void {
     if (this.#current.live > 0) this.#full.add(this.#current);
     const live = [...this.#full].reduce((sum, slab) => sum + slab.live, 0);
-    const grown = Math.min(slabBytes, this.#current.buffer.length * 2, 2 * live);
+    const grown = Math.min(slabBytes, this.#current.buffer.length * 2, Math.ceil(live * newSlabShare));
     this.#current = newSlab(Math.max(length, grown, firstSlabBytes));
   }
 }

@@ -31,3 +31,18 @@ test('the slabs of a few objects stay small, however often they change', (t) => 
   for (let i = 0; i < 10_000; i++) arena.release(arena.reserve(2_000), 2_000);
   t.is(arena.reserve(2_000).buffer.length, 16 * 1024);
 });
+
+test('short-lived objects beside lasting ones add at most half to the memory', (t) => {
+  for (const count of [100, 800, 3_000, 20_000]) {
+    const arena = new SlabArena();
+    const lasting = new Set(Array.from({ length: count }, () => arena.reserve(1_000)));
+    const lastingBytes = [...lasting].reduce((sum, slab) => sum + slab.buffer.length, 0);
+    let mostBytes = 0;
+    for (let i = 0; i < 20_000; i++) {
+      const slab = arena.reserve(1_000);
+      arena.release(slab, 1_000);
+      if (!lasting.has(slab)) mostBytes = Math.max(mostBytes, lastingBytes + slab.buffer.length);
+    }
+    t.true(mostBytes > 0 && mostBytes <= 1.5 * count * 1_000, `${mostBytes} bytes for ${count} objects`);
+  }
+});
