@@ -12,6 +12,8 @@ import { fromCondaForge } from '../../tools/test-runner/test-backup-programs.js'
 import { checkInLab } from '../harness/check-in-lab.js';
 import { buildGoProgram } from '../harness/go-modules/build-go-program.js';
 import { root } from '../harness/source-rules.js';
+import { debianRoot } from '../platforms/debian-root.js';
+import { NEWER_DOCKER } from '../platforms/newer-engine.js';
 import { EXPECTATIONS } from './expectations.js';
 import { judgeSpecs } from './judge-specs.js';
 import { assignZones, prepareLab, WORKER_OPTIONS } from './prepare-lab.js';
@@ -20,7 +22,6 @@ import { listSpecs, runSpecs } from './run-specs.js';
 import { batchOf, selectSpecs } from './select-specs.js';
 import { describeImages } from './spec-images.js';
 
-/** Many further specs need privileged containers, which Docker 20 cannot start if the machine withholds a capability. */
 const RUNTIMES = { conformance: 'docker', 'further-specs': 'containerd' } as const;
 const KUBECTL = 'kubernetes-client=1.34.3';
 const progress = new Progress();
@@ -62,5 +63,7 @@ async function main(): Promise<void> {
     progress.print(`${isPassed ? 'Passed' : 'Failed'}. The logs and the report are in ${run.results}.`);
     return isPassed;
   };
-  await checkInLab(values.zones ? 6 : 2, check, { ...WORKER_OPTIONS, runtimes: [RUNTIMES[list]] });
+  // Some specs need privileged containers, which Docker 20 cannot start if the machine withholds a capability.
+  const newerRoot = RUNTIMES[list] === 'docker' ? await debianRoot(NEWER_DOCKER, progress) : undefined;
+  await checkInLab(values.zones ? 6 : 2, check, { ...WORKER_OPTIONS, newerRoot, runtimes: [RUNTIMES[list]] });
 }

@@ -28,6 +28,16 @@ const COREDNS = `#!/bin/sh
 grep '^[[:space:]]*[0-9]' "$2" > /tmp/hosts
 exec dnsmasq --no-daemon --no-resolv --no-hosts --addn-hosts=/tmp/hosts
 `;
+/**
+ * Conformance specs expect the error messages of BusyBox's shell, and variables with names such as `data-1`. Debian's
+ * build of that shell drops such variables.
+ */
+const BUSYBOX_OR_BASH = `#!/bin/bash
+while IFS= read -r -d '' entry; do
+  [[ $entry =~ ^[A-Za-z_][A-Za-z0-9_]*= ]] || exec -a "$0" /bin/bash "$@"
+done < /proc/self/environ
+exec -a "$0" /bin/busybox "$@"
+`;
 const USERS = `root:x:0:0::/root:/bin/sh
 nobody:x:65534:65534::/:/bin/false
 user-defined-in-image:x:1000:1000::/:/bin/sh
@@ -53,9 +63,9 @@ export async function describeImages(specs: readonly string[], progress: Progres
     writeFileSync(path.join(into, 'pause'), pauseElf(process.arch === 'arm64' ? 'aarch64' : 'x86_64'), { mode: 0o755 }),
   );
   const busybox = await fromTrixie('busybox-static', 'busybox'); // Bookworm's crashes on `wget -T`.
-  // Debian's BusyBox shell drops variables with unusual names, but conformance specs expect its error messages.
+  const bash = await fromTrixie('bash-static', 'bash-static');
   const isConformance = specs.some((spec) => spec.includes('[Conformance]'));
-  const shell = isConformance ? { link: 'busybox' } : await fromTrixie('bash-static', 'bash-static');
+  const shell = isConformance ? { text: BUSYBOX_OR_BASH } : { link: 'bash' };
   const pet = (name: string): StandInImage => ({
     names: named(name),
     files: {
@@ -89,7 +99,11 @@ export async function describeImages(specs: readonly string[], progress: Progres
       files: { pause: path.join(pause, 'pause') },
       config: { Entrypoint: ['/pause'], User: '65535:65535' },
     },
-    { names: named('busybox:1.37.0-2'), files: { 'bin/busybox': busybox, 'bin/sh': shell }, config: { Cmd: ['sh'] } },
+    {
+      names: named('busybox:1.37.0-2'),
+      files: { 'bin/busybox': busybox, 'bin/bash': bash, 'bin/sh': shell },
+      config: { Cmd: ['sh'] },
+    },
     { names: named('nonroot:1.5'), config: { Cmd: ['sh'], User: '1234' } },
     { names: named('glibc-dns-testing:2.1.1', 'distroless-iptables:v0.9.10'), base },
     { names: named('nginx:1.27.0-2', 'nginx:1.28.0-2'), base, config: { Cmd: ['nginx', '-g', 'daemon off;'] } },

@@ -2,7 +2,7 @@
 import Docker from 'dockerode';
 import { dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { type OwnEngine, startTestEngine } from '../../tools/test-runner/test-engine.js';
-import { debianRoot } from './debian-root.js';
+import { type DebianRoot, debianRoot } from './debian-root.js';
 import type { PlatformContext } from './platform.js';
 
 export interface NewerEngine extends OwnEngine {
@@ -46,8 +46,10 @@ start_engine() {
 }
 `;
 
+export const NEWER_DOCKER: DebianRoot = { suite: 'sid', packages: ['docker.io'] };
+
 const ENGINES = {
-  docker: { wanted: { suite: 'sid', packages: ['docker.io'] }, setUp: DOCKER },
+  docker: { wanted: NEWER_DOCKER, setUp: DOCKER },
   podman: {
     wanted: { suite: 'sid', packages: ['podman', 'runc', 'netavark', 'nftables', 'iptables'], configure: true },
     setUp: PODMAN,

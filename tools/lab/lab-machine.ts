@@ -68,6 +68,8 @@ export interface WorkerOptions {
   readonly resolver?: string;
   /** Directories whose changes the host does not see, for pods that write to host paths or mount below them. */
   readonly privateDirectories?: readonly string[];
+  /** A directory of unpacked Debian packages, whose /usr covers the host's. */
+  readonly newerRoot?: string | undefined;
 }
 
 /** `number` starts at 1. */
@@ -81,6 +83,7 @@ export function workerPlan(number: number, options: WorkerOptions = {}, runtime:
       LAB_KUBELET_PORT: String(options.kubeletPort ?? ''),
       LAB_RESOLVER: options.resolver ?? '',
       LAB_PRIVATE: options.privateDirectories?.join(' ') ?? '',
+      LAB_NEWER_ROOT: options.newerRoot ?? '',
       LAB_RUNTIME: runtime,
     },
   };

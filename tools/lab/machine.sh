@@ -95,6 +95,7 @@ run_control_plane() {
 }
 
 run_node() {
+  if [ -n "$LAB_NEWER_ROOT" ]; then mount -t overlay overlay /usr -o "lowerdir=$LAB_NEWER_ROOT/usr:/usr"; fi
   for directory in $LAB_PRIVATE; do
     mkdir -p "$LAB_FOLDER/disk$directory" "$LAB_FOLDER/overlay$directory"
     chmod --reference="$directory" "$LAB_FOLDER/disk$directory"
