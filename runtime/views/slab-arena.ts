@@ -6,7 +6,7 @@
 const slabBytes = 4 * 1024 * 1024;
 /** Slabs start small and grow only with the live bytes, because most types have few objects, which may change often. */
 const firstSlabBytes = 16 * 1024;
-/** A new slab has at most this fraction of the live bytes. It is not compacted until it is full, even of dead bytes. */
+/** Limits slab growth to this fraction of the live bytes, because the current slab is never compacted. */
 const newSlabShare = 0.25;
 /** A slab is worth compacting if less than this fraction of it is live, so dead bytes add at most a third. */
 const sparseShare = 0.75;

@@ -30,7 +30,7 @@ exec dnsmasq --no-daemon --no-resolv --no-hosts --addn-hosts=/tmp/hosts
 `;
 /**
  * Conformance specs expect the error messages of BusyBox's shell, and variables with names such as `data-1`. Debian's
- * build of that shell drops such variables.
+ * build of that shell drops such variables, so this script runs Bash if there is one.
  */
 const BUSYBOX_OR_BASH = `#!/bin/bash
 while IFS= read -r -d '' entry; do

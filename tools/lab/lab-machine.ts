@@ -68,7 +68,7 @@ export interface WorkerOptions {
   readonly resolver?: string;
   /** Directories whose changes the host does not see, for pods that write to host paths or mount below them. */
   readonly privateDirectories?: readonly string[];
-  /** A directory of unpacked Debian packages, whose /usr covers the host's. */
+  /** A directory of unpacked Debian packages, whose /usr is a read-only overlay on the machine's. */
   readonly newerRoot?: string | undefined;
 }
 

@@ -10,7 +10,7 @@ export const apiChecks: readonly Check[] = [
   {
     name: 'conformance',
     about:
-      "Kubernetes' 462 conformance specs on two machines with the Docker of Debian sid. `--focus REGEX` selects specs, and `--titles` lists them",
+      "Kubernetes' 462 conformance specs on two machines with Docker from Debian sid. `--focus REGEX` selects specs, and `--titles` lists them",
     run: ['test/kubernetes-specs/main.ts', 'conformance'],
     ...KUBERNETES_SPECS,
     minutes: 60,

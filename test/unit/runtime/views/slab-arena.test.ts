@@ -32,7 +32,7 @@ test('the slabs of a few objects stay small, however often they change', (t) => 
   t.is(arena.reserve(2_000).buffer.length, 16 * 1024);
 });
 
-test('short-lived objects beside lasting ones add at most half to the memory', (t) => {
+test('small short-lived objects beside long-lived ones add at most half to the memory', (t) => {
   for (const count of [100, 800, 3_000, 20_000]) {
     const arena = new SlabArena();
     const lasting = new Set(Array.from({ length: count }, () => arena.reserve(1_000)));
