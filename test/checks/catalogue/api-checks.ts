@@ -13,7 +13,7 @@ export const apiChecks: readonly Check[] = [
       "Kubernetes' 462 conformance specs on two machines with Docker from Debian sid. `--focus REGEX` selects specs, and `--titles` lists them",
     run: ['test/kubernetes-specs/main.ts', 'conformance'],
     ...KUBERNETES_SPECS,
-    minutes: 60,
+    minutes: 35,
   },
   {
     name: 'connections',

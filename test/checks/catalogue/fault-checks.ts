@@ -175,7 +175,6 @@ export const faultChecks: readonly Check[] = [
     programs: CLUSTER_PROGRAMS,
     covers: ['runtime/metrics', 'runtime/kinds', 'runtime/reconcile', 'runtime/views'],
     minutes: 92,
-    short: { minutes: 31, args: ['--minutes', '30'] },
   },
   {
     name: 'store',
