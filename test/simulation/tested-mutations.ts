@@ -3,6 +3,7 @@
  * test file must detect each.
  */
 import type { Mutation } from './mutations.js';
+import { chaosMutations } from './chaos-mutations.js';
 import { pauseMutations } from './pause-mutations.js';
 import { stackCommandMutations } from './stack-command-mutations.js';
 import { stackUpdateMutations } from './stack-update-mutations.js';
@@ -24,6 +25,7 @@ const VIEWS = { module: 'runtime/views/live-views.js', test: 'unit/runtime/views
 const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit' };
 
 export const testedMutations: readonly TestedMutation[] = [
+  ...chaosMutations,
   ...pauseMutations,
   ...stackCommandMutations,
   ...stackUpdateMutations,

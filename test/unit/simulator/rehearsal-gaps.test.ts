@@ -6,6 +6,7 @@ import { reportLines } from '../../../cli/commands/chaos/rehearse/text-report.js
 import { setLastApplied } from '../../../schemas/apply/last-applied.js';
 import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import type { ClusterCopy, Question } from '../../../simulator/rehearsal/model/cluster-copy.js';
 import { RehearsalThread } from '../../../simulator/rehearsal/rehearsal-thread.js';
 import { anApp, anObject, type App, aPriorityClass, aVolume, inShop, mounting } from '../../rehearsal/manifests.js';
@@ -155,4 +156,31 @@ test.serial('weakest doubts a workload that an unsimulated one may preempt, and 
     doubts: ['shop/deployment/gang is not simulated, and may preempt it'],
   });
   t.notRegex(htmlReport(report), /<td class="safe"|<td>–/);
+});
+
+test.serial('a pod that depends on a controller outside the simulation is unknown', async (t) => {
+  const cases: [App, RegExp][] = [
+    [{ pod: { readinessGates: [{ conditionType: 'example.com/registered' }] } }, /its readiness gates are not/],
+    [{ pod: { resourceClaims: [{ name: 'gpu', resourceClaimName: 'gpu' }] } }, /its ResourceClaims are not/],
+    [{ pod: { schedulingGates: [{ name: 'example.com/quota' }] } }, /its scheduling gates are not/],
+  ];
+  for (const [app, reason] of cases) {
+    const text = await apply(withWeb(), web(app));
+    t.regex(text, /is unknown/);
+    t.regex(text, reason);
+  }
+  const cluster = new SettledCluster(3);
+  for (const { metadata } of cluster.run('web', [0, 1])) metadata.finalizers = ['example.com/keep'];
+  t.regex(await drain(cluster), /is unknown.*its finalizer example.com.keep is not/);
+});
+
+test.serial('an outage has no known duration in a site, or if a type could not be read', async (t) => {
+  const cluster = new SettledCluster(3);
+  cluster.run('web', [0]);
+  const { source } = cluster;
+  t.regex(await lose(cluster), /down for about/);
+  const copy = { ...source.copy, unreadable: ['resourcequotas'] };
+  t.regex(await lose({ source: { ...source, copy } }), /down for an unknown time.*some types could not be read/);
+  cluster.objects[0]!.metadata.labels![SITE_LABEL] = 'store-1';
+  t.regex(await lose(cluster), /down for an unknown time.*the policies of its site are not/);
 });

@@ -108,7 +108,7 @@ test('a fault that one pod refuses, or whose response is lost, fails and leaves 
 });
 
 test('a fault is not confirmed by an agent that has restarted or does not respond', async (t) => {
-  const { node, startAgent, inject, pass, interruptions } = setUp();
+  const { node, startAgent, inject, pass, inForce, interruptions } = setUp();
   await inject('isolate pod db --for 1s');
   await inject('isolate pod db --for 2s');
   node.faults = startAgent();
@@ -116,6 +116,7 @@ test('a fault is not confirmed by an agent that has restarted or does not respon
   node.losesResponses = true;
   await pass(1_000);
   t.regex(interruptions.join(), /may have restarted,.*expires on its own/);
+  t.deepEqual(inForce(), []);
 });
 
 test("stopping a container ends only its pod's freeze, and stopping the agent ends all faults", async (t) => {
