@@ -4,6 +4,8 @@
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { DesiredPods, PodReport, ReportOutcome } from '../../schemas/messages/node-link.js';
+import { conditionOf } from '../../schemas/meta/conditions.js';
+import type { PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import type { Adoption } from './adoption.js';
 import { agentLimits } from '../agent-limits.js';
@@ -87,8 +89,10 @@ export class PodSync {
     const serial = { incarnation, number: ++this.#reports };
     const answer = await link.ask('report', { ...message, serial, storeGeneration: this.#seenGeneration });
     for (const [index, { uid, status }] of message.reports.entries()) {
+      // A restarted agent trusts a saved readiness until its probe reaches the failure threshold.
+      const hasLostReadiness = areContainersReady(desired.pods.get(uid)?.status) && !areContainersReady(status);
       if (answer.outcomes[index]?.kind !== 'ok' || !desired.recordStatus(uid, status)) continue;
-      if (isTerminalPhase(status.phase)) saver.scheduleSave();
+      if (isTerminalPhase(status.phase) || hasLostReadiness) saver.scheduleSave();
       else saver.saveLater();
     }
     return answer;
@@ -132,3 +136,6 @@ export class PodSync {
     if (this.deps.machine.connected) this.deps.pods.apply(verdict.pods, verdict.removed);
   }
 }
+
+const areContainersReady = (status: PodStatus | undefined): boolean =>
+  conditionOf(status?.conditions, 'ContainersReady')?.status === 'True';

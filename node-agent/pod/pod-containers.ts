@@ -1,6 +1,8 @@
 /** Starts, observes, probes and stops the containers of one pod. The pod worker decides what is done when. */
+import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Container, ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
+import { parseTime } from '../../schemas/meta/time.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { type EarlierFindings, PodProbes } from '../probes/pod-probes.js';
 import type { ProbeCount } from '../probes/probe-counts.js';
@@ -387,7 +389,9 @@ export class PodContainers {
 /** Returns the probe results stored in the API for a container that an earlier agent started. */
 function earlierProbeResults({ id }: ContainerState, status: PodStatus | undefined): EarlierFindings | undefined {
   const reported = allContainerStatuses(status).find(({ containerID }) => containerID?.endsWith(id));
-  return reported && { started: reported.started ?? false, ready: reported.ready };
+  if (!reported) return undefined;
+  const since = conditionOf(status?.conditions, 'ContainersReady')?.lastTransitionTime;
+  return { started: reported.started ?? false, ready: reported.ready, sinceMs: since ? parseTime(since) : 0 };
 }
 
 /** The Failed event shows the reason for image errors and the message for all others. */

@@ -23,6 +23,8 @@ export interface PodProbesOptions extends ProbeMeans {
 interface Probed {
   readonly id: string;
   readonly container: Container;
+  /** The `sinceMs` of the findings from which probing began. */
+  readonly inheritedMs: number;
   started: boolean;
   ready: boolean;
   workers: ProbeWorker[];
@@ -32,6 +34,8 @@ interface Probed {
 export interface EarlierFindings {
   readonly started: boolean;
   readonly ready: boolean;
+  /** When the pod's ContainersReady condition last changed, by this node's clock, or 0 if that is unknown. */
+  readonly sinceMs: number;
 }
 
 export class PodProbes implements ProbeResults {
@@ -80,6 +84,7 @@ export class PodProbes implements ProbeResults {
     const probed: Probed = {
       id: state.id,
       container,
+      inheritedMs: earlier?.sinceMs ?? 0,
       started: !container.startupProbe || (earlier?.started ?? false),
       ready: !container.readinessProbe || (earlier?.ready ?? false),
       workers: [],
@@ -179,9 +184,10 @@ export class PodProbes implements ProbeResults {
 
 /**
  * Whether `earlier` should replace the current state. After a crash, the agent starts from saved state that may be
- * older than the API's. Results of its own probes since then take precedence.
+ * older than the API's. After a restore, the API's may be older. Results of the agent's own probes take precedence.
  */
-function isBehind({ started, ready, workers }: Probed, earlier: EarlierFindings | undefined): boolean {
-  const knowsMore = earlier !== undefined && ((earlier.started && !started) || (earlier.ready && !ready));
+function isBehind({ started, ready, workers, inheritedMs }: Probed, earlier: EarlierFindings | undefined): boolean {
+  if (!earlier || earlier.sinceMs < inheritedMs) return false;
+  const knowsMore = (earlier.started && !started) || (earlier.ready && !ready);
   return knowsMore && !workers.some(({ type, hasDecided }) => hasDecided && type !== 'Liveness');
 }

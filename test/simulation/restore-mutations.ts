@@ -112,6 +112,20 @@ const rules: readonly (readonly [name: string, module: string, test: string, fin
     'isInPlace: true',
     'isInPlace: false',
   ],
+  [
+    'a failing pod is ready again',
+    'node-agent/probes/pod-probes.js',
+    'unit/node-agent/node/after-restart',
+    'earlier.sinceMs < inheritedMs',
+    'false',
+  ],
+  [
+    'a pod that had just become unready is ready again',
+    'node-agent/node/pod-sync.js',
+    'unit/node-agent/node/after-restart',
+    '|| hasLostReadiness',
+    '',
+  ],
 ];
 
 export const restoreMutations = rules.map(([name, module, test, find, replace]) => ({

@@ -96,6 +96,32 @@ for (const isRaised of [false, true])
     t.deepEqual(readiness(), before);
   });
 
+for (const isRestored of [false, true])
+  test(`a pod that has just failed its probe stays unready if its agent is killed${isRestored ? ', and a backup shows it as ready' : ''}`, async (t) => {
+    const stage = await startLinkStage();
+    const readinessProbe = { exec: { command: ['true'] } };
+    await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'app:1', readinessProbe }] });
+    const isReady = () => stage.pod('web')?.status?.containerStatuses?.[0]?.ready === true;
+    await stage.until(isReady);
+    const backup = stage.pod('web')!;
+    const { agent, runtime, state } = stage.fleet.machines.get('node-a')!;
+    const exec = runtime.execSync.bind(runtime);
+    runtime.execSync = async (...args) => ({ ...(await exec(...args)), exitCode: 1 });
+    await stage.until(() => !isReady(), 60_000);
+    for (let i = 0; i < 50; i++) await stage.clock.advance(20);
+    const saved = structuredClone(await state.load());
+    state.load = async () => saved;
+    await agent.stop();
+    if (isRestored) {
+      const client = stage.controlPlane.clientFor('test');
+      await client.updateStatus<Pod>('pods', 'default/web', backup.metadata.uid, () => backup.status);
+      await stage.until(isReady);
+      tellRaise(stage);
+    }
+    await restart(stage);
+    t.false(isReady());
+  });
+
 test('recording a pod status keeps conditions set by others and never leaves a terminal phase', (t) => {
   const desired = new DesiredState();
   const gate = { type: 'example.com/gate', status: 'True' };
