@@ -6,6 +6,7 @@ import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
 import { sleep, type Timer } from '../../runtime/process/clock.js';
 import type { PodFault, PodFaultQuery, PodFaultResult } from '../../schemas/chaos/pod-faults-api.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { keyOfObject } from '../../schemas/meta/object.js';
 
 export interface Injection {
   isActive(): boolean;
@@ -37,7 +38,7 @@ const SETTLE_MS_MAX = 15_000;
 const SETTLE_POLL_MS = 100;
 
 export class NodeFaults implements ActiveFaults {
-  /** By the pod's UID and the fault's ID. */
+  /** By the pod's name and UID, and the fault's ID. */
   readonly #faults = new Map<string, TrackedFault>();
 
   constructor(
@@ -46,8 +47,9 @@ export class NodeFaults implements ActiveFaults {
   ) {}
 
   /** Starting a fault is idempotent, and rejects with the reason if it cannot be applied. */
-  async handle({ uid, id, fault }: PodFaultQuery): Promise<PodFaultResult> {
-    const [key, worker] = [`${uid} ${id}`, [...this.agent.pods()].find((one) => one.uid === uid)];
+  async handle({ pod, uid, id, fault }: PodFaultQuery): Promise<PodFaultResult> {
+    const key = `${pod} ${uid} ${id}`;
+    const worker = [...this.agent.pods()].find((one) => one.uid === uid && keyOfObject(one.pod) === pod);
     const known = this.#faults.get(key);
     if (fault) {
       if (!worker?.sandbox?.running || worker.terminating) throw new Error('the pod is not running');

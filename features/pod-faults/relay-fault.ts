@@ -21,7 +21,7 @@ const MESSAGE_LENGTH_MAX = 300;
 const PARAMETERS = ['namespace', 'pod', 'uid', 'id', 'timeout', 'pretty'];
 
 export async function relayFault(call: QueryCall): Promise<ApiResponse> {
-  const { deps, query, request, attributes } = call;
+  const { query, request, attributes } = call;
   const [{ namespace }, name, id] = [attributes, query.get('pod'), query.get('id')];
   await authorizeWhole(call, { name: name || undefined });
   if (!namespace || !name) throw new BadRequestError('the parameters namespace and pod are required');
@@ -29,15 +29,24 @@ export async function relayFault(call: QueryCall): Promise<ApiResponse> {
     throw new BadRequestError('id must be 1 to 40 lowercase letters, digits or dashes');
   const fault = request.method === 'POST' ? parseFault(query) : undefined;
   // Ignoring a parameter such as `dryRun` would inject a real fault.
-  const unknown = query.names().find((one) => !PARAMETERS.includes(one) && !Object.hasOwn(fault ?? {}, one));
+  const supported = [...PARAMETERS, ...(fault ? Object.keys(fault) : ['node'])];
+  const unknown = query.names().find((one) => !supported.includes(one));
   if (unknown !== undefined)
     throw new BadRequestError(`the parameter ${JSON.stringify(unknown.slice(0, 100))} is not supported here`);
   if (request.body?.length) throw new BadRequestError('this request takes parameters, and no body');
+  const pod = `${namespace}/${name}`;
+  const target = await findTarget(call, pod);
+  if (!target) throw new NotFoundError({ group: '', resource: 'pods', name });
+  return jsonResponse(fault ? 201 : 200, await queryNode(call, target.node, { pod, uid: target.uid, id, fault }));
+}
+
+/** If the pod is gone, only the node that the client names knows whether the fault lasted until then. */
+async function findTarget({ deps, query }: QueryCall, key: string): Promise<{ node: string; uid: string } | undefined> {
   const pods = await deps.caches.of('pods');
   await pods.fresh();
-  const pod = pods.get(`${namespace}/${name}`);
-  if (!pod || pod.uid !== (query.get('uid') || pod.uid)) throw new NotFoundError({ group: '', resource: 'pods', name });
-  return jsonResponse(fault ? 201 : 200, await queryNode(call, boundNodeOf(pod), { uid: pod.uid, id, fault }));
+  const [pod, uid, node] = [pods.get(key), query.get('uid'), query.get('node')];
+  if (pod && pod.uid === (uid || pod.uid)) return { node: boundNodeOf(pod), uid: pod.uid };
+  return uid && node && (await deps.caches.of('nodes')).get(node) ? { node, uid } : undefined;
 }
 
 function parseFault(query: Query): PodFault {

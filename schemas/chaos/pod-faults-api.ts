@@ -19,6 +19,8 @@ export interface PodFault {
 }
 
 export interface PodFaultQuery {
+  /** The `NAMESPACE/NAME` that the client is authorized for. The gateway cannot check the UID of a pod that is gone. */
+  readonly pod: string;
   readonly uid: string;
   /** The client chooses it, so that it can end a fault whose response was lost. */
   readonly id: string;

@@ -152,6 +152,14 @@ test.serial('a fault in a pod needs `edit` in its namespace, and valid parameter
   }
 });
 
+test.serial('the end of a fault in a pod that is gone is passed to its node, if that exists', async (t) => {
+  const { api } = t.context;
+  const { name } = (await api('GET', '/api/v1/nodes')).body.items[0].metadata;
+  const end = (more: string) => api('DELETE', `/troupe/v1/pod-faults?namespace=default&pod=gone&id=a&${more}`);
+  t.regex((await end(`uid=u&node=${name}`)).body.message, /the node is simulated/);
+  for (const more of ['uid=u', `node=${name}`, 'uid=u&node=*']) t.is((await end(more)).status, 404);
+});
+
 test.serial('a fault in a pod that cannot be applied fails the run, even if it is a random one', async (t) => {
   const plan = 'for: 1m\nload: { writesPerSecond: 0 }\nrates: [{ every: 100ms, do: isolate pods app=hello --for 5s }]';
   const { code, stdout } = await startExperiment(t.context.troupe, plan).ended;

@@ -101,8 +101,10 @@ export async function expiry(lab: FaultLab): Promise<void> {
   const [targets, others] = [await deploy('default'), await deploy('other')];
   const countServing = () => lab.countServing(targets);
 
+  await lab.deploy('default', 'gone');
+  const witnessOfGone = await lab.inject('freeze pods app=gone --for 10m');
   const witness = await lab.inject('freeze pods app=a --for 10m', 'isolate pods app=b --for 10m');
-  await onMachines(`set -- $(${FIND_PROCESSES}); kill -STOP $1; kill -9 $3 $1`);
+  await onMachines(`set -- $(${FIND_PROCESSES}); kill -STOP $1; agent=$1; shift 2; kill -9 $* $agent`);
   await waitFor(async () => (await countServing()) === 4, 'the next agents to thaw what the killed freezers left');
   for (const pod of ['b-0', 'b-1'])
     await until(
@@ -112,6 +114,9 @@ export async function expiry(lab: FaultLab): Promise<void> {
   witness.child.kill('SIGINT');
   await assertExit(witness, 1, /FAILED: .*may have restarted/);
   assert.equal(await countServing(), 6, "the next agents end the last ones' network faults on request");
+  await lab.k.ok('delete pods -l app=gone');
+  witnessOfGone.child.kill('SIGINT');
+  await assertExit(witnessOfGone, 1, /FAILED: .*may have restarted/);
 
   const faults = ['isolate pods app=a', 'drop-packets pods app=b --rate 1', 'freeze pods app=c'];
   const command = await lab.inject(...faults.map((fault) => `${fault} --for 25s`));

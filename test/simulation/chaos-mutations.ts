@@ -16,7 +16,8 @@ const fault = mutatorOf('pod fault', 'features/pod-faults/node-faults.js', 'unit
 const gap = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-gaps');
 
 export const chaosMutations = [
-  fault('it strikes another pod', 'one.uid === uid', 'true'),
+  fault('it strikes another pod', 'one.uid === uid &&', 'true ||'),
+  fault('another namespace can end it', 'keyOfObject(one.pod) === pod', 'true'),
   fault("a thaw ends other pods' freezes", 'if (worker.uid === uid && ', 'if ('),
   fault('an abandoned one stays', 'void this.#end(key, tracked)', '{}'),
   fault('it outlasts a shutdown', '[...this.#faults].map', '[].map'),

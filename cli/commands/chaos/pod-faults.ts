@@ -67,7 +67,8 @@ export class PodFaults {
   async #injectInto(pod: Pod, { fault }: TimedPodFault, onInterrupted: (why: string) => void): Promise<void> {
     const { namespace, name, uid } = pod.metadata;
     const query = { namespace, pod: name, uid, id: randomUUID() };
-    const remove = () => this.client.json<PodFaultResult>('DELETE', POD_FAULTS_PATH, { query });
+    const remove = () =>
+      this.client.json<PodFaultResult>('DELETE', POD_FAULTS_PATH, { query: { ...query, node: pod.spec.nodeName } });
     const settings = { action: fault.action, forMs: String(fault.forMs), rate: fault.rate?.toString() };
     const [isFreeze, nowMs] = [fault.action === 'freeze', this.clock.monotonic()];
     for (const one of isFreeze ? [...this.#injected] : [])
@@ -84,7 +85,9 @@ export class PodFaults {
     const end = async (): Promise<void> => {
       timer.cancel();
       const { interruption } = await remove().catch((error: Error) => ({
-        interruption: isPodGone(error) ? undefined : `${error.message} (the fault expires on its own)`,
+        interruption: isPodGone(error)
+          ? 'the pod and its node are gone'
+          : `${error.message} (the fault expires on its own)`,
       }));
       this.#injected.delete(injected);
       if (interruption !== undefined) onInterrupted(`pod ${name}: ${interruption}`);

@@ -11,6 +11,7 @@ import type { Pod } from '../../../../schemas/meta/object.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
 interface Parameters {
+  readonly pod: string;
   readonly uid: string;
   readonly id: string;
   readonly action?: PodFaultAction;
@@ -40,8 +41,13 @@ function setUp() {
   const node = { faults: startAgent(), losesResponses: false };
   const client = {
     get: async () => ({ items: pods }),
-    async json(_: string, __: string, { query: { uid, id, action, forMs } }: { query: Parameters }) {
-      const result = await node.faults.handle({ uid, id, fault: action && { action, forMs: Number(forMs) } });
+    async json(_: string, __: string, { query: { pod, uid, id, action, forMs } }: { query: Parameters }) {
+      const result = await node.faults.handle({
+        pod: `shop/${pod}`,
+        uid,
+        id,
+        fault: action && { action, forMs: Number(forMs) },
+      });
       if (node.losesResponses) throw new Error('connection reset');
       return result;
     },
@@ -119,6 +125,13 @@ test('a fault is not confirmed by an agent that has restarted or does not respon
   t.deepEqual(inForce(), []);
 });
 
+test("a pod's UID does not let a client of another namespace end its fault", async (t) => {
+  const { node, inForce } = setUp();
+  await node.faults.handle({ pod: 'shop/db', uid: 'db', id: 'a', fault: { action: 'isolate', forMs: 1_000 } });
+  await node.faults.handle({ pod: 'other/db', uid: 'db', id: 'a' });
+  t.deepEqual(inForce(), ['isolate db']);
+});
+
 test("stopping a container ends only its pod's freeze, and stopping the agent ends all faults", async (t) => {
   const { node, inject, inForce } = setUp();
   for (const fault of ['freeze pod db', 'isolate pod db', 'freeze pod web-0']) await inject(`${fault} --for 5s`);
@@ -133,7 +146,7 @@ test("stopping a container ends only its pod's freeze, and stopping the agent en
 test("a node accepts a retry, bounds a pod's faults, and removes abandoned ones", async (t) => {
   const { node, pass, inForce } = setUp();
   const start = (id: number, forMs = 1_000) =>
-    node.faults.handle({ uid: 'db', id: String(id), fault: { action: 'isolate', forMs } });
+    node.faults.handle({ pod: 'shop/db', uid: 'db', id: String(id), fault: { action: 'isolate', forMs } });
   for (let id = 0; id < 32; id++) await start(id % 16);
   await t.throwsAsync(start(0, 2_000), { message: /another fault with the id 0/ });
   await t.throwsAsync(start(16), { message: /already has 16/ });
@@ -161,7 +174,7 @@ test('a freeze defers starts in its own pod, and waits a limited time for those 
 
 test('repeating the request for a fault that has ended does not report it as in force', async (t) => {
   const { faults } = setUp().node;
-  const start = () => faults.handle({ uid: 'db', id: 'a', fault: { action: 'freeze', forMs: 1_000 } });
+  const start = () => faults.handle({ pod: 'shop/db', uid: 'db', id: 'a', fault: { action: 'freeze', forMs: 1_000 } });
   await start();
   faults.thaw('db');
   await settle();
