@@ -14,6 +14,8 @@ export interface Alert {
   readonly state: string;
 }
 
+type Received = readonly { readonly labels: Labels }[];
+
 interface Series {
   readonly metric: Labels;
   readonly value?: readonly [number, string];
@@ -23,6 +25,8 @@ interface Series {
 const RANGE_SECONDS = 900;
 
 export class PrometheusApi {
+  #receiving: Promise<Received> | undefined;
+
   constructor(private readonly client: ClusterClient) {}
 
   async query(query: string): Promise<readonly Series[]> {
@@ -53,9 +57,12 @@ export class PrometheusApi {
     );
   }
 
-  /** The alerts that Alertmanager has received. */
-  received(): Promise<readonly { readonly labels: Labels }[]> {
-    return this.client.get('/monitoring/alertmanager/api/v2/alerts');
+  /** The alerts that Alertmanager has received. Concurrent calls share a request, because it refuses more than eight. */
+  received(): Promise<Received> {
+    this.#receiving ??= this.client.get<Received>('/monitoring/alertmanager/api/v2/alerts').finally(() => {
+      this.#receiving = undefined;
+    });
+    return this.#receiving;
   }
 
   async #get<T>(path: string, query?: Record<string, string>): Promise<T> {
