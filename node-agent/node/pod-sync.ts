@@ -89,10 +89,10 @@ export class PodSync {
     const serial = { incarnation, number: ++this.#reports };
     const answer = await link.ask('report', { ...message, serial, storeGeneration: this.#seenGeneration });
     for (const [index, { uid, status }] of message.reports.entries()) {
-      // A restarted agent trusts a saved readiness until its probe reaches the failure threshold.
-      const hasLostReadiness = areContainersReady(desired.pods.get(uid)?.status) && !areContainersReady(status);
+      // Readiness is saved promptly, because a restarted agent trusts it until its probe reaches a threshold.
+      const hasReadinessChanged = areContainersReady(desired.pods.get(uid)?.status) !== areContainersReady(status);
       if (answer.outcomes[index]?.kind !== 'ok' || !desired.recordStatus(uid, status)) continue;
-      if (isTerminalPhase(status.phase) || hasLostReadiness) saver.scheduleSave();
+      if (isTerminalPhase(status.phase) || hasReadinessChanged) saver.scheduleSave();
       else saver.saveLater();
     }
     return answer;

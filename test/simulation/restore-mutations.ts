@@ -123,8 +123,15 @@ const rules: readonly (readonly [name: string, module: string, test: string, fin
     'a pod that had just become unready is ready again',
     'node-agent/node/pod-sync.js',
     'unit/node-agent/node/after-restart',
-    '|| hasLostReadiness',
+    '|| hasReadinessChanged',
     '',
+  ],
+  [
+    'a pod that had just recovered is unready again',
+    'node-agent/node/pod-sync.js',
+    'unit/node-agent/node/after-restart',
+    '!== areContainersReady',
+    '&& !areContainersReady',
   ],
 ];
 

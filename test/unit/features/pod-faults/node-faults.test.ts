@@ -3,15 +3,17 @@ import test from 'ava';
 import { actionText, parseAction, type TimedPodFault } from '../../../../cli/commands/chaos/actions.js';
 import { parsePlan } from '../../../../cli/commands/chaos/plan.js';
 import { PodFaults } from '../../../../cli/commands/chaos/pod-faults.js';
-import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { type Injector, NodeFaults } from '../../../../features/pod-faults/node-faults.js';
 import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
 import type { PodFaultAction } from '../../../../schemas/chaos/pod-faults-api.js';
+import { NotFoundError } from '../../../../schemas/errors.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { ManualClock, settle } from '../../../harness/manual-clock.js';
 
 interface Parameters {
   readonly pod: string;
+  readonly node?: string;
   readonly uid: string;
   readonly id: string;
   readonly action?: PodFaultAction;
@@ -38,10 +40,13 @@ function setUp() {
   };
   const startAgent = () =>
     new NodeFaults({ clock, pods: () => workers as unknown as PodWorker[], event() {} }, injector);
-  const node = { faults: startAgent(), losesResponses: false };
+  const node = { faults: startAgent(), losesResponses: false, isDeleted: false };
   const client = {
     get: async () => ({ items: pods }),
-    async json(_: string, __: string, { query: { pod, uid, id, action, forMs } }: { query: Parameters }) {
+    async json(_: string, __: string, { query }: { query: Parameters }) {
+      const { pod, uid, id, action, forMs } = query;
+      if (!pods.some(({ metadata }) => metadata.uid === uid) && (!query.node || node.isDeleted))
+        throw new ServerError(new NotFoundError({ group: '', resource: 'pods', name: pod }).toStatus());
       const result = await node.faults.handle({
         pod: `shop/${pod}`,
         uid,
@@ -123,6 +128,19 @@ test('a fault is not confirmed by an agent that has restarted or does not respon
   await pass(1_000);
   t.regex(interruptions.join(), /may have restarted,.*expires on its own/);
   t.deepEqual(inForce(), []);
+});
+
+test('the fault of a pod that is gone is confirmed only by the agent that applied it', async (t) => {
+  const { pods, node, startAgent, inject, pass, interruptions } = setUp();
+  for (const seconds of [1, 2, 3]) await inject(`isolate pod db --for ${seconds}s`);
+  pods.pop();
+  await pass(1_000);
+  t.is(interruptions.length, 0);
+  node.faults = startAgent();
+  await pass(1_000);
+  node.isDeleted = true;
+  await pass(1_000);
+  t.regex(interruptions.join(), /may have restarted,pod db: the pod and its node are gone$/);
 });
 
 test("a pod's UID does not let a client of another namespace end its fault", async (t) => {

@@ -96,10 +96,14 @@ for (const isRaised of [false, true])
     t.deepEqual(readiness(), before);
   });
 
-for (const isRestored of [false, true])
-  test(`a pod that has just failed its probe stays unready if its agent is killed${isRestored ? ', and a backup shows it as ready' : ''}`, async (t) => {
+for (const { hasRecovered, isRestored } of [
+  { hasRecovered: false, isRestored: false },
+  { hasRecovered: false, isRestored: true },
+  { hasRecovered: true, isRestored: true },
+])
+  test(`a pod that has just ${hasRecovered ? 'recovered stays ready' : 'failed its probe stays unready'} if its agent is killed${isRestored ? ', and a backup shows it as ready' : ''}`, async (t) => {
     const stage = await startLinkStage();
-    const readinessProbe = { exec: { command: ['true'] } };
+    const readinessProbe = { exec: { command: ['true'] }, successThreshold: 2 };
     await stage.createPod('web', 'node-a', { containers: [{ name: 'c', image: 'app:1', readinessProbe }] });
     const isReady = () => stage.pod('web')?.status?.containerStatuses?.[0]?.ready === true;
     await stage.until(isReady);
@@ -108,6 +112,10 @@ for (const isRestored of [false, true])
     const exec = runtime.execSync.bind(runtime);
     runtime.execSync = async (...args) => ({ ...(await exec(...args)), exitCode: 1 });
     await stage.until(() => !isReady(), 60_000);
+    if (hasRecovered) {
+      runtime.execSync = exec;
+      await stage.until(isReady, 60_000);
+    }
     for (let i = 0; i < 50; i++) await stage.clock.advance(20);
     const saved = structuredClone(await state.load());
     state.load = async () => saved;
@@ -119,7 +127,7 @@ for (const isRestored of [false, true])
       tellRaise(stage);
     }
     await restart(stage);
-    t.false(isReady());
+    t.is(isReady(), hasRecovered);
   });
 
 test('recording a pod status keeps conditions set by others and never leaves a terminal phase', (t) => {
