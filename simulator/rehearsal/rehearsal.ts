@@ -5,6 +5,7 @@ import type { ClusterCopy, Question, Search, Step } from './model/cluster-copy.j
 import { ClusterState } from './model/cluster-state.js';
 import { EFFECTS, type Outcome, type Report, type Scenario, type Verdict, verdictOfEffect } from './model/report.js';
 import { isPerNode, type Workload } from './model/workloads.js';
+import { findPossibleVictims } from './other-victims.js';
 import { performStep } from './run/perform-step.js';
 import { Run } from './run/run.js';
 import { encodeCopy } from './run/encode-copy.js';
@@ -12,6 +13,7 @@ import { findWeakness, firstOutages, searchedWorkloads, selectFailures } from '.
 
 const UNSTABLE = 'it changes in the copy even without the step';
 const DISAGREEMENT = 'the seeds disagree, and this is the worst result';
+const OTHER_VICTIMS = 'the scheduler may preempt different pods than in the simulation';
 const PRIORITY_MIN = -(2 ** 31);
 
 const priorityOf = ({ pods }: Workload): number =>
@@ -26,6 +28,8 @@ export class Rehearsal {
   readonly #seeds: readonly number[];
   /** Those of the steps' runs. */
   readonly #runDoubts = new Set<string>();
+  /** The workloads that another choice of preemption victims could take down. */
+  readonly #preemptible = new Set<string>();
   #unstable = new Map<string, Outcome>();
 
   constructor(
@@ -53,7 +57,7 @@ export class Rehearsal {
     }
     const { verdicts, ...findings } =
       question.action === 'weakest' ? this.#judgeSearch(question, scenarios) : judgeStep(scenarios[0]!);
-    // A search counts only outages, which do not depend on the control plane.
+    // A search counts only outages, which do not depend on the control plane. It doubts preemption per workload.
     const doubts = [...this.#gaps.doubts, ...(question.action === 'weakest' ? [] : this.#runDoubts)];
     const isUnknown = doubts.length > 0 || verdicts.includes('unknown');
     const verdict = verdicts.includes('harm') ? 'harm' : isUnknown ? 'unknown' : 'safe';
@@ -65,6 +69,10 @@ export class Rehearsal {
     const [run, nodes] = [new Run(this.#initial, seed), step && 'nodes' in step ? step.nodes : []];
     await run.execute(this.#fill, () => (step ? performStep(run, step) : run.settle()));
     for (const doubt of run.doubts) this.#runDoubts.add(doubt);
+    if (run.preempted.size > 0) {
+      this.#runDoubts.add(OTHER_VICTIMS);
+      for (const { id } of findPossibleVictims(run)) this.#preemptible.add(id);
+    }
     return { nodes, problems: run.problems, outcomes: judgeRun(run, nodes, this.#gaps) };
   }
 
@@ -99,6 +107,7 @@ export class Rehearsal {
     const weaknesses = searchedWorkloads(state, search).map((workload) => {
       const doubts = new Set([...gaps.findBlindSpots(workload, state), ...gaps.findDoubts(workload, state)]);
       if (rivalPriority > priorityOf(workload)) doubts.add(`${rival!.id} is not simulated, and may preempt it`);
+      if (this.#preemptible.has(workload.id)) doubts.add(OTHER_VICTIMS);
       return findWeakness(
         state,
         workload,

@@ -57,7 +57,7 @@ export class PrometheusApi {
     );
   }
 
-  /** The alerts that Alertmanager has received. Concurrent calls share a request, because it refuses more than eight. */
+  /** The alerts that Alertmanager has received. It serves only eight requests at once, so concurrent calls share one. */
   received(): Promise<Received> {
     this.#receiving ??= this.client.get<Received>('/monitoring/alertmanager/api/v2/alerts').finally(() => {
       this.#receiving = undefined;

@@ -12,7 +12,7 @@ const mutatorOf =
   });
 
 const fault = mutatorOf('pod fault', 'features/pod-faults/node-faults.js', 'unit/features/pod-faults/node-faults');
-/** Rehearsals run from a minified bundle, in which only strings and the names of members are stable. */
+/** Rehearsals run from a minified bundle, in which local variables have no stable names. */
 const gap = mutatorOf('rehearsal', 'bundle/rehearsal-worker.js', 'unit/simulator/rehearsal-gaps');
 
 export const chaosMutations = [
@@ -30,6 +30,8 @@ export const chaosMutations = [
   gap('a webhook is ignored', 'this.#hooks.filter(', '[].filter('),
   gap("a Secret's key is assumed to exist", '!this.#existing.has(', 'false&&('),
   gap('another scheduler is ignored', '`its scheduler ', 'false&&`'),
+  gap('other victims of a preemption are ignored', 'this.#runDoubts.add(OTHER_VICTIMS)', '0'),
+  gap('weakest ignores other victims', 'this.#preemptible.add(', 'void('),
   gap('a finalizer is ignored', '`its finalizer ', 'false&&`'),
   gap('readiness gates are ignored', '"its readiness gates are not simulated"', 'false'),
   gap('scheduling gates are ignored', '"its scheduling gates are not simulated"', 'false'),

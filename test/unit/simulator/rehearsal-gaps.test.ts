@@ -184,3 +184,27 @@ test.serial('an outage has no known duration in a site, or if a type could not b
   cluster.objects[0]!.metadata.labels![SITE_LABEL] = 'store-1';
   t.regex(await lose(cluster), /down for an unknown time.*the policies of its site are not/);
 });
+
+test.serial('a workload that the cluster may preempt instead of the simulated victim is not safe', async (t) => {
+  const cluster = new SettledCluster(7);
+  for (const { metadata } of cluster.objects.slice(0, 4)) metadata.labels!['pool'] = 'fast';
+  cluster.add(aPriorityClass());
+  cluster.run('urgent', [0, 3], { cpu: 3_000, pod: { priorityClassName: 'high', nodeSelector: { pool: 'fast' } } });
+  cluster.run('web', [1, 5], { cpu: 1_500 });
+  cluster.run('db', [2], { cpu: 1_500 });
+  t.regex(await drain(cluster), /is unknown.*may preempt different pods/);
+  cluster.objects[4]!.metadata.labels!['pool'] = 'fast';
+  t.regex(await drain(cluster), /no harm found/);
+});
+
+test.serial('weakest doubts the workloads that could be victims', async (t) => {
+  const cluster = new SettledCluster(3);
+  cluster.add(aPriorityClass());
+  cluster.run('urgent', [0], { cpu: 1_800, pod: { priorityClassName: 'high' } });
+  cluster.run('filler', [1], { cpu: 2_200 });
+  cluster.run('pair', [0, 2], { cpu: 2_200 });
+  cluster.run('spread', [1, 2], { cpu: 50, pod: { priorityClassName: 'high' } });
+  const { weaknesses } = await reportOf(cluster.source.copy, { action: 'weakest', failures: 1 });
+  const results = Object.fromEntries(weaknesses!.map(({ workload, result }) => [workload, result]));
+  t.like(results, { 'shop/deployment/pair': 'unknown', 'shop/deployment/spread': 'survives' });
+});
