@@ -5,7 +5,6 @@ import type { ClusterCopy, Question, Search, Step } from './model/cluster-copy.j
 import { ClusterState } from './model/cluster-state.js';
 import { EFFECTS, type Outcome, type Report, type Scenario, type Verdict, verdictOfEffect } from './model/report.js';
 import { isPerNode, type Workload } from './model/workloads.js';
-import { findPossibleVictims } from './other-victims.js';
 import { performStep } from './run/perform-step.js';
 import { Run } from './run/run.js';
 import { encodeCopy } from './run/encode-copy.js';
@@ -18,6 +17,8 @@ const PRIORITY_MIN = -(2 ** 31);
 
 const priorityOf = ({ pods }: Workload): number =>
   Math.max(PRIORITY_MIN, ...[...pods.values()].map(({ spec }) => spec.priority ?? 0));
+const hasPodBelow = ({ pods }: Workload, priority: number): boolean =>
+  [...pods.values()].some(({ spec }) => (spec.priority ?? 0) < priority);
 const worstFirst = (a: Outcome, b: Outcome): number =>
   EFFECTS.indexOf(a.effect) - EFFECTS.indexOf(b.effect) || a.ready.after - b.ready.after;
 
@@ -26,10 +27,10 @@ export class Rehearsal {
   readonly #fill: ReturnType<typeof encodeCopy>;
   readonly #gaps: Gaps;
   readonly #seeds: readonly number[];
-  /** Those of the steps' runs. */
+  /** Those of all runs, including the control run. */
   readonly #runDoubts = new Set<string>();
-  /** The workloads that another choice of preemption victims could take down. */
-  readonly #preemptible = new Set<string>();
+  /** Any pod of lower priority is at risk: seeds do not vary the victims, and another victim can preempt in turn. */
+  #preemptorPriority = PRIORITY_MIN;
   #unstable = new Map<string, Outcome>();
 
   constructor(
@@ -57,7 +58,7 @@ export class Rehearsal {
     }
     const { verdicts, ...findings } =
       question.action === 'weakest' ? this.#judgeSearch(question, scenarios) : judgeStep(scenarios[0]!);
-    // A search counts only outages, which do not depend on the control plane. It doubts preemption per workload.
+    // A search counts only outages, which do not depend on the control plane. #judgeSearch covers preemption.
     const doubts = [...this.#gaps.doubts, ...(question.action === 'weakest' ? [] : this.#runDoubts)];
     const isUnknown = doubts.length > 0 || verdicts.includes('unknown');
     const verdict = verdicts.includes('harm') ? 'harm' : isUnknown ? 'unknown' : 'safe';
@@ -71,7 +72,7 @@ export class Rehearsal {
     for (const doubt of run.doubts) this.#runDoubts.add(doubt);
     if (run.preempted.size > 0) {
       this.#runDoubts.add(OTHER_VICTIMS);
-      for (const { id } of findPossibleVictims(run)) this.#preemptible.add(id);
+      this.#preemptorPriority = Math.max(this.#preemptorPriority, run.pendingPriority);
     }
     return { nodes, problems: run.problems, outcomes: judgeRun(run, nodes, this.#gaps) };
   }
@@ -106,8 +107,9 @@ export class Rehearsal {
     const rivalPriority = rival ? priorityOf(rival) : PRIORITY_MIN;
     const weaknesses = searchedWorkloads(state, search).map((workload) => {
       const doubts = new Set([...gaps.findBlindSpots(workload, state), ...gaps.findDoubts(workload, state)]);
-      if (rivalPriority > priorityOf(workload)) doubts.add(`${rival!.id} is not simulated, and may preempt it`);
-      if (this.#preemptible.has(workload.id)) doubts.add(OTHER_VICTIMS);
+      if (rival !== workload && hasPodBelow(workload, rivalPriority))
+        doubts.add(`${rival!.id} is not simulated, and may preempt it`);
+      if (hasPodBelow(workload, this.#preemptorPriority)) doubts.add(OTHER_VICTIMS);
       return findWeakness(
         state,
         workload,

@@ -31,7 +31,7 @@ export const chaosMutations = [
   gap("a Secret's key is assumed to exist", '!this.#existing.has(', 'false&&('),
   gap('another scheduler is ignored', '`its scheduler ', 'false&&`'),
   gap('other victims of a preemption are ignored', 'this.#runDoubts.add(OTHER_VICTIMS)', '0'),
-  gap('weakest ignores other victims', 'this.#preemptible.add(', 'void('),
+  gap('weakest ignores other victims', 'Math.max(this.#preemptorPriority', 'Math.min(this.#preemptorPriority'),
   gap('a finalizer is ignored', '`its finalizer ', 'false&&`'),
   gap('readiness gates are ignored', '"its readiness gates are not simulated"', 'false'),
   gap('scheduling gates are ignored', '"its scheduling gates are not simulated"', 'false'),

@@ -35,6 +35,8 @@ export class Run {
   /** Why a drain cannot remove a pod. */
   readonly blockers = new Map<Workload | undefined, string>();
   readonly preempted = new Set<Workload | undefined>();
+  /** The highest priority of a pod that was waiting for a node. */
+  pendingPriority = Number.NEGATIVE_INFINITY;
   readonly problems: string[] = [];
   /** These apply to the step, and to every workload that changed. */
   readonly doubts: string[] = [];
@@ -53,6 +55,7 @@ export class Run {
     this.world.advanceWallClock(parseTime(initial.copy.takenAt) - this.world.nowMs);
     this.controlPlane = this.world.life('control-plane');
     this.state = new ClusterState(initial.copy);
+    for (const pod of objectsOf<Pod>(initial.copy, 'pods')) this.#notePriority(pod);
   }
 
   /** Throws if the simulation fails. */
@@ -125,10 +128,15 @@ export class Run {
     const former = this.state.workloads.byUid.get(object.metadata.uid);
     const workload = this.state.record(type, object, isDeleted);
     if (type === 'poddisruptionbudgets.policy') this.#changedMs = this.world.elapsedMs;
+    if (type === 'pods') this.#notePriority(object as Pod);
     if (!workload) return;
     if (type === 'pods' && !isDeleted) this.kubelets?.observe(object as Pod);
     if (former && former !== workload) this.#sample(former);
     if (isDeleted || former !== workload || !before || essenceOf(before) !== essenceOf(object)) this.#sample(workload);
+  }
+
+  #notePriority({ spec }: Pod): void {
+    if (!spec.nodeName) this.pendingPriority = Math.max(this.pendingPriority, spec.priority ?? 0);
   }
 
   #sample(workload: Workload): void {

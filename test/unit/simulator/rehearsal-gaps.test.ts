@@ -147,7 +147,8 @@ test.serial('a drain respects the volume limits of the other nodes', async (t) =
 });
 
 test.serial('weakest doubts a workload that an unsimulated one may preempt, and its page has no green', async (t) => {
-  const cluster = withWeb();
+  const cluster = new SettledCluster(3);
+  cluster.run('web', [0, 1])[1]!.spec.priority = 2_000; // The other pod can still be preempted.
   cluster.add(aPriorityClass());
   cluster.run('gang', [1, 2], { pod: { schedulerName: 'volcano', priorityClassName: 'high' } });
   const report = await reportOf(cluster.source.copy, { action: 'weakest', failures: 1 });
