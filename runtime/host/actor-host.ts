@@ -214,6 +214,7 @@ export class ActorHost implements ShardServer {
   }
 
   async #sweep(): Promise<void> {
+    for (const { records } of this.#shards.values()) records.sweep();
     for (const shard of this.#shards.values())
       await stopOrphans(shard).catch(({ message }: Error) =>
         this.dependencies.logger.warn({ type: shard.definition.type, error: message }, 'failed to stop unused actors'),

@@ -65,6 +65,13 @@ export class AskRecords {
     );
   }
 
+  /** Drops expired records. `begin` does so too, but a quiet shard would keep its last replies forever. */
+  sweep(): void {
+    const nowMs = this.clock.monotonic();
+    if (nowMs > this.#committedUntilMs && this.#committed.size > 0) this.#committed.clear();
+    this.#known.sweep(nowMs);
+  }
+
   /**
    * Replaces the reply with its revision. Replies hold whole objects, and a minute of them would dominate memory use.
    */
@@ -119,12 +126,12 @@ class ExpiringMap<T> {
   }
 
   set(id: string, value: T, nowMs: number): void {
-    if (nowMs >= this.#nextSweepMs) this.#sweep(nowMs);
+    if (nowMs >= this.#nextSweepMs) this.sweep(nowMs);
     this.#entries.delete(id); // Otherwise an existing entry would keep its position, and block later sweeps.
     this.#entries.set(id, { value, untilMs: nowMs + this.retentionMs });
   }
 
-  #sweep(nowMs: number): void {
+  sweep(nowMs: number): void {
     this.#nextSweepMs = nowMs + sweepIntervalMs;
     for (const [id, { untilMs }] of this.#entries) {
       if (untilMs > nowMs) break;

@@ -140,6 +140,8 @@ const isSheddable = ({ from, method, address }: Ask): boolean =>
   (method === 'create' || method === 'replace' || method === 'patch') &&
   !address.startsWith('leases.coordination.k8s.io/');
 
+const RECORDS_SWEEP_MS = 30_000;
+
 export class ResourceHost {
   /** Shards by type, indexed by slot. */
   readonly #served = new Map<string, (ServedShard | undefined)[]>();
@@ -150,6 +152,7 @@ export class ResourceHost {
   #pendingFromUsers = 0;
   /** The number of rejections that wait for the store. */
   #shedding = 0;
+  #nextSweepMs = 0;
 
   constructor(private readonly dependencies: ResourceHostDependencies) {
     this.#rejected = new RejectedAsks(dependencies.recordsClock ?? dependencies.clock);
@@ -261,9 +264,18 @@ export class ResourceHost {
     return mayAct ? answer.finally(() => assertMayAct(ask, mayAct)) : answer;
   }
 
+  /** Requests drive the sweep, so that an idle host needs no timer. */
+  #sweepRecordsIfDue(): void {
+    const nowMs = this.dependencies.clock.monotonic();
+    if (nowMs < this.#nextSweepMs) return;
+    this.#nextSweepMs = nowMs + RECORDS_SWEEP_MS;
+    for (const shards of this.#served.values()) for (const shard of shards) shard?.records.sweep();
+  }
+
   #begin(shard: ServedShard, ask: Ask): Promise<unknown> {
     const answer = this.#mustShed(ask) ? this.#shed(shard, ask, busyError) : this.#enqueue(shard, ask);
     if (ask.id) {
+      this.#sweepRecordsIfDue();
       shard.records.begin(ask.id, answer);
       answer.catch((error: unknown) => this.#rejected.record(ask.id, error));
     }

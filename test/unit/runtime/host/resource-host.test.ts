@@ -99,6 +99,18 @@ test('a repeated ask gets the first reply and is not executed again', async (t) 
   t.is(await ask('a', { id: 'y' }), 2);
 });
 
+test('a quiet shard keeps its replies for a minute, and then drops them', async (t) => {
+  const { ask, clock } = await aHost(() => Promise.resolve({}));
+  const slotFor = (name: string) => slotOf('configmaps', `default/${name}`);
+  const busy = ['b', 'c', 'd'].find((name) => slotFor(name) !== slotFor('a'))!;
+  const reply = await ask('a', { id: 'x' });
+  for (const isKept of [true, false]) {
+    await clock.advance(59_000);
+    await ask(busy, { id: String(isKept) });
+    t.is((await ask('a', { id: 'x' })) === reply, isKept);
+  }
+});
+
 test('a repeat of a committed ask is answered from the log, so replies need not be retained', async (t) => {
   let count = 0;
   const { ask, states } = await aHost(async (_method, _message, context) => {
