@@ -15,6 +15,8 @@ const megabytesOf = (bytes: number): number => Math.round(bytes / 1e5) / 10;
 
 /** `figures` must stay flat. `text` also has RSS, which includes garbage, and Events, which accumulate for an hour. */
 export async function takeSample(client: ClusterClient, processes: Processes) {
+  // This comes first, to wake the watchdog of `up`. Its thread has five descriptors, and ends after an idle minute.
+  const types = (await client.get<HostsSnapshot>('/troupe/v1/hosts')).reports.flatMap((report) => report.types);
   const figures: Record<string, number> = {};
   const parts: string[] = [];
   for (const [name, server] of Object.entries(processes)) {
@@ -22,13 +24,12 @@ export async function takeSample(client: ClusterClient, processes: Processes) {
     const [rss, anonymous] = [/VmRSS:\s+(\d+)/, /RssAnon:\s+(\d+)/].map((field) =>
       megabytesOf(1_024 * Number(field.exec(status)![1])),
     );
-    const descriptors = readdirSync(`/proc/${server.pid}/fd`).length;
     const retained = megabytesOf(await measureRetained(server));
+    const descriptors = readdirSync(`/proc/${server.pid}/fd`).length;
     figures[`retained MB of ${name}`] = retained;
     figures[`descriptors of ${name}`] = descriptors;
     parts.push(`${name} retains ${retained} MB, RSS ${rss} MB (${anonymous} anonymous), ${descriptors} descriptors`);
   }
-  const types = (await client.get<HostsSnapshot>('/troupe/v1/hosts')).reports.flatMap((report) => report.types);
   const count = (some: typeof types) =>
     some.flatMap(({ shards }) => shards).reduce((sum, shard) => sum + shard.actors, 0);
   const events = count(types.filter(({ type }) => type === 'events'));
