@@ -52,7 +52,7 @@ export class ControllerRunner {
   readonly #queue: WorkQueue;
   readonly #failures = new Map<ObjectKey, number>();
   readonly #ownWrites = new Map<ObjectKey, RevisionsSeen>();
-  readonly #cleanups: (() => void)[] = [];
+  readonly #cleanups = new Set<() => void>();
   readonly #views: FreshViews;
   readonly #seenGenerations = new WeakMap<ResourceCache, number>();
   #ownWritesMax = OWN_WRITES_SLACK;
@@ -134,7 +134,7 @@ export class ControllerRunner {
       tryItem('view-listener', `${view.type}/${key}`, () =>
         attribute(this.deps, viewWork(view.type, key), () => name(item, key)),
       );
-    this.#cleanups.push(
+    this.#cleanups.add(
       view.onChange(({ key, before, after }) => {
         name(before, key, after === undefined);
         name(after, key);
@@ -142,10 +142,13 @@ export class ControllerRunner {
     );
   }
 
-  #watchChanges<P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>): void {
-    if (this.#isStopped) return;
+  #watchChanges<P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>): () => void {
+    if (this.#isStopped) return () => {};
     const end = view.onChange((change) => this.#enqueue(keys(change), change.key, change.after === undefined));
-    this.#cleanups.push(end);
+    this.#cleanups.add(end);
+    return () => {
+      if (this.#cleanups.delete(end)) end();
+    };
   }
 
   /**

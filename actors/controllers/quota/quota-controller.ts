@@ -34,21 +34,28 @@ const quotasView: ViewSpec<ResourceQuota> = {
   indexes: { namespace: ({ metadata }) => [metadata.namespace ?? ''] },
 };
 
+interface Followed {
+  readonly view: View<Usage>;
+  readonly unwatch: () => void;
+}
+
 export class QuotaController implements Controller {
   readonly name = 'resourcequota-controller';
   readonly home = podsHome;
   readonly concurrency = 5;
   /** Views of the types that quotas have named so far. Without quotas, no view is opened. */
-  readonly #usages = new Map<string, Promise<View<Usage>>>();
+  readonly #usages = new Map<string, Promise<Followed>>();
   /** UIDs of recently deleted objects. A recount could otherwise miss both the object and the end of its charge. */
   readonly #gone = new Map<string, true>();
   #context!: ControllerContext;
   #quotas!: View<ResourceQuota>;
+  #unsubscribe = (): void => {};
 
   constructor(private readonly kinds: KindCatalog) {}
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
+    this.#unsubscribe = this.kinds.onChange((type) => this.#redefined(type));
     this.#quotas = await context.views.of(quotasView);
     for (const [key] of this.#quotas.all()) context.enqueue(key);
     context.watchChanges(this.#quotas, ({ key, before, after }) => {
@@ -56,6 +63,21 @@ export class QuotaController implements Controller {
       if (after && chargesOf(after).size > 0) context.enqueue(key, CHARGED_MS);
       return [];
     });
+  }
+
+  stop(): void {
+    this.#unsubscribe();
+  }
+
+  /** The view of a deleted type is never updated, even if the type is created again. */
+  #redefined(type: string): void {
+    for (const [key, quota] of this.#quotas?.all() ?? []) if (typesOf(quota).has(type)) this.#context.enqueue(key);
+    if (this.kinds.byType(type)) return;
+    this.#usages
+      .get(type)
+      ?.then(({ unwatch }) => unwatch())
+      .catch(() => {});
+    this.#usages.delete(type);
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
@@ -97,15 +119,14 @@ export class QuotaController implements Controller {
     if (!opened) {
       opened = this.#follow(usageView(type));
       this.#usages.set(type, opened);
-      opened.catch(() => this.#usages.delete(type));
+      opened.catch(() => this.#usages.get(type) === opened && this.#usages.delete(type));
     }
-    return opened;
+    return opened.then(({ view }) => view);
   }
 
-  async #follow(spec: ViewSpec<Usage>): Promise<View<Usage>> {
+  async #follow(spec: ViewSpec<Usage>): Promise<Followed> {
     const view = await this.#context.views.of(spec);
-    this.#context.watchChanges(view, (change) => this.#wake(spec.type, change));
-    return view;
+    return { view, unwatch: this.#context.watchChanges(view, (change) => this.#wake(spec.type, change)) };
   }
 
   /** Enqueues the affected quotas, unless the object's usage is unchanged, as after most updates. */
