@@ -16,6 +16,7 @@ const ROOM_BYTES_MIN = 8 * 1024;
 const SHORT_LENGTH_MAX = 40;
 /** Clients control some keys, so the key cache is bounded. */
 const KNOWN_KEYS_MAX = 4_096;
+const KNOWN_KEY_BYTES_MAX = 512;
 /** Maximum UTF-8 bytes per UTF-16 code unit. */
 const BYTES_PER_UNIT_MAX = 3;
 /** Room for quotes, a comma, a brace, or a number's digits. */
@@ -200,7 +201,8 @@ export function writeKey(key: string, follows: boolean): void {
   let bytes = knownKeys.get(key);
   if (!bytes) {
     bytes = Buffer.from(`${JSON.stringify(key)}:`);
-    if (knownKeys.size < KNOWN_KEYS_MAX) knownKeys.set(key, bytes);
+    if (knownKeys.size < KNOWN_KEYS_MAX && bytes.length <= KNOWN_KEY_BYTES_MAX)
+      knownKeys.set(key, Buffer.alloc(bytes.length, bytes)); // A pooled buffer would retain its whole pool.
   }
   reserve(bytes.length + SLACK_BYTES);
   const target = chunk;

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import test from 'ava';
 import { exactJsonBytes, jsonBytes } from '../../../../schemas/meta/json-bytes.js';
 import { fc } from '../../../harness/fast-check.js';
@@ -60,4 +61,18 @@ test('exactJsonBytes returns undefined for values that do not round-trip, withou
     t.is(exactJsonBytes(odd), undefined);
   t.is(exactJsonBytes({ a: [1, { b: null }] })?.toString(), '{"a":[1,{"b":null}]}');
   t.is(asText([Number.NaN]), '[null]');
+});
+
+test('the key cache retains neither long keys nor the buffer pools that were in use', (t) => {
+  const script = `
+    import { jsonBytes } from '${import.meta.resolve('../../../../schemas/meta/json-bytes.js')}';
+    for (let i = 0; i < 1_000; i++) {
+      jsonBytes({ ['key-' + i]: 1, ['k'.repeat(10_000) + i]: 1 });
+      for (let j = 0; j < 4; j++) Buffer.allocUnsafe(Buffer.poolSize / 4);
+    }
+    gc();
+    gc();
+    process.stdout.write(String(process.memoryUsage().arrayBuffers));`;
+  const bytes = Number(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '--eval', script]));
+  t.true(bytes < 2_000_000, `${bytes} bytes are retained`);
 });
