@@ -2,6 +2,7 @@
  * Writes a process's Events in the background. Repeats update a count, and each source is rate-limited per object so
  * that a flood does not crowd out other Events.
  */
+import { StatusError } from '../../schemas/errors.js';
 import { events as limits } from '../../schemas/limits.js';
 import { truncate } from '../../schemas/text/truncate.js';
 import { dropOldest } from '../../schemas/meta/drop-oldest.js';
@@ -20,7 +21,7 @@ interface TrackedEvent {
   readonly client: ResourceClient;
   readonly name: string;
   readonly namespace: string;
-  readonly firstMs: number;
+  firstMs: number;
   lastMs: number;
   count: number;
   state: 'new' | 'counted' | 'written';
@@ -151,16 +152,14 @@ export class BatchingEventRecorder {
     const isNew = known.state === 'new';
     known.state = 'written';
     try {
-      if (isNew) await known.client.create('events', eventObject(known), { isBrief: true });
-      else
-        await known.client.patch('events', `${known.namespace}/${known.name}`, {
-          patchType: 'merge',
-          patch: { count: known.count, lastTimestamp: formatTime(known.lastMs) },
-          target: '',
-          isBrief: true,
-        });
+      if (!isNew) {
+        if (await updateCount(known)) return;
+        known.firstMs = known.lastMs;
+        known.count = 1;
+      }
+      await known.client.create('events', eventObject(known), { isBrief: true });
     } catch {
-      // Events are best effort: the namespace may be terminating, or the Event may have expired.
+      // Events are best effort: the namespace may be terminating.
       this.#dropped++;
     }
   }
@@ -176,6 +175,18 @@ export class BatchingEventRecorder {
     this.#buckets.set(source, { left: left >= 1 ? left - 1 : left, atMs: nowMs });
     dropOldest(this.#buckets, limits.knownMax);
     return left >= 1;
+  }
+}
+
+/** Returns false if the Event does not exist, for example because it has expired. */
+async function updateCount({ client, namespace, name, count, lastMs }: TrackedEvent): Promise<boolean> {
+  const patch = { count, lastTimestamp: formatTime(lastMs) };
+  try {
+    await client.patch('events', keyOf(namespace, name), { patchType: 'merge', patch, target: '', isBrief: true });
+    return true;
+  } catch (error) {
+    if (error instanceof StatusError && error.code === 404) return false;
+    throw error;
   }
 }
 

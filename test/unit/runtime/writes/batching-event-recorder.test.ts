@@ -24,7 +24,7 @@ async function aRecorder() {
       .list('default')
       .map(({ object }) => [object['message'], object['count']]);
   };
-  return { clock, all, recorder, written };
+  return { clock, controlPlane, all, recorder, written };
 }
 
 test('a repeated event increments the count of the existing Event', async (t) => {
@@ -35,6 +35,20 @@ test('a repeated event increments the count of the existing Event', async (t) =>
   for (let i = 0; i < 4; i++) recorder.record(about('web', 'Back-off restarting failed container'));
   await clock.advance(1_000);
   t.deepEqual(await written(), [['Back-off restarting failed container', 5]]);
+});
+
+test('an event that repeats after its Event has expired starts a new series', async (t) => {
+  const { clock, controlPlane, recorder, written } = await aRecorder();
+  recorder.record(about('web', 'Probe failed'));
+  await clock.advance(1_000);
+  t.deepEqual(await written(), [['Probe failed', 1]]);
+  const [event] = (await controlPlane.caches.of('events')).list('default');
+  await controlPlane.clientFor('test').delete('events', event!.key, {});
+  recorder.record(about('web', 'Probe failed'));
+  await clock.advance(1_000);
+  t.deepEqual(await written(), [['Probe failed', 1]]);
+  const { object } = (await controlPlane.caches.of('events')).get(event!.key)!;
+  t.is(object['firstTimestamp'], object['lastTimestamp']);
 });
 
 test('a flood of events about one object is rate limited without affecting other objects', async (t) => {
