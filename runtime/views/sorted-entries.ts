@@ -3,7 +3,6 @@ import type { SlabEntry } from './cache-entry.js';
 
 const byKey = (a: SlabEntry, b: SlabEntry): number => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0);
 
-const CHANGED_MIN = 1_024;
 /** Moving the array's tail for each of this many changes costs about as much as building a new array. */
 const PATCHED_MAX = 32;
 
@@ -18,7 +17,7 @@ export class SortedEntries {
     if (!this.#isKnown) return;
     this.#changed.add(key);
     // Without lists, the set would grow without bound. At this size, a full sort is no slower than a merge.
-    if (this.#changed.size > Math.max(CHANGED_MIN, this.#sorted.length)) this.touchAll();
+    if (this.#changed.size > Math.max(PATCHED_MAX, this.#sorted.length)) this.touchAll();
   }
 
   /** Discards the order, so that the next list sorts all entries. */

@@ -22,7 +22,7 @@ test('changes are merged in order, and short-lived keys do not accumulate betwee
   const listed = () => order.sorted(entries).map(({ key }) => key);
   put('b');
   t.deepEqual(listed(), ['b']);
-  for (let i = 0; i < 100_000; i++) {
+  for (let i = 0; i < 500; i++) {
     put(`pod-${i}`);
     entries.delete(`pod-${i}`);
     order.touch(`pod-${i}`);
@@ -31,7 +31,7 @@ test('changes are merged in order, and short-lived keys do not accumulate betwee
   put('a');
   entries.reads = 0;
   t.deepEqual(listed(), ['a', 'b', 'c']);
-  t.true(entries.reads <= 1_100, `${entries.reads} keys had accumulated`);
+  t.true(entries.reads <= 32, `${entries.reads} keys had accumulated`);
   put('aa');
   entries.delete('b');
   order.touch('b');
