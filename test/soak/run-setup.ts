@@ -42,10 +42,11 @@ async function soak(): Promise<boolean> {
   const startedMs = performance.now();
   const minuteNow = () => (performance.now() - startedMs) / 60_000;
   const samples: Sample[] = [];
+  let endMs = startedMs + roundMs;
   for (let round = 1; minuteNow() < minutes; round++) {
-    const endMs = performance.now() + roundMs;
     await churnRound(client, round);
     await pause(Math.max(0, endMs - performance.now()), undefined, { signal: interruption.signal });
+    endMs = performance.now() + roundMs; // The time for a sample does not reduce the number of rounds.
     const minute = minuteNow();
     if (minute < ((samples.length + 1) * minutes) / SAMPLES_MAX) continue;
     const { figures, text } = await takeSample(client, processes);

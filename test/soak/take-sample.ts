@@ -1,6 +1,7 @@
 /** Measures a cluster between two rounds. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { text as readText } from 'node:stream/consumers';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterClient } from '../../client/cluster-client.js';
 import type { HostsSnapshot } from '../../schemas/chaos/actors-api.js';
 import type { Event } from '../../schemas/meta/object.js';
@@ -11,12 +12,15 @@ export type Processes = Readonly<Record<string, { readonly pid: number; readonly
 
 /** An hour, and time for the next scan. */
 const EVENT_AGE_MAX_MS = 65 * 60_000;
+/** A thread that is starting has its modules' files open. */
+const THREAD_START_MS = 3_000;
 const megabytesOf = (bytes: number): number => Math.round(bytes / 1e5) / 10;
 
 /** `figures` must stay flat. `text` also has RSS, which includes garbage, and Events, which accumulate for an hour. */
 export async function takeSample(client: ClusterClient, processes: Processes) {
   // This comes first, to wake the watchdog of `up`. Its thread has five descriptors, and ends after an idle minute.
   const types = (await client.get<HostsSnapshot>('/troupe/v1/hosts')).reports.flatMap((report) => report.types);
+  await pause(THREAD_START_MS);
   const figures: Record<string, number> = {};
   const parts: string[] = [];
   for (const [name, server] of Object.entries(processes)) {
