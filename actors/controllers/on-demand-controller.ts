@@ -30,7 +30,7 @@ export class OnDemandController implements Controller {
     this.#context = {
       ...context,
       watch: (view, keys) => void (this.#isStopped || context.watch(view, keys)),
-      watchChanges: (view, keys) => (this.#isStopped ? () => {} : context.watchChanges(view, keys)),
+      watchChanges: (view, keys) => void (this.#isStopped || context.watchChanges(view, keys)),
     };
     for (const view of await Promise.all(this.options.types.map((type) => context.views.of(objectsView(type)))))
       context.watch(view, (_, key) => (this.#loading ? [] : [key]));

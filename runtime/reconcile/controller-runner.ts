@@ -52,7 +52,7 @@ export class ControllerRunner {
   readonly #queue: WorkQueue;
   readonly #failures = new Map<ObjectKey, number>();
   readonly #ownWrites = new Map<ObjectKey, RevisionsSeen>();
-  readonly #cleanups = new Set<() => void>();
+  readonly #watches = new Set<{ readonly view: View<unknown>; readonly end: () => void }>();
   readonly #views: FreshViews;
   readonly #seenGenerations = new WeakMap<ResourceCache, number>();
   #ownWritesMax = OWN_WRITES_SLACK;
@@ -120,7 +120,7 @@ export class ControllerRunner {
   /** Runs in progress stop at their next request: their data may be stale, and the shard's next owner is active. */
   stop(): void {
     this.#isStopped = true;
-    for (const end of this.#cleanups) end();
+    for (const { end } of this.#watches) end();
     this.#queue.stop();
     this.controller.stop?.();
   }
@@ -134,21 +134,21 @@ export class ControllerRunner {
       tryItem('view-listener', `${view.type}/${key}`, () =>
         attribute(this.deps, viewWork(view.type, key), () => name(item, key)),
       );
-    this.#cleanups.add(
-      view.onChange(({ key, before, after }) => {
-        name(before, key, after === undefined);
-        name(after, key);
-      }),
-    );
+    this.#listen(view, ({ key, before, after }) => {
+      name(before, key, after === undefined);
+      name(after, key);
+    });
   }
 
-  #watchChanges<P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>): () => void {
-    if (this.#isStopped) return () => {};
-    const end = view.onChange((change) => this.#enqueue(keys(change), change.key, change.after === undefined));
-    this.#cleanups.add(end);
-    return () => {
-      if (this.#cleanups.delete(end)) end();
-    };
+  #watchChanges<P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>): void {
+    if (this.#isStopped) return;
+    this.#listen(view, (change) => this.#enqueue(keys(change), change.key, change.after === undefined));
+  }
+
+  /** Also stops the watches of deleted types, each of which retains a view and its cache. */
+  #listen<P>(view: View<P>, listener: (change: ViewChange<P>) => void): void {
+    for (const watch of this.#watches) if (watch.view.isObsolete?.() && this.#watches.delete(watch)) watch.end();
+    this.#watches.add({ view, end: view.onChange(listener) });
   }
 
   /**

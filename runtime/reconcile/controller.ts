@@ -30,10 +30,9 @@ export interface ControllerContext {
   readonly watch: <P>(view: View<P>, keys: (item: P, key: ObjectKey) => Iterable<ObjectKey>) => void;
   /**
    * Like `watch`, for views whose changes are mostly irrelevant, such as nodes. `keys` receives both states to compare,
-   * and is not called for the items that are already in the view. Call the returned function if the view's type is
-   * deleted, because the watch retains the view and its cache.
+   * and is not called for the items that are already in the view.
    */
-  readonly watchChanges: <P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>) => () => void;
+  readonly watchChanges: <P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>) => void;
 }
 
 export interface Controller {

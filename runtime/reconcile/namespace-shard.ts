@@ -74,6 +74,10 @@ class LimitedView<P> implements View<P> {
     return this.view.size;
   }
 
+  isObsolete(): boolean {
+    return this.view.isObsolete?.() ?? false;
+  }
+
   get(key: ObjectKey): P | undefined {
     return this.view.get(key);
   }

@@ -97,7 +97,7 @@ export class ChangeFeeds implements Freshness {
     try {
       await feed.start();
     } catch (error) {
-      this.unfollow(type);
+      if (this.#feeds.get(type) === feed) this.unfollow(type);
       throw error;
     }
   }

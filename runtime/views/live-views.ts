@@ -130,7 +130,8 @@ export class LiveViews extends Views {
     const borrowed = this.#cachesFor(spec).borrow(spec.type, NO_ROUTES); // Its readers hold the routes.
     const view = borrowed.cache.then((cache) => {
       open.cache = cache;
-      return new LiveView(spec, cache, this.deps).fill(this.#initialParses.parserFor(cache), this.#slicer);
+      const empty = new LiveView(spec, cache, this.deps, () => this.#isObsolete(spec, open));
+      return empty.fill(this.#initialParses.parserFor(cache), this.#slicer);
     });
     const open: OpenView = {
       view,
@@ -173,6 +174,7 @@ class LiveView<P> implements View<P> {
     private readonly spec: ViewSpec<P>,
     private readonly cache: ResourceCache,
     private readonly deps: ViewDependencies,
+    readonly isObsolete: () => boolean,
   ) {
     this.type = spec.type;
     this.#source = (spec.readsSummaries ? cache.withSummaries : undefined) ?? cache;

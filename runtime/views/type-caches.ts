@@ -209,7 +209,7 @@ export class TypeCaches implements ResourceCaches {
     if (existing) return existing;
     const usage = new CacheUsage(this.options.unreadChangesMin);
     usage.isPinned = this.isSoleWriter;
-    const open: OpenCache = { type, usage, cache: this.#load(type, () => this.#fresh(open)) };
+    const open: OpenCache = { type, usage, cache: this.#load(type, () => open) };
     this.#caches.set(type, open);
     open.cache.then(
       (cache) => {
@@ -256,12 +256,15 @@ export class TypeCaches implements ResourceCaches {
     this.options.feeds?.unfollow(type);
   }
 
-  async #load(type: string, fresh: () => Promise<void>): Promise<TypeCache> {
+  /** Fails if the type is deleted meanwhile, because it may already have been recreated with another cache. */
+  async #load(type: string, getOpen: () => OpenCache): Promise<TypeCache> {
     const definition = this.kindByType(type);
     if (!definition) throw new UnservedTypeError(type);
     await this.options.beforeLoad?.(type);
-    const freshness = this.isSoleWriter ? this.#cacheDependencies.freshness : { fresh };
+    const isDropped = (): boolean => this.#caches.get(type) !== getOpen();
+    const freshness = this.isSoleWriter ? this.#cacheDependencies.freshness : { fresh: () => this.#fresh(getOpen()) };
     const load = async () => {
+      if (isDropped()) throw new UnservedTypeError(type);
       const loading = new TypeCache(definition, { ...this.#cacheDependencies, freshness });
       await (this.options.feeds?.follow(loading) ?? loading.load());
       return loading;
@@ -269,7 +272,7 @@ export class TypeCaches implements ResourceCaches {
     const { clock } = this.#cacheDependencies;
     const cache = await (this.options.waitsForStore ? retryWhileUnavailable(clock, load) : load());
     const current = this.kindByType(type);
-    if (!current) throw new UnservedTypeError(type);
+    if (!current || isDropped()) throw new UnservedTypeError(type);
     if (current !== definition) cache.redefine(current);
     this.#loaded.set(type, cache);
     return cache;

@@ -52,6 +52,8 @@ export interface View<P> {
    * projection if it has one, so `all` and `by` may be stale or incomplete for these keys (see unreadable.ts).
    */
   readonly unreadable?: ReadonlyMap<ObjectKey, Error> | undefined;
+  /** Whether the view's type was deleted. The view then never changes again, even if the type is recreated. */
+  isObsolete?(): boolean;
   /** Throws for an unreadable object that has no projection, so that it is never taken for deleted. */
   get(key: ObjectKey): P | undefined;
   all(): IterableIterator<[ObjectKey, P]>;

@@ -238,6 +238,27 @@ export const testedMutations: readonly TestedMutation[] = [
     replace: 'false',
   },
   {
+    name: 'a controller retains the views of deleted types',
+    module: 'runtime/reconcile/controller-runner.js',
+    test: 'unit/runtime/reconcile/deleted-types',
+    find: 'watch.view.isObsolete?.()',
+    replace: 'false',
+  },
+  {
+    name: 'an expired Event is never written again',
+    module: 'runtime/writes/batching-event-recorder.js',
+    test: 'unit/runtime/writes/batching-event-recorder',
+    find: 'error.code === 404',
+    replace: 'false',
+  },
+  {
+    name: "a deleted type's load replaces the cache of the recreated type",
+    module: 'runtime/views/type-caches.js',
+    test: 'unit/runtime/views/recreated-type',
+    find: '!current || isDropped()',
+    replace: '!current',
+  },
+  {
     name: 'parsed objects never expire',
     module: 'runtime/views/parsed-ring.js',
     test: 'unit/runtime/views/parsed-ring',

@@ -39,8 +39,6 @@ export class GarbageCollector implements Controller {
   readonly home = podsHome;
   readonly concurrency = 64;
   readonly #views = new Map<string, View<OwnershipInfo>>();
-  /** The functions that stop each view's watch, by type. */
-  readonly #unwatch = new Map<string, () => void>();
   readonly #states: OwnerStates;
   #context!: ControllerContext;
 
@@ -77,19 +75,15 @@ export class GarbageCollector implements Controller {
     const view = await this.#context.views.of(objectsView(type));
     if (this.#views.get(type) === view) return;
     this.#views.set(type, view);
-    this.#unwatch.get(type)?.();
-    const unwatch = this.#context.watchChanges(view, ({ before, after }) => {
+    this.#context.watchChanges(view, ({ before, after }) => {
       this.#changed(type, before, after);
       return [];
     });
-    this.#unwatch.set(type, unwatch);
   }
 
   #redefined(type: string, before: KindDefinition | undefined): void {
     if (!this.kinds.byType(type)) {
       this.#views.delete(type);
-      this.#unwatch.get(type)?.();
-      this.#unwatch.delete(type);
       if (before) this.#states.markDeleted(before);
     } else if (!before) {
       this.#enqueue(type, NO_KEY);

@@ -34,17 +34,12 @@ const quotasView: ViewSpec<ResourceQuota> = {
   indexes: { namespace: ({ metadata }) => [metadata.namespace ?? ''] },
 };
 
-interface Followed {
-  readonly view: View<Usage>;
-  readonly unwatch: () => void;
-}
-
 export class QuotaController implements Controller {
   readonly name = 'resourcequota-controller';
   readonly home = podsHome;
   readonly concurrency = 5;
   /** Views of the types that quotas have named so far. Without quotas, no view is opened. */
-  readonly #usages = new Map<string, Promise<Followed>>();
+  readonly #usages = new Map<string, Promise<View<Usage>>>();
   /** UIDs of recently deleted objects. A recount could otherwise miss both the object and the end of its charge. */
   readonly #gone = new Map<string, true>();
   #context!: ControllerContext;
@@ -72,12 +67,7 @@ export class QuotaController implements Controller {
   /** The view of a deleted type is never updated, even if the type is created again. */
   #redefined(type: string): void {
     for (const [key, quota] of this.#quotas?.all() ?? []) if (typesOf(quota).has(type)) this.#context.enqueue(key);
-    if (this.kinds.byType(type)) return;
-    this.#usages
-      .get(type)
-      ?.then(({ unwatch }) => unwatch())
-      .catch(() => {});
-    this.#usages.delete(type);
+    if (!this.kinds.byType(type)) this.#usages.delete(type);
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
@@ -121,12 +111,13 @@ export class QuotaController implements Controller {
       this.#usages.set(type, opened);
       opened.catch(() => this.#usages.get(type) === opened && this.#usages.delete(type));
     }
-    return opened.then(({ view }) => view);
+    return opened;
   }
 
-  async #follow(spec: ViewSpec<Usage>): Promise<Followed> {
+  async #follow(spec: ViewSpec<Usage>): Promise<View<Usage>> {
     const view = await this.#context.views.of(spec);
-    return { view, unwatch: this.#context.watchChanges(view, (change) => this.#wake(spec.type, change)) };
+    this.#context.watchChanges(view, (change) => this.#wake(spec.type, change));
+    return view;
   }
 
   /** Enqueues the affected quotas, unless the object's usage is unchanged, as after most updates. */

@@ -345,7 +345,7 @@ export class Stage {
       },
       logger: { ...silentLogger, info: (fields: Record<string, unknown>) => void this.logged.push(fields) },
       watchChanges: (view: FakeView<any>, keys: (change: ViewChange<any>) => Iterable<ObjectKey>) =>
-        view.onChange((change) => {
+        void view.onChange((change) => {
           for (const named of keys(change)) this.queue.add(named);
         }),
       watch: (view: FakeView<any>, keys: (item: any, key: ObjectKey) => Iterable<ObjectKey>) => {
