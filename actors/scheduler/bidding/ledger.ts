@@ -83,6 +83,7 @@ export class Ledger {
   /** Stops offering a node. Its pods stay counted, because they may still be running and the node may return. */
   dropNode(name: string): void {
     this.#nodes.delete(name);
+    if (this.#uses.get(name)?.pods === 0) this.#uses.delete(name);
   }
 
   has(uid: string): boolean {
