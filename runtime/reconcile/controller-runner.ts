@@ -52,7 +52,7 @@ export class ControllerRunner {
   readonly #queue: WorkQueue;
   readonly #failures = new Map<ObjectKey, number>();
   readonly #ownWrites = new Map<ObjectKey, RevisionsSeen>();
-  readonly #watches = new Set<{ readonly view: View<unknown>; readonly end: () => void }>();
+  readonly #watches = new Set<{ readonly view: View<unknown>; readonly stop: () => void }>();
   readonly #views: FreshViews;
   readonly #seenGenerations = new WeakMap<ResourceCache, number>();
   #ownWritesMax = OWN_WRITES_SLACK;
@@ -120,7 +120,7 @@ export class ControllerRunner {
   /** Runs in progress stop at their next request: their data may be stale, and the shard's next owner is active. */
   stop(): void {
     this.#isStopped = true;
-    for (const { end } of this.#watches) end();
+    for (const { stop } of this.#watches) stop();
     this.#queue.stop();
     this.controller.stop?.();
   }
@@ -145,10 +145,10 @@ export class ControllerRunner {
     this.#listen(view, (change) => this.#enqueue(keys(change), change.key, change.after === undefined));
   }
 
-  /** Also stops the watches of deleted types, each of which retains a view and its cache. */
+  /** Adds a watch, and stops those of deleted types, each of which retains a view and its cache. */
   #listen<P>(view: View<P>, listener: (change: ViewChange<P>) => void): void {
-    for (const watch of this.#watches) if (watch.view.isObsolete?.() && this.#watches.delete(watch)) watch.end();
-    this.#watches.add({ view, end: view.onChange(listener) });
+    for (const watch of this.#watches) if (watch.view.isObsolete?.() && this.#watches.delete(watch)) watch.stop();
+    this.#watches.add({ view, stop: view.onChange(listener) });
   }
 
   /**

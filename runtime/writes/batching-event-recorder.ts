@@ -24,6 +24,8 @@ interface TrackedEvent {
   firstMs: number;
   lastMs: number;
   count: number;
+  /** The repeats that no write has included yet. */
+  unsent: number;
   state: 'new' | 'counted' | 'written';
 }
 
@@ -90,6 +92,7 @@ export class BatchingEventRecorder {
       firstMs: nowMs,
       lastMs: nowMs,
       count: 1,
+      unsent: 0,
       state: 'new',
     };
     if (!this.#push(known)) return;
@@ -99,6 +102,7 @@ export class BatchingEventRecorder {
 
   #repeat(key: string, known: TrackedEvent): void {
     known.count++;
+    known.unsent++;
     known.lastMs = this.clock.now();
     this.#events.delete(key); // Marks the entry as most recently used.
     this.#events.set(key, known);
@@ -150,12 +154,14 @@ export class BatchingEventRecorder {
 
   async #write(known: TrackedEvent): Promise<void> {
     const isNew = known.state === 'new';
+    const sentBefore = known.count - known.unsent;
     known.state = 'written';
+    known.unsent = 0;
     try {
       if (!isNew) {
         if (await updateCount(known)) return;
         known.firstMs = known.lastMs;
-        known.count = 1;
+        known.count -= sentBefore;
       }
       await known.client.create('events', eventObject(known), { isBrief: true });
     } catch {

@@ -12,7 +12,7 @@ export type Processes = Readonly<Record<string, { readonly pid: number; readonly
 
 /** An hour, and time for the next scan. */
 const EVENT_AGE_MAX_MS = 65 * 60_000;
-/** A thread that is starting has its modules' files open. */
+/** Time for the watchdog's thread to start. The module files that it reads would count as descriptors. */
 const THREAD_START_MS = 3_000;
 const megabytesOf = (bytes: number): number => Math.round(bytes / 1e5) / 10;
 

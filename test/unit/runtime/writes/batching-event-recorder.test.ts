@@ -44,9 +44,9 @@ test('an event that repeats after its Event has expired starts a new series', as
   t.deepEqual(await written(), [['Probe failed', 1]]);
   const [event] = (await controlPlane.caches.of('events')).list('default');
   await controlPlane.clientFor('test').delete('events', event!.key, {});
-  recorder.record(about('web', 'Probe failed'));
+  for (let i = 0; i < 3; i++) recorder.record(about('web', 'Probe failed'));
   await clock.advance(1_000);
-  t.deepEqual(await written(), [['Probe failed', 1]]);
+  t.deepEqual(await written(), [['Probe failed', 3]]);
   const { object } = (await controlPlane.caches.of('events')).get(event!.key)!;
   t.is(object['firstTimestamp'], object['lastTimestamp']);
 });

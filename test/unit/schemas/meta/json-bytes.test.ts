@@ -65,7 +65,7 @@ test('exactJsonBytes returns undefined for values that do not round-trip, withou
 
 test('the key cache retains neither long keys nor the buffer pools that were in use', (t) => {
   const script = `
-    import { jsonBytes } from '${import.meta.resolve('../../../../schemas/meta/json-bytes.js')}';
+    const { jsonBytes } = await import(process.argv[1]);
     for (let i = 0; i < 1_000; i++) {
       jsonBytes({ ['key-' + i]: 1, ['k'.repeat(10_000) + i]: 1 });
       for (let j = 0; j < 4; j++) Buffer.allocUnsafe(Buffer.poolSize / 4);
@@ -73,6 +73,7 @@ test('the key cache retains neither long keys nor the buffer pools that were in 
     gc();
     gc();
     process.stdout.write(String(process.memoryUsage().arrayBuffers));`;
-  const bytes = Number(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '--eval', script]));
+  const url = import.meta.resolve('../../../../schemas/meta/json-bytes.js');
+  const bytes = Number(execFileSync(process.execPath, ['--expose-gc', '--input-type=module', '--eval', script, url]));
   t.true(bytes < 2_000_000, `${bytes} bytes are retained`);
 });
