@@ -12,8 +12,9 @@ export type Processes = Readonly<Record<string, { readonly pid: number; readonly
 
 /** An hour, and time for the next scan. */
 const EVENT_AGE_MAX_MS = 65 * 60_000;
-/** Time for the watchdog's thread to start. The module files that it reads would count as descriptors. */
+/** Time for the watchdog's thread to start. */
 const THREAD_START_MS = 3_000;
+const DESCRIPTOR_SECONDS = 10;
 const megabytesOf = (bytes: number): number => Math.round(bytes / 1e5) / 10;
 
 /** `figures` must stay flat. `text` also has RSS, which includes garbage, and Events, which accumulate for an hour. */
@@ -21,15 +22,16 @@ export async function takeSample(client: ClusterClient, processes: Processes) {
   // This comes first, to wake the watchdog of `up`. Its thread has five descriptors, and ends after an idle minute.
   const types = (await client.get<HostsSnapshot>('/troupe/v1/hosts')).reports.flatMap((report) => report.types);
   await pause(THREAD_START_MS);
+  const lowest = await Promise.all(Object.values(processes).map(({ pid }) => countLastingDescriptors(pid)));
   const figures: Record<string, number> = {};
   const parts: string[] = [];
-  for (const [name, server] of Object.entries(processes)) {
+  for (const [index, [name, server]] of Object.entries(processes).entries()) {
     const status = readFileSync(`/proc/${server.pid}/status`, 'utf8');
     const [rss, anonymous] = [/VmRSS:\s+(\d+)/, /RssAnon:\s+(\d+)/].map((field) =>
       megabytesOf(1_024 * Number(field.exec(status)![1])),
     );
     const retained = megabytesOf(await measureRetained(server));
-    const descriptors = readdirSync(`/proc/${server.pid}/fd`).length;
+    const descriptors = lowest[index]!;
     figures[`retained MB of ${name}`] = retained;
     figures[`descriptors of ${name}`] = descriptors;
     parts.push(`${name} retains ${retained} MB, RSS ${rss} MB (${anonymous} anonymous), ${descriptors} descriptors`);
@@ -41,6 +43,13 @@ export async function takeSample(client: ClusterClient, processes: Processes) {
   const [actors, series] = [count(types) - events, await countSeries(client)];
   const text = [`${actors} actors (${links} node links), ${events} Events, ${series} series`, ...parts].join('; ');
   return { figures: { ...figures, actors, series }, text };
+}
+
+/** The lowest of several counts. A leak raises all of them, and a burst of short connections does not. */
+async function countLastingDescriptors(pid: number): Promise<number> {
+  const counts: number[] = [];
+  while (counts.push(readdirSync(`/proc/${pid}/fd`).length) <= DESCRIPTOR_SECONDS) await pause(1_000);
+  return Math.min(...counts);
 }
 
 async function measureRetained(server: Processes[string]): Promise<number> {
