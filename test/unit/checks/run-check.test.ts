@@ -123,7 +123,7 @@ test('a second run of a check does not start, and leaves the files of the first 
     directory,
     readTree: () => tree,
     signal,
-    graceMs: 10,
+    graceMs: deadlineFor(),
     onOutput: () => started.resolve(),
   };
   const first = runCheck(planOf(`console.log('first'); ${forever}`), options);
