@@ -57,7 +57,7 @@ export function addClaimCommands(backup: Command, withCredentialFlags: (command:
     .option('-n, --namespace <name>', 'Show only this namespace')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText('after', examples('backup list', ['', 'shop/db']))
-    .action(async (claim, options) => (await import('./list.js')).listBackups(claim, options));
+    .action(async (claim, options) => (await import('./list-backups.js')).listBackups(claim, options));
   withTarget(backup.command('verify'))
     .description('Restore a backup into scratch space on this machine, and compare its checksums')
     .option('-n, --namespace <name>', "Verify only this namespace's claims")

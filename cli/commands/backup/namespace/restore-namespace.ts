@@ -10,7 +10,7 @@ import { followUpLine } from '../../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
 import { withClient } from '../../addon/addon-client.js';
-import { findStoredTypes } from '../export-cluster.js';
+import { findStoredTypes } from '../export-namespaces.js';
 import { activeTransfers, followTransfer, progressPrinter } from '../follow-request.js';
 import { listItems } from '../list-items.js';
 import {
