@@ -1,6 +1,8 @@
 /** The CRDs of backup.troupe.dev, which are installed on first use. */
 import type { CustomResourceDefinition } from '../custom/definition.js';
+import { withSchemaRevision } from '../custom/schema-revision.js';
 import { BACKUP_GROUP, POLICY_NAME } from './backup-policy.js';
+import { SNAPSHOT_ID_PATTERN } from './snapshot-order.js';
 import { TRANSFER_CLAIMS_MAX } from './volume-transfer.js';
 
 const text = (description: string) => ({ description, type: 'string', minLength: 1, maxLength: 1_024 });
@@ -18,6 +20,7 @@ const byName = (description: string, maxItems: number, properties: object) => ({
   'x-kubernetes-list-map-keys': ['name'],
   items: { type: 'object', required: ['name'], properties },
 });
+const SCHEMA_REVISION = 1;
 const IMMUTABLE: [string, string] = ['self == oldSelf', 'spec is immutable'];
 /** The maximum keeps a claim's catalog well below the size limit of objects. */
 const kept = { type: 'integer', minimum: 0, maximum: 100 };
@@ -144,6 +147,10 @@ export const backupDefinitions: readonly CustomResourceDefinition[] = [
           'at, from and empty are only for a restore',
         ],
         ['self.claims.all(c, !has(c.from) || !has(c.empty))', 'from and empty exclude each other'],
+        [
+          "self.claims.all(c, !has(c.snapshot) || self.action == 'Restore' && !has(c.empty))",
+          'snapshot is only for a restore, and excludes empty',
+        ],
       ),
       properties: {
         action: { ...text('Restore or Move.'), enum: ['Restore', 'Move'] },
@@ -152,6 +159,7 @@ export const backupDefinitions: readonly CustomResourceDefinition[] = [
           ...byName('The claims. A move adds those that share a pod with them.', TRANSFER_CLAIMS_MAX, {
             name: name('A restore replaces the data of a bound claim, and creates a missing one.'),
             from: name("Restores a copy of this claim's snapshot."),
+            snapshot: { ...text('Restores the snapshot whose ID begins with this.'), pattern: SNAPSHOT_ID_PATTERN },
             empty: flag('Restores an empty volume.'),
           }),
         },
@@ -162,4 +170,4 @@ export const backupDefinitions: readonly CustomResourceDefinition[] = [
       },
     },
   ),
-];
+].map((definition) => withSchemaRevision(SCHEMA_REVISION, definition));

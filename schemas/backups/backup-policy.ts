@@ -49,12 +49,51 @@ export interface SnapshotTag {
   readonly tag: string;
 }
 
+/** Orders what is written to a target, whatever the clocks say. Each takeover starts a term, and each run has a sequence number. */
+export interface Position {
+  readonly term: number;
+  readonly sequence: number;
+}
+
 export interface Snapshot extends SnapshotTag {
   /** restic's ID, in full. */
   readonly id: string;
   /** By the control plane's clock. */
   readonly time: string;
   readonly bytes: number;
+  /** Absent in the snapshots of release 0.2.0, which precede all others. */
+  readonly position?: Position | undefined;
+}
+
+/** The UID is unknown for a snapshot of release 0.2.0. */
+export interface NamespaceIdentity {
+  readonly name: string;
+  readonly uid?: string | undefined;
+}
+
+/** A snapshot of the cluster's objects and keys. */
+export interface ObjectsSnapshot extends Snapshot {
+  /** The namespace whose BackupRun made it. Absent for a run of all namespaces. */
+  readonly namespace?: string | undefined;
+  /** The deleted or emptied namespaces that no later snapshot has. It never expires while there are any. */
+  readonly lastOf?: readonly NamespaceIdentity[] | undefined;
+}
+
+/** What this cluster knows of its place in a target's order. */
+export interface TargetHead {
+  readonly targetId: string;
+  /** That of the last run, which may have written nothing. */
+  readonly position: Position;
+  /** The target's newest entry when that run began. A later one must have one of `tags`. */
+  readonly follows: Position;
+  /** Of the last few runs, the oldest first. */
+  readonly tags: readonly string[];
+}
+
+/** The retention in effect, which follows a shorter `spec.keep` only after some days. */
+export interface HeldRetention {
+  readonly keep: Retention;
+  readonly shortening?: { readonly to: Retention; readonly daysLeft: number; readonly countedTime: string } | undefined;
 }
 
 export interface Catalog<S extends Snapshot> {
@@ -65,7 +104,11 @@ export interface Catalog<S extends Snapshot> {
 }
 
 /** Except for the catalog, it describes only the Backups of the whole cluster. */
-export interface BackupPolicyStatus extends Catalog<Snapshot> {
+export interface BackupPolicyStatus extends Catalog<ObjectsSnapshot> {
+  readonly head?: TargetHead | undefined;
+  /** Set when another copy of this cluster has written to the target. `time` is when this one noticed. */
+  readonly takenOver?: { readonly time: string; readonly message: string } | undefined;
+  readonly retention?: HeldRetention;
   readonly lastScheduleTime?: string;
   /** When the last complete Backup started. */
   readonly lastSuccessTime?: string;

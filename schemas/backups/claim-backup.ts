@@ -1,6 +1,11 @@
 /** What `troupe backup list` and the dashboard report about a claim. Pure. */
 import type { VolumeBackupStatus, VolumeSnapshot } from './volume-backup.js';
 
+interface ClaimIdentity {
+  readonly uid: string;
+  readonly creationTimestamp?: string;
+}
+
 export interface ClaimBackup {
   readonly state: NonNullable<VolumeBackupStatus['result']> | 'NoBackup' | 'Deleted';
   /** Why the state is not `BackedUp`. */
@@ -13,7 +18,7 @@ export interface ClaimBackup {
 
 /** `claim` is undefined for a deleted one. Only administrators know the current target's ID. */
 export function summarizeBackup(
-  claim: { readonly uid: string; readonly creationTimestamp?: string } | undefined,
+  claim: ClaimIdentity | undefined,
   { result, message, claimUid, snapshots: all = [] }: VolumeBackupStatus = {},
   targetId = all.at(-1)?.targetId,
 ): ClaimBackup {
@@ -25,6 +30,9 @@ export function summarizeBackup(
     return none(last ? 'the snapshots are of an earlier claim with this name' : 'no backup has included it yet');
   if (result === 'BackedUp')
     return last ? { state: result, last, snapshots } : none('its snapshots are in an earlier target');
-  const isOwn = last && last.time >= (claim.creationTimestamp ?? '');
-  return { state: result, message, last: isOwn ? last : undefined, snapshots };
+  return { state: result, message, last: last && isSnapshotOf(claim, last) ? last : undefined, snapshots };
 }
+
+/** False for a snapshot of an earlier claim with the same name. Those of release 0.2.0 have only their time. */
+export const isSnapshotOf = (claim: ClaimIdentity, { claimUid, time }: VolumeSnapshot): boolean =>
+  claimUid === undefined ? time >= (claim.creationTimestamp ?? '') : claimUid === claim.uid;

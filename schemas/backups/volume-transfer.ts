@@ -12,6 +12,8 @@ export interface TransferClaim {
   readonly name: string;
   /** Restores a copy of this claim's snapshot. `name` must not exist. */
   readonly from?: string;
+  /** Restores the snapshot whose ID begins with this, whatever `at` says. */
+  readonly snapshot?: string | undefined;
   /** Restores an empty volume. */
   readonly empty?: boolean;
 }

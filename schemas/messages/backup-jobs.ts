@@ -3,7 +3,7 @@
  * its ID, waits up to two seconds for its end, and returns its state. A restarted agent knows no IDs, and a request may
  * arrive late, so every job can be repeated at any time.
  */
-import type { SnapshotTag } from '../backups/backup-policy.js';
+import type { NamespaceIdentity, Position, SnapshotTag } from '../backups/backup-policy.js';
 import type { BackupMethod } from '../backups/volume-backup.js';
 import type { DeletedClaim } from './deleted-volumes.js';
 import type { VolumeDirectory } from './node-link.js';
@@ -54,16 +54,52 @@ export interface TransferJobs {
   end(step: TransferStep & { readonly hasMoved: boolean }): null;
 }
 
+/** A snapshot or a takeover record in the cluster's repository, to which no worker can write. */
+export interface TargetEntry {
+  readonly position: Position;
+  readonly tag: string;
+  readonly installation: string;
+  /** By the writer's clock. */
+  readonly time: string;
+}
+
+export interface TargetState {
+  readonly targetId: string;
+  /** Absent if only release 0.2.0 has written to the target. */
+  readonly newest?: TargetEntry | undefined;
+  /** The short IDs of the cluster's snapshots. */
+  readonly snapshots: readonly string[];
+}
+
+export interface SaveClusterRequest {
+  readonly tag: string;
+  readonly time: string;
+  /** A controller of release 0.2.0 sends none of the following. */
+  readonly position?: Position;
+  readonly namespace?: string | undefined;
+  /** The result's `present` has those of these namespace UIDs that the snapshot has, with objects. */
+  readonly missed?: readonly string[];
+}
+
 /**
  * These carry no secret. The node reads the BackupPolicy and its Secret with its machine's administrator's kubeconfig,
  * which a worker lacks. All but `identify` fail unless this is the policy's installation.
  */
 export interface ClusterJobs {
-  identify(request: object): { readonly installation: string };
+  /** An agent of release 0.2.0 omits `readsOrder`, and supports neither positions nor `inspectTarget`. */
+  identify(request: object): { readonly installation: string; readonly readsOrder?: boolean };
+  /** Writes nothing. */
+  inspectTarget(request: object): TargetState;
   /** Opens the cluster's repository and compares its ID. Removes stale locks from it, and from these if they exist. */
   checkTarget(request: { readonly repositories: readonly string[] }): null;
   /** Stores the backup file, the manifests directory and the objects of each namespace, with this time. */
-  saveCluster(request: { readonly tag: string; readonly time: string }): SnapshotResult;
+  saveCluster(request: SaveClusterRequest): SnapshotResult & { readonly present?: readonly string[] };
+  /** Returns the namespaces that the snapshot has, and that the snapshot `nextId` has lost. */
+  findLostNamespaces(request: {
+    readonly id: string;
+    readonly time: string;
+    readonly nextId: string;
+  }): readonly NamespaceIdentity[];
   /** Removes the snapshots and their data. Missing ones, and missing repositories, are no error. */
   forget(request: { readonly snapshots: readonly SnapshotTag[] }): null;
 }

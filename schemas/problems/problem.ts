@@ -38,6 +38,7 @@ export const problemReasons = {
   VolumeTransferStuck: ['VolumeTransferStuck', 'critical'],
   BackupFailing: ['BackupFailing', 'warning'],
   BackupOverdue: ['BackupOverdue', 'critical'],
+  BackupTargetTakenOver: ['BackupTargetTakenOver', 'critical'],
   AutoscalerFailing: ['KubeHpaScalingInactive', 'warning'],
   AutoscalerAtMaximum: ['KubeHpaMaxedOut', 'warning'],
   LoadBalancerPending: ['KubeLoadBalancerPending', 'warning'],

@@ -60,7 +60,7 @@ check('enable changes only what is given, never the key, and nothing if it fails
   await awaitBackups(data, 2);
   const restic = openClusterRepository(readRecoveryFile(file), await provideRestic());
   const { id, time } = (await policyOf(data)).status!.snapshots![0]!;
-  const first = await ClusterSnapshot.open(restic, time);
+  const first = await ClusterSnapshot.open(restic, { at: time });
   t.is(first.id, id);
   t.true((await first.readIndex()).namespaces.includes('default'));
   t.is((await first.readNamespace('default'))[0]!.kind, 'Namespace');

@@ -4,7 +4,7 @@ import { collectValues } from '../../../server/flags/access-flags.js';
 import { parseDirectory } from '../../../server/flags/shared-flags.js';
 import { examples } from '../../../server/process/command-line.js';
 import { withFleetFlag } from '../../flags/shared-flags.js';
-import { addClaimCommands } from './claim-commands.js';
+import { addClaimCommands, parseSnapshotId } from './claim-commands.js';
 import { Progress } from '../../../server/process/progress.js';
 
 const withOwnCluster = (command: Command): Command =>
@@ -83,7 +83,8 @@ function addPolicyCommands(backup: Command): void {
       "Bytes per second for each of a site's nodes, such as shop-12=500Ki; none removes a limit or exclusion; repeatable",
       collectValues,
     )
-    .option('--yes', 'Download restic without asking')
+    .option('--dry-run', 'Only show what the change would endanger')
+    .option('--yes', 'Do not ask for confirmation, also not to download restic')
     .addHelpText(
       'after',
       examples('backup enable', [
@@ -97,8 +98,19 @@ function addPolicyCommands(backup: Command): void {
     .action(async (options) => (await import('./policy-writes.js')).suspend(options));
   withOwnCluster(backup.command('resume'))
     .description('Resume backups; a restored cluster takes over the target from its original')
+    .option('--take-over', 'Take the target back from another copy of this cluster, whose backups then stop')
     .option('--yes', 'Download restic without asking')
-    .action(async (options) => (await import('./policy-writes.js')).resume(options));
+    .action(async (options) => (await import('./resume.js')).resume(options));
+  withOwnCluster(backup.command('delete'))
+    .description('Delete snapshots from the target, such as those of deleted claims, which never expire')
+    .argument('<source>', 'NAMESPACE/CLAIM, or the word cluster')
+    .argument('[ids...]', 'The IDs of the snapshots (default: all of the deleted claims with this name)')
+    .option('--dry-run', 'Only show the snapshots')
+    .option('--yes', 'Do not ask for confirmation')
+    .addHelpText('after', examples('backup delete', ['shop/db', 'cluster 4f1c09ab']))
+    .action(async (source, ids: string[], options) =>
+      (await import('./delete.js')).deleteSnapshots(source, ids.map(parseSnapshotId), options),
+    );
   withOwnCluster(backup.command('disable'))
     .description('Remove the schedule and its settings; deletes no backups')
     .action(async (options) => (await import('./policy-writes.js')).disable(options));

@@ -19,6 +19,14 @@ export const atOption = (): Option =>
     return formatTime(parseTime(text));
   });
 
+export function parseSnapshotId(text: string): string {
+  if (/^[0-9a-f]{8,64}$/.test(text)) return text;
+  throw new InvalidArgumentError('A snapshot ID has at least 8 hexadecimal digits, as `troupe backup list` shows it.');
+}
+
+export const snapshotOption = (description: string, flag = '--snapshot'): Option =>
+  new Option(`${flag} <id>`, description).argParser(parseSnapshotId).conflicts('at');
+
 /** Falls back to this machine's fleet, where `troupe backup enable` needs no kubeconfig either. */
 export function chooseKubeconfig({
   kubeconfig,
@@ -44,22 +52,24 @@ export function addClaimCommands(backup: Command, withCredentialFlags: (command:
     withCredentialFlags(withClusterOrFleet(command))
       .option('--recovery-file <file>', 'Take the key from this file, and use no cluster')
       .option('--target <target>', 'The new address of the target, or a copy of it')
-      .addOption(atOption())
       .option('--yes', 'Download restic without asking');
   withClusterOrFleet(backup.command('now'))
     .description('Start a backup, and wait for it')
     .option('-n, --namespace <name>', "Back up only this namespace's claims")
     .addHelpText('after', examples('backup now', ['', '-n shop']))
     .action(async (options) => (await import('./now.js')).backUpNow(options));
-  withClusterOrFleet(backup.command('list'))
-    .description("Show each claim's last backup, or why it has none")
+  withTarget(backup.command('list'))
+    .description("Show each claim's last backup or why it has none, or all that the target has")
     .argument('[claim]', 'Show all snapshots of this NAMESPACE/CLAIM')
     .option('-n, --namespace <name>', 'Show only this namespace')
+    .option('--all', 'Read the target itself, which also has deleted claims and namespaces; --recovery-file implies it')
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
-    .addHelpText('after', examples('backup list', ['', 'shop/db']))
+    .addHelpText('after', examples('backup list', ['', 'shop/db', '--recovery-file shop.recovery']))
     .action(async (claim, options) => (await import('./list-backups.js')).listBackups(claim, options));
   withTarget(backup.command('verify'))
     .description('Restore a backup into scratch space on this machine, and compare its checksums')
+    .addOption(atOption())
+    .addOption(snapshotOption('Verify the snapshot of the cluster that has this ID, and its volumes'))
     .option('-n, --namespace <name>', "Verify only this namespace's claims")
     .option('--scratch <dir>', 'A directory with room for the largest volume', '/var/tmp')
     .addHelpText('after', examples('backup verify', ['', '--recovery-file shop.recovery --scratch /mnt/spare']))
@@ -67,6 +77,8 @@ export function addClaimCommands(backup: Command, withCredentialFlags: (command:
   withTarget(backup.command('dump'))
     .description("Write a claim's snapshot to standard output: its command's output, or else a tar archive")
     .argument('<claim>', 'NAMESPACE/CLAIM')
+    .addOption(atOption())
+    .addOption(snapshotOption("Write the claim's snapshot that has this ID"))
     .addHelpText('after', examples('backup dump', ['shop/db > db.sql']))
     .action(async (claim, options) => (await import('./dump.js')).dump(claim, options));
 }

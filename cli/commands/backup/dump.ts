@@ -1,5 +1,6 @@
 /** `troupe backup dump`. */
 import { summarizeBackup } from '../../../schemas/backups/claim-backup.js';
+import { findById } from '../../../schemas/backups/snapshot-order.js';
 import { findSnapshot, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { stderr } from '../../../server/process/terminal.js';
@@ -7,6 +8,7 @@ import { withClient } from '../addon/addon-client.js';
 import { backupsOfNamespace, type OpenTarget, openTarget, recordsIn, type TargetOptions } from './open-target.js';
 import { parseClaim } from './parse-claim.js';
 import { readBackups } from './read-backups.js';
+import { readClaimSnapshots } from './target-claims.js';
 
 export async function dump(key: string, options: TargetOptions): Promise<void> {
   const claim = parseClaim(key);
@@ -15,11 +17,16 @@ export async function dump(key: string, options: TargetOptions): Promise<void> {
   const snapshot = await chooseSnapshot(target, claim, options);
   if (!snapshot)
     throw new Error(
-      `claim ${key} has no backup${options.at ? ` from ${options.at} or earlier` : ''}: see \`troupe backup list\``,
+      `claim ${key} has no ${describeChoice(options)}: \`troupe backup list ${key}\` with --all or --recovery-file shows what the target has`,
     );
   const isDump = snapshot.method === 'Command';
   stderr.line(`Writing ${isDump ? 'the dump' : 'a tar archive'} of ${key} from ${snapshot.time}.`);
   await target.open(snapshot.repository).dump(snapshot.id, isDump ? '/dump' : '/', process.stdout);
+}
+
+function describeChoice({ at, snapshot }: TargetOptions): string {
+  if (snapshot !== undefined) return `snapshot ${snapshot}`;
+  return at === undefined ? 'backup' : `backup from ${at} or earlier`;
 }
 
 async function chooseSnapshot(
@@ -27,6 +34,8 @@ async function chooseSnapshot(
   { namespace, name }: { namespace: string; name: string },
   options: TargetOptions,
 ): Promise<VolumeSnapshot | undefined> {
+  if (options.snapshot !== undefined)
+    return findById(await readClaimSnapshots(target, { namespace, name }), options.snapshot);
   const atMs = options.at === undefined ? undefined : parseTime(options.at);
   if (options.recoveryFile === undefined) {
     const { claims } = await withClient(options, (client) => readBackups(client, namespace));

@@ -16,6 +16,7 @@ import {
 import { readTargetAccess } from '../../../features/backups/restic/repository-access.js';
 import type { Restic } from '../../../features/backups/restic/restic.js';
 import { ResticError } from '../../../features/backups/restic/restic-error.js';
+import { type ClusterHistory, readClusterHistory } from '../../../features/backups/target/cluster-repository.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import {
   BACKUP_API_VERSION,
@@ -24,16 +25,19 @@ import {
   POLICY_NAME,
   RECOVERY_KEY,
 } from '../../../schemas/backups/backup-policy.js';
+import { describeRetention, effectiveKeep } from '../../../schemas/backups/held-retention.js';
 import type { KubeObject, Secret } from '../../../schemas/meta/object.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { isWithin, nearestReal } from '../../../server/process/machine-directories.js';
 import { Progress } from '../../../server/process/progress.js';
-import { stderr, stdout } from '../../../server/process/terminal.js';
-import { listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
+import { stdout } from '../../../server/process/terminal.js';
+import { enterTarget, prepareDeparture } from './change-target.js';
+import { openClusterRepository } from './cluster-snapshot.js';
 import { listAll, type OwnClusterOptions, ownClusterFlags, requireOwnCluster } from './own-cluster.js';
 import { type PolicyFlags, policyChanges } from './policy-flags.js';
-import { adoptSnapshots, patchPolicy, writeSecret } from './policy-writes.js';
+import { acceptPlan, planRetention, planTarget } from './policy-plan.js';
+import { patchPolicy, patchStatus, writeSecret } from './policy-writes.js';
 import {
   applyTargetFlags,
   type RecoveryFile,
@@ -46,7 +50,10 @@ import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 interface EnableOptions extends OwnClusterOptions, TargetFlags, PolicyFlags {
   readonly recoveryFile: string;
   readonly yes?: boolean;
+  readonly dryRun?: boolean;
 }
+
+const EMPTY: ClusterHistory = { snapshots: [], newest: undefined, move: undefined };
 
 export async function enable(options: EnableOptions): Promise<void> {
   const cluster = requireOwnCluster(options);
@@ -65,46 +72,66 @@ export async function enable(options: EnableOptions): Promise<void> {
     const installation = ensureInstallation(cluster, new SystemRandom());
     const write = (more: object, dryRun?: 'All') =>
       (before ? patchPolicy : createPolicy)(client, { ...changes, target: access.target, ...more }, dryRun);
-    await write({ targetId: 'unknown', installation }, 'All');
+    const wanted = await write({ targetId: 'unknown', installation }, 'All');
     await writeSecret(client, access, 'All');
-    const restic = openClusterRepository(access, await requireRestic(new Progress(), options.yes));
+    const executable = await requireRestic(new Progress(), options.yes);
+    const restic = openClusterRepository(access, executable);
     // Otherwise a change of the schedule would start over below an empty mount point.
     if (before && options.target === undefined) await assertSameTarget(restic, before);
-    const targetId = await prepareTarget(restic, access, options.recoveryFile);
-    const snapshots = await listClusterSnapshots(restic, targetId);
-    if (!before && options.keep === undefined && snapshots[0])
+    const foundId = await readTargetId(restic, access);
+    const history = foundId === undefined ? EMPTY : await readClusterHistory(restic, foundId);
+    if (!before && options.keep === undefined && history.snapshots[0])
       throw new Error(
-        `${access.target} has backups since ${snapshots[0].time}, which the default retention could delete: specify --keep, such as 5,7d,4w,6m`,
+        `${access.target} has backups since ${history.snapshots[0].time}, which the default retention could delete: specify --keep, such as 5,7d,4w,6m`,
       );
+    const change = { ...access, targetId: foundId, recoveryFile: options.recoveryFile, dataDirectory: cluster.data };
+    const risks = [...planTarget(before, change), ...(await planRetention(client, before, wanted.spec.keep))];
+    if (!(await acceptPlan(risks, options))) return;
+    const targetId = await prepareTarget(restic, access, options.recoveryFile, foundId);
+    const leaveOldTarget = await prepareDeparture(client, executable, installation);
+    // The controller does the same, but may not have seen the longer retention yet.
+    if (before) await patchStatus(client, POLICY_PATH, { retention: { keep: effectiveKeep(before) } });
     await writeSecret(client, access);
     const isNew = targetId !== before?.spec.targetId;
     // A backup without the catalog would expire snapshots of volumes that older cluster snapshots need.
     await write(isNew ? { targetId, suspend: true, installation: before?.spec.installation ?? installation } : {});
-    if (isNew) await adoptSnapshots(client, snapshots);
-    if (isNew && !before?.spec.suspend) await patchPolicy(client, { suspend: null });
-    const { spec } = await requirePolicy(client);
-    const command = (name: string) => `\`${commandLine('backup', [name, ...ownClusterFlags(cluster)])}\``;
-    stdout.line(`Backups go to ${spec.target}, on the schedule "${spec.schedule}" (${spec.timeZone ?? 'UTC'}).`);
-    if (spec.suspend || spec.installation !== installation)
-      stdout.line(`They are suspended until you run ${command('resume')}.`);
-    else if (isNew) stdout.line(`The first one starts now; ${command('list')} shows its result.`);
-    if (isNew && before?.spec.target === spec.target && snapshots.length === 0)
-      stderr.line(
-        'Warning: the earlier backups are not in this target. If its disk is not mounted, mount it and repeat this command.',
-      );
-    if (cluster.fleet && spec.target.startsWith('/')) stdout.line('Every node must have the same share mounted there.');
+    const isOwner = !isNew || (await enterTarget(client, restic, history, installation));
+    if (isNew && isOwner && !before?.spec.suspend) await patchPolicy(client, { suspend: null });
+    await leaveOldTarget(access.target);
+    printSettings(await requirePolicy(client), cluster, { isNew, isOwner, installation });
     stdout.line(
       `Keep a copy of ${options.recoveryFile} away from the cluster, and secret. Nothing else can decrypt the backups.`,
     );
   });
 }
 
-export function createPolicy(client: ClusterClient, spec: object, dryRun?: 'All'): Promise<unknown> {
+function printSettings(
+  policy: BackupPolicy,
+  cluster: LocalCluster,
+  { isNew, isOwner, installation }: { isNew: boolean; isOwner: boolean; installation: string },
+): void {
+  const { spec, status } = policy;
+  const command = (...words: string[]) => `\`${commandLine('backup', [...words, ...ownClusterFlags(cluster)])}\``;
+  stdout.line(`Backups go to ${spec.target}, on the schedule "${spec.schedule}" (${spec.timeZone ?? 'UTC'}).`);
+  if (!isOwner || status?.takenOver)
+    stdout.line(
+      `They are suspended, because another copy of this cluster wrote to that target last. If this one has the current data, run ${command('resume', '--take-over')}.`,
+    );
+  else if (spec.suspend || spec.installation !== installation)
+    stdout.line(`They are suspended until you run ${command('resume')}.`);
+  else if (isNew) stdout.line(`The first one starts now; ${command('list')} shows its result.`);
+  stdout.line(`The retention is ${describeRetention(policy)}.`);
+  if (cluster.fleet && spec.target.startsWith('/')) stdout.line('Every node must have the same share mounted there.');
+}
+
+export function createPolicy(client: ClusterClient, spec: object, dryRun?: 'All'): Promise<BackupPolicy> {
   const body = { apiVersion: BACKUP_API_VERSION, kind: 'BackupPolicy', metadata: { name: POLICY_NAME }, spec };
-  return client.json('POST', path.dirname(POLICY_PATH), { body, query: { dryRun } }).catch((error: unknown) => {
-    if (!(error instanceof ServerError && error.status.code === 404)) throw error;
-    throw new Error('the running control plane has no scheduled backups: finish its upgrade, or restart `troupe up`');
-  });
+  return client
+    .json<BackupPolicy>('POST', path.dirname(POLICY_PATH), { body, query: { dryRun } })
+    .catch((error: unknown) => {
+      if (!(error instanceof ServerError && error.status.code === 404)) throw error;
+      throw new Error('the running control plane has no scheduled backups: finish its upgrade, or restart `troupe up`');
+    });
 }
 
 /** The cluster's values come before the file's, which may be an old copy. A key is never replaced. */
@@ -145,14 +172,23 @@ function assertSafePlaces({ data, fleet }: LocalCluster, target: string, file: s
     throw new Error(`${file} is inside the target, whose readers could then decrypt it: choose another place`);
 }
 
-/** Returns the repository's ID. A new key is on disk before a repository depends on it. */
-async function prepareTarget(restic: Restic, access: RecoveryFile, file: string): Promise<string> {
-  const found = await restic.id().catch((error: unknown) => {
+/** Undefined if the target has no repository yet. */
+function readTargetId(restic: Restic, access: RecoveryFile): Promise<string | undefined> {
+  return restic.id().catch((error: unknown) => {
     if (!(error instanceof ResticError && error.reason === 'password')) throw error;
     throw new Error(
       `${access.target} has the backups of another cluster or key: choose another bucket or path, or name the recovery file that was written for it`,
     );
   });
+}
+
+/** Returns the repository's ID. A new key is on disk before a repository depends on it. */
+async function prepareTarget(
+  restic: Restic,
+  access: RecoveryFile,
+  file: string,
+  found: string | undefined,
+): Promise<string> {
   const isNew = !existsSync(file);
   if (isNew) writeRecoveryFile(file, access);
   await restic.ensure().catch(async (error: unknown) => {

@@ -4,22 +4,28 @@ import path from 'node:path';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import { pathOf, type ResourceType, ResourceTypes } from '../../../client/resource-types.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
+import { LAYOUT, type SnapshotIndex } from '../../../features/backups/target/snapshot-index.js';
 import { bundlesWith } from '../../../gateway/offered/bundles.js';
 import { BACKUP_GROUP } from '../../../schemas/backups/backup-policy.js';
+import { effectiveKeep } from '../../../schemas/backups/held-retention.js';
 import { STORED_ONLY } from '../../../schemas/custom/crd-bundles.js';
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { features } from '../../../server/features.js';
-import { LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
+import { isContent, isSettled } from './namespace/restored-objects.js';
 import { listAll, listPaged } from './own-cluster.js';
 
 export async function exportNamespaces(client: ClusterClient, directory: string): Promise<SnapshotIndex> {
-  const append = (namespace: string, object: object) =>
+  const filled = new Set<string>();
+  const append = (namespace: string, object: KubeObject): void => {
+    if (isContent(object)) filled.add(namespace);
     appendFileSync(path.join(directory, LAYOUT.namespaces, `${namespace}.jsonl`), `${JSON.stringify(object)}\n`);
-  const namespaces = new Set<string>();
+  };
+  const namespaces = new Map<string, KubeObject>();
   const unlisted: string[] = [];
   for await (const item of listPaged(client, '/api/v1/namespaces')) {
-    namespaces.add(item.metadata.name);
+    namespaces.set(item.metadata.name, item);
     append(item.metadata.name, { ...item, apiVersion: 'v1', kind: 'Namespace' });
   }
   const types = await findStoredTypes(client);
@@ -34,8 +40,15 @@ export async function exportNamespaces(client: ClusterClient, directory: string)
       unlisted.push(nameOf(type));
     }
   const isInstalled = types.some(({ type }) => type.group === BACKUP_GROUP);
-  const keep = isInstalled ? (await requirePolicy(client)).spec.keep : undefined;
-  return { namespaces: [...namespaces], unlisted, keep };
+  const policy = isInstalled ? await requirePolicy(client) : undefined;
+  const details = Array.from(namespaces, ([name, namespace]) => ({
+    name,
+    uid: namespace.metadata.uid,
+    created: namespace.metadata.creationTimestamp,
+    isRestorable: isSettled(namespace) && filled.has(name),
+  }));
+  const retention = policy && { keep: policy.spec.keep, heldKeep: effectiveKeep(policy) };
+  return { namespaces: [...namespaces.keys()], unlisted, ...retention, details };
 }
 
 const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`;

@@ -2,8 +2,20 @@
 import { withClient } from '../addon/addon-client.js';
 import { listClaims } from './list.js';
 import { type ListOptions, listSnapshots } from './list-snapshots.js';
+import { listTarget } from './list-target.js';
+import type { TargetOptions } from './open-target.js';
+import { parseClaim } from './parse-claim.js';
 
-export const listBackups = (claim: string | undefined, options: ListOptions): Promise<void> =>
-  withClient(options, (client) =>
+type Options = ListOptions & TargetOptions & { readonly all?: boolean };
+
+export async function listBackups(claim: string | undefined, options: Options): Promise<void> {
+  const { namespace, target, envFile, caFile, sshKey, sshKnownHosts } = options;
+  if (claim !== undefined && namespace !== undefined && parseClaim(claim).namespace !== namespace)
+    throw new Error(`${claim} is not in that namespace: omit --namespace`);
+  if (options.all || options.recoveryFile !== undefined) return listTarget(claim, options);
+  if ((target ?? envFile ?? caFile ?? sshKey ?? sshKnownHosts) !== undefined)
+    throw new Error('--target and the flags for its credentials need --all or --recovery-file');
+  await withClient(options, (client) =>
     claim === undefined ? listClaims(client, options) : listSnapshots(client, claim, options),
   );
+}

@@ -2,29 +2,30 @@
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 import { readPolicy } from '../../../features/backups/cluster/stored-policy.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
-import { accessTo, CLUSTER_REPOSITORY } from '../../../features/backups/restic/repository-access.js';
+import { accessTo, CLUSTER_REPOSITORY, type TargetAccess } from '../../../features/backups/restic/repository-access.js';
 import { Restic } from '../../../features/backups/restic/restic.js';
+import { readClusterHistory } from '../../../features/backups/target/cluster-repository.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import type { VolumeBackupStatus } from '../../../schemas/backups/volume-backup.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { Progress } from '../../../server/process/progress.js';
 import { withClient } from '../addon/addon-client.js';
-import { ClusterSnapshot, listClusterSnapshots } from './cluster-snapshot.js';
+import { ClusterSnapshot, chooseClusterSnapshot, type SnapshotChoice } from './cluster-snapshot.js';
 import { progressPrinter } from './follow-request.js';
 import { ignoreCodes } from './list-items.js';
 import { RECORD, typeOf } from './namespace/restored-objects.js';
 import { applyTargetFlags, readRecoveryFile, type TargetFlags } from './recovery-file.js';
 
-export interface TargetOptions extends ConnectOptions, TargetFlags {
+export interface TargetOptions extends ConnectOptions, TargetFlags, SnapshotChoice {
   /** Without it, the key comes from the cluster. */
   readonly recoveryFile?: string | undefined;
-  readonly at?: string | undefined;
   readonly yes?: boolean | undefined;
 }
 
 export interface OpenTarget {
   readonly id: string;
+  readonly access: TargetAccess;
   readonly cluster: Restic;
   open(repository: string): Restic;
 }
@@ -44,27 +45,32 @@ export async function openTarget(options: TargetOptions): Promise<OpenTarget> {
     throw new Error(
       'only an administrator may read the backup target: pass --recovery-file, or get a copy of a claim with `troupe volume restore --as`',
     );
-  const access = applyTargetFlags(stored, options);
-  const settings = { executable: await requireRestic(new Progress(), options.yes), clock: new SystemClock() };
+  return openTargetWith(applyTargetFlags(stored, options), await requireRestic(new Progress(), options.yes));
+}
+
+export async function openTargetWith(access: TargetAccess, executable: string): Promise<OpenTarget> {
+  const settings = { executable, clock: new SystemClock() };
   const open = (repository: string) =>
     new Restic(accessTo(access, repository), { ...settings, progress: progressPrinter() });
   const cluster = open(CLUSTER_REPOSITORY);
   const id = await cluster.id();
   if (!id) throw new Error(`${access.target} has no backups: mount it, or pass its new address with --target`);
-  return { id, cluster, open };
+  return { id, access, cluster, open };
 }
 
-/** Yields the namespace from each snapshot that has it and is not after `at`, the newest first. */
+/** Yields the namespace from each snapshot that has it and that the choice allows, the newest first. */
 export async function* backupsOfNamespace(
   { id, cluster }: OpenTarget,
   name: string,
-  at?: string,
+  choice: SnapshotChoice = {},
 ): AsyncGenerator<NamespaceBackup> {
   const show = progressPrinter();
-  for (const listed of (await listClusterSnapshots(cluster, id)).reverse()) {
-    if (at !== undefined && parseTime(listed.time) > parseTime(at)) continue;
+  const { snapshots } = await readClusterHistory(cluster, id);
+  const allowed = choice.snapshot === undefined ? snapshots : [chooseClusterSnapshot(snapshots, choice)];
+  for (const listed of allowed.toReversed()) {
+    if (choice.at !== undefined && parseTime(listed.time) > parseTime(choice.at)) continue;
     show(`Reading the backup from ${listed.time}`);
-    const snapshot = new ClusterSnapshot(cluster, listed.id, listed.time);
+    const snapshot = new ClusterSnapshot(cluster, listed);
     if ((await snapshot.readIndex()).namespaces.includes(name))
       yield { snapshot, objects: await snapshot.readNamespace(name) };
   }

@@ -1,5 +1,6 @@
 /** Turns the flags of `troupe backup enable` into changes of the BackupPolicy. Pure. */
-import type { Retention, SiteLimit } from '../../../schemas/backups/backup-policy.js';
+import type { SiteLimit } from '../../../schemas/backups/backup-policy.js';
+import { KEEP_UNITS } from '../../../schemas/backups/held-retention.js';
 import { isQuantity, valueOf } from '../../../schemas/meta/quantity.js';
 import { durationMs } from '../../../server/process/durations.js';
 
@@ -11,15 +12,6 @@ export interface PolicyFlags {
   readonly excludeSite?: readonly string[];
   readonly limitSite?: readonly string[];
 }
-
-const UNITS: Readonly<Record<string, keyof Retention>> = {
-  '': 'last',
-  h: 'hourly',
-  d: 'daily',
-  w: 'weekly',
-  m: 'monthly',
-  y: 'yearly',
-};
 
 /** Returns a merge patch with only what the flags give. `known` has the names of the Sites. */
 export function policyChanges(flags: PolicyFlags, before: readonly SiteLimit[], known: readonly string[]): object {
@@ -46,23 +38,13 @@ export function policyChanges(flags: PolicyFlags, before: readonly SiteLimit[], 
   };
 }
 
-/** The value of `--keep` that sets this retention. */
-export const formatKeep = (keep: Retention): string =>
-  Object.entries(UNITS)
-    .flatMap(([unit, name]) => (keep[name] ? `${keep[name]}${unit}` : []))
-    .join();
-
-/** Keeps what either keeps. */
-export const mergeKeep = (a: Retention, b: Retention = {}): Retention =>
-  Object.fromEntries(Object.values(UNITS).map((name) => [name, Math.max(a[name] ?? 0, b[name] ?? 0)]));
-
 function parseKeep(text: string): Record<string, number | null> {
-  const keep: Record<string, number | null> = Object.fromEntries(Object.values(UNITS).map((name) => [name, null]));
+  const keep: Record<string, number | null> = Object.fromEntries(Object.values(KEEP_UNITS).map((name) => [name, null]));
   for (const part of text.split(',')) {
     const [, count, unit = ''] = /^(\d{1,9})([hdwmy]?)$/.exec(part.trim()) ?? [];
-    if (count === undefined || keep[UNITS[unit]!] !== null)
+    if (count === undefined || keep[KEEP_UNITS[unit]!] !== null)
       throw new Error(`invalid --keep ${text}: use a list such as 5,24h,7d,4w,6m,2y, with each unit at most once`);
-    keep[UNITS[unit]!] = Number(count);
+    keep[KEEP_UNITS[unit]!] = Number(count);
   }
   return keep;
 }

@@ -1,38 +1,37 @@
-/** `troupe backup suspend`, `resume` and `disable`, and the writes that they share with `enable` and `restore`. */
+/** `troupe backup suspend` and `disable`, and the writes that `enable`, `resume` and `restore` share. */
 import path from 'node:path';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { findObject } from '../../../client/find-object.js';
-import { ensureInstallation } from '../../../features/backups/cluster/local-cluster.js';
 import {
-  assertSameTarget,
   POLICY_PATH,
-  readPolicy,
   requirePolicy,
   SECRET_PATH,
   withOwnClient,
 } from '../../../features/backups/cluster/stored-policy.js';
 import { isSameTag } from '../../../features/backups/controller/retention.js';
 import type { TargetAccess } from '../../../features/backups/restic/repository-access.js';
-import { SystemRandom } from '../../../runtime/process/random.js';
 import {
   BACKUP_NAMESPACE,
   BACKUP_SECRET,
   type BackupPolicy,
+  type ObjectsSnapshot,
   RECOVERY_KEY,
-  type Snapshot,
+  type Retention,
+  type TargetHead,
 } from '../../../schemas/backups/backup-policy.js';
-import { Progress } from '../../../server/process/progress.js';
+import { effectiveKeep, formatKeep, isShorter, mergeKeep } from '../../../schemas/backups/held-retention.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { ClusterSnapshot, listClusterSnapshots, openClusterRepository } from './cluster-snapshot.js';
 import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
-import { formatKeep, mergeKeep } from './policy-flags.js';
-import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 
 const contentType = 'application/merge-patch+json';
 /** More than any retention keeps, and small enough for one object. */
 const CATALOG_MAX = 2_000;
 
-export const patchPolicy = (client: ClusterClient, spec: object, dryRun?: 'All'): Promise<unknown> =>
+/** In a merge patch, null removes a field. */
+export const patchStatus = (client: ClusterClient, objectPath: string, status: object): Promise<unknown> =>
+  client.json('PATCH', `${objectPath}/status`, { body: { status }, contentType });
+
+export const patchPolicy = (client: ClusterClient, spec: object, dryRun?: 'All'): Promise<BackupPolicy> =>
   client.json('PATCH', POLICY_PATH, { body: { spec }, contentType, query: { dryRun } });
 
 export async function writeSecret(
@@ -54,22 +53,36 @@ export async function writeSecret(
   });
 }
 
-/** Makes the catalog list what the target has, and a backup due. The policy must be suspended. */
-export async function adoptSnapshots(client: ClusterClient, found: readonly Snapshot[]): Promise<void> {
-  const { expired = [] } = (await requirePolicy(client)).status ?? {};
-  const snapshots = found.filter((one) => !expired.some((other) => isSameTag(one, other))).slice(-CATALOG_MAX);
-  await client.json('PATCH', `${POLICY_PATH}/status`, {
-    body: { status: { snapshots, lastScheduleTime: null } },
-    contentType,
-  });
+/** What a cluster takes from a target that it begins to use. */
+export interface Adoption {
+  readonly snapshots: readonly ObjectsSnapshot[];
+  /** Null if the target belongs to another installation. */
+  readonly head: TargetHead | null;
+  /** The retention under which the target's snapshots were kept. */
+  readonly heldKeep: Retention | undefined;
 }
 
-/** A cluster that was restored from an earlier backup must not delete what a later retention has kept. */
-async function adoptRetention(client: ClusterClient, { spec }: BackupPolicy, newest: ClusterSnapshot): Promise<void> {
-  const keep = mergeKeep(spec.keep, (await newest.readIndex()).keep);
-  if (formatKeep(keep) === formatKeep(spec.keep)) return;
-  await patchPolicy(client, { keep });
-  stdout.line(`The retention is raised to ${formatKeep(keep)}, to keep what the backup of ${newest.time} kept.`);
+/** Makes the catalog list what the target has, and a backup due. The policy must be suspended. */
+export async function adoptTarget(
+  client: ClusterClient,
+  { snapshots: found, head, heldKeep }: Adoption,
+): Promise<void> {
+  const policy = await requirePolicy(client);
+  const { expired = [], snapshots: before = [] } = policy.status ?? {};
+  const marks = new Map(before.map(({ id, lastOf }) => [id, lastOf]));
+  const snapshots = found
+    .filter((one) => !expired.some((other) => isSameTag(one, other)))
+    .slice(-CATALOG_MAX)
+    .map((one) => ({ ...one, lastOf: marks.get(one.id) }));
+  const keep = effectiveKeep(policy);
+  const retention = heldKeep && isShorter(keep, heldKeep) ? { keep: mergeKeep(keep, heldKeep), shortening: null } : {};
+  await patchStatus(client, POLICY_PATH, {
+    snapshots,
+    head,
+    retention: { keep, ...retention },
+    takenOver: null,
+    lastScheduleTime: null,
+  });
 }
 
 export const suspend = (options: OwnClusterOptions): Promise<void> =>
@@ -78,26 +91,6 @@ export const suspend = (options: OwnClusterOptions): Promise<void> =>
     await patchPolicy(client, { suspend: true });
     stdout.line('Backups are suspended. Restores still work.');
   });
-
-export async function resume(options: OwnClusterOptions & { readonly yes?: boolean }): Promise<void> {
-  const cluster = requireOwnCluster(options);
-  await withOwnClient(cluster, async (client) => {
-    const { policy, access } = await readPolicy(client);
-    const installation = ensureInstallation(cluster, new SystemRandom());
-    if (!policy.spec.suspend && policy.spec.installation === installation)
-      return void stdout.line('Backups are not suspended.');
-    const restic = openClusterRepository(access, await requireRestic(new Progress(), options.yes));
-    await assertSameTarget(restic, policy);
-    const snapshots = await listClusterSnapshots(restic, policy.spec.targetId);
-    const newest = policy.spec.installation !== installation && snapshots.at(-1);
-    if (newest) await adoptRetention(client, policy, new ClusterSnapshot(restic, newest.id, newest.time));
-    await adoptSnapshots(client, snapshots);
-    await patchPolicy(client, { suspend: null, installation });
-    stdout.line(`Backups to ${access.target} are resumed, and one starts now.`);
-    if (policy.spec.installation !== installation)
-      stdout.line('This cluster now removes expired snapshots there. The original must not back up to it any more.');
-  });
-}
 
 /** Keeps the Secret, which may be the last copy of the key. */
 export const disable = (options: OwnClusterOptions): Promise<void> =>

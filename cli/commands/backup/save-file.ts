@@ -27,7 +27,7 @@ import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
 const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|nodes|node-shapes)$/;
 
 /** The commands that other backup tools have. */
-const GUESSED = ['create', 'delete', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
+const GUESSED = ['create', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
 
 /** A mistyped command would write all secrets to a file. Scripts may rely on such a name, so they only get a warning. */
 export function checkFileName(name: string, commands: readonly string[], refuses = isInteractive()): void {

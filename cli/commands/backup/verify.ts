@@ -24,7 +24,7 @@ export async function verify(options: VerifyOptions): Promise<void> {
   const directory = path.join(scratch, 'restored');
   try {
     const target = await openTarget(options);
-    const snapshot = await ClusterSnapshot.open(target.cluster, options.at);
+    const snapshot = await ClusterSnapshot.open(target.cluster, options);
     stderr.line(
       `Verifying the backup from ${snapshot.time} in ${scratch}. Ctrl-C stops this and removes the directory.`,
     );

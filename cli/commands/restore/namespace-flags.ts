@@ -9,6 +9,7 @@ const OWN = ['namespace', 'as', 'node', 'kubeconfig', 'context'];
 const SHARED = [
   'recoveryFile',
   'at',
+  'snapshot',
   'target',
   'envFile',
   'caFile',

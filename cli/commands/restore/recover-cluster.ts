@@ -47,7 +47,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   const access = applyTargetFlags(readRecoveryFile(options.recoveryFile!), options);
   const snapshot = await ClusterSnapshot.open(
     openClusterRepository(access, await requireRestic(progress, options.yes)),
-    options.at,
+    options,
   );
   const existing = findOwnCluster({ fleet: options.fleet, data: options.given.data });
   const journal = existing && readJournal(existing);

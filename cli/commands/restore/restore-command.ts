@@ -3,13 +3,14 @@ import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { durationMs } from '../../../server/process/durations.js';
 import { withCredentialFlags } from '../backup/backup-command.js';
-import { atOption } from '../backup/claim-commands.js';
+import { atOption, snapshotOption } from '../backup/claim-commands.js';
 import { withSetupFlags, withVirtualIpFlags } from '../fleet/fleet-commands.js';
 import { restoreNamespaceOr, withNamespaceFlags } from './namespace-flags.js';
 import type { RecoverOptions } from './recover-cluster.js';
 
 const RECOVERY_FLAGS = [
   '--at',
+  '--snapshot',
   '--target',
   '--env-file',
   '--ca-file',
@@ -28,6 +29,7 @@ export function addRestore(program: Command): void {
     .option('--yes', 'Do not ask for confirmation')
     .option('--recovery-file <file>', 'Restore from the target that this file of `troupe backup enable` opens')
     .addOption(atOption())
+    .addOption(snapshotOption('Use the snapshot of the cluster that has this ID'))
     .option('--target <target>', 'The new address of the target, or a copy of it');
   withCredentialFlags(withNamespaceFlags(restore))
     .addOption(

@@ -4,7 +4,7 @@ import { examples } from '../../../server/process/command-line.js';
 import { withCluster } from '../../flags/cluster-flags.js';
 import { parseJsonFormat } from '../../flags/shared-flags.js';
 import { timeoutOption } from '../addon/addon-command.js';
-import { atOption, withClusterOrFleet } from '../backup/claim-commands.js';
+import { atOption, snapshotOption, withClusterOrFleet } from '../backup/claim-commands.js';
 
 const withDeletedClaim = (command: Command): Command =>
   withCluster(command)
@@ -49,12 +49,16 @@ function addTransfers(volume: Command): void {
     .description("Replace a claim's data with its backup and restart its pods, or create a deleted claim again")
     .argument('<claims...>', 'Claims of one namespace, as NAMESPACE/CLAIM')
     .addOption(atOption())
+    .addOption(
+      snapshotOption('Use the snapshot with this ID, and for further claims those of the same backup', '--from'),
+    )
     .option('--as <name>', 'Restore into a new claim with this name, and leave the original alone')
     .option('--node <name>', "Restore on this node (default: the claim's); for administrators")
-    .addOption(new Option('--empty', 'Replace the data with an empty volume').conflicts(['at', 'as']))
+    .addOption(new Option('--empty', 'Replace the data with an empty volume').conflicts(['at', 'from', 'as']))
+    .option('--dry-run', 'Only show what would be replaced')
     .option('--yes', 'Do not ask for confirmation')
     .addHelpText('after', examples('volume restore', ['shop/db', 'shop/db --at 2027-01-31T12:00:00Z --as db-copy']))
-    .action(async (claims, options) => (await import('./transfer.js')).restoreVolumes(claims, options));
+    .action(async (claims, options) => (await import('./restore.js')).restoreVolumes(claims, options));
   withClusterOrFleet(volume.command('move'))
     .description('Move a claim, and those that share its pods, to another node; for administrators')
     .argument('<claim>', 'NAMESPACE/CLAIM')

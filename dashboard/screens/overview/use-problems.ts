@@ -63,6 +63,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   VolumeTransferStuck: 'Restore or move stuck',
   BackupFailing: 'Backup failing',
   BackupOverdue: 'Backup overdue',
+  BackupTargetTakenOver: 'A second copy of the cluster',
   ManifestFailed: 'Manifest file not applied',
 };
 

@@ -3,6 +3,9 @@ export class BackupError extends Error {
   override readonly name = 'BackupError';
 }
 
+/** The cluster may not write to the target. That fails a run, but is no failure of the backups. */
+export class SuspendedError extends BackupError {}
+
 /** Returns the message of a BackupError, and throws any other error again. */
 export function causeOf(error: unknown): string {
   if (error instanceof BackupError) return error.message;

@@ -1,4 +1,5 @@
 /** Creates the scheduled BackupRuns, runs all of them one at a time, and deletes old ones. */
+import { isDeepStrictEqual } from 'node:util';
 import { unlessGone } from '../../../actors/controllers/write-errors.js';
 import { again, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import {
@@ -14,6 +15,7 @@ import {
   type BackupStatus,
   hasEnded,
 } from '../../../schemas/backups/backup.js';
+import { holdRetention } from '../../../schemas/backups/held-retention.js';
 import { parseSchedule } from '../../../schemas/kinds/batch/cron-schedule.js';
 import { keyOfObject } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
@@ -47,7 +49,9 @@ export async function reconcileSchedule(work: BackupWork): Promise<Outcome> {
   const runs = oldestFirst(views);
   const policy = views.policies.get(POLICY_NAME);
   await tidyRuns(work, runs);
-  if (!policy || policy.spec.suspend || runs.some((run) => run.spec.allNamespaces && !hasEnded(run))) return done;
+  if (policy) await trackRetention(work, policy);
+  if (!policy || policy.spec.suspend || policy.status?.takenOver) return done;
+  if (runs.some((run) => run.spec.allNamespaces && !hasEnded(run))) return done;
   const { dueMs, spec } = planNextRun(policy, clock.now());
   if (dueMs > clock.now()) return again(Math.min(dueMs - clock.now(), RECHECK_MS));
   const metadata = { namespace: BACKUP_NAMESPACE, generateName: spec.missingSince ? 'retry-' : 'scheduled-' };
@@ -55,6 +59,12 @@ export async function reconcileSchedule(work: BackupWork): Promise<Outcome> {
   await client.create(BACKUP_TYPE, { apiVersion: BACKUP_API_VERSION, kind: 'BackupRun', metadata, spec });
   if (!spec.missingSince) await updatePolicy(work, () => ({ lastScheduleTime }));
   return done;
+}
+
+async function trackRetention(work: BackupWork, policy: BackupPolicy): Promise<void> {
+  const retention = holdRetention(policy, work.clock.now());
+  if (isDeepStrictEqual(retention, policy.status?.retention)) return;
+  await updatePolicy(work, (_, stored) => ({ retention: holdRetention(stored, work.clock.now()) }));
 }
 
 /** However many scheduled times have passed, one run makes up for them. */

@@ -10,8 +10,8 @@ import {
 } from '../../../schemas/backups/backup-policy.js';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
 import { keyOf, type ObjectKey, type Secret } from '../../../schemas/meta/object.js';
-import { accessTo, readTargetAccess } from '../restic/repository-access.js';
-import { BackupError } from './backup-error.js';
+import { accessTo, readTargetAccess, type TargetAccess } from '../restic/repository-access.js';
+import { BackupError, SuspendedError } from './backup-error.js';
 import type { BackupViews, BackupWork } from './backup-views.js';
 
 export const repositoriesOf = (claim: ObjectKey): string => `volumes/${claim}/`;
@@ -33,32 +33,37 @@ export function siteLimitOf(views: BackupViews, node: string): SiteLimit | undef
 }
 
 /** Throws BackupError. */
-export async function accessFor(
-  { views, client }: BackupWork,
-  node: string,
-  repository: string,
-): Promise<RepositoryAccess> {
+export async function readAccess({ views, client }: BackupWork): Promise<TargetAccess> {
   const secret = await client.read('secrets', keyOf(BACKUP_NAMESPACE, BACKUP_SECRET));
   try {
-    const access = accessTo(readTargetAccess(policyOf(views).spec.target, secret?.object as Secret), repository);
-    return { ...access, kibPerSecond: siteLimitOf(views, node)?.kibPerSecond };
+    return readTargetAccess(policyOf(views).spec.target, secret?.object as Secret);
   } catch (error) {
     throw new BackupError((error as Error).message);
   }
+}
+
+/** Throws BackupError. */
+export async function accessFor(work: BackupWork, node: string, repository: string): Promise<RepositoryAccess> {
+  const access = accessTo(await readAccess(work), repository);
+  return { ...access, kibPerSecond: siteLimitOf(work.views, node)?.kibPerSecond };
 }
 
 /** Suspends the policy of a restored cluster, because the original may still use the target. Throws BackupError. */
 export async function assertMayWrite({ views, jobs, client }: BackupWork): Promise<void> {
   policyOf(views);
   const installation = await jobs.installation();
-  const { metadata, spec } = policyOf(views);
+  const { metadata, spec, status } = policyOf(views);
   if (spec.installation !== installation) {
     await client.update<BackupPolicy>(BACKUP_POLICY_TYPE, POLICY_NAME, metadata.uid, (stored) =>
       stored.spec.installation === installation ? undefined : { ...stored, spec: { ...stored.spec, suspend: true } },
     );
-    throw new BackupError(
+    throw new SuspendedError(
       'backups are suspended, because this cluster was restored: if the original is gone, run `troupe backup resume`',
     );
   }
-  if (spec.suspend) throw new BackupError('backups are suspended: run `troupe backup resume`');
+  if (status?.takenOver) throw takenOverError(status.takenOver.message);
+  if (spec.suspend) throw new SuspendedError('backups are suspended: run `troupe backup resume`');
 }
+
+export const takenOverError = (cause: string): SuspendedError =>
+  new SuspendedError(`backups are suspended, because ${cause}: see \`troupe problems\``);

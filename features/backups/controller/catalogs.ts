@@ -48,13 +48,13 @@ export async function updateRecord(
 /** Merges the result of `change` into the policy's status, if there is a policy. */
 export async function updatePolicy(
   { views, client }: BackupWork,
-  change: (status: BackupPolicyStatus) => BackupPolicyStatus,
+  change: (status: BackupPolicyStatus, policy: BackupPolicy) => BackupPolicyStatus,
 ): Promise<void> {
   const uid = views.policies.get(POLICY_NAME)?.metadata.uid;
   if (uid)
-    await client.updateStatus<BackupPolicy>(BACKUP_POLICY_TYPE, POLICY_NAME, uid, ({ status = {} }) => ({
-      ...status,
-      ...change(status),
+    await client.updateStatus<BackupPolicy>(BACKUP_POLICY_TYPE, POLICY_NAME, uid, (policy) => ({
+      ...policy.status,
+      ...change(policy.status ?? {}, policy),
     }));
 }
 

@@ -1,6 +1,7 @@
 /** The part of a BackupRun that takes the claims' snapshots. After an interruption, it continues with the missing ones. */
 import { detailsOf } from '../../../actors/controllers/storage/claim-note.js';
 import { Limiter } from '../../../runtime/process/limiter.js';
+import type { Position } from '../../../schemas/backups/backup-policy.js';
 import type { VolumeBackupStatus, VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import type { SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
@@ -18,6 +19,7 @@ export interface RunContext {
   /** The run's UID. */
   readonly tag: string;
   readonly targetId: string;
+  readonly position: Position;
   /** Each line fails the run. */
   readonly failures: string[];
   covers(key: ObjectKey): boolean;

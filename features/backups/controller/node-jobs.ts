@@ -7,7 +7,13 @@ import type { Random } from '../../../runtime/process/random.js';
 import type { View } from '../../../runtime/views/view.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
-import type { JobKind, JobRequest, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
+import type {
+  JobKind,
+  JobRequest,
+  JobResult,
+  JobState,
+  SnapshotResult,
+} from '../../../schemas/messages/backup-jobs.js';
 import { truncate } from '../../../schemas/text/truncate.js';
 import { BackupError, causeOf } from './backup-error.js';
 import { isReady, itemsOf } from './backup-views.js';
@@ -18,6 +24,11 @@ interface JobPorts {
   readonly random: Random;
   readonly nodes: View<NodeItem>;
   readonly stopping: AbortSignal;
+}
+
+interface ControlNode {
+  readonly node: string;
+  readonly installation: string;
 }
 
 /** Called while a job runs. A BackupError cancels the job. */
@@ -67,18 +78,21 @@ export class NodeJobs {
     }
   }
 
-  /** Finds a node that can run the cluster's jobs. Throws BackupError. */
-  async findControlNode(): Promise<{ node: string; installation: string }> {
+  /** Finds a node that can run the cluster's jobs, and prefers an upgraded one. Throws BackupError. */
+  async findControlNode(): Promise<ControlNode> {
     const all = itemsOf(this.ports.nodes).sort((a, b) => +isReady(b) - +isReady(a) || (a.name < b.name ? -1 : 1));
     const labelled = all.filter(({ labels }) => CONTROL_PLANE_LABEL in labels);
     let cause: string | undefined;
+    let outdated: ControlNode | undefined;
     // Non-voting nodes have the label too, and refuse at once.
     const tried = Math.max(CONTROL_NODES_TRIED_MAX, labelled.filter(isReady).length);
     for (const { name: node } of (labelled.length > 0 ? labelled : all).slice(0, tried)) {
       const found = await this.run(node, 'identify', {}).catch(causeOf);
-      if (typeof found !== 'string') return { node, installation: found.installation };
-      cause ??= found;
+      if (typeof found === 'string') cause ??= found;
+      else if (found.readsOrder) return { node, installation: found.installation };
+      else outdated ??= { node, installation: found.installation };
     }
+    if (outdated) return outdated;
     throw new BackupError(cause ?? 'the cluster has no node');
   }
 
@@ -105,12 +119,12 @@ export class NodeJobs {
 
 export class UnsupportedNodeError extends BackupError {
   constructor(node: string) {
-    super(`the agent of node ${node} does not support backups: upgrade it`);
+    super(`the agent of node ${node} does not support these backups: upgrade it`);
   }
 }
 
 /** Keeps what a node reports from corrupting a catalog. Throws BackupError. */
-export function checkSnapshot(result: JobResult<'saveCluster'> | undefined): JobResult<'saveCluster'> {
+export function checkSnapshot(result: SnapshotResult | undefined): SnapshotResult {
   const { id, bytes = 0, pauseMs } = result ?? {};
   if (typeof id !== 'string' || !/^[0-9a-f]{64}$/.test(id) || ![bytes, pauseMs ?? 0].every(Number.isFinite))
     throw new BackupError('the node reported an invalid snapshot');

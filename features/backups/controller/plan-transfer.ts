@@ -1,6 +1,7 @@
 /** Decides what a VolumeTransfer copies, and to where. Pure. Throws BackupError for one that cannot be done safely. */
 import { detailsOf } from '../../../actors/controllers/storage/claim-note.js';
 import { placementOf } from '../../../actors/controllers/workloads/placement.js';
+import { findById } from '../../../schemas/backups/snapshot-order.js';
 import { type ClaimDetails, findSnapshot, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import {
   TRANSFER_CLAIMS_MAX,
@@ -107,11 +108,11 @@ function planRestore(views: BackupViews, transfer: VolumeTransfer, siblings: rea
 function restoredVolume(
   views: BackupViews,
   { metadata: { namespace, uid }, spec: { at } }: VolumeTransfer,
-  { name, from, empty }: TransferClaim,
+  { name, from, empty, snapshot: id }: TransferClaim,
   index: number,
 ): Omit<TransferVolume, 'snapshot'> & { readonly snapshot: VolumeSnapshot | undefined } {
   const [key, source] = [keyOf(namespace, name), keyOf(namespace, from ?? name)];
-  const snapshot = empty ? undefined : chooseSnapshot(views, source, at);
+  const snapshot = empty ? undefined : chooseSnapshot(views, source, at, id);
   if (snapshot?.method === 'Command' && !from)
     throw new BackupError(
       `the backup of ${key} is the output of a command: restore it into another claim with --as, or read it with \`troupe backup dump\``,
@@ -129,12 +130,15 @@ function restoredVolume(
 /** With the original's labels, its stack or release would take the copy for its own. */
 const asCopy = (details: ClaimDetails): ClaimDetails => ({ ...details, metadata: {} });
 
-function chooseSnapshot(views: BackupViews, claim: ObjectKey, at: string | undefined): VolumeSnapshot {
+function chooseSnapshot(views: BackupViews, claim: ObjectKey, at: string | undefined, id?: string): VolumeSnapshot {
   const { targetId } = policyOf(views).spec;
   const { snapshots = [], message } = views.records.get(claim)?.status ?? {};
   const usable = snapshots.filter((one) => one.targetId === targetId);
-  const found = findSnapshot(usable, at === undefined ? undefined : parseTime(at));
+  const atMs = at === undefined ? undefined : parseTime(at);
+  const found = id === undefined ? findSnapshot(usable, atMs) : findById(usable, id);
   if (found) return found;
+  if (id !== undefined)
+    throw new BackupError(`claim ${claim} has no snapshot ${id}: see \`troupe backup list ${claim}\``);
   const cause = usable[0] ? `the oldest is from ${usable[0].time}` : (message ?? 'see `troupe backup list`');
   throw new BackupError(`claim ${claim} has no backup${at ? ` from ${at} or earlier` : ''}: ${cause}`);
 }

@@ -14,6 +14,7 @@ import { updateRecord } from './catalogs.js';
 import { checkSnapshot, type ReportProgress, UnsupportedNodeError } from './node-jobs.js';
 import { assertReplaceable } from './plan-transfer.js';
 import { addExpired } from './retention.js';
+import { assertOwner } from './target-owner.js';
 import { TransferObjects } from './transfer-objects.js';
 
 const STOP_POLL_MS = 500;
@@ -118,7 +119,7 @@ export class TransferPhases {
   /** The last upload reads every file, because writes through `mmap` may have changed no timestamp. */
   async #upload(one: TransferVolume, isLast: boolean): Promise<TransferVolume> {
     const { work } = this;
-    await assertMayWrite(work);
+    await (isLast ? assertMayWrite(work) : assertOwner(work));
     const report = await this.#begin(`Uploading ${one.claim} from node ${one.oldNode}`);
     const { namespace, claim, volume, transfer: tag } = this.#stepOf(one);
     const repository = this.#repositoryOf(one);

@@ -5,11 +5,13 @@ import type { BackupDependencies } from './backup-controller.js';
 import { reconcileRuns, reconcileSchedule } from './backup-queue.js';
 import { type BackupParts, openViews } from './backup-views.js';
 import { NodeJobs } from './node-jobs.js';
+import { OwnerCheck } from './target-owner.js';
 import { TransferReconciler } from './transfer-reconciler.js';
 
 /** All other keys are those of VolumeTransfers. */
 const SCHEDULE = '*schedule';
 const RUNS = '*runs';
+const OWNER = '*owner';
 
 export async function openBackups(
   deps: BackupDependencies,
@@ -23,7 +25,8 @@ export async function openBackups(
 export function watchBackups(parts: BackupParts, context: ControllerContext): Controller['reconcile'] {
   const { policies, runs, transfers, users } = parts.views;
   const reconciler = new TransferReconciler(parts);
-  context.watch(policies, () => [SCHEDULE]);
+  const ownerCheck = new OwnerCheck();
+  context.watch(policies, () => [SCHEDULE, OWNER]);
   context.watch(runs, () => [SCHEDULE, RUNS]);
   context.watch(transfers, (_, key) => [key]);
   context.watch(users, ({ claims }) =>
@@ -31,6 +34,7 @@ export function watchBackups(parts: BackupParts, context: ControllerContext): Co
   );
   return (key, client) => {
     if (key === SCHEDULE) return reconcileSchedule({ ...parts, client });
+    if (key === OWNER) return ownerCheck.reconcile({ ...parts, client });
     return key === RUNS ? reconcileRuns({ ...parts, client }) : reconciler.reconcile(key, client);
   };
 }

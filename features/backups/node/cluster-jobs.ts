@@ -1,17 +1,32 @@
 /** The jobs that need the cluster's keys. They read those from the API, as this machine's administrator. */
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
 import type { BackupPolicy } from '../../../schemas/backups/backup-policy.js';
+import { shortId } from '../../../schemas/backups/snapshot-order.js';
 import type { ClusterJobs } from '../../../schemas/messages/backup-jobs.js';
 import { ensureInstallation } from '../cluster/local-cluster.js';
 import { assertSameTarget, readPolicy, withOwnClient } from '../cluster/stored-policy.js';
 import { accessTo, CLUSTER_REPOSITORY } from '../restic/repository-access.js';
 import type { Restic } from '../restic/restic.js';
 import { ResticError } from '../restic/restic-error.js';
+import { readClusterHistory, snapshotLabels } from '../target/cluster-repository.js';
+import { findLostNamespaces, LAYOUT, readIndex, restorableUids } from '../target/snapshot-index.js';
 import { withExport } from './cluster-export.js';
 import type { JobContext, JobHandler } from './job-context.js';
 import { locateCluster } from './locate-cluster.js';
 
 export const clusterJobs: { readonly [K in keyof ClusterJobs]: JobHandler<K> } = {
-  identify: async (_, context) => ({ installation: ensureInstallation(locateCluster(context), context.agent.random) }),
+  identify: async (_, context) => ({
+    installation: ensureInstallation(locateCluster(context), context.agent.random),
+    readsOrder: true,
+  }),
+
+  async inspectTarget(_, context) {
+    const { policy, open } = await openTarget(context);
+    const { targetId } = policy.spec;
+    const { newest, snapshots } = await readClusterHistory(await open(CLUSTER_REPOSITORY), targetId);
+    return { targetId, newest, snapshots: snapshots.map(shortId) };
+  },
 
   async checkTarget({ repositories }, context) {
     const { policy, open } = await openTarget(context);
@@ -26,9 +41,20 @@ export const clusterJobs: { readonly [K in keyof ClusterJobs]: JobHandler<K> } =
     return null;
   },
 
-  async saveCluster(request, context) {
+  async saveCluster({ tag, time, position, namespace, missed = [] }, context) {
+    const { policy, open } = await openTarget(context);
+    const restic = await open(CLUSTER_REPOSITORY);
+    const labels = position && snapshotLabels(position, policy.spec.installation, namespace);
+    return withExport(context, async (directory) => {
+      const uids = restorableUids(JSON.parse(await readFile(path.join(directory, LAYOUT.index), 'utf8')));
+      const result = await restic.backUpDirectory(directory, { tag, time, labels, readsAll: true });
+      return { ...result, present: missed.filter((uid) => uids.has(uid)) };
+    });
+  },
+
+  async findLostNamespaces({ id, time, nextId }, context) {
     const restic = await (await openTarget(context)).open(CLUSTER_REPOSITORY);
-    return withExport(context, (directory) => restic.backUpDirectory(directory, { ...request, readsAll: true }));
+    return findLostNamespaces(await readIndex(restic, id), time, await readIndex(restic, nextId));
   },
 
   async forget({ snapshots }, context) {

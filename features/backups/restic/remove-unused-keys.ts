@@ -2,14 +2,12 @@
  * Undoes an interrupted `restic init`, which writes a key and then the config file. restic can neither use nor create a
  * repository that has only the key, and has no command to delete it.
  */
-import { execFile } from 'node:child_process';
 import { readdir, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { promisify } from 'node:util';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
+import { runSftp } from './run-sftp.js';
 import { s3Files } from './s3-files.js';
 import { locationOf, validateTarget } from './target.js';
-import { TargetConnection } from './target-connection.js';
 
 /** Paths are relative to the repository. */
 interface RepositoryFiles {
@@ -40,17 +38,7 @@ function localFiles(access: RepositoryAccess): RepositoryFiles {
 }
 
 function sftpFiles(access: RepositoryAccess, signal: AbortSignal): RepositoryFiles {
-  const location = locationOf(access);
-  const [, server, root] = (/^(sftp:\/\/[^/]+)\/(.+)$/.exec(location) ?? /^sftp:([^:]+):(.+)$/.exec(location))!;
-  const run = async (...commands: string[]): Promise<string[]> => {
-    const connection = new TargetConnection(access);
-    const running = promisify(execFile)('sftp', [...connection.sshFlags, '-b-', server!], {
-      signal,
-      env: connection.env,
-    });
-    running.child.stdin!.on('error', () => {}).end([`cd ${root}`, ...commands].map((line) => `@${line}\n`).join(''));
-    return (await running.finally(() => connection.close())).stdout.split('\n').filter(Boolean);
-  };
+  const run = (...commands: string[]): Promise<string[]> => runSftp(access, signal, commands);
   const directories = ['keys', 'index', 'snapshots'];
   return {
     // `data` has 256 directories, and nothing that a snapshot needs unless the others have files.

@@ -1,7 +1,8 @@
 /** The operations on one restic repository. Each throws ResticError, or the error of its stream or of the signal. */
 import { stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { Writable } from 'node:stream';
+import { PassThrough, type Writable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import type { RepositoryAccess, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
 import { removeUnusedKeys } from './remove-unused-keys.js';
 import { CLUSTER_REPOSITORY } from './repository-access.js';
@@ -10,7 +11,9 @@ import { type ResticCommand, type ResticOptions, runRestic } from './run-restic.
 import { type TargetKind, validateTarget } from './target.js';
 
 export interface BackupOptions extends Pick<ResticCommand, 'prefix' | 'allowsVanishedFiles'> {
-  readonly tag: string;
+  readonly tag: string | undefined;
+  /** Further tags, without commas. */
+  readonly labels?: readonly string[] | undefined;
   /** RFC 3339 in UTC. Defaults to the machine's time. */
   readonly time?: string | undefined;
   /** Reads every file, even if its times and size are those in the previous snapshot. */
@@ -22,6 +25,7 @@ export interface BackupOptions extends Pick<ResticCommand, 'prefix' | 'allowsVan
 export interface ListedSnapshot extends SnapshotResult {
   readonly time: string;
   readonly tags: readonly string[];
+  readonly paths: readonly string[];
 }
 
 interface Summary {
@@ -84,14 +88,17 @@ export class Restic {
     return this.#backUp(options, { args: ['--stdin', `--stdin-filename=${name}`], input });
   }
 
-  /** The oldest first. */
+  /** In no reliable order, because restic sorts by time. */
   async snapshots(): Promise<ListedSnapshot[]> {
     const lines = await this.#run({ operation: 'list', args: ['snapshots', '--no-lock', '--json'] });
-    const listed: { id: string; time: string; tags?: string[]; summary?: Summary }[] = JSON.parse(lines.at(-1)!);
-    return listed.map(({ id, time, tags = [], summary }) => ({
+    const listed: { id: string; time: string; tags?: string[]; paths?: string[]; summary?: Summary }[] = JSON.parse(
+      lines.at(-1)!,
+    );
+    return listed.map(({ id, time, tags, paths, summary }) => ({
       id,
       time,
-      tags,
+      tags: tags ?? [],
+      paths: paths ?? [],
       bytes: summary?.total_bytes_processed ?? 0,
     }));
   }
@@ -131,12 +138,24 @@ export class Restic {
     await this.#run({ operation: 'read from', args: ['dump', '--no-lock', '--quiet', '--', snapshot, path], output });
   }
 
+  /** Returns a file's text. */
+  async read(snapshot: string, path: string): Promise<string> {
+    const output = new PassThrough();
+    const dumped = this.dump(snapshot, path, output).finally(() => output.end());
+    return (await Promise.all([text(output), dumped]))[0];
+  }
+
   /** Removes the snapshots that have one of the tags, and unused data. A missing repository is no error. */
   async forget(tags: readonly string[]): Promise<void> {
     if (!(await this.unlock())) return;
     const ids = (await this.snapshots())
       .filter((found) => found.tags.some((tag) => tags.includes(tag)))
       .map(({ id }) => id);
+    await this.forgetIds(ids);
+  }
+
+  /** Removes these snapshots, and unused data. */
+  async forgetIds(ids: readonly string[]): Promise<void> {
     // An interrupted run may have removed the snapshots but not their data.
     const args = ids.length > 0 ? ['forget', '--prune', ...ids] : ['prune'];
     await this.#run({ operation: 'prune', args: [...args, '--quiet', RETRY_LOCK] }).catch(async (error: unknown) => {
@@ -155,10 +174,11 @@ export class Restic {
   }
 
   async #backUp(
-    { tag, time, readsAll, flags = [], prefix, allowsVanishedFiles }: BackupOptions,
+    { tag, labels = [], time, readsAll, flags = [], prefix, allowsVanishedFiles }: BackupOptions,
     source: Pick<ResticCommand, 'args' | 'input'>,
   ): Promise<SnapshotResult> {
-    const args = ['backup', '--json', `--host=${HOST}`, '--group-by=host', `--tag=${tag}`, RETRY_LOCK, ...flags];
+    const args = ['backup', '--json', `--host=${HOST}`, '--group-by=host', RETRY_LOCK, ...flags];
+    for (const one of tag === undefined ? labels : [tag, ...labels]) args.push(`--tag=${one}`);
     if (time) args.push(`--time=${time.replace('T', ' ').replace('Z', '')}`);
     if (readsAll) args.push('--force');
     const operation = 'back up to';

@@ -1,4 +1,4 @@
-/** Lists and deletes the objects of a repository, with requests that have AWS Signature Version 4. */
+/** Lists and deletes the objects below a path of the target, with requests that have AWS Signature Version 4. */
 import { createHash, createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
@@ -11,6 +11,7 @@ import { CA_CERTIFICATE, locationOf } from './target.js';
 
 /** One page of a listing has 1,000 objects. */
 const BODY_CHARACTERS_MAX = 2_000_000;
+const PAGES_MAX = 100;
 
 /** `list` returns only the first page, in which `config` and `data` precede `keys`. */
 export function s3Files(access: RepositoryAccess, signal: AbortSignal) {
@@ -50,6 +51,19 @@ export function s3Files(access: RepositoryAccess, signal: AbortSignal) {
       [...(await send('GET', `?list-type=2&prefix=${encodeURIComponent(prefix)}`)).matchAll(/<Key>([^<]*)</g)].map(
         ([, key]) => key!.slice(prefix.length),
       ),
+    async directories(path: string): Promise<string[]> {
+      const names: string[] = [];
+      let next = '';
+      for (let page = 0; page < PAGES_MAX; page++) {
+        const body = await send('GET', `?${next}delimiter=%2F&list-type=2&prefix=${encodeURIComponent(prefix + path)}`);
+        for (const [, found] of body.matchAll(/<Prefix>([^<]*)</g))
+          names.push(found!.slice((prefix + path).length, -1));
+        const token = /<NextContinuationToken>([^<]+)</.exec(body)?.[1];
+        if (!token) return names.filter(Boolean);
+        next = `continuation-token=${encodeURIComponent(token)}&`;
+      }
+      throw new Error(`${prefix}${path} has more than ${PAGES_MAX} pages of entries`);
+    },
     remove: (path: string): Promise<string> =>
       send('DELETE', (prefix + path).split('/').map(encodeURIComponent).join('/')),
   };

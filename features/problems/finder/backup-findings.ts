@@ -19,9 +19,19 @@ function nextBackup({ spec }: BackupPolicy, lastMs: number): { dueMs: number; gr
   return { dueMs, graceMs: Math.min(Math.max(after(dueMs) - dueMs, GRACE_MIN_MS), GRACE_MAX_MS) };
 }
 
+const takenOverFinding = (object: KubeObject, { time, message }: { time: string; message: string }): Finding => ({
+  reason: 'BackupTargetTakenOver',
+  sinceMs: timeOr(object, time),
+  cause: `Backups have stopped, because ${sentence(message)} A second copy of your applications and their data may be running.`,
+  advice:
+    'Find out which copy has the current data, and shut the other one down. Only if it is this one, run `troupe backup resume --take-over`.',
+  command: 'troupe backup list --all',
+});
+
 export function findInBackupPolicy(object: KubeObject): Finding[] {
   const policy = object as BackupPolicy;
-  const { lastSuccessTime, failure } = policy.status ?? {};
+  const { lastSuccessTime, failure, takenOver } = policy.status ?? {};
+  if (takenOver) return [takenOverFinding(object, takenOver)];
   const { dueMs, graceMs } = nextBackup(policy, timeOr(object, lastSuccessTime));
   const fix = (advice: string) =>
     policy.spec.suspend

@@ -6,6 +6,8 @@ type Rule = readonly [name: string, module: string, find: string, replace: strin
 
 const [PHASES, STEPS, PLAN] = ['controller/transfer-phases', 'node/transfer-steps', 'controller/plan-transfer'];
 
+const [OWNER, RETENTION, RUNNER] = ['target/ownership', 'controller/retention', 'controller/backup-runner'];
+
 const simulated: readonly Rule[] = [
   ['a transfer does not wait for the writers', PHASES, 'holds.every(', 'holds.some('],
   ["a move's last upload trusts timestamps", PHASES, 'readsAll: isLast', 'readsAll: false'],
@@ -34,10 +36,13 @@ const simulated: readonly Rule[] = [
   ['a late end affects a volume that has returned', STEPS, 'if (this.#holds(step)) {', 'if (true) {'],
   ['any download is installed', STEPS, 'record.fetched.snapshotId === snapshotId', 'true'],
   ['a listed snapshot expires', 'controller/retention', '!snapshots.some(', '![].some('],
+  ['two runs share a position', OWNER, 'before.position.sequence + 1', 'before.position.sequence'],
+  ['a cluster takes its own snapshot for a takeover', OWNER, 'tags.includes(newest.tag)', 'false'],
+  ['a replaced cluster goes on', OWNER, 'comparePositions(newest.position, follows) > 0', 'false'],
 ];
 
 const tested: readonly Rule[] = [
-  ['a run is complete without a claim', 'controller/backup-runner', "outcome.result === 'Failed'", 'false'],
+  ['a run is complete without a claim', 'controller/claim-snapshots', "outcome.result === 'Failed'", 'false'],
   ['a volume stays on a lost new node', PHASES, 'await this.#objects.switchBack(other)', 'void other'],
   [
     'a restored cluster writes to the target',
@@ -68,6 +73,16 @@ const tested: readonly Rule[] = [
   ['a pod without a controller is evicted', PLAN, '!controllerOf(pod)', 'false'],
 ];
 
+const ofHistory: readonly Rule[] = [
+  ['a replaced cluster prunes', RUNNER, 'this.#ownedMs = -Infinity;', ''],
+  ['a replaced cluster moves a volume', PHASES, 'assertOwner(work))', 'assertMayWrite(work))'],
+  ['a suspended run is a failure', RUNNER, '!isSuspended &&', ''],
+  ['a shorter retention applies at once', RUNNER, 'effectiveKeep(policy)', '{ last: 1 }'],
+  ["a team's runs displace the cluster's", RETENTION, 'namespace === undefined || namespace === scope', 'true'],
+  ["a claim rotates out its predecessor's snapshots", RETENTION, '!isOfEarlierClaim(one, newest)', 'true'],
+  ['the last snapshot of a namespace expires', 'controller/cluster-snapshots', 'lost.length === 0', 'true'],
+];
+
 const toMutation = ([name, module, find, replace]: Rule): Mutation => ({
   name: `backups: ${name}`,
   module: `features/backups/${module}.js`,
@@ -76,7 +91,7 @@ const toMutation = ([name, module, find, replace]: Rule): Mutation => ({
 });
 
 export const backupMutations: readonly Mutation[] = simulated.map(toMutation);
-export const testedBackupMutations: readonly TestedMutation[] = tested.map((rule) => ({
-  ...toMutation(rule),
-  test: 'simulation/backup-stories',
-}));
+export const testedBackupMutations: readonly TestedMutation[] = [
+  ...tested.map((rule) => ({ ...toMutation(rule), test: 'simulation/backup-stories' })),
+  ...ofHistory.map((rule) => ({ ...toMutation(rule), test: 'simulation/backup-history' })),
+];

@@ -66,6 +66,11 @@ export class BackupRig {
     );
   }
 
+  /** As `troupe backup resume` does in a restored copy of the cluster. */
+  takeOver(): void {
+    this.nodes.takeover = { position: { term: 1, sequence: 0 }, tag: 'takeover', installation: 'second', time: 'noon' };
+  }
+
   createClaim(name: string, more = {}): Promise<void> {
     const spec = {
       storageClassName: 'standard',
@@ -76,11 +81,11 @@ export class BackupRig {
   }
 
   /** Creates a BackupRun or a VolumeTransfer. `ended` returns its last status, or undefined if it was deleted. */
-  async request(kind: 'BackupRun' | 'VolumeTransfer', spec: object) {
+  async request(kind: 'BackupRun' | 'VolumeTransfer', spec: object, namespace = 'default') {
     const [plural, name] = [`${kind.toLowerCase()}s`, `request-${++this.#names}`];
-    const path = `${API}/namespaces/default/${plural}`;
+    const path = `${API}/namespaces/${namespace}/${plural}`;
     await this.write('POST', path, { apiVersion: BACKUP_API_VERSION, kind, metadata: { name }, spec });
-    const read = () => this.own(plural, `default/${name}`);
+    const read = () => this.own(plural, `${namespace}/${name}`);
     return {
       read,
       cancel: () => this.write('DELETE', `${path}/${name}`),

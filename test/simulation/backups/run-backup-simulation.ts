@@ -1,5 +1,6 @@
 /** Simulates backups, restores and moves of a busy database, while agents, the target and the control plane fail. */
 import type { Snapshot } from '../../../schemas/backups/backup-policy.js';
+import { comparePositions } from '../../../schemas/backups/snapshot-order.js';
 import type { Cluster } from '../cluster.js';
 import { runStory } from '../run-story.js';
 import type { SeedReport } from '../simulation-kinds.js';
@@ -55,6 +56,29 @@ async function story(cluster: Cluster, count: (fault: string) => void): Promise<
     [...entries.keys()].filter((name) => name !== '.ended-transfers'),
   );
   if (left.length !== CLAIMS.length) world.broken('a transfer leaves nothing behind', left.join());
+  checkOrder(rig);
+  await checkTakeover(rig, random.between(0, 20_000));
+}
+
+/** The bucket has the snapshots in the order in which they were stored. */
+function checkOrder({ cluster: { world }, nodes, own }: BackupRig): void {
+  if (own('backuppolicies', 'default')!['status'].takenOver) world.broken('the only cluster keeps its target', '');
+  const entries = [...nodes.bucket.values()].flatMap(({ entry }) => entry ?? []);
+  for (const [i, { tag, position }] of entries.slice(1).entries())
+    if (tag !== entries[i]!.tag && comparePositions(position, entries[i]!.position) <= 0)
+      world.broken('a later run has a later position', JSON.stringify(entries));
+}
+
+/** The takeover may come in the middle of a run, which can still finish its step. */
+async function checkTakeover(rig: BackupRig, delayMs: number): Promise<void> {
+  const running = await rig.request('BackupRun', {});
+  await rig.client.sleep(delayMs);
+  rig.takeOver();
+  await running.ended();
+  const before = [...rig.nodes.bucket.keys()].join();
+  await (await rig.request('BackupRun', {})).ended();
+  if ([...rig.nodes.bucket.keys()].join() !== before || !rig.own('backuppolicies', 'default')!['status'].takenOver)
+    rig.cluster.world.broken('a replaced cluster writes nothing, and says so', before);
 }
 
 function checkCatalogs({ cluster: { world }, nodes, recordOf }: BackupRig, completeRun?: string): void {

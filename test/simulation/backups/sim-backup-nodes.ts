@@ -1,19 +1,35 @@
 /** Nodes with the real job table and transfer steps, on modelled disks and with a modelled restic. */
 import { JobTable } from '../../../features/backups/node/job-table.js';
 import { TransferSteps } from '../../../features/backups/node/transfer-steps.js';
+import {
+  findLostNamespaces,
+  restorableUids,
+  type SnapshotIndex,
+} from '../../../features/backups/target/snapshot-index.js';
 import type { AgentBackups, AgentView } from '../../../node-agent/node/agent-features.js';
 import { sleep } from '../../../runtime/process/clock.js';
-import type { BackupJob, JobKind, JobRequest, JobResult } from '../../../schemas/messages/backup-jobs.js';
+import { inOrder, shortId } from '../../../schemas/backups/snapshot-order.js';
+import type { BackupJob, JobKind, JobRequest, JobResult, TargetEntry } from '../../../schemas/messages/backup-jobs.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { Cluster } from '../cluster.js';
 import { type Content, SimVolumeDisk } from './sim-volume-disk.js';
 
 type Handlers = { [K in JobKind]: (request: JobRequest<K>, signal: AbortSignal) => Promise<JobResult<K>> };
 
+interface Stored {
+  repository: string;
+  tag: string;
+  value: number;
+  entry?: TargetEntry;
+  index?: SnapshotIndex;
+}
+
 export class SimBackupNodes {
   readonly disks = new Map<string, SimVolumeDisk>();
   /** The snapshots in the target, by ID. */
-  readonly bucket = new Map<string, { repository: string; tag: string; value: number }>();
+  readonly bucket = new Map<string, Stored>();
+  /** The takeover record of another copy of the cluster. */
+  takeover: TargetEntry | undefined;
   readonly jobs: (BackupJob & { node: string })[] = [];
   installation = 'first';
   /** Scales the chance of each fault. */
@@ -69,15 +85,33 @@ export class SimBackupNodes {
       if (this.#occurs('target failure', 0.03)) throw new Error('the target is unreachable');
       return null;
     };
-    const store = (repository: string, tag: string, value: number) => {
-      const id = String(++this.#lastId).padStart(64, '0');
-      this.bucket.set(id, { repository, tag, value });
+    const store = (repository: string, tag: string, value: number, more = {}) => {
+      const id = String(++this.#lastId)
+        .padStart(8, '0')
+        .padEnd(64, '0');
+      this.bucket.set(id, { repository, tag, value, ...more });
       return { id, bytes: 1 };
     };
     return {
-      identify: async () => ({ installation: this.installation }),
+      identify: async () => ({ installation: this.installation, readsOrder: true }),
+      inspectTarget: async (_, signal) => {
+        await transmit(signal);
+        const own = [...this.bucket].filter(([, { repository }]) => repository === 'cluster');
+        const entries = [...own.map(([, { entry }]) => entry), this.takeover].flatMap((entry) => entry ?? []);
+        return { targetId: 'one', newest: inOrder(entries).at(-1), snapshots: own.map(([id]) => shortId({ id })) };
+      },
       checkTarget: (_, signal) => transmit(signal),
-      saveCluster: ({ tag }, signal) => transmit(signal).then(() => store('cluster', tag, 0)),
+      saveCluster: async ({ tag, time, position, missed = [] }, signal) => {
+        const index = this.#indexNamespaces();
+        await transmit(signal);
+        const entry = { tag, time, position, installation: this.installation };
+        const present = missed.filter((uid) => restorableUids(index).has(uid));
+        return { ...store('cluster', tag, 0, { entry, index }), present };
+      },
+      findLostNamespaces: async ({ id, time, nextId }, signal) => {
+        await transmit(signal);
+        return findLostNamespaces(this.bucket.get(id)!.index!, time, this.bucket.get(nextId)!.index!);
+      },
       forget: async ({ snapshots }, signal) => {
         for (const [id, { repository, tag }] of this.bucket)
           if (snapshots.some((one) => one.repository === repository && one.tag === tag)) this.bucket.delete(id);
@@ -102,6 +136,15 @@ export class SimBackupNodes {
       install: (step) => steps.install(step),
       end: (step) => steps.end(step),
     };
+  }
+
+  #indexNamespaces(): SnapshotIndex {
+    const details = [...this.cluster.auditor.history.current('namespaces').values()].flatMap(({ object }) => {
+      if (!object) return [];
+      const { name, uid, creationTimestamp: created, deletionTimestamp } = object.metadata;
+      return { name, uid, created, isRestorable: !deletionTimestamp };
+    });
+    return { namespaces: details.map(({ name }) => name), unlisted: [], details };
   }
 
   #maybeCrash(node: string): void {

@@ -3,6 +3,7 @@ import { type ClusterClient, ServerError } from '../../../../client/cluster-clie
 import { findObject } from '../../../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../../../client/resource-types.js';
 import { requirePolicy } from '../../../../features/backups/cluster/stored-policy.js';
+import { shortId } from '../../../../schemas/backups/snapshot-order.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import { dns1123Label } from '../../../../schemas/meta/names.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
@@ -10,6 +11,7 @@ import { followUpLine } from '../../../../server/process/command-line.js';
 import { confirm, isInteractive } from '../../../../server/process/prompt.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
 import { withClient } from '../../addon/addon-client.js';
+import type { SnapshotChoice } from '../cluster-snapshot.js';
 import { findStoredTypes } from '../export-namespaces.js';
 import { activeTransfers, followTransfer, progressPrinter } from '../follow-request.js';
 import { listItems } from '../list-items.js';
@@ -24,7 +26,7 @@ import { findUnclaimedStorage } from '../unclaimed-storage.js';
 import { copyObjects, type Remarks } from './copied-objects.js';
 import { ObjectWriter } from './object-writer.js';
 import { RestoredClaims } from './restored-claims.js';
-import { CLAIM, isContent, nameOf, RECORD, selectRestored, typeOf } from './restored-objects.js';
+import { CLAIM, isContent, isSettled, nameOf, RECORD, RESTORING, selectRestored, typeOf } from './restored-objects.js';
 
 export interface NamespaceOptions extends TargetOptions {
   readonly namespace: string;
@@ -32,9 +34,6 @@ export interface NamespaceOptions extends TargetOptions {
   readonly node?: string;
   readonly dryRun?: boolean;
 }
-
-/** Annotation on a Namespace until its restore is complete: `NAMESPACE TIME` of the backup. */
-const RESTORING = 'backup.troupe.dev/restoring';
 
 export async function restoreNamespace(options: NamespaceOptions): Promise<void> {
   const { namespace: from, as: namespace = from } = options;
@@ -48,9 +47,9 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       throw new Error(
         "the recovery file is not for this cluster's backup target, from which its nodes would restore the volumes",
       );
-    const { snapshot, objects } = await chooseBackup(target, from, options.at ?? begun?.split(' ')[1]);
-    const mark = `${from} ${snapshot.time}`;
-    if (begun && begun !== mark)
+    const { snapshot, objects } = await chooseBackup(target, from, choiceOf(options, begun));
+    const mark = `${from} ${snapshot.time} ${shortId(snapshot)}`;
+    if (begun && !mark.startsWith(begun))
       throw new Error(
         `namespace ${namespace} is partly restored from another backup (${begun}): finish that restore, or delete it`,
       );
@@ -107,13 +106,21 @@ async function inspectNamespace(client: ClusterClient, name: string, isCopy: boo
   return undefined;
 }
 
+/** Without flags, an unfinished restore continues with its backup. Release 0.2.0 noted only that backup's time. */
+function choiceOf({ at, snapshot }: SnapshotChoice, begun = ''): SnapshotChoice {
+  if (at !== undefined || snapshot !== undefined) return { at, snapshot };
+  const [, time, id] = begun.split(' ');
+  return { at: time, snapshot: id };
+}
+
 /** Skips the backups in which the namespace was already empty, was being deleted, or was being restored. */
-async function chooseBackup(target: OpenTarget, name: string, at: string | undefined): Promise<NamespaceBackup> {
-  for await (const backup of backupsOfNamespace(target, name, at)) {
-    const { deletionTimestamp, annotations } = backup.objects[0]!.metadata;
-    if (!deletionTimestamp && !annotations?.[RESTORING] && backup.objects.some(isContent)) return backup;
-  }
-  throw new Error(`no backup${at ? ` from ${at} or earlier` : ''} has objects in namespace ${name}`);
+async function chooseBackup(target: OpenTarget, name: string, choice: SnapshotChoice): Promise<NamespaceBackup> {
+  for await (const backup of backupsOfNamespace(target, name, choice))
+    if (isSettled(backup.objects[0]!) && backup.objects.some(isContent)) return backup;
+  const which = choice.snapshot ? ` with the ID ${choice.snapshot}` : choice.at ? ` from ${choice.at} or earlier` : '';
+  throw new Error(
+    `no backup${which} has objects in namespace ${name}: \`${followUpLine('backup', ['list', '--all'])}\` shows what the target has`,
+  );
 }
 
 async function mayProceed({ notes, risks }: Remarks, { dryRun, yes }: NamespaceOptions): Promise<boolean> {

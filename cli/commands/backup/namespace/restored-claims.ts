@@ -1,5 +1,6 @@
 /** Decides where the data of a namespace's claims comes from, and restores it. Never touches a claim that exists. */
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { orderSnapshots } from '../../../../features/backups/target/volume-repository.js';
 import { summarizeBackup } from '../../../../schemas/backups/claim-backup.js';
 import {
   BACKUP_METHOD,
@@ -85,7 +86,8 @@ export class RestoredClaims {
       await writer.patch({ ...volume, apiVersion: 'v1', kind: 'PersistentVolume' }, patch);
     }
     for (const { claims: keys, node } of this.#groups) {
-      const claims = keys.map((key) => ({ name: splitKey(key).name }));
+      const claims = keys.map((key) => ({ name: splitKey(key).name, snapshot: this.#snapshots.get(key)!.id }));
+      // For a controller of release 0.2.0, which ignores the IDs.
       const at = keys
         .map((key) => this.#snapshots.get(key)!.time)
         .sort()
@@ -125,9 +127,7 @@ export class RestoredClaims {
         ...listed.filter((one) => one.targetId === targetId).slice(isCopy ? -1 : 0),
         ...(status?.snapshots ?? []),
       ];
-      const snapshots = [...new Map(all.map((one) => [one.id, one])).values()].sort((a, b) =>
-        a.time.localeCompare(b.time),
-      );
+      const snapshots = orderSnapshots([...new Map(all.map((one) => [one.id, one])).values()]);
       // The claim gets its labels and annotations later, and those of a copy differ.
       const details = { ...claim, namespaceUid: null, ...(isCopy && { metadata: null }) };
       await writer.patch(
@@ -151,7 +151,7 @@ function isRetainedFor({ metadata, spec }: PersistentVolume, claim: KubeObject):
 }
 
 /** The backup's pods and pod templates, as if they were in `namespace`. A StatefulSet has one for each claim's ordinal. */
-function podsIn(
+export function podsIn(
   objects: readonly KubeObject[],
   namespace: string,
   isCopy: boolean,

@@ -7,6 +7,8 @@ import { podSpecOf } from '../unclaimed-storage.js';
 
 export const CLAIM = 'PersistentVolumeClaim';
 export const RECORD = 'VolumeBackup.backup.troupe.dev';
+/** Annotation on a Namespace until its restore is complete: `NAMESPACE TIME ID` of the backup. */
+export const RESTORING = 'backup.troupe.dev/restoring';
 
 /** Records of the past, what controllers derive, and requests that must not be made twice. */
 const NEVER = [
@@ -42,6 +44,10 @@ export const isCustom = (object: KubeObject): boolean => !/^\w*$|\.k8s\.io$/.tes
 
 export const withoutKeys = (entries: Readonly<Record<string, string>> = {}, keys: RegExp): Record<string, string> =>
   Object.fromEntries(Object.entries(entries).filter(([key]) => !keys.test(key)));
+
+/** False for a Namespace that is being deleted or restored, and so has only a part of its objects. */
+export const isSettled = ({ metadata }: KubeObject): boolean =>
+  !metadata.deletionTimestamp && !metadata.annotations?.[RESTORING];
 
 /** False for what a new namespace has too, and for what a restore neither brings back nor conflicts with. */
 export function isContent(object: KubeObject): boolean {

@@ -1,7 +1,9 @@
 import test from 'ava';
 import { planNextRun } from '../../../../../features/backups/controller/backup-queue.js';
-import { addSnapshot } from '../../../../../features/backups/controller/retention.js';
-import type { BackupPolicy, Catalog, Retention, Snapshot } from '../../../../../schemas/backups/backup-policy.js';
+import { retainClaim, withSnapshot } from '../../../../../features/backups/controller/retention.js';
+import type { BackupPolicy, Catalog, Retention } from '../../../../../schemas/backups/backup-policy.js';
+import { describeRetention, holdRetention } from '../../../../../schemas/backups/held-retention.js';
+import type { VolumeSnapshot as Snapshot } from '../../../../../schemas/backups/volume-backup.js';
 
 const at = (hour: string, targetId = 'a'): Snapshot => ({
   id: hour,
@@ -10,10 +12,15 @@ const at = (hour: string, targetId = 'a'): Snapshot => ({
   bytes: 1,
   repository: 'r',
   targetId,
+  method: 'Pause',
+  node: 'n',
 });
 const keptOf = (added: Snapshot[], keep: Retention, cluster: Snapshot[] = []) =>
   added
-    .reduce<Catalog<Snapshot>>((catalog, one) => addSnapshot(catalog, one, keep, cluster), {})
+    .reduce<Catalog<Snapshot>>(
+      (catalog, one) => retainClaim({ snapshots: withSnapshot(catalog, one) }, keep, cluster),
+      {},
+    )
     .snapshots!.map(({ id }) => id);
 
 test('daily backups thin out to the first of each week and month', (t) => {
@@ -49,4 +56,34 @@ test('a failed run is repeated after an hour for the missing claims, unless a wh
   });
   t.deepEqual(plan(at('01-01T04'), '01-09T00'), whole('01-02T02'));
   t.deepEqual(plan(undefined, '01-01T00'), whole('01-01T00'), 'the clock was set back');
+});
+
+test("what a cluster's snapshot needs follows from the positions, even if the clock was set back", (t) => {
+  const run = (hour: string, sequence: number) => ({ ...at(hour), position: { term: 0, sequence } });
+  const added = [run('06-01T03', 1), run('01-01T03', 2), run('01-02T03', 3)];
+  t.deepEqual(keptOf(added, { last: 1 }, [run('06-01T03', 1)]), ['06-01T03', '01-02T03']);
+});
+
+test('a shorter retention takes effect after seven days, which a jump of the clock cannot skip', (t) => {
+  const DAY_MS = 86_400_000;
+  let policy = {
+    spec: { keep: { last: 1 } },
+    status: { retention: { keep: { last: 5, monthly: 6 } } },
+  } as BackupPolicy;
+  const onDay = (day: number, keep = policy.spec.keep) => {
+    policy = { ...policy, spec: { ...policy.spec, keep } };
+    policy = { ...policy, status: { retention: holdRetention(policy, day * DAY_MS) } };
+    return describeRetention(policy);
+  };
+  t.is(onDay(10), '1 (5,6m stays in effect for 7 more days)');
+  t.regex(onDay(10.9), /7 more/);
+  t.regex(onDay(400), /6 more/);
+  t.regex(onDay(11), /6 more/);
+  t.regex(onDay(12, { last: 2 }), /^2 .* 5 more/);
+  t.regex(onDay(13, { last: 1 }), /7 more/, 'a further shortening starts again');
+  t.deepEqual([14, 15, 16, 17, 18, 19, 20].map((day) => onDay(day)).slice(-2), [
+    '1 (5,6m stays in effect for 1 more day)',
+    '1',
+  ]);
+  t.is(onDay(21, { last: 9 }), '9');
 });

@@ -1,0 +1,27 @@
+/** Runs commands of the sftp program in a directory of the target. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
+import { locationOf } from './target.js';
+import { TargetConnection } from './target-connection.js';
+
+/** The paths of 50,000 repositories fit. */
+const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Starts in `access.repository`, and returns the lines of the output. */
+export async function runSftp(
+  access: RepositoryAccess,
+  signal: AbortSignal,
+  commands: readonly string[],
+): Promise<string[]> {
+  const location = locationOf(access);
+  const [, server, root] = (/^(sftp:\/\/[^/]+)\/(.+)$/.exec(location) ?? /^sftp:([^:]+):(.+)$/.exec(location))!;
+  const connection = new TargetConnection(access);
+  const running = promisify(execFile)('sftp', [...connection.sshFlags, '-b-', server!], {
+    signal,
+    env: connection.env,
+    maxBuffer: OUTPUT_BYTES_MAX,
+  });
+  running.child.stdin!.on('error', () => {}).end([`cd ${root}`, ...commands].map((line) => `@${line}\n`).join(''));
+  return (await running.finally(() => connection.close())).stdout.split('\n').filter(Boolean);
+}
