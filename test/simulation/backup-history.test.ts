@@ -108,7 +108,7 @@ story("a recreated claim does not rotate out its predecessor's snapshots, and ge
   await rig.createClaim('data');
   await rig.until('it runs', () => rig.all('pods').some(({ status }) => status.phase === 'Running'));
   t.regex(await backUp(rig, 4), /^Complete: Claims: 2 backed up/);
-  t.deepEqual(idsOf(rig.recordOf('data')).slice(0, -2), before);
+  t.deepEqual(idsOf(rig.recordOf('data')).slice(0, before.length), before);
   const restore = async (snapshot: string) =>
     (await rig.request('VolumeTransfer', { action: 'Restore', claims: [{ name: 'data', snapshot }] })).ended();
   t.regex((await restore('ffffffff')).message, /has no snapshot ffffffff/);

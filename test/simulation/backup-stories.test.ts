@@ -229,6 +229,7 @@ story(
     });
     await move(rig);
     for (let i = 0; i < 12; i++) await backUp(rig);
+    for (let i = 0; i < 3; i++) await outcome(rig.request('BackupRun', { allNamespaces: true }, 'kube-system'));
     const catalogs = [...CLAIMS.map(rig.recordOf), rig.own('backuppolicies', 'default')!['status']];
     const listed = catalogs.flatMap(({ snapshots }) => snapshots.map(({ id }: { id: string }) => id));
     t.true(listed.length <= 8);
