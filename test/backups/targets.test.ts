@@ -6,10 +6,12 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { downloadVolume } from '../../features/backups/node/download-volume.js';
 import type { JobContext } from '../../features/backups/node/job-context.js';
+import { findRepositories } from '../../features/backups/restic/find-repositories.js';
 import { accessTo } from '../../features/backups/restic/repository-access.js';
 import { Restic } from '../../features/backups/restic/restic.js';
 import type { ResticOptions } from '../../features/backups/restic/run-restic.js';
 import { s3Files } from '../../features/backups/restic/s3-files.js';
+import { readClusterHistory, writeRecord } from '../../features/backups/target/cluster-repository.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';
 import { ForegroundClock } from '../../runtime/process/clock.js';
 import type { RepositoryAccess } from '../../schemas/messages/backup-jobs.js';
@@ -64,7 +66,7 @@ for (const kind of ['a directory', 'S3', 'SFTP'])
     await restic.backUpDirectory(data, { tag: 'expired' });
     const { id } = await restic.backUpDirectory(data, { tag, time: '2026-01-02T03:04:05Z' });
     await restic.forget(['expired']);
-    t.deepEqual(await restic.snapshots(), [{ id, tags: [tag], time: '2026-01-02T03:04:05Z', bytes: 70 * 2 ** 20 }]);
+    t.deepEqual(await restic.snapshots(), [{ id, tags: [tag], paths: [data], time: '2026-01-02T03:04:05Z', bytes: 70 * 2 ** 20 }]);
     sh('mkdir -p out/data; echo stale | tee out/data/a out/data/extra out/data/sparse');
     await restic.restore(id, join(directory, 'out'));
     t.is(list('out/data'), list('data'));
@@ -73,6 +75,22 @@ for (const kind of ['a directory', 'S3', 'SFTP'])
     await removeConfig();
     await fails(t, restic.ensure(), /damaged/);
     t.regex(bucket ? (await bucket.list()).join() : sh('find target'), /keys\/\w/, 'a key that opens data stays');
+  });
+
+for (const kind of ['a directory', 'S3', 'SFTP'])
+  check(`the volumes' repositories and a takeover are found in ${kind} without any catalog`, async (t) => {
+    const { restic, access } = await aTarget(t, kind);
+    const target = { ...access, recoveryKey: 'key' };
+    await restic.ensure();
+    t.deepEqual(await findRepositories(target, []), []);
+    const repositories = ['volumes/blog/db/1', 'volumes/shop/db/1', 'volumes/shop/db-2/2'];
+    for (const name of [...repositories, 'volumes/shop/NO_CLAIM/3']) await open(accessTo(target, name)).ensure();
+    t.deepEqual(await findRepositories(target, []), repositories.toSorted());
+    t.deepEqual(await findRepositories(target, ['shop', 'db']), ['volumes/shop/db/1']);
+    for (const scope of [['other'], ['*'], ['..']]) t.deepEqual(await findRepositories(target, scope), []);
+    const newest = { position: { term: 2, sequence: 0 }, tag, installation: 'second', time: '2026-01-02T03:04:05Z' };
+    await writeRecord(restic, 'takeover', newest, 'text');
+    t.deepEqual(await readClusterHistory(restic, 'id'), { snapshots: [], newest, move: undefined });
   });
 
 check('promise 6: plain restic restores a volume with the recovery key alone', async (t) => {

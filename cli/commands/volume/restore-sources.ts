@@ -53,8 +53,9 @@ export async function chooseSources(
   for (const [i, claim] of claims.entries()) {
     const mayHaveOthers = policy && !byId && !choice.empty;
     const named = { namespace, name: claim.claim };
-    const unlisted = mayHaveOthers ? await findUnlistedSnapshots(client, named, claim.snapshots) : [];
-    const earlier = [...unlisted, ...earlierSnapshotsOf(claim)];
+    const found = mayHaveOthers ? await findUnlistedSnapshots(client, named, claim.snapshots) : byId?.slice(i, i + 1);
+    const unlisted = found?.filter(({ repository }) => !claim.snapshots.some((one) => one.repository === repository));
+    const earlier = [...(unlisted ?? []), ...earlierSnapshotsOf(claim)];
     const snapshot = choice.empty ? undefined : (byId?.[i] ?? chooseByTime(claim, earlier, choice.at));
     sources.push({ claim, exists: claim.state !== 'Deleted', snapshot, earlier });
   }

@@ -92,3 +92,8 @@ test('a transfer is stuck if it stays in Switching or Undoing, however long it c
   for (const phase of ['Switching', 'Undoing'])
     t.deepEqual(await problemsAfter(6, transfer(phase)), ['VolumeTransferStuck move']);
 });
+
+test('a cluster whose target was taken over reports that, and nothing that advises resuming', async (t) => {
+  const status = { lastSuccessTime: START, takenOver: { time: START, message: 'a second copy has taken over' } };
+  t.deepEqual(await problemsAfter(100, policy(status, { suspend: true })), ['BackupTargetTakenOver default']);
+});
