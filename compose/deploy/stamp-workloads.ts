@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { KubeObject, PodTemplateSpec } from '../../schemas/meta/object.js';
 import { DEPENDS_ON } from '../../schemas/stacks/service-actions.js';
+import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import type { ConvertedService, Manifest } from '../convert/conversion.js';
 import { idOf } from './stack-objects.js';
 
@@ -14,8 +15,7 @@ const RECREATED_AT = 'stack.troupe.dev/recreated-at';
 const DEPENDENCIES_HASH = 'stack.troupe.dev/dependencies-hash';
 /** On a Job, which cannot be updated: a hash of everything whose change runs it again. */
 export const JOB_HASH = 'stack.troupe.dev/job-hash';
-/** On a workload: the project directory that it was deployed from. */
-export const PROJECT_DIRECTORY = 'stack.troupe.dev/project-directory';
+export const PROJECT_DIRECTORY = stackAnnotations.projectDirectory;
 
 export const directoryOf = ({ metadata }: KubeObject): string | undefined => metadata.annotations?.[PROJECT_DIRECTORY];
 

@@ -1,6 +1,6 @@
 /**
- * The VolumeBackup type: the snapshots of the claim with the same name. It outlives the claim, but not the namespace.
- * Users can restore what it lists, so only administrators may write it.
+ * The VolumeBackup type: the snapshots of the claim with the same name, or of a host path. It outlives the claim, but
+ * not the namespace. Users can restore what it lists, so only administrators may write it.
  */
 import type { DeletedClaim } from '../messages/deleted-volumes.js';
 import type { KubeObject } from '../meta/object.js';
@@ -8,12 +8,16 @@ import { BACKUP_GROUP, type Catalog, type Snapshot } from './backup-policy.js';
 
 export const VOLUME_BACKUP_TYPE = `volumebackups.${BACKUP_GROUP}`;
 
-/** Annotation on a claim: a `BackupMethod`, or `Skip`. */
+/** Annotation on a claim: a `BackupMethod`, or `Skip`. On a workload, it applies to the host paths. */
 export const BACKUP_METHOD = 'backup.troupe.dev/method';
 /** Annotation on a pod: the command of the method `Command`, as a JSON array or for `sh -c`. */
 export const BACKUP_COMMAND = 'backup.troupe.dev/command';
 /** Annotation on a pod: where the command runs. By default, in the first container that mounts the claim. */
 export const BACKUP_CONTAINER = 'backup.troupe.dev/container';
+/** Annotation on a workload: the host paths to back up, separated by commas. A mount path names its host path. */
+export const BACKUP_INCLUDE = 'backup.troupe.dev/include';
+/** Annotation on a workload, a PersistentVolume or a Namespace: what needs no backup, or `*` for all that has none. */
+export const BACKUP_ACCEPT_GAP = 'backup.troupe.dev/accept-gap';
 
 export const backupMethods = ['Pause', 'Command', 'Live'] as const;
 export type BackupMethod = (typeof backupMethods)[number];
@@ -25,6 +29,10 @@ export interface VolumeSnapshot extends Snapshot {
   /** The claim whose data it has. Absent in the snapshots of release 0.2.0. */
   readonly claimUid?: string | undefined;
   readonly pauseMs?: number | undefined;
+  /** The host path whose data it has. Its top-level entry is then a directory or a file, named like the VolumeBackup. */
+  readonly hostPath?: string | undefined;
+  /** The claim's method is `Command`, but no pod could run it, so this is a copy of its files. */
+  readonly replacesDump?: boolean | undefined;
 }
 
 export type ClaimDetails = Omit<DeletedClaim, 'volume' | 'namespace' | 'claim'>;

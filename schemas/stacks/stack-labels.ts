@@ -15,6 +15,8 @@ export const stackAnnotations = {
   service: 'stack.troupe.dev/service',
   /** On a workload: its image and that image's VOLUME paths, one on each line. */
   imageVolumes: 'stack.troupe.dev/image-volumes',
+  /** On a workload: the project directory that it was deployed from. */
+  projectDirectory: 'stack.troupe.dev/project-directory',
   /** On an object that the stack created and that its file now declares as external. The stack never deletes it. */
   external: 'stack.troupe.dev/external',
   /** On a ReplicaSet and its pod: the node that has the data of VOLUME paths without a claim. Empty for none. */
@@ -72,7 +74,7 @@ export function toLabelValue(name: string): string {
 }
 
 /** The dashboard imports this file, so `node:crypto` is not available. */
-function fnv1a(text: string): number {
+export function fnv1a(text: string): number {
   let hash = 0x811c9dc5;
   for (const byte of new TextEncoder().encode(text)) hash = Math.imul(hash ^ byte, 0x01000193);
   return hash >>> 0;
