@@ -115,6 +115,8 @@ export interface NodeContext extends Pick<ProcessContext, 'dataDirectory' | 'log
     readonly reportDamage: ReportDamage;
     /** Absent if the agent is root. */
     readonly startAsRoot?: StartAsRoot | undefined;
+    /** For an agent in a container: where it sees the root directory of host paths. */
+    readonly hostRoot?: string | undefined;
   };
 }
 

@@ -20,12 +20,22 @@ export interface RepositoryAccess {
 
 export interface SnapshotRequest {
   /** The claims that share pods. Those with the method `Pause` are copied at one instant. */
-  readonly volumes: readonly (VolumeDirectory & { readonly method: BackupMethod; readonly access: RepositoryAccess })[];
+  readonly volumes: readonly (VolumeDirectory & {
+    readonly method: BackupMethod;
+    readonly access: RepositoryAccess;
+    /** Stores this path instead of a built-in volume. `volume` names the snapshot's top entry. */
+    readonly hostPath?: string | undefined;
+  })[];
   readonly tag: string;
   readonly pauseLimitMs: number;
   /** Reads every file, even if its times and size are those in the previous snapshot. */
   readonly readsAll?: boolean;
 }
+
+/** `special` is neither a directory nor a regular file. */
+export type HostPathState =
+  | { readonly kind: 'present' | 'missing' | 'special' }
+  | { readonly kind: 'refused'; readonly message: string };
 
 export interface SnapshotResult {
   readonly id: string;
@@ -71,6 +81,8 @@ export interface ClusterJobs {
 export interface BackupJobs extends TransferJobs, ClusterJobs {
   /** Creates missing repositories. Returns one result for each volume, in order. */
   snapshot(request: SnapshotRequest): readonly SnapshotResult[];
+  /** Returns one state for each path, in order. An agent that lacks this job cannot store host paths. */
+  inspectHostPaths(request: { readonly paths: readonly string[]; readonly target: string }): readonly HostPathState[];
 }
 
 export type JobKind = keyof BackupJobs;

@@ -118,6 +118,7 @@ export interface MachineDependencies extends Contained {
     /** Docker's network mode for hostNetwork pods. */
     readonly hostNetwork: string;
     readonly asRoot: RootWork;
+    readonly hostRoot: string;
     /** Asks `troupe up`, which can reach the user's keychain. */
     readonly logins: FindLogins;
     readonly annotations: Readonly<Record<string, string>>;

@@ -57,7 +57,7 @@ export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPo
 
 async function startAgent(
   { choice, context, isIngressProxyOff, hasPodsApi, clientHost }: NodeStart,
-  { dataDirectory, hostNetwork, asRoot }: EngineMachine,
+  { dataDirectory, hostNetwork, asRoot, hostRoot }: EngineMachine,
   link: Link,
   streams: LinkStreams,
 ): Promise<Machine> {
@@ -78,7 +78,7 @@ async function startAgent(
     ingressProxy: { host: '127.0.0.1', isOff: isIngressProxyOff },
     openPort: (_node, address) => relay('kubelet', address),
     openPodsApi: hasPodsApi ? (address) => relay('api', address) : undefined,
-    inContainer: { hostNetwork, asRoot, logins, annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost } },
+    inContainer: { hostNetwork, asRoot, hostRoot, logins, annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost } },
   });
 }
 

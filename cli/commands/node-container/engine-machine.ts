@@ -97,6 +97,11 @@ export class EngineMachine {
     return machine;
   }
 
+  /** Where this process sees the root directory of the engine's machine. */
+  get hostRoot(): string {
+    return `/proc/${this.pid}/root`;
+  }
+
   /** Paths of hostPath volumes are those of the engine's machine. */
   readonly asRoot: RootWork = async (task) => {
     if (task.kind === 'host-path') {
@@ -132,7 +137,7 @@ export class EngineMachine {
 
   /** Returns this process's path for a path of the engine's machine. The kernel would follow links from our root. */
   #resolve(file: string): string {
-    const root = `/proc/${this.pid}/root`;
+    const root = this.hostRoot;
     const rest = file.split('/');
     let [resolved, links] = ['/', 0];
     for (let name = rest.shift(); name !== undefined; name = rest.shift()) {

@@ -23,6 +23,8 @@ export interface JobDisk {
 export interface JobContext {
   readonly agent: AgentView;
   readonly dataDirectory: string;
+  /** For an agent in a container: where it sees the root directory of host paths. */
+  readonly hostRoot?: string | undefined;
   /** Throws one line on a simulated node. */
   disk(): JobDisk;
   /** The result has this job's signal and progress, and can access every file. Throws one line without restic. */

@@ -67,7 +67,7 @@ class CopyAttempt {
     this.context.progress('copying on the node');
     await this.#staging.create();
     const space = await SpareSpace.of(this.#staging.path, this.context.agent);
-    const paths = this.volumes.map(({ path }) => path);
+    const paths = this.volumes.map(({ path, copierArgument }) => copierArgument ?? path);
     const copier = await startCopier(this.#staging.start, this.#staging.path, paths);
     this.#signal.addEventListener('abort', () => void copier.kill(), { once: true });
     try {

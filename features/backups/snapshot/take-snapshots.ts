@@ -5,6 +5,7 @@ import type { SnapshotRequest, SnapshotResult } from '../../../schemas/messages/
 import type { JobContext, JobHandler } from '../node/job-context.js';
 import { findDumpCommand } from './dump-command.js';
 import { withDumpOutput } from './dump-output.js';
+import { locateHostPath } from './host-paths.js';
 import { withLocalCopy } from './local-copy.js';
 import type { LocalVolume } from './pause-pods.js';
 import { withoutSymlinks } from './scripts.js';
@@ -23,8 +24,7 @@ class SnapshotJob {
 
   async run(): Promise<SnapshotResult[]> {
     const { request, context } = this;
-    const volumes = request.volumes.map((volume) => ({ ...volume, path: context.disk().pathOf(volume) }));
-    for (const volume of volumes) await requireDirectory(volume);
+    const volumes = await Promise.all(request.volumes.map((volume) => this.#locate(volume)));
     // No pod is paused for a backup that cannot be stored.
     for (const { access } of volumes) await (await context.openRestic(access)).ensure();
     const paused = volumes.filter(({ method }) => method === 'Pause');
@@ -36,6 +36,13 @@ class SnapshotJob {
         throw new Error(`this agent lacks the backup method ${volume.method}: upgrade it`);
     }
     return volumes.map((volume) => this.#results.get(volume)!);
+  }
+
+  async #locate(requested: SnapshotRequest['volumes'][number]): Promise<Volume> {
+    if (requested.hostPath) return locateHostPath(requested, requested.hostPath, this.context);
+    const volume = { ...requested, path: this.context.disk().pathOf(requested) };
+    await requireDirectory(volume);
+    return volume;
   }
 
   /** restic always reads every file, because a write through mmap need not change a file's times or size. */
@@ -61,6 +68,7 @@ class SnapshotJob {
 
   /** restic would follow a symlink that replaces a directory. If no mount can prevent that, restic reads a copy. */
   async #storeLive(volume: Volume): Promise<void> {
+    if (volume.hostPath) return this.#storeCopies([volume], undefined);
     const prefix = withoutSymlinks(volume.path);
     try {
       await runShell(this.context.disk().startDetached, 'protect the volume', '"$@" true', prefix);

@@ -75,6 +75,7 @@ export class SimBackupNodes {
       return { id, bytes: 1 };
     };
     return {
+      inspectHostPaths: async ({ paths }) => paths.map(() => ({ kind: 'missing' })),
       identify: async () => ({ installation: this.installation }),
       checkTarget: (_, signal) => transmit(signal),
       saveCluster: ({ tag }, signal) => transmit(signal).then(() => store('cluster', tag, 0)),

@@ -8,6 +8,8 @@
 #   verify    Answers `changed` if anything has changed since `capture`.
 #   build     Creates STAGING/NAME for each volume.
 #
+# A host path's argument has several lines: NAME, the machine's root directory, the path, and directories to leave out.
+#
 # Each access names one entry of the working directory and follows no symlink, so nothing outside a volume is read.
 use Errno qw(ENOENT ENOTDIR ELOOP EINVAL ENXIO ENODATA EOPNOTSUPP);
 use Fcntl qw(:DEFAULT :mode O_DIRECTORY O_NOFOLLOW);
@@ -31,6 +33,8 @@ my ($buffer, $entries, $boot_time, $captured) = ("\0" x XATTR_BYTES_MAX);
 my (%stamps, %copied, %links);
 # The current entry. $stamp and $mtime are packed.
 my ($name, $inode, $mode, $uid, $gid, $blocks, $stamp, $mtime, $major, $minor, $device);
+# In a host path: the directories to leave out, and while the top entry is the current one, the name of its copy.
+my (%excluded, $alias);
 
 sub fail { die "failed to $_[0] \"" . ($name =~ s/[^ -~]/?/gr) . "\": $!\n" }
 sub fail_unless_gone { grep { $! == $_ } ENOENT, ENOTDIR, ELOOP or fail('read'); return }
@@ -48,6 +52,7 @@ sub visit {
   $inode .= "-$device";
   if (!S_ISDIR($mode)) { $enter->(); return }
   sysopen(my $handle, $name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) or return fail_unless_gone();
+  return if %excluded && is_excluded($handle);
   opendir(my $directory, '/proc/self/fd/' . fileno $handle) or return fail_unless_gone();
   close $handle;
   $enter->();
@@ -63,9 +68,35 @@ sub visit {
   1;
 }
 
+# A node in a container does not know the path of Troupe's data directory, but its files give it away.
+sub is_excluded { $excluded{ join '-', (stat $_[0])[0, 1] } || lstat "$name/admin.kubeconfig" && lstat "$name/cluster-id" }
+
+# Follows a symlink only in the machine's root directory, where no container's mount reaches.
+sub walk_host_path {
+  my ($argument, $enter, $leave) = @_;
+  ($alias, my ($root, $path, @left_out)) = split /\n/, $argument;
+  my ($flags, $is_found, undef, @names) = (O_RDONLY | O_DIRECTORY, 0, split m{/}, $path);
+  %excluded = map { join('-', (stat)[0, 1]) => 1 } @left_out;
+  chdir "$root/" or die "failed to enter the root directory: $!\n";
+  while ($name = shift @names, @names) {
+    my $handle;
+    sysopen($handle, $name, $flags) and chdir $handle or fail('enter');
+    $flags |= O_NOFOLLOW;
+  }
+  opendir(my $parent, '.') or fail('find');
+  visit($parent, 0, sub {
+    $is_found ||= S_ISDIR($mode) || S_ISREG($mode) or return;
+    $enter->();
+    undef $alias;
+  }, $leave);
+  $is_found or die "$path is missing, a symbolic link, or Troupe's own directory\n";
+  %excluded = ();
+}
+
 sub walk {
   $entries = 0;
   for my $volume (@volumes) {
+    if ($volume !~ m{^/}) { walk_host_path($volume, @_); next }
     (my $above, $name) = $volume =~ m{^(.*/)(.+)$}s;
     opendir(my $parent, $above) or fail('find');
     chdir $parent and visit($parent, 0, @_) or die "the volume's directory $volume is missing\n";
@@ -159,7 +190,8 @@ sub capture {
       $links{$inode}++;
     }
     my $number = $major << 8 | $minor & 0xff | $minor >> 8 << 20;
-    print $list pack 'N/a', pack '(N/a)*', $name, $inode, $mode, $uid, $gid, $mtime, $number, $target, read_attributes();
+    print $list pack 'N/a', pack '(N/a)*', $alias // $name,
+      $inode, $mode, $uid, $gid, $mtime, $number, $target, read_attributes();
   }, sub { print $list pack 'N', 0 });
   close $list or fail('list');
   'ok';
