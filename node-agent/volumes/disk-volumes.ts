@@ -34,6 +34,7 @@ import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent, hasCredentials } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
+import { assertNotHeld } from './held-host-paths.js';
 import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
 import { ContentTooLargeError, startWritePass, type WritePass, WrittenVolumes } from './written-volumes.js';
@@ -234,6 +235,7 @@ export class DiskVolumes implements PodVolumes {
   private async prepareOne(pod: Pod, volume: Volume, sources: VolumeSources, pass: WritePass): Promise<string> {
     const { hostPath } = volume;
     if (hostPath) {
+      assertNotHeld(dirname(this.root), pod.metadata.namespace, hostPath.path);
       await this.options.plugins?.onHostPathMount(hostPath.path);
       await this.asRoot({ kind: 'host-path', hostPath });
       return hostPath.path;
