@@ -36,6 +36,7 @@ export const problemReasons = {
   VolumeFailed: ['KubePersistentVolumeErrors', 'critical'],
   VolumeFillingUp: ['KubePersistentVolumeFillingUp', 'warning'],
   VolumeTransferStuck: ['VolumeTransferStuck', 'critical'],
+  DataNotBackedUp: ['DataNotBackedUp', 'warning'],
   BackupFailing: ['BackupFailing', 'warning'],
   BackupOverdue: ['BackupOverdue', 'critical'],
   AutoscalerFailing: ['KubeHpaScalingInactive', 'warning'],

@@ -61,6 +61,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   SetAside: 'Set aside',
   CheckFailed: 'Cannot be checked',
   VolumeTransferStuck: 'Restore or move stuck',
+  DataNotBackedUp: 'Data not backed up',
   BackupFailing: 'Backup failing',
   BackupOverdue: 'Backup overdue',
   ManifestFailed: 'Manifest file not applied',

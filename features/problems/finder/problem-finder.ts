@@ -8,6 +8,7 @@ import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { CacheEntry, ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import { ClaimUsages } from './claim-usages.js';
+import { findUncoveredData } from './coverage-findings.js';
 import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
 import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
 import { findFailingOperators } from './operator-findings.js';
@@ -77,7 +78,7 @@ export class ProblemFinder {
       if (rule.type === 'nodes') hidingNodes = findHidingNodes(lostNodes, await scope.list('nodes'));
     }
     reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
-    for (const [entry, finding] of await findFailingOperators(scope, kinds))
+    for (const [entry, finding] of [...(await findFailingOperators(scope, kinds)), ...(await findUncoveredData(scope))])
       reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
     const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));
     for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
