@@ -16,6 +16,8 @@ export interface SnapshotIndex {
   readonly namespaces: readonly string[];
   /** The types that the namespaces' files may lack. The backup file has them. */
   readonly unlisted: readonly string[];
+  /** The PersistentVolumes that are Released or not built in. Absent in the snapshots of release 0.2.0. */
+  readonly volumes?: readonly KubeObject[];
   /** The policy's retention at that time. */
   readonly keep?: Retention | undefined;
 }

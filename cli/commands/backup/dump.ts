@@ -1,6 +1,6 @@
 /** `troupe backup dump`. */
 import { summarizeBackup } from '../../../schemas/backups/claim-backup.js';
-import { findSnapshot, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
+import { findSnapshot, preferDumps, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
@@ -30,11 +30,12 @@ async function chooseSnapshot(
   const atMs = options.at === undefined ? undefined : parseTime(options.at);
   if (options.recoveryFile === undefined) {
     const { claims } = await withClient(options, (client) => readBackups(client, namespace));
-    return findSnapshot(claims.find(({ claim }) => claim === name)?.snapshots ?? [], atMs);
+    return findSnapshot(preferDumps(claims.find(({ claim }) => claim === name)?.snapshots ?? []), atMs);
   }
   // Not limited to `at`, because a claim's snapshot is older than the first one of the cluster that lists it.
   for await (const { objects } of backupsOfNamespace(target, namespace)) {
-    const found = findSnapshot(summarizeBackup(undefined, recordsIn(objects).get(name), target.id).snapshots, atMs);
+    const { snapshots } = summarizeBackup(undefined, recordsIn(objects).get(name), target.id);
+    const found = findSnapshot(preferDumps(snapshots), atMs);
     if (found) return found;
   }
   return undefined;

@@ -8,7 +8,9 @@ import { bundlesWith } from '../../../gateway/offered/bundles.js';
 import { BACKUP_GROUP } from '../../../schemas/backups/backup-policy.js';
 import { STORED_ONLY } from '../../../schemas/custom/crd-bundles.js';
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
+import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
+import type { PersistentVolume } from '../../../schemas/meta/object.js';
 import { features } from '../../../server/features.js';
 import { LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
 import { listAll, listPaged } from './own-cluster.js';
@@ -35,7 +37,9 @@ export async function exportNamespaces(client: ClusterClient, directory: string)
     }
   const isInstalled = types.some(({ type }) => type.group === BACKUP_GROUP);
   const keep = isInstalled ? (await requirePolicy(client)).spec.keep : undefined;
-  return { namespaces: [...namespaces], unlisted, keep };
+  const all = await listAll<PersistentVolume>(client, '/api/v1/persistentvolumes');
+  const volumes = all.filter((one) => one.status?.phase === 'Released' || !directoryOfVolume(one));
+  return { namespaces: [...namespaces], unlisted, keep, volumes };
 }
 
 const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`;

@@ -25,6 +25,8 @@ export interface TargetOptions extends ConnectOptions, TargetFlags {
 
 export interface OpenTarget {
   readonly id: string;
+  /** A directory, or an s3: or sftp: address. */
+  readonly address: string;
   readonly cluster: Restic;
   open(repository: string): Restic;
 }
@@ -51,7 +53,7 @@ export async function openTarget(options: TargetOptions): Promise<OpenTarget> {
   const cluster = open(CLUSTER_REPOSITORY);
   const id = await cluster.id();
   if (!id) throw new Error(`${access.target} has no backups: mount it, or pass its new address with --target`);
-  return { id, cluster, open };
+  return { id, address: access.target, cluster, open };
 }
 
 /** Yields the namespace from each snapshot that has it and is not after `at`, the newest first. */

@@ -18,7 +18,7 @@ import { StatusError } from '../../../schemas/errors.js';
 import { keyOfObject, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
 import { BackupError } from './backup-error.js';
 import { policyOf, repositoriesOf } from './backup-target.js';
-import { type BackupWork, itemsOf } from './backup-views.js';
+import { type BackupWork, isInUse, itemsOf } from './backup-views.js';
 import { isSameTag } from './retention.js';
 
 /** Turns a refusal by admission into a BackupError, because a retry would be refused too. */
@@ -76,7 +76,7 @@ export async function pruneClaim(work: BackupWork, record: VolumeBackup, forget:
   const { views, client } = work;
   const key = keyOfObject(record);
   const { snapshots = [], expired = [], result } = record.status ?? {};
-  if (result && snapshots.length + expired.length === 0 && !views.claims.get(key)) {
+  if (result && snapshots.length + expired.length === 0 && !isInUse(views, key)) {
     const { uid, resourceVersion } = record.metadata;
     await unlessGone(client.delete(VOLUME_BACKUP_TYPE, key, { preconditions: { uid, resourceVersion } }));
   }

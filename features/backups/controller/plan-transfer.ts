@@ -1,6 +1,7 @@
 /** Decides what a VolumeTransfer copies, and to where. Pure. Throws BackupError for one that cannot be done safely. */
 import { detailsOf } from '../../../actors/controllers/storage/claim-note.js';
 import { placementOf } from '../../../actors/controllers/workloads/placement.js';
+import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
 import { type ClaimDetails, findSnapshot, type VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import {
   TRANSFER_CLAIMS_MAX,
@@ -111,6 +112,9 @@ function restoredVolume(
   index: number,
 ): Omit<TransferVolume, 'snapshot'> & { readonly snapshot: VolumeSnapshot | undefined } {
   const [key, source] = [keyOf(namespace, name), keyOf(namespace, from ?? name)];
+  // Otherwise a claim would show a host path to those whom admission keeps from it.
+  if (isHostPathRecord(from ?? name))
+    throw new BackupError(`${source} is the backup of a host path: use \`troupe restore --namespace --host-path\``);
   const snapshot = empty ? undefined : chooseSnapshot(views, source, at);
   if (snapshot?.method === 'Command' && !from)
     throw new BackupError(

@@ -19,7 +19,7 @@ import { runTransfer } from '../follow-request.js';
 import { listItems } from '../list-items.js';
 import { groupByPods, NodeChooser } from '../node-chooser.js';
 import { recordsIn } from '../open-target.js';
-import { podSpecOf } from '../unclaimed-storage.js';
+import { podSpecOf } from '../../../../schemas/backups/workload-needs.js';
 import type { Remarks } from './copied-objects.js';
 import type { ObjectWriter } from './object-writer.js';
 import { nameOf, RECORD, typeOf } from './restored-objects.js';
