@@ -11,12 +11,13 @@ import { type Placement, type PlannedService, schedulingOf } from './placement.j
 import { podNetworkOf } from './pod-network.js';
 import { convertLabels, metadataOf, nonEmpty } from './scope.js';
 import { podSecurityOf } from './security.js';
-import { BACKUP_COMMAND } from '../../schemas/backups/volume-backup.js';
+import { BACKUP_COMMAND, WORKLOAD_SETTINGS } from '../../schemas/backups/volume-backup.js';
 
 /** Changes with the pod's variables and files, and so replaces the pod. */
 export const CONTENT_HASH = 'stack.troupe.dev/content-hash';
 /** Docker's default; Kubernetes' is 30. */
 const GRACE_SECONDS = 10;
+const SETTINGS = [BACKUP_COMMAND, ...WORKLOAD_SETTINGS];
 
 function contentHash(objects: readonly Manifest[]): Record<string, string> {
   const contents = objects
@@ -37,8 +38,8 @@ export function podTemplateOf(
   const all = [main, ...steps];
   const secrets = all.flatMap(({ secret }) => secret ?? []);
 
-  const labels = convertLabels(scope, service.labels, at('labels'), [BACKUP_COMMAND]);
-  const annotations = convertLabels(scope, service.annotations, at('annotations'), [BACKUP_COMMAND]);
+  const labels = convertLabels(scope, service.labels, at('labels'), SETTINGS);
+  const annotations = convertLabels(scope, service.annotations, at('annotations'), SETTINGS);
   const metadata = metadataOf(scope, {
     labels: { ...labels.labels, ...membershipLabels(membershipsOf(project, service)) },
     annotations: {

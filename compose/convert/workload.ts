@@ -1,4 +1,5 @@
 /** Wraps a pod template in a Deployment, DaemonSet or Job. */
+import { WORKLOAD_SETTINGS } from '../../schemas/backups/volume-backup.js';
 import type { PodTemplateSpec } from '../../schemas/meta/object.js';
 import { INT32_MAX, secondsOf } from './commands.js';
 import type { ConvertedService, Manifest } from './conversion.js';
@@ -79,6 +80,6 @@ export function workloadOf(planned: PlannedService, template: PodTemplateSpec): 
   const { scope } = planned;
   const { service, mode, at } = scope;
   const spec = mode.kind === 'Job' ? jobSpec(scope, template) : serverSpec(planned, template);
-  const own = convertLabels(scope, service.deploy?.labels, at('deploy', 'labels'));
+  const own = convertLabels(scope, service.deploy?.labels, at('deploy', 'labels'), WORKLOAD_SETTINGS);
   return manifestOf(scope, mode.kind, scope.objectName, { spec }, own);
 }

@@ -2,6 +2,7 @@
 import { directoryOfVolume } from '../kinds/storage/directory-volumes.js';
 import { keyOfObject, type KubeObject, type PersistentVolume } from '../meta/object.js';
 import { type ClaimBackup, summarizeBackup } from './claim-backup.js';
+import { isHostPathRecord } from './host-paths.js';
 import type { Coverage, InventoryItem, InventorySource } from './inventory.js';
 import { BACKUP_ACCEPT_GAP, BACKUP_METHOD, type VolumeBackupStatus } from './volume-backup.js';
 import { acceptsGap } from './workload-needs.js';
@@ -39,6 +40,12 @@ function coverageOfClaim(
   const { last } = backup;
   if (annotations?.[BACKUP_METHOD] === 'Skip') return { state: 'Accepted', message: 'its method is Skip', last };
   if (policy === null) return { ...NOT_ENABLED, last };
+  if (isHostPathRecord(name))
+    return {
+      state: 'Uncovered',
+      message: 'its name is reserved for a host path',
+      fix: 'use a claim with another name',
+    };
   if (!spec.volumeName) return { state: 'Pending', message: 'it has no volume yet' };
   const acceptance = `back it up by other means, and accept the gap with \`kubectl annotate pvc ${name} -n ${namespace} ${BACKUP_METHOD}=Skip\``;
   if (volume && !directoryOfVolume(volume) && backup.state !== 'Skipped')

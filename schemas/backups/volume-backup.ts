@@ -18,6 +18,8 @@ export const BACKUP_CONTAINER = 'backup.troupe.dev/container';
 export const BACKUP_INCLUDE = 'backup.troupe.dev/include';
 /** Annotation on a workload, a PersistentVolume or a Namespace: what needs no backup, or `*` for all that has none. */
 export const BACKUP_ACCEPT_GAP = 'backup.troupe.dev/accept-gap';
+/** The annotations that a workload or its pod template can have. */
+export const WORKLOAD_SETTINGS = [BACKUP_INCLUDE, BACKUP_ACCEPT_GAP, BACKUP_METHOD];
 
 export const backupMethods = ['Pause', 'Command', 'Live'] as const;
 export type BackupMethod = (typeof backupMethods)[number];
@@ -45,7 +47,9 @@ export interface VolumeBackupStatus extends Catalog<VolumeSnapshot> {
   readonly time?: string;
   readonly backupUid?: string;
   /** The claim that the result is about. */
-  readonly claimUid?: string;
+  readonly claimUid?: string | undefined;
+  /** For a host path: the node that the result is about. */
+  readonly node?: string | undefined;
   /** For creating the claim again. */
   readonly claim?: ClaimDetails;
 }
@@ -57,3 +61,7 @@ export type VolumeBackup = Pick<KubeObject, 'apiVersion' | 'kind' | 'metadata'> 
 /** The newest snapshot that is not after `atMs`. */
 export const findSnapshot = <S extends Snapshot>(snapshots: readonly S[], atMs = Infinity): S | undefined =>
   snapshots.findLast(({ time }) => new Date(time).getTime() <= atMs);
+
+/** Leaves out the copies that stand in for dumps, unless there is no dump. */
+export const preferDumps = (snapshots: readonly VolumeSnapshot[]): readonly VolumeSnapshot[] =>
+  snapshots.some(({ method }) => method === 'Command') ? snapshots.filter((one) => !one.replacesDump) : snapshots;

@@ -1,5 +1,5 @@
 /** The host paths, images and other storage of the inventory. Pure. */
-import { controllerOf, keyOf, keyOfObject, type KubeObject } from '../meta/object.js';
+import { keyOf, keyOfObject, type KubeObject } from '../meta/object.js';
 import { isTerminalPhase } from '../meta/pod-phase.js';
 import { stackOf } from '../stacks/stack-labels.js';
 import { shellWord } from '../text/shell-word.js';
@@ -13,7 +13,8 @@ import {
   hostPathMethodOf,
   type Need,
   needsOf,
-  outsideMountsOf,
+  hostPathsOf,
+  isTopWorkload,
   pinnedNodeOf,
   podSpecOf,
   projectDirectoryOf,
@@ -32,11 +33,7 @@ const CAUSES: Readonly<Record<Need['kind'], string>> = {
   Image: 'it is never pulled, so only its node has it',
 };
 
-/** Leaves out what another of these objects controls, and the pods that have ended. */
-function topWorkloadsOf(workloads: readonly KubeObject[]): KubeObject[] {
-  const uids = new Set(workloads.map(({ metadata }) => metadata.uid));
-  return workloads.filter((one) => !uids.has(controllerOf(one)?.uid ?? '') && !isTerminalPhase(one['status']?.phase));
-}
+const hasEnded = ({ status }: KubeObject): boolean => isTerminalPhase(status?.phase);
 
 /** Keeps the entries that the annotation has. */
 function annotateCommand({ workload, need }: Use, key: string): string {
@@ -64,9 +61,10 @@ class WorkloadItems {
   constructor(private readonly source: InventorySource) {
     this.#records = new Map(source.records.map((record) => [keyOfObject(record), record.status]));
     this.#namespaces = new Map(source.namespaces.map((one) => [one.metadata.name, one]));
-    for (const { kind, metadata, spec } of source.workloads) {
-      if (kind !== 'Pod' || !spec.nodeName) continue;
-      for (const { name } of outsideMountsOf(spec)) {
+    for (const pod of source.workloads) {
+      const { kind, metadata, spec } = pod;
+      if (kind !== 'Pod' || !spec.nodeName || hasEnded(pod)) continue;
+      for (const name of hostPathsOf(pod)) {
         const key = keyOf(metadata.namespace, name);
         this.#podNodes.set(key, (this.#podNodes.get(key) ?? new Set<string>()).add(spec.nodeName));
       }
@@ -74,7 +72,8 @@ class WorkloadItems {
   }
 
   list(): InventoryItem[] {
-    const uses = topWorkloadsOf(this.source.workloads).flatMap((workload) =>
+    const workloads = this.source.workloads.filter((one) => isTopWorkload(one) && !hasEnded(one));
+    const uses = workloads.flatMap((workload) =>
       needsOf(workload).map((need) => ({ workload, need, isAccepted: this.#isAccepted(workload, need) })),
     );
     const groups = Map.groupBy(uses, ({ workload, need }) => keyOf(workload.metadata.namespace, need.description));
@@ -114,15 +113,17 @@ class WorkloadItems {
     const { workload, need } = uses[0]!;
     const pins = uses.flatMap((use) => pinnedNodeOf(podSpecOf(use.workload)!) ?? []);
     const nodes = new Set([...(this.#podNodes.get(keyOf(workload.metadata.namespace, need.name)) ?? []), ...pins]);
-    return nodes.size > 0 ? [...nodes].sort() : (status?.snapshots?.slice(-1).map(({ node }) => node) ?? []);
+    const recorded = status?.node ?? status?.snapshots?.at(-1)?.node;
+    return nodes.size === 0 && recorded ? [recorded] : [...nodes].sort();
   }
 
   #coverageOfIncluded(use: Use, nodes: readonly string[], status: VolumeBackupStatus | undefined): Coverage {
     const { policy } = this.source;
     if (policy === null) return NOT_ENABLED;
     const acceptance = `move the data to a claim, or accept the gap with ${annotateCommand(use, BACKUP_ACCEPT_GAP)}`;
-    if (nodes.length > 1)
-      return { state: 'Uncovered', message: `${nodes.length} nodes each have their own`, fix: acceptance };
+    // A run records this too, for those who do not list the pods.
+    if (nodes.length > 1 || (status?.result === 'NotCovered' && !status.claimUid))
+      return { state: 'Uncovered', message: 'several nodes each have their own', fix: acceptance };
     if (nodes.length === 0) return { state: 'Pending', message: 'no pod has mounted it yet' };
     const uid = hostPathUidOf(use.need.name, nodes[0]!);
     const backup = summarizeBackup({ uid }, status, policy?.spec.targetId);

@@ -1,5 +1,5 @@
 /** Finds what one workload needs beside its claims and its objects. Pure, and shared with the dashboard. */
-import type { KubeObject, PodSpec, Volume } from '../meta/object.js';
+import { controllerOf, type KubeObject, type PodSpec, type Volume } from '../meta/object.js';
 import { stackAnnotations, stackOf } from '../stacks/stack-labels.js';
 import { isOfMachine, isWithin, normalizePath } from './host-paths.js';
 import { BACKUP_ACCEPT_GAP, BACKUP_INCLUDE, BACKUP_METHOD } from './volume-backup.js';
@@ -19,13 +19,28 @@ export interface Need {
 
 const HOSTNAME_LABEL = 'kubernetes.io/hostname';
 
-const templateOf = ({ spec }: KubeObject): Partial<KubeObject> | undefined =>
+export const templateOf = ({ spec }: KubeObject): Partial<KubeObject> | undefined =>
   (spec?.jobTemplate?.spec ?? spec)?.template;
 
 /** The object must have its `kind`. */
 export function podSpecOf(object: KubeObject): PodSpec | undefined {
   const found = object.kind === 'Pod' ? object['spec'] : templateOf(object)?.['spec'];
   return Array.isArray(found?.containers) ? found : undefined;
+}
+
+/** False for an object that another workload controls, and which that one stands for. */
+export function isTopWorkload(object: Parameters<typeof controllerOf>[0]): boolean {
+  return !/^(apps|batch)\/v1$/.test(controllerOf(object)?.apiVersion ?? '');
+}
+
+/** A node creates its mirror pods itself, so they prove no permission to mount anything. */
+const isMirror = ({ metadata }: KubeObject): boolean =>
+  metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined;
+
+/** The paths of the hostPath volumes, also of a pod's summary. */
+export function hostPathsOf(workload: KubeObject): string[] {
+  const volumes = isMirror(workload) ? [] : (podSpecOf(workload)?.volumes ?? []);
+  return volumes.flatMap(({ hostPath }) => (hostPath ? normalizePath(hostPath.path) : []));
 }
 
 /** The values of an annotation on the object and on its pod template. */
@@ -125,10 +140,10 @@ function mistakesOf(workload: KubeObject, mounts: readonly Need[]): Need[] {
     }));
 }
 
-/** A node creates its mirror pods itself, so they prove no permission. The cluster's node services keep no data. */
-function isOfSystem({ kind, metadata }: KubeObject): boolean {
-  if (metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined) return true;
-  return kind === 'DaemonSet' && metadata.namespace === 'kube-system';
+/** The cluster's node services keep no data, unless an annotation says so. */
+function isOfSystem(workload: KubeObject): boolean {
+  const isNodeService = workload.kind === 'DaemonSet' && workload.metadata.namespace === 'kube-system';
+  return isMirror(workload) || (isNodeService && settingsOf(workload, BACKUP_INCLUDE).length === 0);
 }
 
 /** Of the read-only mounts, it returns those that are included and those that pin a stack's service to its node. */

@@ -1,33 +1,43 @@
 /** `troupe backup list` without a claim. */
 import type { ClusterClient, ConnectOptions } from '../../../client/cluster-client.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
+import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
+import type { CoverageState, InventoryItem } from '../../../schemas/backups/inventory.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { columnsOf } from '../../output/table.js';
+import { describeGaps } from './describe-gaps.js';
 import { describePolicy } from './describe-policy.js';
-import { ignoreCodes, listItems } from './list-items.js';
+import { ignoreCodes } from './list-items.js';
 import { cellsOf } from './list-snapshots.js';
-import { readBackups, scopeOf } from './read-backups.js';
-import { findUnclaimedStorage, type UnclaimedStorage } from './unclaimed-storage.js';
+import { type ListedClaim, readBackups } from './read-backups.js';
+import { readInventory } from './read-inventory.js';
 
 interface ListOptions extends ConnectOptions {
   readonly namespace?: string;
   readonly output?: string;
 }
 
-const KINDS_WITH_STORAGE = {
-  '/api/v1': ['PersistentVolume', 'Pod'],
-  '/apis/apps/v1': ['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet'],
-  '/apis/batch/v1': ['CronJob', 'Job'],
+/** The words of the table of claims. */
+const STATUSES: Readonly<Record<CoverageState, string>> = {
+  Covered: 'BackedUp',
+  Pending: 'NoBackup',
+  Failed: 'Failed',
+  Uncovered: 'NotCovered',
+  Accepted: 'Skipped',
+  ReadOnly: 'ReadOnly',
 };
 
 /** A user who may not list all namespaces gets that of the kubeconfig's context. */
 export async function listClaims(client: ClusterClient, { namespace, output }: ListOptions): Promise<void> {
   const backups = await readBackups(client, namespace).catch(namespace === undefined ? ignoreCodes(403) : undefined);
   if (!backups) return listClaims(client, { namespace: client.namespace || 'default', output });
-  const { policy, claims } = backups;
-  const notCovered = await readUnclaimedStorage(client, namespace);
-  if (output)
-    return stdout.json({ policy: policy && { spec: policy.spec, status: policy.status }, items: claims, notCovered });
+  const { policy } = backups;
+  const claims = backups.claims.filter(({ claim }) => !isHostPathRecord(claim));
+  const inventory = await readInventory(client, backups, namespace);
+  const others = inventory.filter(({ kind }) => kind !== 'Claim');
+  if (output) {
+    const stored = policy && { spec: policy.spec, status: policy.status };
+    return stdout.json({ policy: stored, items: claims, notCovered: others.flatMap(asNotCovered), inventory });
+  }
   const rows = claims.map((one) => [
     `${one.namespace}/${one.claim}`,
     one.state,
@@ -36,19 +46,30 @@ export async function listClaims(client: ClusterClient, { namespace, output }: L
   ]);
   const head = ['CLAIM', 'STATUS', 'LAST SUCCESS', 'METHOD', 'PAUSE', 'SIZE', 'NOTE'];
   stdout.lines([...describePolicy(policy), ...(rows.length > 0 ? columnsOf([head, ...rows]) : ['No claims found.'])]);
-  if (notCovered.length === 0) return;
-  const others = notCovered.map((one) => [one.namespace ?? '-', one.object, one.message]);
-  stdout.lines(['', ...columnsOf([['NAMESPACE', 'OBJECT', 'NOT COVERED'], ...others])]);
+  const otherRows = [...others.map(rowOf), ...backups.claims.flatMap((one) => rowsOfUnused(one, others))];
+  const otherHead = ['NAMESPACE', 'OBJECT', 'DATA', 'STATUS', 'LAST SUCCESS', 'SIZE', 'NOTE'];
+  if (otherRows.length > 0) stdout.lines(['', ...columnsOf([otherHead, ...otherRows])]);
+  const gaps = policy === null ? [] : describeGaps(inventory);
+  if (gaps.length > 0) stdout.lines(['', ...gaps]);
 }
 
-async function readUnclaimedStorage(client: ClusterClient, namespace: string | undefined): Promise<UnclaimedStorage[]> {
-  const read = async (root: string, kind: string): Promise<KubeObject[]> => {
-    const path = `${root}${kind === 'PersistentVolume' ? '' : scopeOf(namespace)}/${kind.toLowerCase()}s`;
-    const items = await listItems<KubeObject>(client, path).catch(ignoreCodes(403));
-    return items?.map((item) => ({ ...item, kind })) ?? [];
-  };
-  const lists = Object.entries(KINDS_WITH_STORAGE).flatMap(([root, kinds]) => kinds.map((kind) => read(root, kind)));
-  return findUnclaimedStorage((await Promise.all(lists)).flat()).filter(
-    (one) => (namespace ?? one.namespace) === one.namespace,
-  );
+/** The entries of the JSON field `notCovered`: data without a claim that backups leave out. */
+function asNotCovered({ namespace, objects, description: message, state }: InventoryItem): object[] {
+  return state === 'Uncovered' || state === 'Accepted' ? objects.map((object) => ({ namespace, object, message })) : [];
+}
+
+function rowOf({ namespace, objects, description, state, last, message, record }: InventoryItem): string[] {
+  const [time, , , size] = cellsOf(last);
+  const note = state === 'Uncovered' ? '' : (message ?? `snapshots: ${namespace}/${record}`);
+  return [namespace || '-', objects[0]!, description, STATUSES[state], time!, size!, note];
+}
+
+/** A host path that backups no longer include keeps its snapshots. */
+function rowsOfUnused({ namespace, claim, snapshots }: ListedClaim, items: readonly InventoryItem[]): string[][] {
+  const last = snapshots.at(-1);
+  if (!last?.hostPath || items.some((item) => item.namespace === namespace && item.record === claim)) return [];
+  const [time, , , size] = cellsOf(last);
+  return [
+    [namespace, '-', `the host path ${last.hostPath}`, 'Unused', time!, size!, `snapshots: ${namespace}/${claim}`],
+  ];
 }

@@ -5,8 +5,11 @@ import { BACKUP_NAMESPACE } from '../../../schemas/backups/backup-policy.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { withClient } from '../addon/addon-client.js';
+import { describeGaps } from './describe-gaps.js';
 import { createRequest, followRequest } from './follow-request.js';
 import { ignoreCodes } from './list-items.js';
+import { readBackups } from './read-backups.js';
+import { readInventory } from './read-inventory.js';
 
 export const backUpNow = (options: ConnectOptions & { readonly namespace?: string }): Promise<void> =>
   withClient(options, async (client) => {
@@ -17,5 +20,7 @@ export const backUpNow = (options: ConnectOptions & { readonly namespace?: strin
     if (!run) throw new Error('only an administrator may back up all namespaces: name yours with --namespace');
     const { status } = await followRequest(client, run, 'the backup');
     const list = followUpLine('backup', ['list', ...(namespace ? ['-n', namespace] : [])]);
+    const backups = await readBackups(client, namespace).catch(ignoreCodes(403));
+    for (const line of backups ? describeGaps(await readInventory(client, backups, namespace)) : []) stdout.line(line);
     stdout.line(`The backup is complete. ${status?.message}. See \`${list}\`.`);
   });

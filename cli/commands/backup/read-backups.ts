@@ -8,7 +8,9 @@ import {
   POLICY_NAME,
 } from '../../../schemas/backups/backup-policy.js';
 import { type ClaimBackup, summarizeBackup } from '../../../schemas/backups/claim-backup.js';
-import type { VolumeBackup } from '../../../schemas/backups/volume-backup.js';
+import { isHostPathRecord } from '../../../schemas/backups/host-paths.js';
+import type { InventorySource } from '../../../schemas/backups/inventory.js';
+import type { VolumeBackup, VolumeBackupStatus } from '../../../schemas/backups/volume-backup.js';
 import { keyOfObject, type PersistentVolumeClaim, splitKey } from '../../../schemas/meta/object.js';
 import { ignoreCodes, listItems } from './list-items.js';
 import { STORED_ONLY } from '../../../schemas/custom/crd-bundles.js';
@@ -21,8 +23,9 @@ export interface ListedClaim extends ClaimBackup {
 export interface Backups {
   /** Null if backups are not enabled, and undefined if the user may not know. */
   readonly policy: BackupPolicy | null | undefined;
-  /** Includes the deleted claims that have snapshots. */
+  /** Includes the deleted claims that have snapshots, and host paths under the names of their VolumeBackups. */
   readonly claims: readonly ListedClaim[];
+  readonly objects: Pick<InventorySource, 'claims' | 'records'>;
 }
 
 export const scopeOf = (namespace: string | undefined): string =>
@@ -30,6 +33,12 @@ export const scopeOf = (namespace: string | undefined): string =>
 
 export const backupPath = (plural: string, namespace?: string): string =>
   `/apis/${BACKUP_API_VERSION}${scopeOf(namespace)}/${plural}`;
+
+/** Stands in for the claim of a host path's VolumeBackup. */
+export const identityOfHostPath = (
+  name: string,
+  status: VolumeBackupStatus | undefined,
+): { uid: string } | undefined => (isHostPathRecord(name) ? { uid: status?.claimUid ?? '' } : undefined);
 
 export async function readBackups(client: ClusterClient, namespace?: string): Promise<Backups> {
   const existing = await listItems<PersistentVolumeClaim>(
@@ -48,7 +57,15 @@ export async function readBackups(client: ClusterClient, namespace?: string): Pr
   const listed = [...new Set([...claims.keys(), ...records.keys()])].sort().map((key) => ({
     namespace: splitKey(key).namespace!,
     claim: splitKey(key).name,
-    ...summarizeBackup(claims.get(key), records.get(key), policy?.spec.targetId),
+    ...summarizeBackup(
+      claims.get(key) ?? identityOfHostPath(splitKey(key).name, records.get(key)),
+      records.get(key),
+      policy?.spec.targetId,
+    ),
   }));
-  return { policy, claims: listed.filter(({ state, last }) => state !== 'Deleted' || last) };
+  return {
+    policy,
+    objects: { claims: existing, records: stored },
+    claims: listed.filter(({ state, last }) => state !== 'Deleted' || last),
+  };
 }

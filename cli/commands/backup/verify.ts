@@ -1,17 +1,20 @@
 /** `troupe backup verify`: restores into scratch space, and compares checksums. Writes nothing to the target. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, statfsSync } from 'node:fs';
+import { existsSync, rmSync, statfsSync } from 'node:fs';
 import path from 'node:path';
 import { ResticError } from '../../../features/backups/restic/restic-error.js';
 import { verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { type ClaimBackup, summarizeBackup } from '../../../schemas/backups/claim-backup.js';
-import { type KubeObject, splitKey } from '../../../schemas/meta/object.js';
+import { type InventoryItem, isAtRisk, labelOf, takeInventory } from '../../../schemas/backups/inventory.js';
+import { keyOfObject, splitKey } from '../../../schemas/meta/object.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { ClusterSnapshot, LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
-import { CLAIM, typeOf } from './namespace/restored-objects.js';
-import { type OpenTarget, openTarget, recordsIn, type TargetOptions } from './open-target.js';
+import { ClusterSnapshot, LAYOUT } from './cluster-snapshot.js';
+import { countItems } from './describe-gaps.js';
+import { type OpenTarget, openTarget, type TargetOptions } from './open-target.js';
+import { identityOfHostPath } from './read-backups.js';
+import { readSource } from './read-inventory.js';
 
 interface VerifyOptions extends TargetOptions {
   readonly namespace?: string;
@@ -30,7 +33,7 @@ export async function verify(options: VerifyOptions): Promise<void> {
     );
     await snapshot.download(directory);
     await verifyBackup(path.join(directory, LAYOUT.backup));
-    const claims = readClaims(directory, target.id, options.namespace);
+    const { claims, items } = readContents(directory, target.id, options.namespace);
     await target.cluster.check({ readsData: true });
     stdout.line("ok      the cluster's objects and keys");
     const failed: string[] = [];
@@ -40,36 +43,39 @@ export async function verify(options: VerifyOptions): Promise<void> {
         if (error instanceof ResticError && error.reason === 'unreachable') throw error;
         return ['FAILED', error.message] as const;
       });
-      if (verdict === 'FAILED') failed.push(key);
-      stdout.line(`${verdict.padEnd(8)}${key}: ${text}`);
+      const item = items.find(({ namespace, record }) => `${namespace}/${record}` === key);
+      const label = item ? labelOf(item) : key;
+      if (verdict === 'FAILED') failed.push(label);
+      stdout.line(`${verdict.padEnd(8)}${label}: ${text}`);
     }
+    for (const item of items.filter(({ namespace, record }) => !claims.has(`${namespace}/${record}`)))
+      stdout.line(`${'none'.padEnd(8)}${labelOf(item)}: no snapshot: ${item.message}`);
     if (failed.length > 0)
       throw new Error(`the backup from ${snapshot.time} failed verification: ${failed.join(', ')}`);
-    stdout.line(`The backup from ${snapshot.time} is intact.`);
+    const gaps = items.filter(isAtRisk).length;
+    const lack = gaps > 0 ? `, but lacks ${countItems(gaps)} that workloads need: see \`troupe backup list\`` : '';
+    stdout.line(`The backup from ${snapshot.time} is intact${lack}.`);
   } finally {
     remove(scratch);
   }
 }
 
-/** Includes deleted claims, which can still be restored. */
-function readClaims(directory: string, targetId: string, only: string | undefined): [string, ClaimBackup][] {
-  const read = (...names: string[]) => readFileSync(path.join(directory, ...names), 'utf8').trimEnd();
-  const { namespaces }: SnapshotIndex = JSON.parse(read(LAYOUT.index));
-  if (only !== undefined && !namespaces.includes(only))
-    throw new Error(`this backup has no namespace ${only}: choose an earlier one with --at`);
-  return (only === undefined ? namespaces : [only]).flatMap((namespace) => {
-    const objects = read(LAYOUT.namespaces, `${namespace}.jsonl`)
-      .split('\n')
-      .map((line): KubeObject => JSON.parse(line));
-    const claims = new Map(
-      objects.filter((one) => typeOf(one) === CLAIM).map(({ metadata }) => [metadata.name, metadata]),
-    );
-    const records = recordsIn(objects);
-    return Array.from(new Set([...claims.keys(), ...records.keys()]), (name): [string, ClaimBackup] => [
-      `${namespace}/${name}`,
-      summarizeBackup(claims.get(name), records.get(name), targetId),
-    ]);
-  });
+interface Contents {
+  /** By the key of the VolumeBackup. Includes host paths, and deleted claims, which can still be restored. */
+  readonly claims: ReadonlyMap<string, ClaimBackup>;
+  readonly items: readonly InventoryItem[];
+}
+
+function readContents(directory: string, targetId: string, only: string | undefined): Contents {
+  const source = readSource(directory, targetId, only);
+  const existing = new Map(source.claims.map((claim) => [keyOfObject(claim), claim.metadata]));
+  const records = new Map(source.records.map((record) => [keyOfObject(record), record.status]));
+  const claims = new Map<string, ClaimBackup>();
+  for (const key of [...existing.keys(), ...records.keys()].sort()) {
+    const identity = existing.get(key) ?? identityOfHostPath(splitKey(key).name, records.get(key));
+    claims.set(key, summarizeBackup(identity, records.get(key), targetId));
+  }
+  return { claims, items: takeInventory(source) };
 }
 
 export async function verifyClaim(

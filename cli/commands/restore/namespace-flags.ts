@@ -1,11 +1,11 @@
 /** The flags of `troupe restore --namespace`, which exclude those that set up a machine. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { setSelectedCluster } from '../../../server/process/command-line.js';
 import { clusterArguments, withKubeconfig } from '../../flags/cluster-flags.js';
 import { chooseKubeconfig } from '../backup/claim-commands.js';
 import type { NamespaceOptions } from '../backup/namespace/restore-namespace.js';
 
-const OWN = ['namespace', 'as', 'node', 'kubeconfig', 'context'];
+const OWN = ['namespace', 'as', 'node', 'hostPath', 'asIs', 'kubeconfig', 'context'];
 const SHARED = [
   'recoveryFile',
   'at',
@@ -17,6 +17,7 @@ const SHARED = [
   'data',
   'fleet',
   'yes',
+  'overwrite',
   'dryRun',
 ];
 
@@ -30,6 +31,21 @@ export const withNamespaceFlags = (restore: Command): Command =>
     .option(
       '--node <name>',
       'With --namespace: put the volumes on this node (default: their old one, or a suitable one)',
+    )
+    .addOption(
+      new Option('--host-path <path>', 'With --namespace: restore only this host path, on this machine').conflicts([
+        'as',
+        'node',
+      ]),
+    )
+    .addOption(
+      new Option('--as-is', 'With --host-path: restore nothing, and start the pods that wait for it').conflicts([
+        'overwrite',
+        'at',
+      ]),
+    )
+    .addOption(
+      new Option('--overwrite', 'Move the existing files of host paths aside, and restore them').conflicts('as'),
     );
 
 /** Runs `restoreCluster` instead if no namespace is named. */
@@ -38,7 +54,7 @@ export async function restoreNamespaceOr(command: Command, restoreCluster: () =>
   const isAllowed = (name: string) => SHARED.includes(name) || OWN.includes(name) === isGiven('namespace');
   const wrong = command.options.find((option) => isGiven(option.attributeName()) && !isAllowed(option.attributeName()));
   if (wrong) throw new Error(`${wrong.long} ${isGiven('namespace') ? 'does not apply to' : 'needs'} --namespace`);
-  const all = command.opts<NamespaceOptions & { fleet: string }>();
+  const all = command.opts<NamespaceOptions & { hostPath?: string }>();
   // The default of --data is for a new machine.
   const given = { ...all, data: isGiven('data') ? all.data : undefined };
   const options = { ...given, kubeconfig: chooseKubeconfig(given) };
@@ -46,5 +62,9 @@ export async function restoreNamespaceOr(command: Command, restoreCluster: () =>
   if (!isGiven('namespace')) return restoreCluster();
   if (command.args.length > 0)
     throw new Error('a backup file restores only the whole cluster: use --recovery-file with --namespace');
+  const { hostPath } = options;
+  if (hostPath !== undefined)
+    return (await import('./host-paths/restore-host-path.js')).restoreHostPath({ ...options, hostPath });
+  if (isGiven('asIs')) throw new Error('--as-is needs --host-path');
   await (await import('../backup/namespace/restore-namespace.js')).restoreNamespace(options);
 }

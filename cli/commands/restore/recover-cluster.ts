@@ -29,11 +29,18 @@ import { findOwnCluster, ownClusterFlags } from '../backup/own-cluster.js';
 import { patchPolicy, writeSecret } from '../backup/policy-writes.js';
 import { applyTargetFlags, readRecoveryFile, type TargetFlags } from '../backup/recovery-file.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
+import { countItems } from '../backup/describe-gaps.js';
+import { type OpenTarget, openTarget } from '../backup/open-target.js';
+import { readSource } from '../backup/read-inventory.js';
+import { checkContents, describeContents } from './backup-contents.js';
+import { beginRecovery } from './begin-recovery.js';
+import { type HostPathOptions, HostPathRestorer } from './host-paths/host-path-restorer.js';
 import { type RecoveryJournal, readJournal, updateJournal } from './recovery-journal.js';
 import { type RestoreFileOptions, restoreFile } from './restore-file.js';
 import { VolumeRecovery } from './volume-recovery.js';
+import { type Shortfalls, WorkloadRecovery } from './workload-recovery.js';
 
-export interface RecoverOptions extends RestoreFileOptions, TargetFlags {
+export interface RecoverOptions extends RestoreFileOptions, TargetFlags, HostPathOptions {
   readonly recoveryFile?: string;
   readonly at?: string;
   readonly waitForWorkers: number;
@@ -55,9 +62,12 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     journal?.cluster === access.cluster && (options.at === undefined || journal.time === snapshot.time);
   if (isRepeated)
     progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
-  const cluster = isRepeated ? existing! : await restoreObjects(snapshot, access.cluster, options);
+  const target = await openTarget(options);
+  const cluster = isRepeated ? existing! : await restoreObjects(snapshot, target, access.cluster, options);
   if (options.dryRun) return;
-  if (isRepeated) await ensureRunning(cluster, options);
+  const workloads = new WorkloadRecovery(cluster);
+  await workloads.restoreHostPaths(new HostPathRestorer(target, options, cluster.data));
+  if (isRepeated || !cluster.fleet) await ensureRunning(cluster, options);
   await withOwnClient(cluster, async (client) => {
     const { spec } = await retryRequests(() => requirePolicy(client));
     const isResumed = spec.installation === ensureInstallation(cluster, new SystemRandom());
@@ -65,9 +75,9 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
       await retryRequests(() =>
         patchPolicy(client, { suspend: true, target: access.target }).then(() => writeSecret(client, access)),
       );
-    const down = await new VolumeRecovery(client, cluster).run(
-      options.skipWorkerVolumes ? undefined : options.waitForWorkers,
-    );
+    const volumes = new VolumeRecovery(client, cluster);
+    const claims = await volumes.run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
+    const shortfalls = await workloads.finish(client, volumes.node);
     const { time, siteNodes, awaited } = readJournal(cluster)!;
     const spared = [...awaited, ...siteNodes];
     if (spared.length > 0)
@@ -78,14 +88,29 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
       stdout.line(
         `Backups are suspended. Unless this is a drill, run \`${commandLine('backup', ['resume', ...ownClusterFlags(cluster)])}\` once your data is back.`,
       );
-    for (const line of down) stdout.line(line);
-    if (down.length > 0)
-      throw new Error(`the cluster is restored, but ${down.length} of its claims and their pods stay down`);
-    stdout.line(`Restored the cluster and its volumes from the backup of ${time}.`);
+    conclude(time, claims, shortfalls);
   });
 }
 
-async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: RecoverOptions): Promise<LocalCluster> {
+/** Says "Restored" only if everything is back. `claims` has a line for each claim that stays down. */
+function conclude(time: string, claims: readonly string[], { down, gaps }: Shortfalls): void {
+  const others = gaps.filter((gap) => !claims.some((line) => line.split(' ')[0] === gap.split(' ')[0]));
+  for (const line of [...others, ...claims, ...down]) stdout.line(line);
+  const missing = claims.length + down.length;
+  if (down.length > 0)
+    throw new Error(`the cluster runs, but some pods stay down until you act on the ${countItems(missing)} above`);
+  if (missing > 0) throw new Error(`the cluster is restored, but ${missing} of its claims and their pods stay down`);
+  if (others.length > 0)
+    stdout.line(`The cluster is back as of ${time}, except for the ${countItems(others.length)} above.`);
+  else stdout.line(`Restored the cluster and its volumes from the backup of ${time}.`);
+}
+
+async function restoreObjects(
+  snapshot: ClusterSnapshot,
+  target: OpenTarget,
+  id: string,
+  options: RecoverOptions,
+): Promise<LocalCluster> {
   const scratch = createPrivateDirectory(path.join(tmpdir(), 'troupe-restore'));
   const inScratch = (name: string) => path.join(scratch, LAYOUT.root, name);
   try {
@@ -101,20 +126,32 @@ async function restoreObjects(snapshot: ClusterSnapshot, id: string, options: Re
       throw new Error(
         `${displayPath(cluster.data)} has a cluster already: choose another directory with --data, or restore a part of it with --namespace or \`troupe volume restore\``,
       );
+    const source = readSource(inScratch(''), target.id);
+    const items = await checkContents(source, target);
+    for (const line of describeContents(items, Date.now())) progress.print(line);
     const nodes = await announceNodes(metadata, options);
     const beforeStart = (data: string) => {
       const [from, to] = [inScratch(MANIFESTS_DIRECTORY), path.join(data, MANIFESTS_DIRECTORY)];
       if (existsSync(from)) cpSync(from, to, { recursive: true, force: false });
       if (existsSync(from)) flushTreeSync(to);
+      const isSimulated = options.given.runtime === 'simulated';
+      const remaining = beginRecovery(cluster, {
+        source,
+        items,
+        isSimulated,
+        workers: [...nodes.workers, ...nodes.siteNodes],
+      });
       updateJournal(cluster, {
         ...nodes,
+        ...remaining,
         awaited: nodes.workers,
         cluster: id,
         time: snapshot.time,
         made: metadata.made,
       });
     };
-    await restoreFile(inScratch(LAYOUT.backup), { ...options, beforeStart });
+    // A single node starts once its host paths are back.
+    await restoreFile(inScratch(LAYOUT.backup), { ...options, given: { ...options.given, start: false }, beforeStart });
     if (cluster.fleet && !options.dryRun) stdout.line("In a drill, run none of these on the original's machines.");
     return cluster;
   } finally {

@@ -1,6 +1,8 @@
 /** What lets `troupe restore --recovery-file` continue after an interruption. It is in the data directory. */
 import { existsSync, readFileSync } from 'node:fs';
 import { type LocalCluster, statePath, writeState } from '../../../features/backups/cluster/local-cluster.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { BackupItem } from './backup-contents.js';
 
 export interface RecoveryJournal {
   /** As in the recovery file. */
@@ -16,6 +18,14 @@ export interface RecoveryJournal {
   readonly siteNodes: readonly string[];
   /** The workers that have neither returned nor been removed. */
   readonly awaited: readonly string[];
+  /** The nodes of a backup of `troupe up`. */
+  readonly formerNodes?: readonly string[];
+  /** What the backup lacks, or has only from an earlier time. */
+  readonly flawed?: readonly BackupItem[];
+  /** For each host path that kept its files, the line that says so. */
+  readonly kept?: Readonly<Record<string, string>>;
+  /** The pods without a controller that went with their node, until they are created again. */
+  readonly barePods?: readonly KubeObject[];
   /** The backup's PersistentVolumes, each with the UID of its last transfer. One with another UID has been restored. */
   readonly volumes?: Readonly<Record<string, string>>;
 }

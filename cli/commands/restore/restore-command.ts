@@ -17,6 +17,7 @@ const RECOVERY_FLAGS = [
   '--ssh-known-hosts',
   '--wait-for-workers',
   '--skip-worker-volumes',
+  '--overwrite',
 ];
 
 export function addRestore(program: Command): void {

@@ -30,23 +30,24 @@ const POLL_MS = 1_000;
 const OWN_NODE_MS = 300_000;
 
 export class VolumeRecovery {
-  readonly #node: string;
+  /** This machine's node. */
+  readonly node: string;
 
   constructor(
     private readonly client: ClusterClient,
     private readonly cluster: LocalCluster,
   ) {
     const fleet = cluster.fleet && new FleetDirectory(cluster.fleet);
-    if (fleet) this.#node = nodesOf(fleet.readMachines().find(({ name }) => name === fleet.read().machine)!)[0]!;
-    else this.#node = runningCluster(cluster.data)?.runtime === 'simulated' ? 'node-1' : machineName();
+    if (fleet) this.node = nodesOf(fleet.readMachines().find(({ name }) => name === fleet.read().machine)!)[0]!;
+    else this.node = runningCluster(cluster.data)?.runtime === 'simulated' ? 'node-1' : machineName();
   }
 
   /** Without `waitMs`, workers are left alone. Returns one line for each claim that stays down. */
   async run(waitMs: number | undefined): Promise<string[]> {
     const { client, cluster } = this;
     const startMs = performance.now();
-    if ((await awaitNodes(client, [this.#node], startMs + OWN_NODE_MS)).length > 0)
-      throw new Error(`node ${this.#node} is not ready: see \`troupe problems\`, and repeat this command`);
+    if ((await awaitNodes(client, [this.node], startMs + OWN_NODE_MS)).length > 0)
+      throw new Error(`node ${this.node} is not ready: see \`troupe problems\`, and repeat this command`);
     const { volumes, awaited } = readJournal(cluster)!;
     if (!volumes) await retryRequests(() => this.#begin());
     await this.#restore(waitMs === undefined);
@@ -69,9 +70,9 @@ export class VolumeRecovery {
   async #begin(): Promise<void> {
     const { client, cluster } = this;
     const { replaced } = readJournal(cluster)!;
-    for (const name of replaced) if (name !== this.#node) await removeNode(client, name);
+    for (const name of replaced) if (name !== this.node) await removeNode(client, name);
     // On a machine with the old name, these pods would wait forever for volumes that no backup has.
-    for (const { metadata, spec } of await this.#list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName%3D${this.#node}`))
+    for (const { metadata, spec } of await this.#list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName%3D${this.node}`))
       if (spec.volumes?.some(({ ephemeral }) => ephemeral) && metadata.creationTimestamp <= readJournal(cluster)!.made)
         await client.json('DELETE', `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`);
     const all = await this.#list<PersistentVolume>(VOLUMES);
@@ -82,7 +83,7 @@ export class VolumeRecovery {
     await this.#follow([]);
     const created: string[] = [];
     for (const { namespace, claims } of (await this.#plan(skipsWorkers)).transfers) {
-      const spec = { action: 'Restore', claims, node: this.#node, onlyIfLost: true };
+      const spec = { action: 'Restore', claims, node: this.node, onlyIfLost: true };
       const body = { apiVersion: BACKUP_API_VERSION, kind: 'VolumeTransfer', metadata: { generateName: PREFIX }, spec };
       await this.client.json<KubeObject>('POST', `${API}/namespaces/${namespace}/volumetransfers`, { body }).then(
         ({ metadata }) => created.push(metadata.uid),
@@ -119,14 +120,14 @@ export class VolumeRecovery {
       targetId: (await retryRequests(() => requirePolicy(this.client))).spec.targetId,
       backedUp,
       mayHave: (node, directory) =>
-        node === this.#node ? existsSync(path.join(root, nameOf(directory))) : spared.has(node),
+        node === this.node ? existsSync(path.join(root, nameOf(directory))) : spared.has(node),
     });
   }
 
   #describe({ transfers, down }: RecoveryPlan): string[] {
     const flags = this.cluster.fleet ? [] : dataFlag(this.cluster.data);
     const restore = (...args: string[]) =>
-      `\`${commandLine('volume', ['restore', ...args, '--node', this.#node, ...flags])}\``;
+      `\`${commandLine('volume', ['restore', ...args, '--node', this.node, ...flags])}\``;
     const failed = transfers.flatMap(({ namespace, claims }) => claims.map(({ name }) => `${namespace}/${name}`));
     return [
       ...failed.map(

@@ -6,12 +6,18 @@ import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { BACKUP_POLICY_TYPE, type BackupPolicy } from '../../../schemas/backups/backup-policy.js';
 import { BACKUP_TYPE, type Backup } from '../../../schemas/backups/backup.js';
-import { VOLUME_BACKUP_TYPE, type VolumeBackup } from '../../../schemas/backups/volume-backup.js';
+import { describeForeignVolume } from '../../../schemas/backups/claim-items.js';
+import { recordNameOf } from '../../../schemas/backups/host-paths.js';
+import { WORKLOAD_TYPES } from '../../../schemas/backups/inventory.js';
+import { isTopWorkload, hostPathsOf, needsOf } from '../../../schemas/backups/workload-needs.js';
+import { BACKUP_ACCEPT_GAP, VOLUME_BACKUP_TYPE, type VolumeBackup } from '../../../schemas/backups/volume-backup.js';
 import { VOLUME_TRANSFER_TYPE, type VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import {
+  controllerOf,
   keyOf,
+  type KubeObject,
   type ObjectKey,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -35,6 +41,12 @@ export interface BackupViews {
   readonly volumes: View<PersistentVolume>;
   readonly nodes: View<NodeItem>;
   readonly users: View<ClaimUser>;
+  /** The summaries of the pods that have no controller, or volumes outside their claims. */
+  readonly pods: View<Pod>;
+  /** For each other type of workload, those that need more than claims. */
+  readonly workloads: readonly View<KubeObject>[];
+  /** Those that accept a gap. */
+  readonly namespaces: View<KubeObject>;
 }
 
 export interface BackupParts {
@@ -66,6 +78,25 @@ const usersView: ViewSpec<ClaimUser> = {
   },
   indexes: { claim: ({ claims }) => claims },
 };
+const podsView: ViewSpec<Pod> = {
+  type: 'pods',
+  readsSummaries: true,
+  concerns: (_, fields) => !isTerminalPhase(fields['status.phase']),
+  project(object) {
+    const pod = object as Pod;
+    return !controllerOf(pod) || pod.spec.volumes?.some((one) => one.hostPath ?? one.nfs ?? one.csi) ? pod : undefined;
+  },
+};
+const workloadViews = WORKLOAD_TYPES.filter(({ kind }) => kind !== 'Pod').map(
+  ({ type }): ViewSpec<KubeObject> => ({
+    type,
+    project: (object) => (isTopWorkload(object) && needsOf(object).length > 0 ? object : undefined),
+  }),
+);
+const namespacesView: ViewSpec<KubeObject> = {
+  type: 'namespaces',
+  project: (object) => (object.metadata.annotations?.[BACKUP_ACCEPT_GAP] ? object : undefined),
+};
 
 export const openViews = async (views: Views): Promise<BackupViews> => ({
   policies: await views.of(policiesView),
@@ -76,10 +107,17 @@ export const openViews = async (views: Views): Promise<BackupViews> => ({
   volumes: await views.of(volumesView),
   nodes: await views.of(nodesView),
   users: await views.of(usersView),
+  pods: await views.of(podsView),
+  workloads: await Promise.all(workloadViews.map((spec) => views.of(spec))),
+  namespaces: await views.of(namespacesView),
 });
 
 export async function refresh(views: BackupViews): Promise<void> {
-  await Promise.all(Object.values(views).map((view: View<unknown>) => view.fresh()));
+  await Promise.all(
+    Object.values(views)
+      .flat()
+      .map((view: View<unknown>) => view.fresh()),
+  );
 }
 
 export const itemsOf = <T>(view: View<T>): T[] => Array.from(view.all(), ([, item]) => item);
@@ -110,8 +148,17 @@ export function locate({ claims, volumes, nodes }: BackupViews, key: ObjectKey):
   if (!volume || volume.spec.claimRef?.uid !== claim.metadata.uid) return 'it has no volume in this cluster';
   const names = directoryOfVolume(volume)?.nodes;
   if (names) return { volume, node: names.findLast((name) => nodes.get(name)) ?? names[0]! };
-  const { csi, nfs } = volume.spec;
-  return `its volume is not built in, but ${csi ? `of the CSI driver ${csi.driver}` : nfs ? 'on NFS' : 'statically provisioned'}`;
+  return describeForeignVolume(volume);
+}
+
+/** The keys that the VolumeBackups of a workload's host paths would have. */
+export const hostPathKeysOf = (workload: KubeObject): ObjectKey[] =>
+  hostPathsOf(workload).map((path) => keyOf(workload.metadata.namespace, recordNameOf(path)));
+
+/** Whether the claim or the host path of a VolumeBackup still exists in the cluster. */
+export function isInUse({ claims, pods, workloads }: BackupViews, key: ObjectKey): boolean {
+  if (claims.get(key)) return true;
+  return [...itemsOf(pods), ...workloads.flatMap(itemsOf)].some((one) => hostPathKeysOf(one).includes(key));
 }
 
 export const isReady = (node: NodeItem | undefined): boolean => node?.conditions['Ready'] === 'True';

@@ -1,17 +1,20 @@
-/** The part of a BackupRun that takes the claims' snapshots. After an interruption, it continues with the missing ones. */
+/** The part of a BackupRun that takes the snapshots of claims and host paths. A repetition takes the missing ones. */
 import { detailsOf } from '../../../actors/controllers/storage/claim-note.js';
 import { Limiter } from '../../../runtime/process/limiter.js';
 import type { VolumeBackupStatus, VolumeSnapshot } from '../../../schemas/backups/volume-backup.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
-import type { SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
-import type { ObjectKey } from '../../../schemas/meta/object.js';
+import type { HostPathState, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
+import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
+import { keyOf, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
+import { truncate } from '../../../schemas/text/truncate.js';
 import { BackupError, causeOf } from './backup-error.js';
 import { accessFor, policyOf } from './backup-target.js';
 import { type BackupWork, isReady } from './backup-views.js';
 import { updateRecord } from './catalogs.js';
-import { type CoveredClaim, coverageOf, groupClaims } from './claim-coverage.js';
+import { type CoveredData, coverageOf, groupClaims, hasReservedName } from './claim-coverage.js';
 import { checkSnapshot, type ReportProgress } from './node-jobs.js';
-import { addExpired } from './retention.js';
+import { addExpired, isSameTag } from './retention.js';
+import { coverageOfHostPath, readInventory } from './run-inventory.js';
 
 /** What the snapshots need from their BackupRun. */
 export interface RunContext {
@@ -31,11 +34,16 @@ export interface RunContext {
   now(): string;
 }
 
+type Outcome = VolumeBackupStatus & Required<Pick<VolumeBackupStatus, 'result'>>;
+
 /** Bounds the load on the target. Each node backs up one group at a time. */
 const NODES_AT_ONCE = 8;
+/** Bounds what a node can write to a VolumeBackup. */
+const MESSAGE_CHARACTERS_MAX = 500;
 
 export class ClaimSnapshots {
   readonly #counts = { BackedUp: 0, Failed: 0, Skipped: 0, NotCovered: 0 };
+  #hasOnlyClaims = true;
 
   constructor(
     private readonly work: BackupWork,
@@ -45,22 +53,15 @@ export class ClaimSnapshots {
   /** The message of a complete run. */
   get summary(): string {
     const { BackedUp, Skipped, NotCovered } = this.#counts;
-    return `Claims: ${BackedUp} backed up, ${Skipped} skipped, ${NotCovered} not covered`;
+    return `Claims${this.#hasOnlyClaims ? '' : ' and other data'}: ${BackedUp} backed up, ${Skipped} skipped, ${NotCovered} not covered`;
   }
 
   async take(): Promise<void> {
     const { views } = this.work;
-    for (const key of views.claims.unreadable?.keys() ?? [])
-      if (this.run.covers(key)) this.run.failures.push(`claim ${key} is unreadable`);
-    const covered: CoveredClaim[] = [];
-    for (const [key, claim] of [...views.claims.all()].filter(([one]) => this.run.covers(one))) {
-      const found = coverageOf(views, claim);
-      if ('method' in found) covered.push(found);
-      else await this.#record(key, { ...found, claimUid: claim.metadata.uid });
-    }
+    const covered = [...(await this.#selectClaims()), ...(await this.#selectHostPaths())];
     const limiter = new Limiter(NODES_AT_ONCE);
-    const backUpNode = async (claims: readonly CoveredClaim[]) => {
-      for (const group of groupClaims(views, claims))
+    const backUpNode = async (all: readonly CoveredData[]) => {
+      for (const group of groupClaims(views, await this.#withoutUnreadable(all)))
         if (group.every((claim) => this.#isBackedUp(claim))) this.#counts.BackedUp += group.length;
         else await this.#backUpGroup(group, covered.length);
     };
@@ -70,41 +71,119 @@ export class ClaimSnapshots {
       if (outcome.status === 'rejected') throw outcome.reason;
   }
 
-  #isBackedUp({ key, repository }: CoveredClaim): boolean {
+  async #selectClaims(): Promise<CoveredData[]> {
+    const { views } = this.work;
+    for (const key of views.claims.unreadable?.keys() ?? [])
+      if (this.run.covers(key)) this.run.failures.push(`claim ${key} is unreadable`);
+    const covered: CoveredData[] = [];
+    for (const [key, claim] of [...views.claims.all()].filter(([one]) => this.run.covers(one))) {
+      const found = coverageOf(views, claim);
+      if (hasReservedName(claim)) this.#counts.NotCovered++;
+      else if ('method' in found) covered.push(found);
+      else await this.#record(key, { ...found, claimUid: claim.metadata.uid });
+    }
+    return covered;
+  }
+
+  /** Also counts the rest of the inventory. */
+  async #selectHostPaths(): Promise<CoveredData[]> {
+    const inventory = await readInventory(this.work);
+    const covered: CoveredData[] = [];
+    for (const item of inventory.items) {
+      const key = keyOf(item.namespace, item.record ?? '');
+      if (item.state === 'ReadOnly' || !this.run.covers(key)) continue;
+      this.#hasOnlyClaims = false;
+      const found = item.record ? await coverageOfHostPath(this.work, inventory, item) : undefined;
+      if (!found) this.#counts[item.state === 'Accepted' ? 'Skipped' : 'NotCovered']++;
+      else if ('method' in found) covered.push(found);
+      else await this.#record(key, { claimUid: undefined, ...found, node: item.nodes?.[0] }, item.name);
+    }
+    return covered;
+  }
+
+  /** Records the host paths that their node cannot read, so that each fails without the rest of its group. */
+  async #withoutUnreadable(all: readonly CoveredData[]): Promise<CoveredData[]> {
+    const { views, jobs } = this.work;
+    const [{ node }, paths] = [all[0]!, all.flatMap(({ hostPath }) => hostPath ?? [])];
+    if (paths.length === 0 || !isReady(views.nodes.get(node))) return [...all];
+    const request = { paths, target: policyOf(views).spec.target };
+    const states = await jobs.run(node, 'inspectHostPaths', request).catch(causeOf);
+    const readable = all.filter(({ hostPath }) => !hostPath);
+    for (const [i, data] of all.filter(({ hostPath }) => hostPath).entries()) {
+      const state = typeof states === 'string' ? ({ kind: 'refused', message: states } as const) : states?.[i];
+      if (state?.kind === 'present') readable.push(data);
+      else
+        await this.#record(data.key, { claimUid: data.claimUid, node, ...this.#explain(data, state) }, data.hostPath);
+    }
+    return readable;
+  }
+
+  #explain({ key, claimUid, node }: CoveredData, state: HostPathState | undefined): Outcome {
+    if (state?.kind === 'special') return { result: 'Skipped', message: 'it is a socket, a pipe or a device' };
+    if (state?.kind === 'refused')
+      return { result: 'Failed', message: truncate(String(state.message), MESSAGE_CHARACTERS_MAX) };
+    const hadData = this.work.views.records.get(key)?.status?.snapshots?.some((one) => one.claimUid === claimUid);
+    if (hadData) return { result: 'Failed', message: `it is missing on node ${node}` };
+    // Without a UID, the inventory does not take this for an accepted gap.
+    return { result: 'Skipped', message: 'it does not exist yet', claimUid: undefined };
+  }
+
+  #isBackedUp({ key, repository }: CoveredData): boolean {
     const { snapshots, result } = this.work.views.records.get(key)?.status ?? {};
     const last = snapshots?.at(-1);
     if (result !== 'BackedUp' || last?.repository !== repository || last.targetId !== this.run.targetId) return false;
     return this.run.isCurrent(last);
   }
 
-  async #backUpGroup(group: readonly CoveredClaim[], total: number): Promise<void> {
-    const { views } = this.work;
-    const report = await this.run.begin(`Backing up ${group[0]!.key} (${this.#counts.BackedUp} of ${total} done)`);
+  async #backUpGroup(group: readonly CoveredData[], total: number): Promise<void> {
+    const [first, claims] = [group[0]!, group.filter(({ volume }) => volume)];
+    const step = `Backing up ${first.hostPath ?? first.key} (${this.#counts.BackedUp} of ${total} done)`;
+    const report = await this.run.begin(step);
     const time = this.run.now();
     const results = await this.#takeSnapshots(group, report).catch(causeOf);
     await this.run.assertWanted();
-    for (const [i, { key, claimUid, volume, repository, method, node }] of group.entries()) {
-      const tag = { targetId: this.run.targetId, repository, tag: this.run.tag };
-      if (typeof results !== 'string') {
-        const snapshot = { ...tag, ...results[i]!, time, method, node, claimUid };
-        await this.#record(key, { result: 'BackedUp', claimUid, claim: detailsOf(volume) }, (catalog) =>
-          this.run.addSnapshot(catalog, snapshot),
-        );
-      } else if (views.claims.get(key)?.metadata.uid === claimUid)
-        await this.#record(key, { result: 'Failed', message: results, claimUid }, (catalog) => ({
-          expired: addExpired(catalog, isReady(views.nodes.get(node)) ? [tag] : []),
-        }));
+    if (typeof results !== 'string') {
+      for (const [i, data] of group.entries()) await this.#recordSnapshot(data, results[i]!, time);
+      return;
     }
+    // A host path that is too large or too busy must not cost its pod's claims their backup.
+    const isMixed = claims.length > 0 && claims.length < group.length;
+    for (const data of group) if (!isMixed || data.hostPath) await this.#recordFailure(data, results);
+    if (isMixed) await this.#backUpGroup(claims, total);
   }
 
-  async #takeSnapshots(group: readonly CoveredClaim[], report: ReportProgress): Promise<SnapshotResult[]> {
+  #recordSnapshot(data: CoveredData, result: SnapshotResult, time: string): Promise<void> {
+    const { key, volume, ...origin } = data;
+    const snapshot = { targetId: this.run.targetId, tag: this.run.tag, ...result, time, ...origin };
+    const details = volume ? { claim: detailsOf(volume) } : { node: data.node };
+    return this.#record(key, { result: 'BackedUp', claimUid: data.claimUid, ...details }, data.hostPath, (catalog) => {
+      const next = this.run.addSnapshot(catalog, snapshot);
+      return data.replacesDump ? withLastDump(catalog, next) : next;
+    });
+  }
+
+  async #recordFailure({ key, claimUid, repository, node, hostPath }: CoveredData, message: string): Promise<void> {
+    const { views } = this.work;
+    if (!hostPath && views.claims.get(key)?.metadata.uid !== claimUid) return;
+    const tag = { targetId: this.run.targetId, repository, tag: this.run.tag };
+    await this.#record(
+      key,
+      { result: 'Failed', message, claimUid, ...(hostPath && { node }) },
+      hostPath,
+      (catalog) => ({
+        expired: addExpired(catalog, isReady(views.nodes.get(node)) ? [tag] : []),
+      }),
+    );
+  }
+
+  async #takeSnapshots(group: readonly CoveredData[], report: ReportProgress): Promise<SnapshotResult[]> {
     const { views, jobs } = this.work;
     const { node } = group[0]!;
     if (!isReady(views.nodes.get(node))) throw new BackupError(`node ${node} is not ready`);
     const volumes = await Promise.all(
-      group.map(async ({ volume, method, repository }) => {
-        const { nodes: _, ...directory } = directoryOfVolume(volume)!;
-        return { ...directory, method, access: await accessFor(this.work, node, repository) };
+      group.map(async (data) => {
+        const access = await accessFor(this.work, node, data.repository);
+        return { ...sourceOf(data), method: data.method, access };
       }),
     );
     const pauseLimitMs = policyOf(views).spec.pauseLimitSeconds * 1_000;
@@ -114,7 +193,8 @@ export class ClaimSnapshots {
 
   async #record(
     key: ObjectKey,
-    outcome: VolumeBackupStatus & Required<Pick<VolumeBackupStatus, 'result'>>,
+    outcome: Outcome,
+    hostPath?: string,
     change?: (status: VolumeBackupStatus) => VolumeBackupStatus,
   ): Promise<void> {
     const common = { message: undefined, time: this.run.now(), backupUid: this.run.tag };
@@ -125,6 +205,23 @@ export class ClaimSnapshots {
     })).catch(causeOf);
     this.#counts[outcome.result]++;
     if (refusal || outcome.result === 'Failed')
-      this.run.failures.push(`failed to back up ${key}: ${refusal ?? outcome.message}`);
+      this.run.failures.push(`failed to back up ${hostPath ?? key}: ${refusal ?? outcome.message}`);
   }
+}
+
+function sourceOf({ key, volume, hostPath }: CoveredData): VolumeDirectory & { readonly hostPath?: string } {
+  const { namespace = '', name } = splitKey(key);
+  if (!volume) return { volume: name, namespace, claim: name, hostPath };
+  const { nodes: _, ...directory } = directoryOfVolume(volume)!;
+  return directory;
+}
+
+/** Copies of an idle claim's files never make its last dump expire. */
+function withLastDump(before: VolumeBackupStatus, after: VolumeBackupStatus): VolumeBackupStatus {
+  const { snapshots = [], expired = [] } = after;
+  const dump = before.snapshots?.findLast(({ method }) => method === 'Command');
+  if (!dump || snapshots.includes(dump)) return after;
+  const older = new Set(before.snapshots!.slice(0, before.snapshots!.indexOf(dump)));
+  const index = snapshots.findLastIndex((one) => older.has(one)) + 1;
+  return { snapshots: snapshots.toSpliced(index, 0, dump), expired: expired.filter((one) => !isSameTag(one, dump)) };
 }

@@ -6,6 +6,7 @@ import type { VolumeDisk } from '../../../node-agent/volumes/pod-volumes.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
 import type { NodeContext } from '../../feature.js';
+import { inspectHostPaths } from '../snapshot/host-paths.js';
 import { Staging } from '../snapshot/staging.js';
 import { takeSnapshots } from '../snapshot/take-snapshots.js';
 import { clusterJobs } from './cluster-jobs.js';
@@ -28,6 +29,7 @@ export class NodeBackups {
   readonly #handlers: { readonly [K in JobKind]?: JobHandler<K> } = {
     fetch: (step, context) => this.#transfers.fetch(step, (name) => downloadVolume(step.snapshot, name, context)),
     snapshot: takeSnapshots,
+    inspectHostPaths,
     hold: (step) => this.#transfers.hold(step),
     install: (step) => this.#transfers.install(step),
     ...clusterJobs,
@@ -73,6 +75,7 @@ export class NodeBackups {
       ...control,
       agent: this.agent,
       dataDirectory: this.node.dataDirectory,
+      hostRoot: this.node.machine?.hostRoot,
       disk: () => this.#jobDisk(),
       openRestic: (access, options) => this.#restic.open(access, { ...control, ...options }),
     };

@@ -5,10 +5,17 @@ import type { AgentView } from '../../../node-agent/node/agent-features.js';
 import { qosOf } from '../../../node-agent/pod/oom-score.js';
 import type { PodWorker } from '../../../node-agent/pod/pod-worker.js';
 import { usedVolumes } from '../../../node-agent/volumes/used-volumes.js';
+import { overlaps } from '../../../schemas/backups/host-paths.js';
+import { outsideMountsOf } from '../../../schemas/backups/workload-needs.js';
 import { claimNameOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 
-export type LocalVolume = VolumeDirectory & { readonly path: string };
+export interface LocalVolume extends VolumeDirectory {
+  readonly path: string;
+  readonly hostPath?: string | undefined;
+  /** What the copier gets in place of `path`. */
+  readonly copierArgument?: string;
+}
 
 /** Something that was not frozen may have written to the volumes. Another attempt can succeed. */
 export class DisturbedError extends Error {
@@ -49,6 +56,12 @@ export async function whilePaused(
   }
 }
 
+/** No backup pauses the pods of another namespace. If one of them writes during the copy, the copier notices. */
+function writesTo({ pod }: PodWorker, namespace: string, hostPath: string): boolean {
+  const mounts = pod.metadata.namespace === namespace ? outsideMountsOf(pod.spec) : [];
+  return mounts.some(({ kind, name, isReadOnly }) => kind === 'HostPath' && !isReadOnly && overlaps(name, hostPath));
+}
+
 /** A pod's cgroup exists before its first container does, and also freezes containers that join it later. */
 function findCgroups(
   agent: AgentView,
@@ -58,7 +71,9 @@ function findCgroups(
   const cgroups = new Map<PodWorker, string>();
   for (const worker of agent.pods()) {
     const mounts = (volume: LocalVolume) =>
-      volumeNamesOf(worker, volume).length > 0 || [...worker.volumePaths.values()].includes(volume.path);
+      volume.hostPath
+        ? writesTo(worker, volume.namespace, volume.hostPath)
+        : volumeNamesOf(worker, volume).length > 0 || [...worker.volumePaths.values()].includes(volume.path);
     if (worker.stopped || !volumes.some(mounts)) continue;
     const parent = podCgroupParent(agent.machine.cgroupDriver, qosOf(worker.pod), worker.uid);
     if (parent !== undefined && freezer.canFreeze(parent)) cgroups.set(worker, parent);

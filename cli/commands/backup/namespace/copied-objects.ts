@@ -1,7 +1,7 @@
 /** Changes a namespace's objects so that their copy takes nothing from the original, and changes nothing of it. Pure. */
 import { isRecord } from '../../../../schemas/helm/record-writers.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { outsideMountsOf, podSpecOf } from '../unclaimed-storage.js';
+import { outsideMountsOf, podSpecOf } from '../../../../schemas/backups/workload-needs.js';
 import { isCustom, nameOf, typeOf, withoutKeys } from './restored-objects.js';
 
 /** Each line names an object. */
@@ -27,7 +27,8 @@ function findOmission(object: KubeObject): string | undefined {
 
 function findSharing(object: KubeObject): string | undefined {
   const pod = podSpecOf(object);
-  const shared = pod && (pod.hostNetwork ? "the host's ports" : outsideMountsOf(pod)[0]);
+  const written = pod && outsideMountsOf(pod).find(({ isReadOnly }) => !isReadOnly);
+  const shared = pod?.hostNetwork ? "the host's ports" : written?.description;
   return shared && `it would share ${shared} with the original`;
 }
 

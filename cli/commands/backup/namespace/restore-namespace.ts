@@ -3,6 +3,7 @@ import { type ClusterClient, ServerError } from '../../../../client/cluster-clie
 import { findObject } from '../../../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../../../client/resource-types.js';
 import { requirePolicy } from '../../../../features/backups/cluster/stored-policy.js';
+import { isHostPathRecord } from '../../../../schemas/backups/host-paths.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import { dns1123Label } from '../../../../schemas/meta/names.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
@@ -20,13 +21,18 @@ import {
   openTarget,
   type TargetOptions,
 } from '../open-target.js';
-import { findUnclaimedStorage } from '../unclaimed-storage.js';
+import { sourceOf } from '../read-inventory.js';
+import { checkContents, describeContents } from '../../restore/backup-contents.js';
+import { type HostPathOptions, HostPathRestorer } from '../../restore/host-paths/host-path-restorer.js';
+import { findCluster } from '../../restore/host-paths/restore-host-path.js';
 import { copyObjects, type Remarks } from './copied-objects.js';
 import { ObjectWriter } from './object-writer.js';
 import { RestoredClaims } from './restored-claims.js';
+import { RestoredHostPaths } from './restored-host-paths.js';
 import { CLAIM, isContent, nameOf, RECORD, selectRestored, typeOf } from './restored-objects.js';
 
-export interface NamespaceOptions extends TargetOptions {
+export interface NamespaceOptions extends TargetOptions, HostPathOptions {
+  readonly fleet: string;
   readonly namespace: string;
   readonly as?: string;
   readonly node?: string;
@@ -58,9 +64,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       for (const one of await activeTransfers(client, namespace)) await followTransfer(client, one);
     const types = await ResourceTypes.of(client);
     const remarks: Remarks = {
-      notes: findUnclaimedStorage(objects).map(
-        ({ object, message }) => `${object} uses ${message}, which has no backup`,
-      ),
+      notes: [],
       risks: (await snapshot.readIndex()).unlisted.map((type) => `the backup may lack the namespace's ${type}`),
     };
     const served = selectRestored(objects).filter((one) => {
@@ -70,23 +74,39 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
     });
     const drafts = isCopy ? copyObjects(served, from, namespace, remarks) : served;
     const writer = new ObjectWriter(client, types, namespace);
-    const claims = new RestoredClaims({ client, writer, objects, targetId: target.id, namespace, isCopy });
+    const own = objects.filter((one) => !(isCopy && typeOf(one) === RECORD && isHostPathRecord(one.metadata.name)));
+    const claims = new RestoredClaims({ client, writer, objects: own, targetId: target.id, namespace, isCopy });
     await claims.plan(
       drafts.filter((one) => typeOf(one) === CLAIM),
       options.node,
       remarks,
     );
+    const items = await checkContents(sourceOf(objects, target.id), target);
+    const hostPaths = new RestoredHostPaths(client, new HostPathRestorer(target, options, findCluster(options)?.data));
+    await hostPaths.plan(
+      items.filter(({ kind }) => kind !== 'Claim'),
+      isCopy,
+      remarks,
+    );
+    await hostPaths.movePins(drafts, remarks);
     stderr.line(
       `The backup from ${snapshot.time} has ${drafts.length} objects to restore into namespace ${namespace}.`,
     );
+    for (const line of describeContents(items, Date.now())) stderr.line(line);
     if (!(await mayProceed(remarks, options))) return;
     stderr.line('After Ctrl-C or a failure, repeat this command to continue.');
+    const kept = await hostPaths.restore();
     await write(writer, claims, drafts, mark);
+    for (const line of kept) stdout.line(line);
     const undo =
       namespace === 'default'
         ? 'delete its objects'
         : `run \`${followUpLine('k', ['delete', 'namespace', namespace])}\``;
-    stdout.line(`Restored namespace ${namespace} as of ${snapshot.time}. To undo this, ${undo}.`);
+    const result =
+      kept.length > 0 || hostPaths.hasOmissions
+        ? `Namespace ${namespace} is back as of ${snapshot.time}, except for the host paths named above`
+        : `Restored namespace ${namespace} as of ${snapshot.time}`;
+    stdout.line(`${result}. To undo this, ${undo}.`);
   });
 }
 

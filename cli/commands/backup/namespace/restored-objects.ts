@@ -3,7 +3,7 @@ import { isEphemeral } from '../../../../actors/controllers/storage/claim-note.j
 import { COPY_OF_ANNOTATION } from '../../../../schemas/federation/site-copies.js';
 import { controllerOf, type KubeObject, type PersistentVolumeClaim } from '../../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../../schemas/meta/pod-phase.js';
-import { podSpecOf } from '../unclaimed-storage.js';
+import { podSpecOf } from '../../../../schemas/backups/workload-needs.js';
 
 export const CLAIM = 'PersistentVolumeClaim';
 export const RECORD = 'VolumeBackup.backup.troupe.dev';

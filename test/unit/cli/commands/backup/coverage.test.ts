@@ -1,6 +1,6 @@
 import test from 'ava';
-import { findUnclaimedStorage } from '../../../../../cli/commands/backup/unclaimed-storage.js';
 import { summarizeBackup } from '../../../../../schemas/backups/claim-backup.js';
+import { takeInventory } from '../../../../../schemas/backups/inventory.js';
 import type { VolumeSnapshot } from '../../../../../schemas/backups/volume-backup.js';
 import { anObject, mounting, ownedBy } from './backed-up-objects.js';
 
@@ -16,16 +16,19 @@ test('promise 3: writable data without a claim is listed as not covered, once fo
     labels: { 'stack.troupe.dev/name': 'shop' },
     annotations: { 'stack.troupe.dev/image-volumes': 'app\n/v0\n/data' },
   };
-  const found = findUnclaimedStorage([
+  const workloads = [
     anObject('apps/v1 DaemonSet', 'web', { spec: { template: { spec } } }, stack),
     anObject('Pod', 'web-a', { spec }, ownedBy('DaemonSet', 'web')),
+  ];
+  const volumes = [
     anObject('PersistentVolume', 'pv', {
       spec: { claimRef: { namespace: 'shop', name: 'old' } },
       status: { phase: 'Released' },
     }),
-  ]);
+  ];
+  const found = takeInventory({ workloads, volumes, claims: [], records: [], namespaces: [], policy: undefined });
   t.deepEqual(
-    found.map(({ message }) => message),
+    found.filter(({ state }) => state === 'Uncovered').map(({ description }) => description),
     [
       'the host path /srv',
       'the NFS share nas:/a',

@@ -1,0 +1,75 @@
+/** Decides which of a namespace's host paths are restored on this machine, and restores them. */
+import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { podSpecOf } from '../../../../schemas/backups/workload-needs.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { machineName } from '../../../../server/node/machine.js';
+import { followUpLine } from '../../../../server/process/command-line.js';
+import type { BackupItem } from '../../restore/backup-contents.js';
+import { describeChanged, type HostPathRestorer } from '../../restore/host-paths/host-path-restorer.js';
+import { findObstacle } from '../../restore/host-paths/restore-host-path.js';
+import { movedPins } from '../../restore/move-pins.js';
+import { listItems } from '../list-items.js';
+import type { Remarks } from './copied-objects.js';
+import { nameOf } from './restored-objects.js';
+
+const commandFor = ({ namespace, name }: BackupItem, ...flags: string[]): string =>
+  `\`${followUpLine('restore', ['-n', namespace, '--host-path', name, ...flags])}\``;
+
+export class RestoredHostPaths {
+  /** Whether a host path that backups include does not come back. */
+  hasOmissions = false;
+  readonly #planned: BackupItem[] = [];
+
+  constructor(
+    private readonly client: ClusterClient,
+    private readonly restorer: HostPathRestorer,
+  ) {}
+
+  /** `items` are all but claims. A copy gets no host path, because it would be the original's. Writes nothing. */
+  async plan(items: readonly BackupItem[], isCopy: boolean, { notes, risks }: Remarks): Promise<void> {
+    for (const item of items.filter(({ state }) => state !== 'ReadOnly')) {
+      const { snapshot, flaw, name, record } = item;
+      const subject = `${item.objects[0]} uses ${item.description}`;
+      const obstacle = snapshot && !isCopy ? await findObstacle(this.client, name, snapshot.node) : undefined;
+      if (record && !isCopy && (!snapshot || obstacle)) this.hasOmissions = true;
+      if (!snapshot) (record && !isCopy ? risks : notes).push(`${subject}, which has no backup`);
+      else if (isCopy) notes.push(`${subject}, which is not copied`);
+      else if (obstacle)
+        risks.push(`${subject}, and starts with whatever that has. ${commandFor(item)} restores it, but ${obstacle}`);
+      else {
+        this.#planned.push(item);
+        if (flaw) risks.push(`${subject}, which gets older data, from ${snapshot.time}: ${flaw}`);
+      }
+    }
+  }
+
+  /** Changes the drafts that are pinned to a node which is gone, if their host paths come to this machine. */
+  async movePins(drafts: readonly KubeObject[], { notes, risks }: Remarks): Promise<void> {
+    const nodes = (await listItems<KubeObject>(this.client, '/api/v1/nodes')).map(({ metadata }) => metadata.name);
+    const moving = this.#planned.flatMap(({ snapshot }) => (nodes.includes(snapshot!.node) ? [] : snapshot!.node));
+    for (const draft of drafts) {
+      const spec = podSpecOf(draft) ?? {};
+      const pins = movedPins(spec, (name) => moving.includes(name), machineName());
+      Object.assign(spec, pins);
+      // Files from another machine are written here only with consent.
+      if (pins) risks.push(`${nameOf(draft)} was pinned to a node that is gone, and moves here with its host paths`);
+      else if (movedPins(spec, (name) => !nodes.includes(name), ''))
+        notes.push(
+          `${nameOf(draft)} is pinned to a node that is gone: change that, for a stack with \`troupe stack deploy\``,
+        );
+    }
+  }
+
+  /** Returns one line for each path that keeps its files. */
+  async restore(): Promise<string[]> {
+    const kept: string[] = [];
+    for (const item of this.#planned.toSorted((a, b) => a.name.length - b.name.length)) {
+      const result = await this.restorer.restore(item.name, item.snapshot!);
+      if (result.kind === 'kept')
+        kept.push(
+          `${item.name} was left as it is, because ${describeChanged(result.changed)}. To move its files aside and restore it, stop its pods and run ${commandFor(item, '--overwrite')}.`,
+        );
+    }
+    return kept;
+  }
+}

@@ -1,0 +1,45 @@
+/** What a recovery must do before the restored cluster starts. */
+import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import type { InventorySource } from '../../../schemas/backups/inventory.js';
+import { controllerOf, keyOf, keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
+import type { BackupItem } from './backup-contents.js';
+import { Holds } from './host-paths/holds.js';
+import { planHolds } from './plan-holds.js';
+import type { RecoveryJournal } from './recovery-journal.js';
+
+interface RecoveryStart {
+  readonly source: InventorySource;
+  readonly items: readonly BackupItem[];
+  readonly workers: readonly string[];
+  /** A simulated node is for drills, perhaps beside the original, whose host paths it must not touch. */
+  readonly isSimulated: boolean;
+}
+
+/** A pod that is meant to keep running, and that nothing replaces. */
+const isBarePod = (object: KubeObject): boolean =>
+  object.kind === 'Pod' &&
+  !controllerOf(object) &&
+  !object.metadata.deletionTimestamp &&
+  object['spec'].restartPolicy === 'Always';
+
+function asSimulated(item: BackupItem): BackupItem {
+  return item.kind === 'HostPath' && item.snapshot ? { ...item, flaw: 'a simulated node does not restore it' } : item;
+}
+
+/** Holds the host paths, and returns what the journal needs for the later steps. */
+export function beginRecovery(
+  cluster: LocalCluster,
+  { source, items, workers, isSimulated }: RecoveryStart,
+): Pick<RecoveryJournal, 'formerNodes' | 'flawed' | 'barePods'> {
+  const holds = new Holds(cluster);
+  holds.replaceAll(isSimulated ? [] : planHolds({ items, volumes: source.volumes, workers, holds }));
+  const pods = source.workloads.filter(({ kind }) => kind === 'Pod');
+  const nodes = [...pods.flatMap(({ spec }) => spec.nodeName ?? []), ...items.flatMap((item) => item.nodes ?? [])];
+  const unbound = new Set(source.claims.filter(({ spec }) => !spec.volumeName).map(keyOfObject));
+  const hasData = ({ kind, namespace, name }: BackupItem) => kind !== 'Claim' || !unbound.has(keyOf(namespace, name));
+  return {
+    formerNodes: cluster.fleet ? [] : [...new Set(nodes)],
+    flawed: (isSimulated ? items.map(asSimulated) : items).filter((item) => item.flaw && hasData(item)),
+    barePods: pods.filter(isBarePod),
+  };
+}

@@ -1,0 +1,159 @@
+/** Restores the snapshot of a host path on this machine, with the permissions of the user who runs the command. */
+import { execFileSync } from 'node:child_process';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  fchmodSync,
+  fchownSync,
+  fstatSync,
+  mkdirSync,
+  realpathSync,
+  type Stats,
+} from 'node:fs';
+import path from 'node:path';
+import type { Restic } from '../../../../features/backups/restic/restic.js';
+import { isWithin } from '../../../../schemas/backups/host-paths.js';
+import { disarm, type Entry, TreeMerger } from './merge-trees.js';
+import { OpenDirectory } from './open-directory.js';
+
+export interface FileRequest {
+  readonly path: string;
+  readonly restic: Pick<Restic, 'describe' | 'restore'>;
+  readonly snapshotId: string;
+  /** Troupe's data directories, the target and the recovery file. */
+  readonly untouchable: readonly string[];
+  /** Makes the path equal to the snapshot, even if no file has other content. */
+  readonly overwrite?: boolean | undefined;
+  /** Asked if files exist with other content. */
+  mayOverwrite(changed: number): Promise<boolean>;
+}
+
+export type FileResult =
+  /** `replaced` is the directory that has what was there before. */
+  | { readonly kind: 'restored'; readonly replaced?: string | undefined }
+  /** Nothing was changed, because files exist with other content. `isComplete` if the backup has no further ones. */
+  | { readonly kind: 'kept'; readonly changed: number; readonly isComplete: boolean };
+
+const DOWNLOAD = 'snapshot';
+
+/** Can be repeated after an interruption. Throws one line. */
+export async function restoreFiles(request: FileRequest): Promise<FileResult> {
+  const { restic, snapshotId } = request;
+  const untouchable = request.untouchable.flatMap((one) => [one, ...(existsSync(one) ? [realpathSync(one)] : [])]);
+  const owner = untouchable.find((one) => isWithin(one, request.path));
+  if (owner) throw new Error(`it is part of ${owner}, which a restore never changes`);
+  const [top, ...others] = (await restic.describe(snapshotId)).entries;
+  if (!top || others.length > 0 || !['dir', 'file'].includes(top.type) || !/^\w[\w.-]*$/.test(top.name))
+    throw new Error(`snapshot ${snapshotId.slice(0, 8)} must have exactly one directory or file at its top`);
+  const [parent, name] = OpenDirectory.above(request.path);
+  try {
+    if (parent.stat(name)?.isSymbolicLink())
+      throw new Error('it is a symbolic link, which a restore does not follow: remove it');
+    return await new FileRestore({ ...request, untouchable }, { parent, name }).run(top.name);
+  } finally {
+    parent.close();
+  }
+}
+
+class FileRestore {
+  /** Gets the download and what is replaced. A rename cannot leave a file system, so it may be the path itself. */
+  readonly #work: OpenDirectory;
+  readonly #stagingName: string;
+  readonly #replacedName: string;
+  readonly #merger: TreeMerger;
+
+  constructor(
+    private readonly request: FileRequest,
+    private readonly destination: Entry,
+  ) {
+    const { parent, name } = destination;
+    const existing = parent.stat(name);
+    const isBeside =
+      !existing?.isDirectory() || (existing.dev === fstatSync(parent.descriptor).dev && isWritable(parent));
+    this.#work = isBeside ? parent.open('.') : parent.open(name);
+    this.#stagingName = `.${name}.restoring`;
+    this.#replacedName = `${name}.replaced-${Date.now()}`;
+    const own = [this.#stagingName, this.#replacedName].map((one) => path.normalize(this.#work.pathOf(one)));
+    this.#merger = new TreeMerger([...request.untouchable, ...own]);
+  }
+
+  async run(topName: string): Promise<FileResult> {
+    const opened = [this.#work];
+    try {
+      this.#removeStaging();
+      const staging = this.#createPrivate(this.#stagingName);
+      opened.push(staging);
+      await this.request.restic.restore(this.request.snapshotId, staging.at(DOWNLOAD).toString());
+      const download = staging.open(DOWNLOAD);
+      opened.push(download);
+      return await this.#install({ parent: download, name: topName });
+    } finally {
+      this.#removeStaging();
+      for (const directory of opened) directory.close();
+    }
+  }
+
+  async #install(source: Entry): Promise<FileResult> {
+    const { request, destination } = this;
+    disarm(source);
+    const { missing, changed } = this.#merger.compare(source, destination);
+    const replaces = request.overwrite === true || (changed > 0 && (await request.mayOverwrite(changed)));
+    if (changed > 0 && !replaces) return { kind: 'kept', changed, isComplete: missing === 0 };
+    this.#flush(); // restic flushes nothing.
+    const stats = source.parent.stat(source.name)!;
+    const replaced = replaces && destination.parent.stat(destination.name) ? this.#moveAside(stats) : undefined;
+    this.#merger.addMissing(source, destination);
+    if (stats.isDirectory() && (replaces || missing > 0)) this.#adoptOwnerAndMode(stats);
+    this.#flush();
+    return { kind: 'restored', replaced };
+  }
+
+  #moveAside(restored: Stats): string {
+    const aside = this.#createPrivate(this.#replacedName);
+    try {
+      this.#merger.moveAside(this.destination, { parent: aside, name: this.destination.name }, restored.isDirectory());
+      return path.normalize(aside.pathOf(this.destination.name));
+    } finally {
+      aside.close();
+    }
+  }
+
+  /** Only root can give a directory away, or change another user's. */
+  #adoptOwnerAndMode({ uid, gid, mode }: Stats): void {
+    const isRoot = process.geteuid?.() === 0;
+    this.destination.parent.within(this.destination.name, ({ descriptor }) => {
+      if (isRoot) fchownSync(descriptor, uid, gid);
+      if (isRoot || fstatSync(descriptor).uid === process.geteuid?.()) fchmodSync(descriptor, mode & 0o7777);
+    });
+  }
+
+  #createPrivate(name: string): OpenDirectory {
+    mkdirSync(this.#work.at(name), 0o700);
+    const directory = this.#work.open(name);
+    if (fstatSync(directory.descriptor).uid === process.geteuid?.()) return directory;
+    directory.close();
+    throw new Error(`another user has replaced ${this.#work.pathOf(name)}`);
+  }
+
+  /** Neither program follows a link in the tree. */
+  #removeStaging(): void {
+    const stats = this.#work.stat(this.#stagingName);
+    const staging = this.#work.at(this.#stagingName).toString();
+    if (stats?.isDirectory() && process.geteuid?.() !== 0) execFileSync('chmod', ['-R', 'u+rwX', staging]);
+    if (stats) execFileSync('rm', ['-rf', staging]);
+  }
+
+  #flush(): void {
+    execFileSync('sync', ['-f', this.#work.at('.').toString()]);
+  }
+}
+
+function isWritable(directory: OpenDirectory): boolean {
+  try {
+    accessSync(directory.at('.'), constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

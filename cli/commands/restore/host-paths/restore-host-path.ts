@@ -1,0 +1,121 @@
+/** `troupe restore --namespace --host-path`: restores one host path on this machine, while the cluster runs. */
+import path from 'node:path';
+import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { hasEmbeddedStore, type LocalCluster } from '../../../../features/backups/cluster/local-cluster.js';
+import { isOfMachine, overlaps, recordNameOf } from '../../../../schemas/backups/host-paths.js';
+import { findSnapshot, type VolumeSnapshot } from '../../../../schemas/backups/volume-backup.js';
+import { outsideMountsOf } from '../../../../schemas/backups/workload-needs.js';
+import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
+import { parseTime } from '../../../../schemas/meta/time.js';
+import { formatBytes } from '../../../../schemas/text/format-bytes.js';
+import { machineName } from '../../../../server/node/machine.js';
+import { stderr, stdout } from '../../../../server/process/terminal.js';
+import { withClient } from '../../addon/addon-client.js';
+import { listItems } from '../../backup/list-items.js';
+import {
+  backupsOfNamespace,
+  type OpenTarget,
+  openTarget,
+  recordsIn,
+  type TargetOptions,
+} from '../../backup/open-target.js';
+import { findOwnCluster } from '../../backup/own-cluster.js';
+import { readBackups } from '../../backup/read-backups.js';
+import { Holds } from './holds.js';
+import { describeChanged, type HostPathOptions, HostPathRestorer } from './host-path-restorer.js';
+
+export interface OneHostPathOptions extends TargetOptions, HostPathOptions {
+  readonly namespace: string;
+  readonly hostPath: string;
+  readonly fleet: string;
+  readonly asIs?: boolean;
+  readonly dryRun?: boolean;
+}
+
+export async function restoreHostPath(options: OneHostPathOptions): Promise<void> {
+  const place = { namespace: options.namespace, path: path.resolve(options.hostPath) };
+  const cluster = findCluster(options);
+  const holds = cluster && new Holds(cluster);
+  const before = holds?.list().find((one) => one.namespace === place.namespace && one.path === place.path);
+  if (options.asIs) {
+    if (!before)
+      throw new Error(`no restore holds ${place.path} in namespace ${place.namespace}: check the path, and --data`);
+    if (!options.dryRun) holds!.release(place);
+    const result = `The pods that mount ${place.path} now start with whatever it has.`;
+    return void stdout.line(options.dryRun ? 'No changes were made (--dry-run).' : result);
+  }
+  await withClient(options, async (client) => {
+    const target = await openTarget(options);
+    const snapshot = await chooseSnapshot(client, target, place.path, options);
+    const obstacle = await findObstacle(client, place.path, snapshot.node);
+    if (obstacle) throw new Error(`cannot restore ${place.path}: ${obstacle}`);
+    stderr.line(`The backup of ${place.path} from ${snapshot.time} has ${formatBytes(snapshot.bytes)}.`);
+    if (options.dryRun) return void stderr.line('No changes were made (--dry-run).');
+    const message = `The restore of ${place.path} has not finished. Repeat it, or start anyway with ${holds?.commandFor(place, '--as-is')}.`;
+    if (!before) holds?.put({ ...place, message });
+    const result = await new HostPathRestorer(target, options, cluster?.data).restore(place.path, snapshot);
+    if (result.kind === 'restored' || !before) holds?.release(place);
+    if (result.kind === 'kept')
+      throw new Error(
+        `nothing was changed, because in ${place.path}, ${describeChanged(result.changed)}: add --overwrite to move its files aside`,
+      );
+    stdout.line(`Restored ${place.path} as of ${snapshot.time}.`);
+  });
+}
+
+/** Also finds the data directory of `troupe up` by its kubeconfig. A worker has none. */
+export function findCluster(
+  options: Pick<OneHostPathOptions, 'fleet' | 'data' | 'kubeconfig'>,
+): LocalCluster | undefined {
+  const kubeconfig = options.kubeconfig ?? (options.data === undefined ? process.env['KUBECONFIG'] : undefined);
+  const data = kubeconfig && path.dirname(path.resolve(kubeconfig));
+  if (data && hasEmbeddedStore(data)) return { data };
+  try {
+    return findOwnCluster(options);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Says why a path that was backed up on `node` cannot be restored on this machine now. */
+export async function findObstacle(client: ClusterClient, hostPath: string, node: string): Promise<string | undefined> {
+  const own = machineName();
+  const nodes = (await listItems<KubeObject>(client, '/api/v1/nodes')).map(({ metadata }) => metadata.name);
+  if (node !== own && nodes.includes(node)) return `it belongs to node ${node}, so run this command on that machine`;
+  if (!nodes.includes(own)) return `this machine (${own}) is not a node of the cluster, so run this command on one`;
+  const writes = ({ spec }: Pod): boolean =>
+    outsideMountsOf(spec).some(
+      ({ kind, name, isReadOnly }) =>
+        kind === 'HostPath' && !isReadOnly && !isOfMachine(name) && name !== '/' && overlaps(name, hostPath),
+    );
+  const pods = await listItems<Pod>(client, `/api/v1/pods?fieldSelector=spec.nodeName%3D${own}`);
+  const { namespace, name } = pods.find((pod) => hasStarted(pod) && writes(pod))?.metadata ?? {};
+  return name && `pod ${namespace}/${name} writes to it, so stop that first, for example with \`troupe stack stop\``;
+}
+
+const hasStarted = ({ status }: Pod): boolean =>
+  status?.phase === 'Running' || (status?.initContainerStatuses ?? []).some(({ state }) => state?.running);
+
+/** The target also has the catalogs that a deleted namespace took with it. */
+async function chooseSnapshot(
+  client: ClusterClient,
+  target: OpenTarget,
+  hostPath: string,
+  { namespace, at }: OneHostPathOptions,
+): Promise<VolumeSnapshot> {
+  const record = recordNameOf(hostPath);
+  const choose = (snapshots: readonly VolumeSnapshot[] = []) =>
+    findSnapshot(
+      snapshots.filter((one) => one.hostPath === hostPath && one.targetId === target.id),
+      at === undefined ? undefined : parseTime(at),
+    );
+  const listed = choose((await readBackups(client, namespace)).claims.find(({ claim }) => claim === record)?.snapshots);
+  if (listed) return listed;
+  for await (const { objects } of backupsOfNamespace(target, namespace)) {
+    const found = choose(recordsIn(objects).get(record)?.snapshots);
+    if (found) return found;
+  }
+  throw new Error(
+    `${hostPath} has no backup in namespace ${namespace}${at ? ` from ${at} or earlier` : ''}: see \`troupe backup list\``,
+  );
+}

@@ -1,0 +1,98 @@
+/** The inventory as a BackupRun sees it, and the host paths that it may read. */
+import { placementOf } from '../../../actors/controllers/workloads/placement.js';
+import { hostPathUidOf } from '../../../schemas/backups/host-paths.js';
+import { type InventoryItem, takeInventory } from '../../../schemas/backups/inventory.js';
+import { BACKUP_METHOD } from '../../../schemas/backups/volume-backup.js';
+import {
+  hostPathMethodOf,
+  hostPathsOf,
+  isTopWorkload,
+  podSpecOf,
+  templateOf,
+} from '../../../schemas/backups/workload-needs.js';
+import { StatusError } from '../../../schemas/errors.js';
+import { keyOf, keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
+import { policyOf, repositoryOf, siteLimitOf } from './backup-target.js';
+import { type BackupWork, itemsOf } from './backup-views.js';
+import type { CoveredData, Omission } from './claim-coverage.js';
+
+export interface RunInventory {
+  /** Everything but claims. */
+  readonly items: readonly InventoryItem[];
+  readonly workloads: readonly KubeObject[];
+}
+
+export async function readInventory({ views, client }: BackupWork): Promise<RunInventory> {
+  const workloads = views.workloads.flatMap(itemsOf);
+  for (const summary of itemsOf(views.pods)) {
+    // A summary lacks the mounts. Those of a controller's pod are in the controller's template.
+    const pod = isTopWorkload(summary) ? (await client.read('pods', keyOfObject(summary)))?.object : summary;
+    if (pod) workloads.push(pod);
+  }
+  const [records, volumes, namespaces] = [itemsOf(views.records), itemsOf(views.volumes), itemsOf(views.namespaces)];
+  const items = takeInventory({ claims: [], records, volumes, workloads, namespaces, policy: policyOf(views) });
+  return { items, workloads };
+}
+
+/** `item` is a host path that backups include. */
+export async function coverageOfHostPath(
+  work: BackupWork,
+  { workloads }: RunInventory,
+  item: InventoryItem,
+): Promise<CoveredData | Omission> {
+  const { namespace, name: hostPath, record, objects, nodes: [node, ...others] = [] } = item;
+  if (node === undefined) return { result: 'Skipped', message: 'no pod has mounted it yet' };
+  if (others.length > 0) return { result: 'NotCovered', message: 'several nodes each have their own' };
+  const claimUid = hostPathUidOf(hostPath, node);
+  const site = siteLimitOf(work.views, node);
+  if (site?.exclude) return { result: 'Skipped', message: `the site ${site.name} is excluded`, claimUid };
+  const own = workloads.filter(({ metadata }) => metadata.namespace === namespace);
+  const workload = own.find(({ kind, metadata }) => `${kind}/${metadata.name}` === objects[0])!;
+  const isMounted = own.some(
+    (one) => one.kind === 'Pod' && one['spec'].nodeName === node && hostPathsOf(one).includes(hostPath),
+  );
+  const refusal = isMounted ? undefined : await findRefusal(work, workload, node);
+  if (refusal) return { result: 'NotCovered', message: `no pod may mount it on node ${node}: ${refusal}`, claimUid };
+  const method = hostPathMethodOf(workload);
+  if (method !== 'Pause' && method !== 'Live')
+    return { result: 'Failed', message: `${BACKUP_METHOD} on ${objects[0]} must be Pause, Live or Skip`, claimUid };
+  const key = keyOf(namespace, record!);
+  return { key, claimUid, method, node, hostPath, repository: repositoryOf(key, hostPath, node) };
+}
+
+/**
+ * Anyone who can write a workload can name any path in it. So a path that no pod mounts is read only if admission would
+ * let the workload's pod mount it there.
+ */
+async function findRefusal(
+  { views, client }: BackupWork,
+  workload: KubeObject,
+  node: string,
+): Promise<string | undefined> {
+  const [spec, target] = [podSpecOf(workload)!, views.nodes.get(node)];
+  if (!target) return 'the node does not exist';
+  // A stopped DaemonSet selects no node, and a cordon does not last.
+  const taints = target.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
+  if (!placementOf({ spec: { ...spec, nodeSelector: {} } }, { ...target, taints }).starts)
+    return 'its pod cannot run there';
+  const { labels, annotations } = templateOf(workload)?.metadata ?? {};
+  const name = `backup-probe-${workload.metadata.uid}`;
+  const metadata = { name, namespace: workload.metadata.namespace, labels, annotations };
+  // A StatefulSet adds the volumes of its claims to each pod.
+  const claims = ((workload['spec'].volumeClaimTemplates ?? []) as KubeObject[]).map((one) => one.metadata.name);
+  const volumes = [
+    ...(spec.volumes ?? []).filter((one) => !claims.includes(one.name)),
+    ...claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
+  ];
+  try {
+    await client.create(
+      'pods',
+      { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, volumes } },
+      { dryRun: true },
+    );
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof StatusError)) throw error;
+    return error.message;
+  }
+}

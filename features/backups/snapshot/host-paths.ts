@@ -1,0 +1,57 @@
+/** Finds host paths on the node. The copier resolves each again, because a container can change it at any time. */
+import { lstat, realpath } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { isWithin, normalizePath } from '../../../schemas/backups/host-paths.js';
+import type { HostPathState, SnapshotRequest } from '../../../schemas/messages/backup-jobs.js';
+import type { JobContext, JobHandler } from '../node/job-context.js';
+import type { LocalVolume } from './pause-pods.js';
+
+type Volume = SnapshotRequest['volumes'][number];
+
+/** Troupe's data and a directory target, which no snapshot may contain. */
+function excludedBy({ dataDirectory, hostRoot = '' }: JobContext, target: string): string[] {
+  // On the machines of a fleet, the agent has a subdirectory of the data directory.
+  const data = basename(dataDirectory) === 'node' ? dirname(dataDirectory) : dataDirectory;
+  return [data, ...(target.startsWith('/') ? [hostRoot + target] : [])];
+}
+
+async function inspect(path: string, target: string, context: JobContext): Promise<HostPathState> {
+  const refuse = (message: string): HostPathState => ({ kind: 'refused', message });
+  const { hostRoot = '' } = context;
+  const parts = path.split('/').slice(1);
+  if (path === '/' || path !== normalizePath(path) || parts.includes('..') || path.includes('\n'))
+    return refuse('such a path cannot be backed up');
+  for (const directory of excludedBy(context, target))
+    if ([directory, await realpath(directory).catch(() => directory)].some((one) => isWithin(one, hostRoot + path)))
+      return refuse("it is part of Troupe's data directory or of the backup target");
+  for (let depth = 1; depth <= parts.length; depth++) {
+    const [above, isLast] = [`/${parts.slice(0, depth).join('/')}`, depth === parts.length];
+    const found = await lstat(hostRoot + above).catch(({ code = '' }: NodeJS.ErrnoException) => code);
+    // The copier is root, and may see what the agent cannot.
+    if (typeof found === 'string') return { kind: found === 'EACCES' ? 'present' : 'missing' };
+    // Only the machine's administrator can make a link such as /home.
+    if (found.isSymbolicLink() && (depth > 1 || isLast))
+      return refuse(`${above} is a symbolic link, which backups do not follow: mount the real path`);
+    if (isLast && !found.isDirectory() && !found.isFile()) return { kind: 'special' };
+  }
+  return { kind: 'present' };
+}
+
+export const inspectHostPaths: JobHandler<'inspectHostPaths'> = async ({ paths, target }, context) => {
+  context.disk();
+  return Promise.all(paths.map((path) => inspect(path, target, context)));
+};
+
+/** The result's `path` only names the copy. */
+export async function locateHostPath(
+  volume: Volume,
+  hostPath: string,
+  context: JobContext,
+): Promise<Volume & LocalVolume> {
+  const { target } = volume.access;
+  const state = await inspect(hostPath, target, context);
+  if (state.kind !== 'present')
+    throw new Error(`failed to read ${hostPath}: ${state.kind === 'refused' ? state.message : `it is ${state.kind}`}`);
+  const copierArgument = [volume.volume, context.hostRoot ?? '', hostPath, ...excludedBy(context, target)].join('\n');
+  return { ...volume, path: `/${volume.volume}`, copierArgument };
+}
