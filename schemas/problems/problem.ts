@@ -39,6 +39,7 @@ export const problemReasons = {
   DataNotBackedUp: ['DataNotBackedUp', 'warning'],
   BackupFailing: ['BackupFailing', 'warning'],
   BackupOverdue: ['BackupOverdue', 'critical'],
+  BackupTargetTakenOver: ['BackupTargetTakenOver', 'critical'],
   AutoscalerFailing: ['KubeHpaScalingInactive', 'warning'],
   AutoscalerAtMaximum: ['KubeHpaMaxedOut', 'warning'],
   LoadBalancerPending: ['KubeLoadBalancerPending', 'warning'],

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterClient } from '../../../client/cluster-client.js';
+import { LAYOUT, type SnapshotIndex } from '../../../features/backups/target/snapshot-index.js';
 import {
   type InventoryItem,
   type InventorySource,
@@ -9,7 +10,6 @@ import {
   WORKLOAD_TYPES,
 } from '../../../schemas/backups/inventory.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { LAYOUT, type SnapshotIndex } from './cluster-snapshot.js';
 import { ignoreCodes, listItems } from './list-items.js';
 import { CLAIM, RECORD, typeOf } from './namespace/restored-objects.js';
 import { type Backups, scopeOf } from './read-backups.js';

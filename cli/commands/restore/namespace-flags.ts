@@ -9,6 +9,7 @@ const OWN = ['namespace', 'as', 'node', 'hostPath', 'asIs', 'kubeconfig', 'conte
 const SHARED = [
   'recoveryFile',
   'at',
+  'snapshot',
   'target',
   'envFile',
   'caFile',

@@ -64,6 +64,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   DataNotBackedUp: 'Data not backed up',
   BackupFailing: 'Backup failing',
   BackupOverdue: 'Backup overdue',
+  BackupTargetTakenOver: 'A second copy of the cluster',
   ManifestFailed: 'Manifest file not applied',
 };
 

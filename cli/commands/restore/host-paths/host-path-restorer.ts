@@ -21,7 +21,7 @@ export const describeChanged = (count: number): string =>
 
 export class HostPathRestorer {
   constructor(
-    private readonly target: Pick<OpenTarget, 'open' | 'address'>,
+    private readonly target: Pick<OpenTarget, 'open' | 'access'>,
     private readonly options: HostPathOptions,
     /** The cluster's data directory, if it is known. */
     private readonly data: string | undefined,
@@ -30,7 +30,7 @@ export class HostPathRestorer {
   /** Throws one line. */
   async restore(hostPath: string, { id, repository, time }: SnapshotSource): Promise<FileResult> {
     const { target, options } = this;
-    const own = [this.data, options.recoveryFile, target.address.startsWith('/') ? target.address : undefined];
+    const own = [this.data, options.recoveryFile, target.access.target.startsWith('/') ? target.access.target : undefined];
     const untouchable = [...own.flatMap((one) => one ?? []), ...runningClusters().map(({ directory }) => directory)];
     stderr.line(`Restoring ${hostPath} from ${time} …`);
     const result = await restoreFiles({
