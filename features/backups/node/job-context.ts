@@ -7,6 +7,7 @@ import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 import type { Restic } from '../restic/restic.js';
 import type { ResticOptions } from '../restic/run-restic.js';
 import type { StartProcess } from '../restic/start-process.js';
+import type { Baselines } from '../snapshot/baselines.js';
 
 export interface JobDisk {
   /** The directory of the built-in volumes. The agent ignores entries with unknown names that start with a dot. */
@@ -23,6 +24,7 @@ export interface JobDisk {
 export interface JobContext {
   readonly agent: AgentView;
   readonly dataDirectory: string;
+  readonly baselines: Baselines;
   /** Throws one line on a simulated node. */
   disk(): JobDisk;
   /** The result has this job's signal and progress, and can access every file. Throws one line without restic. */

@@ -6,6 +6,7 @@ import type { VolumeDisk } from '../../../node-agent/volumes/pod-volumes.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
 import type { NodeContext } from '../../feature.js';
+import { Baselines } from '../snapshot/baselines.js';
 import { Staging } from '../snapshot/staging.js';
 import { takeSnapshots } from '../snapshot/take-snapshots.js';
 import { clusterJobs } from './cluster-jobs.js';
@@ -21,6 +22,7 @@ export class NodeBackups {
   /** Resolves with the local copies that the last agent left, once their pods run again. */
   readonly thawed: Promise<readonly Staging[]>;
   readonly #restic: NodeRestic;
+  readonly #baselines: Baselines;
   /** Jobs start only after this recovery or cleanup. */
   #ready: Promise<void>;
   #steps: TransferSteps | undefined;
@@ -41,6 +43,7 @@ export class NodeBackups {
   ) {
     this.jobs = new JobTable(agent.clock, (job, control) => this.#run(job, control));
     this.#restic = new NodeRestic(node, agent);
+    this.#baselines = new Baselines(agent.clock);
     this.thawed = agent.volumes.builtIn ? this.#thaw() : Promise.resolve([]);
     this.#ready = agent.volumes.builtIn ? this.#recover() : Promise.resolve();
   }
@@ -73,6 +76,7 @@ export class NodeBackups {
       ...control,
       agent: this.agent,
       dataDirectory: this.node.dataDirectory,
+      baselines: this.#baselines,
       disk: () => this.#jobDisk(),
       openRestic: (access, options) => this.#restic.open(access, { ...control, ...options }),
     };

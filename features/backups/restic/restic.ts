@@ -15,6 +15,8 @@ export interface BackupOptions extends Pick<ResticCommand, 'prefix' | 'allowsVan
   readonly time?: string | undefined;
   /** Reads every file, even if its times and size are those in the previous snapshot. */
   readonly readsAll?: boolean | undefined;
+  /** The backup fails as `incomplete` unless restic skips exactly this many files. Its snapshot may exist. */
+  readonly skippedFiles?: number | undefined;
   /** Further flags of `restic backup`. */
   readonly flags?: readonly string[];
 }
@@ -27,6 +29,7 @@ export interface ListedSnapshot extends SnapshotResult {
 interface Summary {
   readonly snapshot_id: string;
   readonly total_bytes_processed: number;
+  readonly files_unmodified: number;
 }
 
 /** Snapshots do not depend on the name of the machine. */
@@ -146,6 +149,14 @@ export class Restic {
     });
   }
 
+  /** Removes the snapshots with this tag that are based on `parent`. Their data stays until the next prune. */
+  async discard(tag: string, parent: string): Promise<void> {
+    const lines = await this.#run({ operation: 'list', args: ['snapshots', '--no-lock', '--json', `--tag=${tag}`] });
+    const listed: { id: string; parent?: string }[] = JSON.parse(lines.at(-1)!);
+    const ids = listed.filter((one) => one.parent === parent).map(({ id }) => id);
+    if (ids.length > 0) await this.#run({ operation: 'clean up', args: ['forget', '--quiet', RETRY_LOCK, ...ids] });
+  }
+
   /** Checks the structure, and with `readsData` every checksum. Takes no lock, so a concurrent prune can fail it. */
   async check({ readsData = false } = {}): Promise<void> {
     await this.#run({
@@ -155,7 +166,7 @@ export class Restic {
   }
 
   async #backUp(
-    { tag, time, readsAll, flags = [], prefix, allowsVanishedFiles }: BackupOptions,
+    { tag, time, readsAll, skippedFiles, flags = [], prefix, allowsVanishedFiles }: BackupOptions,
     source: Pick<ResticCommand, 'args' | 'input'>,
   ): Promise<SnapshotResult> {
     const args = ['backup', '--json', `--host=${HOST}`, '--group-by=host', `--tag=${tag}`, RETRY_LOCK, ...flags];
@@ -172,6 +183,11 @@ export class Restic {
     });
     const summary = lines.map(parseLine<Summary>).find((line) => line.snapshot_id);
     if (!summary) throw explainFailure(operation, this.access, 1, ['restic reported no snapshot']);
+    if (skippedFiles !== undefined && summary.files_unmodified !== skippedFiles)
+      throw new ResticError(
+        'incomplete',
+        `restic skipped ${summary.files_unmodified} files instead of ${skippedFiles}`,
+      );
     return { id: summary.snapshot_id!, bytes: summary.total_bytes_processed ?? 0 };
   }
 
