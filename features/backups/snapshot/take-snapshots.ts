@@ -3,11 +3,14 @@ import { lstat } from 'node:fs/promises';
 import { runShell } from '../../../runtime/process/root-script.js';
 import type { SnapshotRequest, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
 import type { JobContext, JobHandler } from '../node/job-context.js';
+import type { PendingBaseline } from './baselines.js';
 import { findDumpCommand } from './dump-command.js';
 import { withDumpOutput } from './dump-output.js';
-import { withLocalCopy } from './local-copy.js';
+import { type CopyOptions, withLocalCopy } from './local-copy.js';
 import type { LocalVolume } from './pause-pods.js';
 import { withoutSymlinks } from './scripts.js';
+import { storeCopy } from './store-copy.js';
+import { storeInPlace } from './store-in-place.js';
 
 type Volume = SnapshotRequest['volumes'][number] & LocalVolume;
 
@@ -25,10 +28,12 @@ class SnapshotJob {
     const { request, context } = this;
     const volumes = request.volumes.map((volume) => ({ ...volume, path: context.disk().pathOf(volume) }));
     for (const volume of volumes) await requireDirectory(volume);
-    // No pod is paused for a backup that cannot be stored.
-    for (const { access } of volumes) await (await context.openRestic(access)).ensure();
+    // No pod is paused for a backup that cannot be stored, but the copy can begin.
+    const ready = this.#ensureRepositories(volumes);
     const paused = volumes.filter(({ method }) => method === 'Pause');
-    if (paused.length > 0) await this.#storeCopies(paused, request.pauseLimitMs);
+    const copying = paused.length > 0 && this.#storeCopies(paused, { pauseLimitMs: request.pauseLimitMs, ready });
+    for (const outcome of await Promise.allSettled([ready, copying]))
+      if (outcome.status === 'rejected') throw outcome.reason;
     for (const volume of volumes) {
       if (volume.method === 'Command') await this.#storeDump(volume);
       else if (volume.method === 'Live') await this.#storeLive(volume);
@@ -38,16 +43,29 @@ class SnapshotJob {
     return volumes.map((volume) => this.#results.get(volume)!);
   }
 
-  /** restic always reads every file, because a write through mmap need not change a file's times or size. */
-  get #options(): { readonly tag: string; readonly readsAll: boolean } {
-    return { tag: this.request.tag, readsAll: true };
+  async #ensureRepositories(volumes: readonly Volume[]): Promise<void> {
+    for (const { access } of volumes) await (await this.context.openRestic(access)).ensure();
   }
 
-  #storeCopies(volumes: readonly Volume[], pauseLimitMs: number | undefined): Promise<void> {
-    return withLocalCopy(this.context, volumes, pauseLimitMs, async ({ pathOf, pauseMs, signal }) => {
-      for (const volume of volumes) {
-        const restic = await this.context.openRestic(volume.access, { signal });
-        this.#results.set(volume, { ...(await restic.backUpDirectory(pathOf(volume), this.#options)), pauseMs });
+  get #options(): { readonly tag: string } {
+    return { tag: this.request.tag };
+  }
+
+  #takeBaseline(volume: Volume): PendingBaseline {
+    return this.context.baselines.take(volume, this.request.readsAll === true);
+  }
+
+  #storeCopies(volumes: readonly Volume[], options: Omit<CopyOptions, 'knownFilesOf'>): Promise<void> {
+    const baselines = new Map<LocalVolume, PendingBaseline>();
+    const knownFilesOf = (volume: LocalVolume) => {
+      baselines.set(volume, this.#takeBaseline(volume as Volume));
+      return baselines.get(volume)!.previous?.evidence;
+    };
+    return withLocalCopy(this.context, volumes, { ...options, knownFilesOf }, async (copy) => {
+      for (const [index, volume] of volumes.entries()) {
+        const restic = await this.context.openRestic(volume.access, { signal: copy.signal });
+        const result = await storeCopy(restic, copy.volumes[index]!, baselines.get(volume), this.#options);
+        this.#results.set(volume, { ...result, pauseMs: copy.pauseMs });
       }
     });
   }
@@ -67,10 +85,11 @@ class SnapshotJob {
     } catch (error) {
       const details = { volume: volume.volume, cause: (error as Error).message };
       this.context.agent.logger.info(details, 'backing up a live volume through a local copy');
-      return this.#storeCopies([volume], undefined);
+      return this.#storeCopies([volume], { pauseLimitMs: undefined, ready: Promise.resolve() });
     }
     const restic = await this.context.openRestic(volume.access);
-    const result = await restic.backUpDirectory(volume.path, { ...this.#options, prefix, allowsVanishedFiles: true });
+    const options = { ...this.#options, prefix, allowsVanishedFiles: true };
+    const result = await storeInPlace(this.context, restic, volume.path, this.#takeBaseline(volume), options);
     // The files may have vanished because the volume was deleted.
     await requireDirectory(volume);
     this.#results.set(volume, result);

@@ -22,6 +22,10 @@ const CASES: Readonly<Record<string, Platform>> = {
     summary: 'PostgreSQL with 1 GB under pgbench',
     run: async (context) => (await import('./large-volumes.js')).checkLargeDatabase(context),
   },
+  'second-backup': {
+    summary: 'the CPU time for 10,000 unchanged files',
+    run: async (context) => (await import('./second-backup.js')).measureSecondBackup(context),
+  },
   'many-files': {
     summary: '5 GB in 100,000 files',
     run: async (context) => (await import('./large-volumes.js')).checkManyFiles(context),

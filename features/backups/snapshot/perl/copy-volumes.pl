@@ -7,6 +7,15 @@
 #   capture   Lists all entries, and copies the contents that may have changed since `measure`.
 #   verify    Answers `changed` if anything has changed since `capture`.
 #   build     Creates STAGING/NAME for each volume.
+#   count     Answers with each volume's number of stored files, or with `lookalike` if restic would miss a change.
+#
+# `capture` lists the files of volume N in STAGING/.listed-N, if that exists. The next backup provides this list as
+# STAGING/.known-N. A file that it proves unchanged is "stored": its copy is one hole, which restic must not read.
+# restic knows only its path, size and modification time. A "lookalike" has kept these, but may have changed.
+#
+# For a volume that restic reads in place, the staging directory is '', and the requests are:
+#   survey FROM TO   Flushes. Answers `unproven` if a change time proves nothing, or is between these seconds.
+#   now              Answers with the seconds before and after all timestamps that the present can give out.
 #
 # Each access names one entry of the working directory and follows no symlink, so nothing outside a volume is read.
 use Errno qw(ENOENT ENOTDIR ELOOP EINVAL ENXIO ENODATA EOPNOTSUPP);
@@ -27,10 +36,13 @@ my %STAMPS_MAPPED_WRITES = map { $_ => 1 } 0xef53, 0x58465342, 0x9123683e, 0xf2f
 my ($staging, @volumes) = @ARGV;
 my ($contents, $list_file) = ("$staging/.contents", "$staging/.list");
 my ($buffer, $entries, $boot_time, $captured) = ("\0" x XATTR_BYTES_MAX);
-# By inode: the change time that proves a file unchanged, whether it was copied, and its number of names.
-my (%stamps, %copied, %links);
-# The current entry. $stamp and $mtime are packed.
-my ($name, $inode, $mode, $uid, $gid, $blocks, $stamp, $mtime, $major, $minor, $device);
+# By inode: the change time that proves a file unchanged, whether `prepare` copied it, whether its copy is final, and
+# its number of names.
+my (%stamps, %copied, %is_captured, %links);
+# By volume: the last backup's files by path, and the number of stored files.
+my (@known, @stored_counts, $has_lookalike);
+# The current entry. $stamp, $mtime and $size are packed.
+my ($name, $inode, $mode, $uid, $gid, $blocks, $stamp, $mtime, $major, $minor, $device, $size, $path, $volume_index);
 
 sub fail { die "failed to $_[0] \"" . ($name =~ s/[^ -~]/?/gr) . "\": $!\n" }
 sub fail_unless_gone { grep { $! == $_ } ENOENT, ENOTDIR, ELOOP or fail('read'); return }
@@ -38,14 +50,15 @@ sub boot_time { open(my $file, '<', '/proc/uptime') or die "failed to read the u
 
 # Calls $enter for each entry, with a directory's entries after it, followed by a call of $leave.
 sub visit {
-  my ($parent, $depth, $enter, $leave) = @_;
+  my ($parent, $above, $depth, $enter, $leave) = @_;
   die 'the volumes have more than ', ENTRIES_MAX, " files\n" if ++$entries > ENTRIES_MAX;
   die 'directories are nested more than ', DEPTH_MAX, " deep\n" if $depth > DEPTH_MAX;
   syscall($SYS{statx}, AT_FDCWD, $name, AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, $buffer) == 0
     or return fail_unless_gone();
-  ($uid, $gid, $mode, $inode, $blocks, $stamp, $mtime, $major, $minor, $device)
-    = unpack '@20 L L S @32 Q @48 Q @96 a12 @112 a16 L L Q', $buffer;
+  ($uid, $gid, $mode, $inode, $size, $blocks, $stamp, $mtime, $major, $minor, $device)
+    = unpack '@20 L L S @32 Q a8 Q @96 a12 @112 a16 L L Q', $buffer;
   $inode .= "-$device";
+  my $own_path = $path = "$above/$name";
   if (!S_ISDIR($mode)) { $enter->(); return }
   sysopen(my $handle, $name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) or return fail_unless_gone();
   opendir(my $directory, '/proc/self/fd/' . fileno $handle) or return fail_unless_gone();
@@ -55,7 +68,7 @@ sub visit {
   while (1) {
     $! = 0;
     $name = readdir($directory) // last;
-    visit($directory, $depth + 1, $enter, $leave) if $name ne '.' && $name ne '..';
+    visit($directory, $own_path, $depth + 1, $enter, $leave) if $name ne '.' && $name ne '..';
   }
   fail_unless_gone() if $!;
   chdir $parent or fail('leave the directory of');
@@ -65,10 +78,11 @@ sub visit {
 
 sub walk {
   $entries = 0;
-  for my $volume (@volumes) {
+  for my $index (0 .. $#volumes) {
+    my $volume = $volumes[$volume_index = $index];
     (my $above, $name) = $volume =~ m{^(.*/)(.+)$}s;
     opendir(my $parent, $above) or fail('find');
-    chdir $parent and visit($parent, 0, @_) or die "the volume's directory $volume is missing\n";
+    chdir $parent and visit($parent, '', 0, @_) or die "the volume's directory $volume is missing\n";
   }
 }
 
@@ -118,26 +132,65 @@ sub read_attributes {
 # By device: an open file for syncfs, if the file system's timestamps can be trusted.
 my %flushable;
 
+sub is_flushable {
+  return $flushable{$device} if exists $flushable{$device};
+  my $file = open_file() or return;
+  $flushable{$device} = $STAMPS_MAPPED_WRITES{ (file_system_of('/proc/self/fd/' . fileno $file))[0] } && $file;
+}
+
+sub flush {
+  call('syncfs', fileno $_) or die "failed to flush the volume's file system: $!\n" for grep { $_ } values %flushable;
+}
+
+# A clock that is set back and forth could give out a timestamp of whole seconds again.
+sub has_precise_stamp { unpack '@8 L', $stamp }
+
+# Returns `stored`, `lookalike` or `changed`.
+sub compare_with_known {
+  my $before = $known[$volume_index] && $known[$volume_index]{$path} or return 'changed';
+  return 'changed' if index($before, $size . $mtime) != 0;
+  $before eq $size . $mtime . $inode . $stamp || !unpack('Q', $size) ? 'stored' : 'lookalike';
+}
+
+sub read_known {
+  my ($index, %files) = @_;
+  open(my $list, '<', "$staging/.known-$index") or return undef;
+  while (read($list, my $length, 4) // fail('list')) {
+    read($list, my $record, unpack 'N', $length) or fail('list');
+    my ($key, $value) = unpack 'N/a a*', $record;
+    $files{$key} = $value;
+  }
+  \%files;
+}
+
+sub write_listed {
+  my ($list) = @_;
+  # restic changes modification times that it cannot represent.
+  my $is_proven = $stamps{$inode} eq $stamp && has_precise_stamp() && unpack('Q', $mtime) < 2**32;
+  print $list pack 'N/a', pack 'N/a a*', $path, $size . $mtime . ($is_proven ? $inode . $stamp : '');
+}
+
+# A volume with a lookalike is copied in full.
 sub measure {
-  my ($bytes, $recent, %clones) = (0, time - TICK_SECONDS);
+  my ($bytes, $recent, $is_outdated, %clones) = (0, time - TICK_SECONDS);
+  %stamps = ();
   $boot_time = boot_time();
   walk(sub {
     $bytes += S_ISDIR($mode) ? 4096 : 256;
-    return if !S_ISREG($mode) || exists $stamps{$inode};
-    if (!exists $flushable{$device}) {
-      my $file = open_file() or return;
-      $flushable{$device} = $STAMPS_MAPPED_WRITES{ (file_system_of('/proc/self/fd/' . fileno $file))[0] } && $file;
-    }
-    $stamps{$inode} = $flushable{$device} && unpack('q', $stamp) < $recent ? $stamp : '';
-    $bytes += $blocks * 512 if $blocks && !($clones{$device} //= can_clone());
+    return if !S_ISREG($mode);
+    my $state = compare_with_known();
+    ($known[$volume_index], $is_outdated) = (undef, 1) if $state eq 'lookalike';
+    return if exists $stamps{$inode};
+    $stamps{$inode} = is_flushable() && unpack('q', $stamp) < $recent ? $stamp : '';
+    $bytes += $blocks * 512 if $blocks && $state ne 'stored' && !($clones{$device} //= can_clone());
   });
-  "$bytes $entries";
+  $is_outdated ? measure() : "$bytes $entries";
 }
 
 sub prepare {
-  call('syncfs', fileno $_) or die "failed to flush the volume's file system: $!\n" for grep { $_ } values %flushable;
+  flush();
   walk(sub {
-    return if !S_ISREG($mode) || $copied{$inode};
+    return if !S_ISREG($mode) || $copied{$inode} || compare_with_known() eq 'stored';
     my $file = open_file() or return;
     return if index($inode, (stat $file)[1] . '-') != 0;
     copy_content($file);
@@ -146,22 +199,38 @@ sub prepare {
   'ok';
 }
 
+# Returns false if the file is gone.
+sub capture_content {
+  my ($listed) = @_;
+  my $state = compare_with_known();
+  $has_lookalike = 1 if $state eq 'lookalike';
+  if ($state eq 'stored') {
+    $stored_counts[$volume_index]++;
+  } elsif (!$is_captured{$inode}) {
+    copy_content(open_file() // return) if !$copied{$inode} || $stamps{$inode} ne $stamp;
+    $is_captured{$inode} = 1;
+  }
+  write_listed($listed) if $listed;
+  ++$links{$inode};
+}
+
 sub capture {
   # A clock that was set back gives out the same timestamps again.
-  %stamps = () if $boot_time - boot_time() > TICK_SECONDS;
+  if ($boot_time - boot_time() > TICK_SECONDS) {
+    %stamps = ();
+    $has_lookalike = grep { $_ } @known;
+  }
+  my @listed = map { my $file; open($file, '+<', "$staging/.listed-$_") ? $file : undef } 0 .. $#volumes;
   open(my $list, '>', $list_file) or fail('list');
   walk(sub {
     $captured .= $inode . $stamp;
     my $target = S_ISLNK($mode) ? readlink($name) // return $! == EINVAL || fail_unless_gone() : '';
-    if (S_ISREG($mode)) {
-      my $is_current = $links{$inode} || $copied{$inode} && $stamps{$inode} eq $stamp;
-      copy_content(open_file() // return) if !$is_current;
-      $links{$inode}++;
-    }
+    return if S_ISREG($mode) && !capture_content($listed[$volume_index]);
     my $number = $major << 8 | $minor & 0xff | $minor >> 8 << 20;
-    print $list pack 'N/a', pack '(N/a)*', $name, $inode, $mode, $uid, $gid, $mtime, $number, $target, read_attributes();
+    my @fields = ($name, $inode, $mode, $uid, $gid, $mtime, $size, $number, $target);
+    print $list pack 'N/a', pack '(N/a)*', @fields, read_attributes();
   }, sub { print $list pack 'N', 0 });
-  close $list or fail('list');
+  close $_ or fail('list') for $list, grep { $_ } @listed;
   'ok';
 }
 
@@ -171,19 +240,35 @@ sub verify {
   $found eq $captured ? 'ok' : 'changed';
 }
 
+sub create_hole {
+  my ($file, $bytes) = @_;
+  sysopen(my $handle, $file, O_WRONLY | O_CREAT, 0600) or fail('create');
+  truncate $handle, $bytes or fail('create');
+}
+
+sub create_file {
+  my ($key, $bytes) = @_;
+  if (!$is_captured{$key}) {
+    return create_hole($name, $bytes) if $links{$key} == 1;
+    create_hole("$contents/$key", $bytes);
+    $is_captured{$key} = 1;
+  }
+  --$links{$key} ? link "$contents/$key", $name : rename "$contents/$key", $name or fail('create');
+}
+
 # Creates the listed entries up to the end of the working directory.
 sub create_entries {
   my ($list) = @_;
   while (read($list, my $length, 4) // fail('list')) {
     read($list, my $record, unpack('N', $length) || last) or fail('list');
-    my ($entry, $key, $type, $user, $group, $time, $number, $target, %attributes) = unpack '(N/a)*', $record;
+    my ($entry, $key, $type, $user, $group, $time, $bytes, $number, $target, %attributes) = unpack '(N/a)*', $record;
     $name = $entry;
     if (S_ISDIR($type)) {
       mkdir $entry, 0700 and chdir $entry or fail('create');
       create_entries($list);
       chdir '..' or fail('leave the directory of');
     } elsif (S_ISREG($type)) {
-      --$links{$key} ? link "$contents/$key", $entry : rename "$contents/$key", $entry or fail('create');
+      create_file($key, unpack 'Q', $bytes);
     } else {
       S_ISLNK($type) ? symlink $target, $entry : call('mknodat', AT_FDCWD, $entry, 0 + $type, 0 + $number)
         or fail('create');
@@ -204,14 +289,35 @@ sub build {
   'ok';
 }
 
+sub count { $has_lookalike ? 'lookalike' : join ' ', map { $stored_counts[$_] // 0 } 0 .. $#volumes }
+
+sub survey {
+  my ($from, $to, $is_unproven) = @_;
+  walk(sub {
+    return if !S_ISREG($mode);
+    my $seconds = unpack 'q', $stamp;
+    $is_unproven = 1 if !is_flushable() || !has_precise_stamp() || $seconds >= $from && $seconds <= $to;
+  });
+  flush();
+  $is_unproven ? 'unproven' : 'ok';
+}
+
+sub now { join ' ', time - TICK_SECONDS, time }
+
 $0 = "troupe-copy $staging";
 $| = 1;
 call('prctl', PR_SET_PDEATHSIG, SIGKILL);
-# The copies would inherit it.
-call('lremovexattr', $staging, 'system.posix_acl_default');
-mkdir $contents, 0700 or die "failed to create $contents: $!\n";
-my %requests = (measure => \&measure, prepare => \&prepare, capture => \&capture, verify => \&verify, build => \&build);
-while (my $request = <STDIN>) {
-  chomp $request;
-  print $requests{$request}->(), "\n";
+if ($staging ne '') {
+  # The copies would inherit it.
+  call('lremovexattr', $staging, 'system.posix_acl_default');
+  mkdir $contents, 0700 or die "failed to create $contents: $!\n";
+  @known = map { read_known($_) } 0 .. $#volumes;
+}
+my %requests = (
+  measure => \&measure, prepare => \&prepare, capture => \&capture, verify => \&verify, build => \&build,
+  count => \&count, survey => \&survey, now => \&now,
+);
+while (my $line = <STDIN>) {
+  my ($request, @arguments) = split ' ', $line;
+  print $requests{$request}->(@arguments), "\n";
 }

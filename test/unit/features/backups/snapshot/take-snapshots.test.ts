@@ -5,13 +5,14 @@ import { Transform } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import type { JobContext } from '../../../../../features/backups/node/job-context.js';
 import type { BackupOptions } from '../../../../../features/backups/restic/restic.js';
+import { Baselines } from '../../../../../features/backups/snapshot/baselines.js';
 import { DisturbedError, whilePaused } from '../../../../../features/backups/snapshot/pause-pods.js';
 import { takeSnapshots } from '../../../../../features/backups/snapshot/take-snapshots.js';
 import type { CgroupFreezer } from '../../../../../node-agent/cgroups/cgroup-freezer.js';
 import type { StartAsRoot } from '../../../../../runtime/process/root-process.js';
 import type { AgentView } from '../../../../../node-agent/node/agent-features.js';
 import { startDetached } from '../../../../../runtime/process/root-script.js';
-import { ForegroundClock } from '../../../../../runtime/process/clock.js';
+import { ForegroundClock, SystemClock } from '../../../../../runtime/process/clock.js';
 import type { BackupMethod } from '../../../../../schemas/backups/volume-backup.js';
 import { onLinux } from '../../../../harness/skip-if.js';
 
@@ -47,6 +48,7 @@ function setUp(t: ExecutionContext) {
       options: { evictionHard },
       pods: () => [],
     },
+    baselines: new Baselines(new SystemClock()),
     disk: () => ({ root, pathOf: () => `${root}/volume`, startDetached: start }),
     openRestic: async (_: unknown, options: { signal: AbortSignal }) => ({
       ensure: async () => {},
