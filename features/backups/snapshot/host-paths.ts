@@ -42,7 +42,7 @@ export const inspectHostPaths: JobHandler<'inspectHostPaths'> = async ({ paths, 
   return Promise.all(paths.map((path) => inspect(path, target, context)));
 };
 
-/** The result's `path` only names the copy. */
+/** Only the copier may read the result's `path`. Throws one line. */
 export async function locateHostPath(
   volume: Volume,
   hostPath: string,
@@ -53,5 +53,5 @@ export async function locateHostPath(
   if (state.kind !== 'present')
     throw new Error(`failed to read ${hostPath}: ${state.kind === 'refused' ? state.message : `it is ${state.kind}`}`);
   const copierArgument = [volume.volume, context.hostRoot ?? '', hostPath, ...excludedBy(context, target)].join('\n');
-  return { ...volume, path: `/${volume.volume}`, copierArgument };
+  return { ...volume, path: (context.hostRoot ?? '') + hostPath, copyName: volume.volume, copierArgument };
 }

@@ -15,6 +15,8 @@ export interface LocalVolume extends VolumeDirectory {
   readonly hostPath?: string | undefined;
   /** What the copier gets in place of `path`. */
   readonly copierArgument?: string;
+  /** The name of its copy, and so of its snapshot's top entry. By default, the last part of `path`. */
+  readonly copyName?: string;
 }
 
 /** Something that was not frozen may have written to the volumes. Another attempt can succeed. */
