@@ -43,6 +43,7 @@ export const withNamespaceFlags = (restore: Command): Command =>
       new Option('--as-is', 'With --host-path: restore nothing, and start the pods that wait for it').conflicts([
         'overwrite',
         'at',
+        'snapshot',
       ]),
     )
     .addOption(

@@ -30,7 +30,11 @@ export class HostPathRestorer {
   /** Throws one line. */
   async restore(hostPath: string, { id, repository, time }: SnapshotSource): Promise<FileResult> {
     const { target, options } = this;
-    const own = [this.data, options.recoveryFile, target.access.target.startsWith('/') ? target.access.target : undefined];
+    const own = [
+      this.data,
+      options.recoveryFile,
+      target.access.target.startsWith('/') ? target.access.target : undefined,
+    ];
     const untouchable = [...own.flatMap((one) => one ?? []), ...runningClusters().map(({ directory }) => directory)];
     stderr.line(`Restoring ${hostPath} from ${time} …`);
     const result = await restoreFiles({

@@ -101,7 +101,7 @@ async function chooseSnapshot(
   client: ClusterClient,
   target: OpenTarget,
   hostPath: string,
-  { namespace, at }: OneHostPathOptions,
+  { namespace, at, snapshot }: OneHostPathOptions,
 ): Promise<VolumeSnapshot> {
   const record = recordNameOf(hostPath);
   const choose = (snapshots: readonly VolumeSnapshot[] = []) =>
@@ -110,8 +110,8 @@ async function chooseSnapshot(
       at === undefined ? undefined : parseTime(at),
     );
   const listed = choose((await readBackups(client, namespace)).claims.find(({ claim }) => claim === record)?.snapshots);
-  if (listed) return listed;
-  for await (const { objects } of backupsOfNamespace(target, namespace)) {
+  if (listed && snapshot === undefined) return listed;
+  for await (const { objects } of backupsOfNamespace(target, namespace, { snapshot })) {
     const found = choose(recordsIn(objects).get(record)?.snapshots);
     if (found) return found;
   }
