@@ -25,7 +25,6 @@ import {
   RECOVERY_KEY,
 } from '../../../schemas/backups/backup-policy.js';
 import type { KubeObject, Secret } from '../../../schemas/meta/object.js';
-import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { isWithin, nearestReal } from '../../../server/process/machine-directories.js';
 import { Progress } from '../../../server/process/progress.js';
@@ -50,8 +49,6 @@ interface EnableOptions extends OwnClusterOptions, TargetFlags, PolicyFlags {
 
 export async function enable(options: EnableOptions): Promise<void> {
   const cluster = requireOwnCluster(options);
-  if (readContainerRecord(cluster.data))
-    throw new Error('scheduled backups do not support a node in a container: use `troupe backup FILE` for the objects');
   await withOwnClient(cluster, async (client) => {
     const before = await findObject<BackupPolicy>(client, POLICY_PATH);
     const access = await chooseAccess(client, before, options);

@@ -40,6 +40,8 @@ const EXECUTABLE_BYTES_MAX = 100 * 1024 * 1024;
 const urlOf = (environment = process.env): URL =>
   archiveUrl('TROUPE_RESTIC_MIRROR', OFFICIAL_SITE, `restic_${VERSION}_${PLATFORM.replace('-', '_')}.bz2`, environment);
 
+export const resticMirror = (): string | undefined => process.env['TROUPE_RESTIC_MIRROR'];
+
 export const findRestic = (): Promise<ProgramSearch> => findProgram(RESTIC);
 
 /** For commands: returns the executable, which it downloads with `yes` or after a prompt. Throws one line. */

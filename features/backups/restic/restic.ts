@@ -193,16 +193,20 @@ export class Restic {
 
   async #run(command: ResticCommand): Promise<string[]> {
     const { target, repository } = this.access;
-    // Otherwise a backup would succeed on the node's own disk, below the empty mount point.
-    if (this.#kind === 'directory' && repository !== CLUSTER_REPOSITORY)
-      await stat(join(target, CLUSTER_REPOSITORY, 'config')).catch(({ code }: NodeJS.ErrnoException) => {
-        throw new ResticError(
-          'unreachable',
-          `cannot find ${CLUSTER_REPOSITORY}/config in the backup directory ${target} (${code}): mount the same disk or share there on every node, or use S3 or SFTP`,
-        );
-      });
+    if (this.#kind === 'directory' && repository !== CLUSTER_REPOSITORY && !this.options.connect)
+      await assertMounted(target);
     return runRestic(this.access, this.options, command);
   }
+}
+
+/** Otherwise a backup would succeed on the node's own disk, below the empty mount point. */
+export async function assertMounted(target: string): Promise<void> {
+  await stat(join(target, CLUSTER_REPOSITORY, 'config')).catch(({ code }: NodeJS.ErrnoException) => {
+    throw new ResticError(
+      'unreachable',
+      `cannot find ${CLUSTER_REPOSITORY}/config in the backup directory ${target} (${code}): mount the same disk or share there on every node, or use S3 or SFTP`,
+    );
+  });
 }
 
 function ignoreMissing(error: unknown): undefined {

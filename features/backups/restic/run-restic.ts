@@ -7,6 +7,8 @@ import { explainFailure, parseLine, ResticError } from './restic-error.js';
 import { type StartedProcess, type StartProcess, startChild } from './start-process.js';
 import { TargetConnection } from './target-connection.js';
 
+export type Connection = Pick<TargetConnection, 'env' | 'flags' | 'close'>;
+
 export interface ResticOptions {
   readonly executable: string;
   readonly clock: Clock;
@@ -20,6 +22,8 @@ export interface ResticOptions {
   readonly start?: StartProcess | undefined;
   /** For the same commands, the words between the prefix and the executable. */
   readonly wrapper?: readonly string[] | undefined;
+  /** Set if the target is reached through another machine. Throws if a directory is not mounted there. */
+  readonly connect?: ((access: RepositoryAccess) => Promise<Connection>) | undefined;
 }
 
 export interface ResticCommand {
@@ -60,7 +64,7 @@ export async function runRestic(
   const { executable, cacheDirectory } = options;
   const { start = startChild, wrapper = [] } = command.usesFiles ? options : {};
   options.signal?.throwIfAborted();
-  const connection = new TargetConnection(access);
+  const connection = options.connect ? await options.connect(access) : new TargetConnection(access);
   try {
     const cache = cacheDirectory ? [`--cache-dir=${cacheDirectory}`, '--cleanup-cache'] : ['--no-cache'];
     const words = [...(command.prefix ?? []), ...wrapper, executable, ...connection.flags, ...cache, ...command.args];
