@@ -1,5 +1,4 @@
 /** Restores the volumes of a restored cluster's lost nodes on this machine. Every step can be repeated. */
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterClient } from '../../../client/cluster-client.js';
@@ -8,18 +7,16 @@ import { requirePolicy } from '../../../features/backups/cluster/stored-policy.j
 import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { nameOf } from '../../../node-agent/volumes/directory-names.js';
-import { claimedVolumes } from '../../../node-agent/volumes/volume-directories.js';
 import { hasEnded } from '../../../schemas/backups/backup.js';
 import { BACKUP_API_VERSION } from '../../../schemas/backups/backup-policy.js';
 import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
 import { nodesOf } from '../../../schemas/fleet/machine-record.js';
 import type { KubeObject, PersistentVolume, Pod } from '../../../schemas/meta/object.js';
-import { machineName } from '../../../server/node/machine.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
-import { runningCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { listAll } from '../backup/own-cluster.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
+import { findOwnNodeName, listOwnVolumes } from './own-node.js';
 import { lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
 
@@ -30,7 +27,7 @@ const POLL_MS = 1_000;
 const OWN_NODE_MS = 300_000;
 
 export class VolumeRecovery {
-  readonly #node: string;
+  #node = '';
 
   constructor(
     private readonly client: ClusterClient,
@@ -38,12 +35,12 @@ export class VolumeRecovery {
   ) {
     const fleet = cluster.fleet && new FleetDirectory(cluster.fleet);
     if (fleet) this.#node = nodesOf(fleet.readMachines().find(({ name }) => name === fleet.read().machine)!)[0]!;
-    else this.#node = runningCluster(cluster.data)?.runtime === 'simulated' ? 'node-1' : machineName();
   }
 
   /** Without `waitMs`, workers are left alone. Returns one line for each claim that stays down. */
   async run(waitMs: number | undefined): Promise<string[]> {
     const { client, cluster } = this;
+    if (!cluster.fleet) this.#node = await findOwnNodeName(cluster.data);
     const startMs = performance.now();
     if ((await awaitNodes(client, [this.#node], startMs + OWN_NODE_MS)).length > 0)
       throw new Error(`node ${this.#node} is not ready: see \`troupe problems\`, and repeat this command`);
@@ -111,15 +108,14 @@ export class VolumeRecovery {
     const { volumes: backedUp = {}, workers, siteNodes, awaited } = readJournal(cluster)!;
     const present = (await this.#list<KubeObject>(NODES)).map(({ metadata }) => metadata.name);
     const spared = new Set([...present, ...siteNodes, ...(skipsWorkers ? workers : awaited)]);
-    const root = path.join(cluster.data, cluster.fleet ? 'node' : '', claimedVolumes);
+    const own = await listOwnVolumes(path.join(cluster.data, cluster.fleet ? 'node' : ''));
     return planRecovery({
       volumes: await this.#list(VOLUMES),
       claims: await this.#list('/api/v1/persistentvolumeclaims'),
       records: await this.#list(`${API}/volumebackups`),
       targetId: (await retryRequests(() => requirePolicy(this.client))).spec.targetId,
       backedUp,
-      mayHave: (node, directory) =>
-        node === this.#node ? existsSync(path.join(root, nameOf(directory))) : spared.has(node),
+      mayHave: (node, directory) => (node === this.#node ? own.includes(nameOf(directory)) : spared.has(node)),
     });
   }
 
