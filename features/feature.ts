@@ -3,6 +3,8 @@ import type { Readable } from 'node:stream';
 import type { NodeLogSinks } from '../actors/node-links/node-log-sinks.js';
 import type { AddPlugins } from '../admission/default-plugins.js';
 import type { Bus } from '../bus/bus.js';
+import type { Link } from '../bus/link/link.js';
+import type { LinkStreams } from '../bus/link/link-streams.js';
 import type { ServiceAccountTokens } from '../gateway/access/service-account-tokens.js';
 import type { GatewayOptions, GatewayServer } from '../gateway/gateway-server.js';
 import type { QueryRoutes } from '../gateway/node-queries/query-routes.js';
@@ -48,6 +50,8 @@ export interface Feature {
   readonly servePage?: (gateway: GatewayServer, ports: readonly number[], context: ProcessContext) => Promise<number>;
   /** Called once before a process creates its node agents. */
   node?(context: NodeContext): Promise<NodeParts>;
+  /** Called in `troupe up` for each connection to a node in a container, to add handlers. */
+  serveContainerNode?(context: ContainerNodeContext): void;
   /** Called on each control-plane node, outside its hosts. Returns the function that stops what it has started. */
   startClient?(context: ClientContext): () => void;
   /** Called by `troupe down` once the agent and the containers have stopped. Never rejects. */
@@ -115,7 +119,21 @@ export interface NodeContext extends Pick<ProcessContext, 'dataDirectory' | 'log
     readonly reportDamage: ReportDamage;
     /** Absent if the agent is root. */
     readonly startAsRoot?: StartAsRoot | undefined;
+    /** Set in the node's container: the connection to `troupe up`. */
+    readonly userLink?: NodeContainerLink | undefined;
   };
+}
+
+export interface NodeContainerLink {
+  readonly link: Link;
+  readonly streams: LinkStreams;
+}
+
+export interface ContainerNodeContext
+  extends NodeContainerLink,
+    Pick<NodeContext, 'dataDirectory' | 'clock' | 'logger'> {
+  readonly random: Random;
+  readonly nodeName: string;
 }
 
 export interface NodeParts extends AgentFeatures {

@@ -43,6 +43,8 @@ export interface SingleNodeMetadata extends Pick<BackupMetadata, 'made'> {
   readonly files?: Readonly<Record<string, string>>;
   /** The flags of the last start. Absent if an older version started the cluster. */
   readonly start?: SettingValues | undefined;
+  /** The cluster ran with `--store`. The file has a copy in the embedded store's format. */
+  readonly wasShared?: true | undefined;
 }
 
 export type AnyMetadata = BackupMetadata | SingleNodeMetadata;

@@ -1,6 +1,7 @@
 /** Starts this process's nodes: one agent on a container runtime, or any number of simulated ones. */
 import { hostname } from 'node:os';
 import { type Bus, NoResponderError } from '../../bus/bus.js';
+import type { NodeContainerLink } from '../../features/feature.js';
 import type { ExternalNetworkChoice } from '../../networking/services/network-plugin.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { SimulatedShape } from '../../node-agent/node/simulated-fleet.js';
@@ -120,6 +121,7 @@ export interface MachineDependencies extends Contained {
     readonly asRoot: RootWork;
     /** Asks `troupe up`, which can reach the user's keychain. */
     readonly logins: FindLogins;
+    readonly userLink: NodeContainerLink;
     readonly annotations: Readonly<Record<string, string>>;
   };
 }

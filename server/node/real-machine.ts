@@ -96,6 +96,7 @@ export async function startRealMachine(
     machine: {
       usesSystemLogs: nodeRuntime.usesSystemLogs,
       startAsRoot: nodeRuntime.startAsRoot,
+      userLink: inContainer?.userLink,
       mayInstall: edgeFlags.yes === true,
       reportDamage: damage.report,
     },

@@ -25,7 +25,7 @@ async function setUp(t: ExecutionContext, method: 'Pause' | 'Live', parent?: str
   /** Asserts that the snapshot equals the volume. Returns the number of files that restic skipped. */
   const assertRestores = (id: string): number => {
     const [summary, ...restored] = node
-      .sh(`rm -rf ../restored; restic restore -q ${id} --target ../restored; restic snapshots --json ${id}
+      .sh(`rm -rf ../restored; restic restore ${id} --target ../restored > /dev/null; restic snapshots --json ${id}
         cd ../restored/volume; ${DESCRIBE}`)
       .split('\n');
     t.is(restored.join('\n'), node.sh(DESCRIBE));

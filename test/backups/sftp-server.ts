@@ -5,8 +5,8 @@ import path from 'node:path';
 import { BACKUP_PROGRAMS } from '../../tools/test-runner/test-backup-programs.js';
 import { freePort } from '../harness/nats-server.js';
 
-/** The target is `directory/target`. */
-export async function startSftpServer(directory: string) {
+/** The target is `directory/target`. `entering` is a command prefix that does not fork. */
+export async function startSftpServer(directory: string, entering: readonly string[] = []) {
   const unpacked = path.resolve(await BACKUP_PROGRAMS.sshd(), '../../..');
   const find = (pattern: string): string[] => globSync(path.join(unpacked, pattern));
   const read = (name: string): string => readFileSync(path.join(directory, name), 'utf8');
@@ -30,7 +30,9 @@ export async function startSftpServer(directory: string) {
   const script =
     'mount -t tmpfs -o mode=755 run /run && mkdir /run/sshd && mount --bind passwd /etc/passwd && LD_LIBRARY_PATH=$1 exec "$0" -Def "$PWD/config"';
   const words = ['sh', '-c', script, ...find('usr/sbin/sshd'), find('usr/lib/*-linux-gnu*').join(':')];
-  const child = spawn('setpriv', ['--pdeathsig', 'KILL', 'unshare', '--mount', ...words], { cwd: directory });
+  const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...entering, 'unshare', '--mount', ...words], {
+    cwd: directory,
+  });
   let log = '';
   await new Promise<void>((resolve, reject) => {
     child.once('close', () => reject(new Error(`sshd exited: ${log}`)));

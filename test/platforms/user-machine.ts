@@ -40,6 +40,8 @@ export interface UserMachine {
   readonly onEngineMachine: (script: string) => Promise<string>;
   /** The command prefix for the engine's network namespace. */
   readonly engineNetwork: readonly string[];
+  /** The same for the users'. */
+  readonly userNetwork: readonly string[];
   readonly restartEngine: () => Promise<void>;
 }
 
@@ -77,6 +79,7 @@ export async function startUserMachine(context: PlatformContext, kind: 'desktop'
     user: userOf(USER_ID),
     onEngineMachine: async (text) => (await run('env', [...engine.entering, 'sh', '-ec', text])).stdout,
     engineNetwork: networkOnly(engine.entering),
+    userNetwork: networkOnly(own.entering),
     async restartEngine() {
       await engine.restart();
       await waitForEngine();

@@ -1,7 +1,11 @@
 /** Finds the cluster whose control plane is on this machine, and lists its objects. */
 import path from 'node:path';
 import type { ClusterClient } from '../../../client/cluster-client.js';
-import { hasEmbeddedStore, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import {
+  hasEmbeddedStore,
+  hasSharedStore,
+  type LocalCluster,
+} from '../../../features/backups/cluster/local-cluster.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeWrongRole, FLEET_FILE, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -19,7 +23,7 @@ export function findOwnCluster(options: OwnClusterOptions): LocalCluster | undef
   const data = path.resolve(options.data ?? '.troupe');
   const directory = new FleetDirectory(options.fleet);
   const mayBeSingle = options.data !== undefined || (!directory.exists && options.fleet === FLEET_FILE);
-  if (mayBeSingle && hasEmbeddedStore(data)) return { data };
+  if (mayBeSingle && (hasEmbeddedStore(data) || hasSharedStore(data))) return { data };
   const fleet = directory.exists ? directory.read() : undefined;
   if (!fleet || (options.data !== undefined && data !== fleet.data)) return undefined;
   if (!localControlPlaneNode(fleet)) throw new Error(describeWrongRole(fleet));

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
-import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import { hasSharedStore, type LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import { backup, type CopyCluster, copyFleet } from '../../../fleet/backup/backup.js';
 import { embedFiles } from '../../../fleet/settings/setting-files.js';
 import { flagAliases, settingCatalog } from '../../../fleet/settings/setting-flags.js';
@@ -12,6 +12,7 @@ import type { SettingValues } from '../../../schemas/fleet/settings.js';
 import { nearestWord } from '../../../schemas/nearest-word.js';
 import { defineUp } from '../../../server/flags/process-flags.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
+import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { networkFile } from '../../../server/node/machine-network.js';
 import { machineFiles } from '../../../server/node/persisted-machine.js';
 import { displayPath } from '../../../server/process/command-line.js';
@@ -25,6 +26,9 @@ import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
 
 /** These apply to one start only, or are in machine.json. */
 const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|nodes|node-shapes)$/;
+
+/** The restored cluster has an embedded store and bus. */
+const OF_SHARED_STORE = /^--(store|store-ca-file|bus|allow-chaos)$/;
 
 /** The commands that other backup tools have. */
 const GUESSED = ['create', 'delete', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
@@ -54,20 +58,41 @@ export function copyCluster({ data, fleet }: LocalCluster): CopyCluster {
   return async (file, warn) => {
     const [made, clusterId, start] = [new Date().toISOString(), knownClusterId(data), readStartFlags(data)];
     if (!clusterId) throw new Error(`${displayPath(data)} has no cluster-id file: start the cluster once`);
-    if (start?.flags['--store'] ?? runningCluster(data)?.flags?.['--store'])
-      throw new Error(`the cluster in ${displayPath(data)} is stored in Redis: use \`troupe store snapshot\``);
+    if (!start && runningCluster(data)?.flags?.['--store'])
+      throw new Error(
+        `the cluster in ${displayPath(data)} is stored in Redis, and an older version started it: restart it`,
+      );
     if (!start)
       warn('an older version started this cluster, so the backup lacks its flags and any --encryption-config file.');
-    await (await import('../../../runtime/snapshots/lmdb-copy.js')).copyLmdbStore(path.join(data, 'store'), file);
+    const wasShared = hasSharedStore(data) || undefined;
+    if (wasShared) await copyFromRedis(data, clusterId, file);
+    else await (await import('../../../runtime/snapshots/lmdb-copy.js')).copyLmdbStore(path.join(data, 'store'), file);
     const names = [...machineFiles, networkFile].filter((name) => existsSync(path.join(data, name)));
     const files = Object.fromEntries(names.map((name) => [name, readFileSync(path.join(data, name), 'utf8')]));
     const generation = readSeenGeneration(path.join(data, 'store.next'));
-    return { made, version: troupeVersion, clusterId, generation, dataDirectory: data, files, start };
+    return { made, version: troupeVersion, clusterId, generation, dataDirectory: data, files, start, wasShared };
   };
+}
+
+async function copyFromRedis(data: string, clusterId: string, file: string): Promise<void> {
+  const flags = parseLastStart(data)!;
+  const [store, storeCaFile, cluster] = ['--store', '--store-ca-file', '--cluster'].map((flag) => flags[flag]?.at(-1));
+  const options = { fleet: '', store: store!, ...(storeCaFile && { storeCaFile }), ...(cluster && { cluster }) };
+  await (await import('../../../fleet/backup/copy-shared-store.js')).copySharedStore(options, clusterId, file);
 }
 
 /** Embeds the files that the flags name, as a fleet's settings do. Throws if one is unreadable. */
 export function readStartFlags(data: string): SettingValues | undefined {
+  const given = parseLastStart(data);
+  if (!given) return undefined;
+  const saved = Object.entries(given).filter(([flag]) => !OF_SHARED_STORE.test(flag));
+  const embedded = embedFiles(Object.fromEntries(saved.filter(([flag]) => settingCatalog().has(flag))));
+  // The cluster may have got this by a question or by default.
+  const container = readContainerRecord(data) && { '--node-container': ['on'] };
+  return { flags: { ...Object.fromEntries(saved), ...container, ...embedded.flags }, files: embedded.files };
+}
+
+function parseLastStart(data: string): Record<string, string[]> | undefined {
   const last = readLastStart(data);
   if (!last) return undefined;
   const up = defineUp(new Command());
@@ -75,12 +100,13 @@ export function readStartFlags(data: string): SettingValues | undefined {
   for (const option of up.options.filter(({ long }) => !UNSAVED.test(long!))) {
     const flag = flagAliases[option.long!] ?? option.long!;
     const resolve = (value: string) =>
-      settingCatalog().get(flag)?.isPath && value !== '-' ? path.resolve(last.cwd, value) : value;
+      (settingCatalog().get(flag)?.isPath || flag === '--store-ca-file') && value !== '-'
+        ? path.resolve(last.cwd, value)
+        : value;
     up.on(`option:${option.name()}`, (value?: string) => {
       flags[flag] = typeof value === 'string' ? [...(flags[flag] ?? []), resolve(value)] : [];
     });
   }
   up.parseOptions([...last.args]);
-  const embedded = embedFiles(Object.fromEntries(Object.entries(flags).filter(([flag]) => settingCatalog().has(flag))));
-  return { flags: { ...flags, ...embedded.flags }, files: embedded.files };
+  return flags;
 }

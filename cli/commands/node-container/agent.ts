@@ -78,7 +78,13 @@ async function startAgent(
     ingressProxy: { host: '127.0.0.1', isOff: isIngressProxyOff },
     openPort: (_node, address) => relay('kubelet', address),
     openPodsApi: hasPodsApi ? (address) => relay('api', address) : undefined,
-    inContainer: { hostNetwork, asRoot, logins, annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost } },
+    inContainer: {
+      hostNetwork,
+      asRoot,
+      logins,
+      userLink: { link, streams },
+      annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost },
+    },
   });
 }
 

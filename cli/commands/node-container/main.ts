@@ -1,10 +1,12 @@
 /** `troupe node-container COMMAND CLUSTER_ID`: what `troupe up` and `troupe down` run inside the node's container. */
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Link } from '../../../bus/link/link.js';
+import { claimedVolumes } from '../../../node-agent/volumes/volume-directories.js';
 import { type DirectoryLock, lockDirectory } from '../../../runtime/snapshots/directory-lock.js';
-import { DONE, ENGINE_SOCKET } from '../../../server/node/container/messages.js';
+import { DONE, ENGINE_SOCKET, VOLUME_MOUNT } from '../../../server/node/container/messages.js';
 import { dockerImageStore } from '../../../server/node/runtimes/docker-images.js';
 import { Progress } from '../../../server/process/progress.js';
 import { EngineMachine } from './engine-machine.js';
@@ -26,6 +28,7 @@ export async function runInNodeContainer([command, clusterId = '']: readonly str
       yes: false,
       progress: new Progress(),
     });
+  else if (command === 'list-volumes') process.stdout.write(JSON.stringify(listVolumes()));
   else await removePods(clusterId, command === 'kill-pods');
   process.stdout.write(DONE, () => process.exit());
 }
@@ -40,6 +43,11 @@ async function serveAgent(clusterId: string): Promise<void> {
   await runAgent(link, opening, () => void (silence ??= setTimeout(() => link.close(), SILENCE_MS_MAX)).refresh());
   lock?.release();
   process.exit();
+}
+
+function listVolumes(): string[] {
+  const root = path.join(VOLUME_MOUNT, claimedVolumes);
+  return existsSync(root) ? readdirSync(root) : [];
 }
 
 async function removePods(clusterId: string, kills: boolean): Promise<void> {

@@ -36,6 +36,7 @@ export function restoreSettings(
     writeState({ data }, path.join(name, path.basename(file)), text.split(DIRECTORY_PLACEHOLDER).join(directory));
   const isForeign = (flag: string, value: string): boolean => {
     if (flag === '--api') return !api && ((isBesideOriginal && !value.endsWith(':0')) || !isListenable(value));
+    if (flag === '--node-container') return value === 'on' && (runtime ?? 'docker') !== 'docker';
     if (flag === '--audit-log-path') return value !== '-' && dataDirectory !== data;
     return flag === '--dashboard-port'
       ? isBesideOriginal

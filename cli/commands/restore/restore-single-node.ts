@@ -15,9 +15,7 @@ import { runsContainers } from '../../../server/flags/runtime-name.js';
 import { takeDown } from '../../../server/lifecycle/down.js';
 import { runningClusters } from '../../../server/lifecycle/running-clusters.js';
 import { knownClusterId } from '../../../server/node/cluster-id.js';
-import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
-import { machineName } from '../../../server/node/machine.js';
 import { commandLine, displayPath } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
@@ -26,6 +24,7 @@ import { withOwnClient } from '../../../features/backups/cluster/stored-policy.j
 import { listAll } from '../backup/own-cluster.js';
 import { readStartFlags } from '../backup/save-file.js';
 import { NODES, removeNode } from './lost-nodes.js';
+import { findOwnNodeName } from './own-node.js';
 import { JOURNAL } from './recovery-journal.js';
 import { CONFIG, restoreSettings, type StartOverrides } from './restore-settings.js';
 
@@ -53,6 +52,10 @@ export async function restoreSingleNode(
   const isBesideOriginal = checkDirectory(data, metadata, options);
   const start = metadata.start ?? readStartFlags(data);
   progress.print(`Restoring the cluster as of ${metadata.made} into ${displayPath(data)}.`);
+  if (metadata.wasShared)
+    progress.print(
+      'The original used --store and --bus. The restored cluster has one node and an embedded store, and uses neither Redis nor NATS.',
+    );
   if (options.dryRun) return progress.print('No changes were made (--dry-run).');
   if (runningCluster(data)) {
     if (!options.yes && !(isInteractive() && (await confirm('It is running. Replace its objects?', false))))
@@ -114,9 +117,10 @@ export async function startRestored(data: string): Promise<void> {
         `the store is restored, but the cluster did not start: fix the cause, and run \`${startLine(data)}\``,
       );
   }
-  if (!runsContainers(runningCluster(data)?.runtime) || readContainerRecord(data)) return;
+  if (!runsContainers(runningCluster(data)?.runtime)) return;
+  const own = await findOwnNodeName(data);
   await withOwnClient({ data }, async (client) => {
     for (const { metadata } of await listAll(client, NODES))
-      if (metadata.name !== machineName()) await removeNode(client, metadata.name);
+      if (metadata.name !== own) await removeNode(client, metadata.name);
   });
 }

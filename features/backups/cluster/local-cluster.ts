@@ -6,6 +6,7 @@ import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../../runtime/process/make-directory.js';
 import type { Random } from '../../../runtime/process/random.js';
 import { parseFleetFile } from '../../../schemas/fleet/machines.js';
+import { readLastStart } from '../../../server/process/last-start.js';
 import { BACKUP_STATE_DIRECTORY } from '../../../server/process/machine-directories.js';
 
 export interface LocalCluster {
@@ -16,6 +17,12 @@ export interface LocalCluster {
 }
 
 export const hasEmbeddedStore = (data: string): boolean => existsSync(path.join(data, 'store', 'data.mdb'));
+
+/** Whether the last start of `troupe up` had `--store`. */
+export const hasSharedStore = (data: string): boolean =>
+  readLastStart(data)?.args.some((word) => /^--store(=|$)/.test(word)) === true;
+
+export const hasInstallation = (cluster: LocalCluster): boolean => existsSync(statePath(cluster, 'installation'));
 
 export const statePath = ({ data }: LocalCluster, name = ''): string => path.join(data, BACKUP_STATE_DIRECTORY, name);
 
@@ -31,6 +38,6 @@ export const renewInstallation = (cluster: LocalCluster, random: Random): void =
 export function ensureInstallation(cluster: LocalCluster, random: Random): string {
   if (cluster.fleet) return parseFleetFile(readFileSync(cluster.fleet, 'utf8')).clusterId;
   const file = statePath(cluster, 'installation');
-  if (!existsSync(file)) renewInstallation(cluster, random);
+  if (!hasInstallation(cluster)) renewInstallation(cluster, random);
   return hash('sha256', readFileSync(file, 'utf8') + realpathSync(cluster.data)).slice(0, 16);
 }

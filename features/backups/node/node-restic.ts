@@ -5,6 +5,8 @@ import type { AgentView } from '../../../node-agent/node/agent-features.js';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { NodeContext } from '../../feature.js';
+import { provideRestic } from '../container/provide-restic.js';
+import { RelayedConnection } from '../container/relayed-connection.js';
 import { fetchRestic, findRestic } from '../restic/find-restic.js';
 import { Restic } from '../restic/restic.js';
 import type { ResticOptions } from '../restic/run-restic.js';
@@ -16,7 +18,7 @@ const CACHE_BYTES_MAX = 512e6;
 
 export class NodeRestic {
   readonly startAsRoot: StartProcess;
-  readonly #options: Pick<ResticOptions, 'clock' | 'cacheDirectory' | 'start' | 'wrapper'>;
+  readonly #options: Pick<ResticOptions, 'clock' | 'cacheDirectory' | 'start' | 'wrapper' | 'connect'>;
   #search: Promise<string> | undefined;
   #isCacheUsed = false;
 
@@ -25,12 +27,14 @@ export class NodeRestic {
     private readonly agent: AgentView,
   ) {
     const [contained, root] = [node.machine?.startAsRoot, agent.volumes.builtIn?.directories.root];
+    const userLink = node.machine?.userLink;
     this.startAsRoot = contained ? startContained(contained) : startChild;
     this.#options = {
       clock: agent.clock,
       cacheDirectory: root && join(root, '.restic-cache'),
       start: this.startAsRoot,
       wrapper: contained && asAgentUser(node.dataDirectory),
+      connect: userLink && ((access) => RelayedConnection.open(access, userLink)),
     };
   }
 
@@ -53,6 +57,8 @@ export class NodeRestic {
   }
 
   async #find(): Promise<string> {
+    const userLink = this.node.machine?.userLink;
+    if (userLink) return provideRestic(userLink, this.node.dataDirectory);
     const found = await findRestic();
     if ('path' in found) return found.path;
     const reason = `on node ${this.agent.nodeName}, ${found.reason}`;

@@ -13,6 +13,7 @@ import type { DockerAddress } from '../../../node-agent/containers/docker-addres
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { BackOff } from '../../../schemas/back-off.js';
+import { features } from '../../features.js';
 import { TEST_SIGNAL, writeDataPathState } from '../data-path-file.js';
 import { openMachineLogins } from '../machine-logins.js';
 import type { Machine, MachineDependencies } from '../machine.js';
@@ -126,6 +127,8 @@ class ContainerNode {
     link.handle('logins', openMachineLogins(deps));
     link.handle('open-server', (server: RelayedServer) => this.#openServer(server));
     streams.handle('server', (port: number) => dialAsStream(LOOPBACK, port));
+    for (const feature of features)
+      feature.serveContainerNode?.({ ...deps, link, streams, nodeName: this.options.name });
     try {
       await link.call('start', this.#startMessage());
       return this.#session;

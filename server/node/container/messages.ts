@@ -5,6 +5,8 @@ import type { LogCursors, LogPiece } from './log-mirror.js';
 
 /** Where the container has the engine's socket. */
 export const ENGINE_SOCKET = '/engine.sock';
+/** Where the container has the node's volume. */
+export const VOLUME_MOUNT = '/volume';
 /** Where the container has Troupe's files. */
 export const INSTALLATION = '/opt/troupe';
 
@@ -36,5 +38,5 @@ export interface RelayedServer {
   readonly port: number;
 }
 
-/** The output of a command other than the agent, once it has succeeded. */
+/** Ends the output of a command other than the agent, once it has succeeded. */
 export const DONE = 'done\n';

@@ -13,7 +13,7 @@ import { removeForcibly } from '../../../node-agent/containers/docker/remove.js'
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Progress } from '../../process/progress.js';
 import { nodeContainerName } from './container-record.js';
-import { ENGINE_SOCKET } from './messages.js';
+import { ENGINE_SOCKET, VOLUME_MOUNT } from './messages.js';
 import { packNodeFiles } from './node-files.js';
 import { ensureNodeImage, NODE_IMAGE, removeOtherNodeImages } from './node-image.js';
 
@@ -127,7 +127,7 @@ export class NodeContainers {
       // The engine's directories are mounted from inside, because Docker Desktop translates the paths of bind mounts.
       Mounts: [
         { Type: 'bind' as const, Source: socket, Target: ENGINE_SOCKET },
-        { Type: 'volume' as const, Source: this.name, Target: '/volume' },
+        { Type: 'volume' as const, Source: this.name, Target: VOLUME_MOUNT },
       ],
     };
     const Env = [`DOCKER_HOST=unix://${ENGINE_SOCKET}`, 'MALLOC_ARENA_MAX=2'];

@@ -63,10 +63,12 @@ async function printLines(input: PassThrough, progress: Pick<Progress, 'print'>)
   return error;
 }
 
-/** Runs a command to its end. Throws its error. */
-export async function runNodeProcess(...args: Parameters<typeof startNodeProcess>): Promise<void> {
+/** Runs a command to its end, and returns its output. Throws its error. */
+export async function runNodeProcess(...args: Parameters<typeof startNodeProcess>): Promise<string> {
   const { connection, ended } = await startNodeProcess(...args);
-  const [error, output] = await Promise.all([ended, connection.toArray()]);
-  if (error !== undefined || Buffer.concat(output).toString() !== DONE)
+  const [error, chunks] = await Promise.all([ended, connection.toArray()]);
+  const output = Buffer.concat(chunks).toString();
+  if (error !== undefined || !output.endsWith(DONE))
     throw new Error(error ?? "the process in the node's container exited unexpectedly");
+  return output.slice(0, -DONE.length);
 }

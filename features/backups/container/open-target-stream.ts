@@ -1,0 +1,53 @@
+/** In `troupe up`: connects the container's restic to a target as the user's machine sees it. */
+import { createServer } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { createStreamPair } from '../../../bus/memory-stream.js';
+import type { BusStream } from '../../../bus/stream.js';
+import { toDuplex } from '../../../bus/stream-duplex.js';
+import type { Random } from '../../../runtime/process/random.js';
+import { streamChannel } from '../../../schemas/messages/node-link.js';
+import { dialAsStream } from '../../../server/node/container/socket-stream.js';
+import { assertMounted } from '../restic/restic.js';
+import { startChild } from '../restic/start-process.js';
+import { locationOf, validateTarget } from '../restic/target.js';
+import { TargetConnection } from '../restic/target-connection.js';
+import { parseLoopbackTarget, type TargetAddress } from './messages.js';
+import { RestDirectory } from './rest-directory.js';
+
+/** The stream carries restic's REST protocol for a directory, SFTP, or TCP to an S3 server. Throws one line. */
+export async function openTargetStream(address: TargetAddress, random: Random): Promise<BusStream> {
+  const kind = validateTarget(address);
+  if (kind === 's3') {
+    const server = parseLoopbackTarget(address.target);
+    if (!server) throw new Error('only an S3 server on the loopback address is relayed');
+    return dialAsStream(server.host, server.port);
+  }
+  const [near, far] = createStreamPair();
+  const connection = toDuplex(near, streamChannel.data).on('error', () => {});
+  if (kind === 'directory') await serveDirectory(address, connection, random);
+  else await runSsh(address, connection, near.closed);
+  return far;
+}
+
+/** Only an existing backup target is served, so the container reaches no other files of the user. */
+async function serveDirectory(address: TargetAddress, connection: Duplex, random: Random): Promise<void> {
+  await assertMounted(address.target);
+  const directory = new RestDirectory(locationOf(address), random);
+  createServer((request, response) => void directory.answer(request, response)).emit('connection', connection);
+}
+
+async function runSsh(address: TargetAddress, connection: Duplex, closed: Promise<unknown>): Promise<void> {
+  const { target } = address;
+  const [, url, userAndHost] = /^sftp:(?:(\/\/[^/]+)\/|([^:]+):)/.exec(target)!;
+  const credentials = new TargetConnection({ ...address, password: '' });
+  const command = ['ssh', ...credentials.sshFlags, '-s', '--', userAndHost ?? `ssh:${url}`, 'sftp'];
+  const ssh = await startChild(command, credentials.env).catch((error: Error) => {
+    credentials.close();
+    throw error;
+  });
+  ssh.stderr.resume();
+  connection.pipe(ssh.stdin);
+  ssh.stdout.pipe(connection);
+  void ssh.exited.then(() => credentials.close());
+  void closed.then(() => ssh.kill('SIGKILL'));
+}
