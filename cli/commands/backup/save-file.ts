@@ -31,7 +31,7 @@ const UNSAVED = /^--(config|data|(no-)?detach|demo|yes|kubeconfig-merge|runtime|
 const OF_SHARED_STORE = /^--(store|store-ca-file|bus|allow-chaos)$/;
 
 /** The commands that other backup tools have. */
-const GUESSED = ['create', 'delete', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
+const GUESSED = ['create', 'get', 'help', 'ls', 'restore', 'run', 'snapshots', 'start', 'status', 'stop'];
 
 /** A mistyped command would write all secrets to a file. Scripts may rely on such a name, so they only get a warning. */
 export function checkFileName(name: string, commands: readonly string[], refuses = isInteractive()): void {

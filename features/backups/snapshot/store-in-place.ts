@@ -5,10 +5,10 @@
  */
 import type { SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
 import type { JobContext } from '../node/job-context.js';
-import type { BackupOptions, Restic } from '../restic/restic.js';
+import type { Restic } from '../restic/restic.js';
 import type { PendingBaseline } from './baselines.js';
 import { startCopier } from './scripts.js';
-import { mayBeCausedByParent } from './store-copy.js';
+import { mayBeCausedByParent, type TaggedOptions } from './store-copy.js';
 
 /** A baseline's evidence is the first and last second of the change times that prove nothing. */
 const NO_SECONDS = '1 0';
@@ -18,7 +18,7 @@ export async function storeInPlace(
   restic: Restic,
   path: string,
   baseline: PendingBaseline,
-  options: BackupOptions,
+  options: TaggedOptions,
 ): Promise<SnapshotResult> {
   const surveyor = await startCopier(context.disk().startDetached, '', [path]);
   const stop = () => void surveyor.kill();
@@ -48,7 +48,7 @@ async function storeChanges(
   restic: Restic,
   path: string,
   parent: string,
-  options: BackupOptions,
+  options: TaggedOptions,
 ): Promise<SnapshotResult | undefined> {
   try {
     return await restic.backUpDirectory(path, { ...options, flags: [...(options.flags ?? []), `--parent=${parent}`] });
