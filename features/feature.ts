@@ -121,6 +121,8 @@ export interface NodeContext extends Pick<ProcessContext, 'dataDirectory' | 'log
     readonly startAsRoot?: StartAsRoot | undefined;
     /** Set in the node's container: the connection to `troupe up`. */
     readonly userLink?: NodeContainerLink | undefined;
+    /** For an agent in a container: where it sees the root directory of host paths. */
+    readonly hostRoot?: string | undefined;
   };
 }
 

@@ -97,6 +97,7 @@ export async function startRealMachine(
       usesSystemLogs: nodeRuntime.usesSystemLogs,
       startAsRoot: nodeRuntime.startAsRoot,
       userLink: inContainer?.userLink,
+      hostRoot: inContainer?.hostRoot,
       mayInstall: edgeFlags.yes === true,
       reportDamage: damage.report,
     },

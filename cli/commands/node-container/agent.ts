@@ -57,7 +57,7 @@ export async function runAgent(link: Link, opening: Promise<EngineMachine>, onPo
 
 async function startAgent(
   { choice, context, isIngressProxyOff, hasPodsApi, clientHost }: NodeStart,
-  { dataDirectory, hostNetwork, asRoot }: EngineMachine,
+  { dataDirectory, hostNetwork, asRoot, hostRoot }: EngineMachine,
   link: Link,
   streams: LinkStreams,
 ): Promise<Machine> {
@@ -81,6 +81,7 @@ async function startAgent(
     inContainer: {
       hostNetwork,
       asRoot,
+      hostRoot,
       logins,
       userLink: { link, streams },
       annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost },

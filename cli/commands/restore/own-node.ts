@@ -1,14 +1,21 @@
-/** The node of a running `troupe up` cluster, which may be in a container on another machine. */
+/** This machine's node in a running cluster. That of `troupe up` may be in a container on another machine. */
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { claimedVolumes } from '../../../node-agent/volumes/volume-directories.js';
+import { nodesOf } from '../../../schemas/fleet/machine-record.js';
 import { readContainerRecord } from '../../../server/node/container/container-record.js';
 import { machineName } from '../../../server/node/machine.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 
 const loadInspection = () => import('../../../server/node/container/inspect-node.js');
 
-export async function findOwnNodeName(data: string): Promise<string> {
+export async function findOwnNodeName({ data, fleet }: LocalCluster): Promise<string> {
+  if (fleet) {
+    const directory = new FleetDirectory(fleet);
+    return nodesOf(directory.readMachines().find(({ name }) => name === directory.read().machine)!)[0]!;
+  }
   if (runningCluster(data)?.runtime === 'simulated') return 'node-1';
   const container = readContainerRecord(data);
   return machineName(container && (await (await loadInspection()).findEngineName(container)));

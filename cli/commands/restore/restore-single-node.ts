@@ -118,7 +118,7 @@ export async function startRestored(data: string): Promise<void> {
       );
   }
   if (!runsContainers(runningCluster(data)?.runtime)) return;
-  const own = await findOwnNodeName(data);
+  const own = await findOwnNodeName({ data });
   await withOwnClient({ data }, async (client) => {
     for (const { metadata } of await listAll(client, NODES))
       if (metadata.name !== own) await removeNode(client, metadata.name);

@@ -5,18 +5,16 @@ import type { ClusterClient } from '../../../client/cluster-client.js';
 import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import { requirePolicy } from '../../../features/backups/cluster/stored-policy.js';
 import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
-import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { nameOf } from '../../../node-agent/volumes/directory-names.js';
 import { hasEnded } from '../../../schemas/backups/backup.js';
 import { BACKUP_API_VERSION } from '../../../schemas/backups/backup-policy.js';
 import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
-import { nodesOf } from '../../../schemas/fleet/machine-record.js';
 import type { KubeObject, PersistentVolume, Pod } from '../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { listAll } from '../backup/own-cluster.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
-import { findOwnNodeName, listOwnVolumes } from './own-node.js';
+import { listOwnVolumes } from './own-node.js';
 import { lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
 
@@ -27,23 +25,19 @@ const POLL_MS = 1_000;
 const OWN_NODE_MS = 300_000;
 
 export class VolumeRecovery {
-  #node = '';
-
   constructor(
     private readonly client: ClusterClient,
     private readonly cluster: LocalCluster,
-  ) {
-    const fleet = cluster.fleet && new FleetDirectory(cluster.fleet);
-    if (fleet) this.#node = nodesOf(fleet.readMachines().find(({ name }) => name === fleet.read().machine)!)[0]!;
-  }
+    /** This machine's node. */
+    readonly node: string,
+  ) {}
 
   /** Without `waitMs`, workers are left alone. Returns one line for each claim that stays down. */
   async run(waitMs: number | undefined): Promise<string[]> {
     const { client, cluster } = this;
-    if (!cluster.fleet) this.#node = await findOwnNodeName(cluster.data);
     const startMs = performance.now();
-    if ((await awaitNodes(client, [this.#node], startMs + OWN_NODE_MS)).length > 0)
-      throw new Error(`node ${this.#node} is not ready: see \`troupe problems\`, and repeat this command`);
+    if ((await awaitNodes(client, [this.node], startMs + OWN_NODE_MS)).length > 0)
+      throw new Error(`node ${this.node} is not ready: see \`troupe problems\`, and repeat this command`);
     const { volumes, awaited } = readJournal(cluster)!;
     if (!volumes) await retryRequests(() => this.#begin());
     await this.#restore(waitMs === undefined);
@@ -66,9 +60,9 @@ export class VolumeRecovery {
   async #begin(): Promise<void> {
     const { client, cluster } = this;
     const { replaced } = readJournal(cluster)!;
-    for (const name of replaced) if (name !== this.#node) await removeNode(client, name);
+    for (const name of replaced) if (name !== this.node) await removeNode(client, name);
     // On a machine with the old name, these pods would wait forever for volumes that no backup has.
-    for (const { metadata, spec } of await this.#list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName%3D${this.#node}`))
+    for (const { metadata, spec } of await this.#list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName%3D${this.node}`))
       if (spec.volumes?.some(({ ephemeral }) => ephemeral) && metadata.creationTimestamp <= readJournal(cluster)!.made)
         await client.json('DELETE', `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`);
     const all = await this.#list<PersistentVolume>(VOLUMES);
@@ -79,7 +73,7 @@ export class VolumeRecovery {
     await this.#follow([]);
     const created: string[] = [];
     for (const { namespace, claims } of (await this.#plan(skipsWorkers)).transfers) {
-      const spec = { action: 'Restore', claims, node: this.#node, onlyIfLost: true };
+      const spec = { action: 'Restore', claims, node: this.node, onlyIfLost: true };
       const body = { apiVersion: BACKUP_API_VERSION, kind: 'VolumeTransfer', metadata: { generateName: PREFIX }, spec };
       await this.client.json<KubeObject>('POST', `${API}/namespaces/${namespace}/volumetransfers`, { body }).then(
         ({ metadata }) => created.push(metadata.uid),
@@ -115,14 +109,14 @@ export class VolumeRecovery {
       records: await this.#list(`${API}/volumebackups`),
       targetId: (await retryRequests(() => requirePolicy(this.client))).spec.targetId,
       backedUp,
-      mayHave: (node, directory) => (node === this.#node ? own.includes(nameOf(directory)) : spared.has(node)),
+      mayHave: (node, directory) => (node === this.node ? own.includes(nameOf(directory)) : spared.has(node)),
     });
   }
 
   #describe({ transfers, down }: RecoveryPlan): string[] {
     const flags = this.cluster.fleet ? [] : dataFlag(this.cluster.data);
     const restore = (...args: string[]) =>
-      `\`${commandLine('volume', ['restore', ...args, '--node', this.#node, ...flags])}\``;
+      `\`${commandLine('volume', ['restore', ...args, '--node', this.node, ...flags])}\``;
     const failed = transfers.flatMap(({ namespace, claims }) => claims.map(({ name }) => `${namespace}/${name}`));
     return [
       ...failed.map(

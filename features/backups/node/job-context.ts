@@ -24,6 +24,8 @@ export interface JobDisk {
 export interface JobContext {
   readonly agent: AgentView;
   readonly dataDirectory: string;
+  /** For an agent in a container: where it sees the root directory of host paths. */
+  readonly hostRoot?: string | undefined;
   readonly baselines: Baselines;
   /** Throws one line on a simulated node. */
   disk(): JobDisk;

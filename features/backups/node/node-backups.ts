@@ -7,6 +7,7 @@ import { BadRequestError } from '../../../schemas/errors.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
 import type { NodeContext } from '../../feature.js';
 import { Baselines } from '../snapshot/baselines.js';
+import { inspectHostPaths } from '../snapshot/host-paths.js';
 import { Staging } from '../snapshot/staging.js';
 import { takeSnapshots } from '../snapshot/take-snapshots.js';
 import { clusterJobs } from './cluster-jobs.js';
@@ -30,6 +31,7 @@ export class NodeBackups {
   readonly #handlers: { readonly [K in JobKind]?: JobHandler<K> } = {
     fetch: (step, context) => this.#transfers.fetch(step, (name) => downloadVolume(step.snapshot, name, context)),
     snapshot: takeSnapshots,
+    inspectHostPaths,
     hold: (step) => this.#transfers.hold(step),
     install: (step) => this.#transfers.install(step),
     ...clusterJobs,
@@ -76,6 +78,7 @@ export class NodeBackups {
       ...control,
       agent: this.agent,
       dataDirectory: this.node.dataDirectory,
+      hostRoot: this.node.machine?.hostRoot,
       baselines: this.#baselines,
       disk: () => this.#jobDisk(),
       openRestic: (access, options) => this.#restic.open(access, { ...control, ...options }),

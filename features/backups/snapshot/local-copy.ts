@@ -89,7 +89,7 @@ class CopyAttempt {
     const space = await SpareSpace.of(this.#staging.path, this.context.agent);
     const lists = new FileLists(this.#staging.path);
     if (this.options.pauseLimitMs !== undefined) await lists.provide(this.volumes.map(this.options.knownFilesOf));
-    const paths = this.volumes.map(({ path }) => path);
+    const paths = this.volumes.map(({ path, copierArgument }) => copierArgument ?? path);
     const copier = await startCopier(this.#staging.start, this.#staging.path, paths);
     this.#signal.addEventListener('abort', () => void copier.kill(), { once: true });
     try {
@@ -121,8 +121,8 @@ class CopyAttempt {
 
   #describe(lists: FileLists, storedCounts: readonly number[]): Promise<CopiedVolume[]> {
     return Promise.all(
-      this.volumes.map(async ({ path }, index) => ({
-        path: join(this.#staging.path, basename(path)),
+      this.volumes.map(async ({ path, copyName = basename(path) }, index) => ({
+        path: join(this.#staging.path, copyName),
         storedCount: storedCounts[index]!,
         files: this.options.pauseLimitMs === undefined ? undefined : await lists.collect(index),
       })),

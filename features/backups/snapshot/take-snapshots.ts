@@ -6,6 +6,7 @@ import type { JobContext, JobHandler } from '../node/job-context.js';
 import type { PendingBaseline } from './baselines.js';
 import { findDumpCommand } from './dump-command.js';
 import { withDumpOutput } from './dump-output.js';
+import { locateHostPath } from './host-paths.js';
 import { type CopyOptions, withLocalCopy } from './local-copy.js';
 import type { LocalVolume } from './pause-pods.js';
 import { withoutSymlinks } from './scripts.js';
@@ -26,8 +27,7 @@ class SnapshotJob {
 
   async run(): Promise<SnapshotResult[]> {
     const { request, context } = this;
-    const volumes = request.volumes.map((volume) => ({ ...volume, path: context.disk().pathOf(volume) }));
-    for (const volume of volumes) await requireDirectory(volume);
+    const volumes = await Promise.all(request.volumes.map((volume) => this.#locate(volume)));
     // No pod is paused for a backup that cannot be stored, but the copy can begin.
     const ready = this.#ensureRepositories(volumes);
     const paused = volumes.filter(({ method }) => method === 'Pause');
@@ -41,6 +41,13 @@ class SnapshotJob {
         throw new Error(`this agent lacks the backup method ${volume.method}: upgrade it`);
     }
     return volumes.map((volume) => this.#results.get(volume)!);
+  }
+
+  async #locate(requested: SnapshotRequest['volumes'][number]): Promise<Volume> {
+    if (requested.hostPath) return locateHostPath(requested, requested.hostPath, this.context);
+    const volume = { ...requested, path: this.context.disk().pathOf(requested) };
+    await requireDirectory(volume);
+    return volume;
   }
 
   async #ensureRepositories(volumes: readonly Volume[]): Promise<void> {
@@ -79,13 +86,15 @@ class SnapshotJob {
 
   /** restic would follow a symlink that replaces a directory. If no mount can prevent that, restic reads a copy. */
   async #storeLive(volume: Volume): Promise<void> {
+    const storeThroughCopy = () => this.#storeCopies([volume], { pauseLimitMs: undefined, ready: Promise.resolve() });
+    if (volume.hostPath) return storeThroughCopy();
     const prefix = withoutSymlinks(volume.path);
     try {
       await runShell(this.context.disk().startDetached, 'protect the volume', '"$@" true', prefix);
     } catch (error) {
       const details = { volume: volume.volume, cause: (error as Error).message };
       this.context.agent.logger.info(details, 'backing up a live volume through a local copy');
-      return this.#storeCopies([volume], { pauseLimitMs: undefined, ready: Promise.resolve() });
+      return storeThroughCopy();
     }
     const restic = await this.context.openRestic(volume.access);
     const options = { ...this.#options, prefix, allowsVanishedFiles: true };

@@ -93,6 +93,7 @@ export class SimBackupNodes {
       return { id, bytes: 1 };
     };
     return {
+      inspectHostPaths: async ({ paths }) => paths.map(() => ({ kind: 'missing' })),
       identify: async () => ({ installation: this.installation, readsOrder: true }),
       inspectTarget: async (_, signal) => {
         await transmit(signal);

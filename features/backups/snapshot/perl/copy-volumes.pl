@@ -17,6 +17,8 @@
 #   survey FROM TO   Flushes. Answers `unproven` if a change time proves nothing, or is between these seconds.
 #   now              Answers with the seconds before and after all timestamps that the present can give out.
 #
+# A host path's argument has several lines: NAME, the machine's root directory, the path, and directories to leave out.
+#
 # Each access names one entry of the working directory and follows no symlink, so nothing outside a volume is read.
 use Errno qw(ENOENT ENOTDIR ELOOP EINVAL ENXIO ENODATA EOPNOTSUPP);
 use Fcntl qw(:DEFAULT :mode O_DIRECTORY O_NOFOLLOW);
@@ -43,6 +45,8 @@ my (%stamps, %copied, %is_captured, %links);
 my (@known, @stored_counts, $has_lookalike);
 # The current entry. $stamp, $mtime and $size are packed.
 my ($name, $inode, $mode, $uid, $gid, $blocks, $stamp, $mtime, $major, $minor, $device, $size, $path, $volume_index);
+# In a host path: the directories to leave out, and while the top entry is the current one, the name of its copy.
+my (%excluded, $alias);
 
 sub fail { die "failed to $_[0] \"" . ($name =~ s/[^ -~]/?/gr) . "\": $!\n" }
 sub fail_unless_gone { grep { $! == $_ } ENOENT, ENOTDIR, ELOOP or fail('read'); return }
@@ -61,6 +65,7 @@ sub visit {
   my $own_path = $path = "$above/$name";
   if (!S_ISDIR($mode)) { $enter->(); return }
   sysopen(my $handle, $name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) or return fail_unless_gone();
+  return if %excluded && is_excluded($handle);
   opendir(my $directory, '/proc/self/fd/' . fileno $handle) or return fail_unless_gone();
   close $handle;
   $enter->();
@@ -76,10 +81,36 @@ sub visit {
   1;
 }
 
+# A node in a container does not know the path of Troupe's data directory, but its files give it away.
+sub is_excluded { $excluded{ join '-', (stat $_[0])[0, 1] } || lstat "$name/admin.kubeconfig" && lstat "$name/cluster-id" }
+
+# Follows a symlink only in the machine's root directory, where no container's mount reaches.
+sub walk_host_path {
+  my ($argument, $enter, $leave) = @_;
+  ($alias, my ($root, $host_path, @left_out)) = split /\n/, $argument;
+  my ($flags, $is_found, undef, @names) = (O_RDONLY | O_DIRECTORY, 0, split m{/}, $host_path);
+  %excluded = map { join('-', (stat)[0, 1]) => 1 } @left_out;
+  chdir "$root/" or die "failed to enter the root directory: $!\n";
+  while ($name = shift @names, @names) {
+    my $handle;
+    sysopen($handle, $name, $flags) and chdir $handle or fail('enter');
+    $flags |= O_NOFOLLOW;
+  }
+  opendir(my $parent, '.') or fail('find');
+  visit($parent, '', 0, sub {
+    $is_found ||= S_ISDIR($mode) || S_ISREG($mode) or return;
+    $enter->();
+    undef $alias;
+  }, $leave);
+  $is_found or die "$host_path is missing, a symbolic link, or Troupe's own directory\n";
+  %excluded = ();
+}
+
 sub walk {
   $entries = 0;
   for my $index (0 .. $#volumes) {
     my $volume = $volumes[$volume_index = $index];
+    if ($volume !~ m{^/}) { walk_host_path($volume, @_); next }
     (my $above, $name) = $volume =~ m{^(.*/)(.+)$}s;
     opendir(my $parent, $above) or fail('find');
     chdir $parent and visit($parent, '', 0, @_) or die "the volume's directory $volume is missing\n";
@@ -227,7 +258,7 @@ sub capture {
     my $target = S_ISLNK($mode) ? readlink($name) // return $! == EINVAL || fail_unless_gone() : '';
     return if S_ISREG($mode) && !capture_content($listed[$volume_index]);
     my $number = $major << 8 | $minor & 0xff | $minor >> 8 << 20;
-    my @fields = ($name, $inode, $mode, $uid, $gid, $mtime, $size, $number, $target);
+    my @fields = ($alias // $name, $inode, $mode, $uid, $gid, $mtime, $size, $number, $target);
     print $list pack 'N/a', pack '(N/a)*', @fields, read_attributes();
   }, sub { print $list pack 'N', 0 });
   close $_ or fail('list') for $list, grep { $_ } @listed;
