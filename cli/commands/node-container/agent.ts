@@ -78,7 +78,14 @@ async function startAgent(
     ingressProxy: { host: '127.0.0.1', isOff: isIngressProxyOff },
     openPort: (_node, address) => relay('kubelet', address),
     openPodsApi: hasPodsApi ? (address) => relay('api', address) : undefined,
-    inContainer: { hostNetwork, asRoot, hostRoot, logins, annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost } },
+    inContainer: {
+      hostNetwork,
+      asRoot,
+      hostRoot,
+      logins,
+      userLink: { link, streams },
+      annotations: { [ENGINE_CLIENT_ANNOTATION]: clientHost },
+    },
   });
 }
 

@@ -35,6 +35,7 @@ import { readSource } from '../backup/read-inventory.js';
 import { checkContents, describeContents } from './backup-contents.js';
 import { beginRecovery } from './begin-recovery.js';
 import { type HostPathOptions, HostPathRestorer } from './host-paths/host-path-restorer.js';
+import { findOwnNodeName } from './own-node.js';
 import { type RecoveryJournal, readJournal, updateJournal } from './recovery-journal.js';
 import { type RestoreFileOptions, restoreFile } from './restore-file.js';
 import { VolumeRecovery } from './volume-recovery.js';
@@ -75,7 +76,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
       await retryRequests(() =>
         patchPolicy(client, { suspend: true, target: access.target }).then(() => writeSecret(client, access)),
       );
-    const volumes = new VolumeRecovery(client, cluster);
+    const volumes = new VolumeRecovery(client, cluster, await findOwnNodeName(cluster));
     const claims = await volumes.run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
     const shortfalls = await workloads.finish(client, volumes.node);
     const { time, siteNodes, awaited } = readJournal(cluster)!;

@@ -6,6 +6,8 @@ import type { PendingBaseline } from './baselines.js';
 import type { CopiedVolume } from './local-copy.js';
 import { DisturbedError } from './pause-pods.js';
 
+export type TaggedOptions = BackupOptions & { readonly tag: string };
+
 /** Whether a backup may have failed because its parent snapshot is gone or damaged. */
 export const mayBeCausedByParent = (error: unknown): error is ResticError =>
   error instanceof ResticError && ['incomplete', 'damaged', 'other'].includes(error.reason);
@@ -15,7 +17,7 @@ export async function storeCopy(
   restic: Restic,
   copy: CopiedVolume,
   baseline: PendingBaseline | undefined,
-  options: BackupOptions,
+  options: TaggedOptions,
 ): Promise<SnapshotResult> {
   const readsAll = copy.storedCount === 0;
   const result = readsAll
@@ -29,7 +31,7 @@ async function storeChanges(
   restic: Restic,
   { path, storedCount }: CopiedVolume,
   parent: string,
-  options: BackupOptions,
+  options: TaggedOptions,
 ): Promise<SnapshotResult> {
   // Each copy has new inodes and change times, so restic can compare only sizes and modification times.
   const flags = [...(options.flags ?? []), `--parent=${parent}`, '--ignore-inode', '--no-scan'];
