@@ -26,7 +26,7 @@ class SnapshotJob {
   ) {}
 
   async run(): Promise<SnapshotResult[]> {
-    const { request, context } = this;
+    const { request } = this;
     const volumes = await Promise.all(request.volumes.map((volume) => this.#locate(volume)));
     // No pod is paused for a backup that cannot be stored, but the copy can begin.
     const ready = this.#ensureRepositories(volumes);
