@@ -96,6 +96,8 @@ export async function startRealMachine(
     machine: {
       usesSystemLogs: nodeRuntime.usesSystemLogs,
       startAsRoot: nodeRuntime.startAsRoot,
+      userLink: inContainer?.userLink,
+      hostRoot: inContainer?.hostRoot,
       mayInstall: edgeFlags.yes === true,
       reportDamage: damage.report,
     },

@@ -10,8 +10,9 @@ import { BACKUP_GROUP } from '../../../schemas/backups/backup-policy.js';
 import { effectiveKeep } from '../../../schemas/backups/held-retention.js';
 import { STORED_ONLY } from '../../../schemas/custom/crd-bundles.js';
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
+import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { KubeObject, PersistentVolume } from '../../../schemas/meta/object.js';
 import { features } from '../../../server/features.js';
 import { isContent, isSettled } from './namespace/restored-objects.js';
 import { listAll, listPaged } from './own-cluster.js';
@@ -40,6 +41,8 @@ export async function exportNamespaces(client: ClusterClient, directory: string)
       unlisted.push(nameOf(type));
     }
   const isInstalled = types.some(({ type }) => type.group === BACKUP_GROUP);
+  const all = await listAll<PersistentVolume>(client, '/api/v1/persistentvolumes');
+  const volumes = all.filter((one) => one.status?.phase === 'Released' || !directoryOfVolume(one));
   const policy = isInstalled ? await requirePolicy(client) : undefined;
   const details = Array.from(namespaces, ([name, namespace]) => ({
     name,
@@ -48,7 +51,7 @@ export async function exportNamespaces(client: ClusterClient, directory: string)
     isRestorable: isSettled(namespace) && filled.has(name),
   }));
   const retention = policy && { keep: policy.spec.keep, heldKeep: effectiveKeep(policy) };
-  return { namespaces: [...namespaces.keys()], unlisted, ...retention, details };
+  return { namespaces: [...namespaces.keys()], unlisted, ...retention, details, volumes };
 }
 
 const nameOf = ({ plural, group }: ResourceType): string => `${plural}.${group}`;

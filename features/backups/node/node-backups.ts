@@ -6,6 +6,8 @@ import type { VolumeDisk } from '../../../node-agent/volumes/pod-volumes.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';
 import type { NodeContext } from '../../feature.js';
+import { Baselines } from '../snapshot/baselines.js';
+import { inspectHostPaths } from '../snapshot/host-paths.js';
 import { Staging } from '../snapshot/staging.js';
 import { takeSnapshots } from '../snapshot/take-snapshots.js';
 import { clusterJobs } from './cluster-jobs.js';
@@ -21,6 +23,7 @@ export class NodeBackups {
   /** Resolves with the local copies that the last agent left, once their pods run again. */
   readonly thawed: Promise<readonly Staging[]>;
   readonly #restic: NodeRestic;
+  readonly #baselines: Baselines;
   /** Jobs start only after this recovery or cleanup. */
   #ready: Promise<void>;
   #steps: TransferSteps | undefined;
@@ -28,6 +31,7 @@ export class NodeBackups {
   readonly #handlers: { readonly [K in JobKind]?: JobHandler<K> } = {
     fetch: (step, context) => this.#transfers.fetch(step, (name) => downloadVolume(step.snapshot, name, context)),
     snapshot: takeSnapshots,
+    inspectHostPaths,
     hold: (step) => this.#transfers.hold(step),
     install: (step) => this.#transfers.install(step),
     ...clusterJobs,
@@ -41,6 +45,7 @@ export class NodeBackups {
   ) {
     this.jobs = new JobTable(agent.clock, (job, control) => this.#run(job, control));
     this.#restic = new NodeRestic(node, agent);
+    this.#baselines = new Baselines(agent.clock);
     this.thawed = agent.volumes.builtIn ? this.#thaw() : Promise.resolve([]);
     this.#ready = agent.volumes.builtIn ? this.#recover() : Promise.resolve();
   }
@@ -73,6 +78,8 @@ export class NodeBackups {
       ...control,
       agent: this.agent,
       dataDirectory: this.node.dataDirectory,
+      hostRoot: this.node.machine?.hostRoot,
+      baselines: this.#baselines,
       disk: () => this.#jobDisk(),
       openRestic: (access, options) => this.#restic.open(access, { ...control, ...options }),
     };

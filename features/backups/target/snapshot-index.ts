@@ -1,6 +1,7 @@
 /** The files of a cluster snapshot, and what its index says about namespaces. */
 import type { NamespaceIdentity, Retention } from '../../../schemas/backups/backup-policy.js';
 import type { Restic } from '../restic/restic.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 
 /** The names in a snapshot, beside the manifests directory. Each namespace has a file with one object in each line. */
 export const LAYOUT = { root: 'cluster', backup: 'backup', index: 'index.json', namespaces: 'namespaces' } as const;
@@ -17,6 +18,8 @@ export interface SnapshotIndex {
   readonly namespaces: readonly string[];
   /** The types that the namespaces' files may lack. The backup file has them. */
   readonly unlisted: readonly string[];
+  /** The PersistentVolumes that are Released or not built in. Absent in the snapshots of release 0.2.0. */
+  readonly volumes?: readonly KubeObject[];
   /** The policy's retention at that time. */
   readonly keep?: Retention | undefined;
   /** The retention in effect, which may have been longer. Release 0.2.0 wrote neither this nor the following. */
