@@ -49,7 +49,7 @@ export const applicationChecks: readonly Check[] = [
   {
     name: 'backup-methods',
     about:
-      'Through a real S3 server, PostgreSQL, SQLite and a writer that uses `mmap` restore correctly ten times (`TROUPE_BACKUP_ROUNDS`), and a live copy of PostgreSQL does not (`consistency`). Each method on `docker` and `containerd`, also with `-v2` for cgroup v2, and as `non-root`. Memory, pause and speed with 5 GB (`many-files`, which needs 30 GB of disk) and a `large-database`',
+      'Through a real S3 server, PostgreSQL, SQLite and a writer that uses `mmap` restore correctly ten times (`TROUPE_BACKUP_ROUNDS`), and a live copy of PostgreSQL does not (`consistency`). Each method on `docker` and `containerd`, also with `-v2` for cgroup v2, and as `non-root`. Memory, pause and speed with 5 GB (`many-files`, which needs 30 GB of disk) and a `large-database`. The CPU time of a `second-backup`',
     run: ['test/backups/methods/main.ts'],
     programs: ['kubectl', 'postgresql'],
     needs: ['root', 'dockerd', 'micromamba'],
@@ -58,15 +58,26 @@ export const applicationChecks: readonly Check[] = [
     short: { minutes: 2, args: ['consistency'], env: { TROUPE_BACKUP_ROUNDS: '1' } },
   },
   {
+    name: 'backup-forms',
+    about:
+      'Backup, volume restore and disaster recovery of a node in a `container` with a directory, S3 and SFTP, and of `troupe up` with a `shared-store`',
+    run: ['test/backups/forms/main.ts'],
+    programs: ['kubectl', 'nats-server', 'redis-server', 'restic', 'weed', 'sshd'],
+    needs: ['root', 'Debian', 'dockerd', 'micromamba'],
+    covers: ['features/backups/container', 'fleet/backup', 'server/node/container'],
+    minutes: 10,
+    short: { minutes: 2, args: ['shared-store'] },
+  },
+  {
     name: 'backup-targets',
     about:
-      'The real restic with a directory, S3 and SFTP, and with a wrong password, a full disk, a damaged repository and an unreachable bucket. Also an agent without root',
-    run: tests('--timeout=10m', 'test/backups/targets.test.ts', 'test/backups/without-root.test.ts'),
+      'The real restic with a directory, S3 and SFTP, and with a wrong password, a full disk, a damaged repository and an unreachable bucket. Also an agent without root, and backups that skip unchanged files',
+    run: tests('--timeout=10m', 'test/backups/targets.test.ts', 'test/backups/without-root.test.ts', 'test/backups/incremental.test.ts'),
     env: { TROUPE_TEST_BACKUPS: '1' },
     programs: ['restic', 'weed', 'sshd'],
     needs: ['root', 'Debian', 'micromamba'],
     partsNeed: ['Docker'],
-    covers: ['features/backups/node', 'features/backups/restic'],
+    covers: ['features/backups/node', 'features/backups/restic', 'features/backups/snapshot'],
     minutes: 5,
     short: { minutes: 1, args: ['--match=files return*'] },
   },
