@@ -19,6 +19,7 @@ import { defaultIngressClass } from './plugins/default-ingress-class.js';
 import { defaultPriorityClass } from './plugins/default-priority-class.js';
 import { defaultStorageClass } from './plugins/default-storage-class.js';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.js';
+import { claimDeletionCause } from './plugins/claim-deletion-cause.js';
 import { claimStatusPermissions } from './plugins/claim-status-permissions.js';
 import { olderAgentCheck } from './plugins/older-agent-check.js';
 import { deviceAdminAccess } from './plugins/device-admin-access.js';
@@ -130,6 +131,7 @@ export function defaultPlugins(
     ...external((manifests) => validatingAdmissionWebhook({ caches, lookup, kinds, authorizer, manifests }, webhooks)),
     serviceAllocation(caches, random),
     disruptionBudgets(caches, clock),
+    claimDeletionCause(lookup),
     enforced(resourceQuotaPlugin(caches, asks, choice?.limitedResources)),
   ];
   return choice?.arrange(all, { lookup, kinds, clock, authorizer }) ?? all;

@@ -13,7 +13,7 @@ import { findQueryRoute } from './access/query-permissions.js';
 import { RequestAccess } from './access/request-access.js';
 import type { User } from './access/user.js';
 import type { Aggregator } from './aggregation/aggregator.js';
-import type { ApiRequest, ApiResponse, RequestHandler } from './api-request.js';
+import { type ApiRequest, type ApiResponse, headerOf, type RequestHandler } from './api-request.js';
 import { encodeErrorResponse } from './encode.js';
 import { type Discovery, isPublic, MONITORING_PATH } from './discovery/discovery.js';
 import type { RequestMetrics } from './request-metrics.js';
@@ -270,8 +270,9 @@ export class ApiServer implements RequestHandler {
     return served?.kinds.some(({ custom }) => custom === undefined) ?? false;
   }
 
-  #clientOf({ name: username, uid, groups, extra }: User, warnings: string[], { audit }: ApiRequest): ResourceClient {
-    return this.deps.client.as({ username, uid, groups, extra, class: 'user', warnings, annotate: audit?.annotate });
+  #clientOf({ name: username, uid, groups, extra }: User, warnings: string[], request: ApiRequest): ResourceClient {
+    const [userAgent, annotate] = [headerOf(request, 'user-agent'), request.audit?.annotate];
+    return this.deps.client.as({ username, uid, groups, extra, class: 'user', userAgent, warnings, annotate });
   }
 }
 

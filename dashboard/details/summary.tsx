@@ -14,6 +14,7 @@ import { PodList, Relations } from './relations.js';
 import { Section } from './section.js';
 import { usePrinted } from './use-printed.js';
 import { BackupSection } from './claim-backup.js';
+import { UsageSection } from './claim-usage.js';
 
 /** Columns that the header or another section shows. */
 const SHOWN_ELSEWHERE = new Set(['Name', 'Age', 'Created At', 'Status', 'Containers', 'Images', 'Node', 'Data']);
@@ -49,6 +50,7 @@ export function Summary({ target }: { target: Target }): ReactElement {
       </div>
       {podSpecOf(object) && <Containers object={object} />}
       {(kind.type === 'configmaps' || kind.type === 'secrets') && <DataEntries target={target} />}
+      {kind.type === 'persistentvolumeclaims' && <UsageSection claim={object} />}
       {kind.type === 'persistentvolumeclaims' && <BackupSection claim={object} />}
       <PodList target={target} />
       <Conditions conditions={itemsOf<Condition>(object['status']?.conditions)} />

@@ -58,6 +58,7 @@ export const queryPermissions = {
   'GET /troupe/v1/deleted-volumes': () => core('list', 'persistentvolumeclaims'),
   'POST /troupe/v1/deleted-volumes': () => core('create', 'persistentvolumes'),
   'DELETE /troupe/v1/deleted-volumes': () => core('delete', 'persistentvolumes'),
+  'GET /troupe/v1/volume-usage': () => core('list', 'persistentvolumeclaims'),
   'GET /troupe/v1/window': windowPermission,
   'GET /troupe/v1/node-sums': (query) => core(listVerb(query), 'pods'),
   'GET /troupe/v1/namespaces': () => RULES_REVIEW,

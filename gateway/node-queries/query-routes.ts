@@ -20,6 +20,7 @@ export const coreQueries: QueryRoutes = {
     (await import('./volumes/deleted-volumes.js')).assignDeletedVolume(call),
   'DELETE /troupe/v1/deleted-volumes': async (call) =>
     (await import('./volumes/deleted-volumes.js')).purgeDeletedVolume(call),
+  'GET /troupe/v1/volume-usage': async (call) => (await import('./volumes/claim-sizes.js')).listClaimSizes(call),
   'GET /troupe/v1/machines': async (call) => (await import('./cluster/list-machines.js')).listMachines(call),
   'GET /troupe/v1/findings': async (call) => (await import('./cluster/list-findings.js')).listFindings(call),
 };

@@ -80,6 +80,9 @@ export class NodeHousekeeping implements Housekeeping {
     const { clock, logger } = this.agent;
     if (this.options.shutdownSeconds && !this.#shutdown) await this.#holdShutdown(this.options.shutdownSeconds);
     void this.#trash.sweep(); // Erasing a large volume must not delay an eviction for memory.
+    this.agent.sizes
+      ?.keepCurrent()
+      .catch((error: Error) => logger.warn({ error: error.message }, 'failed to measure volumes'));
     if (this.#evicting && this.#isEvictionPending(await this.#getEvictor())) return EVICTING_INTERVAL_MS;
     try {
       const evicted = await this.#check();

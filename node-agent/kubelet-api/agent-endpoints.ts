@@ -22,6 +22,7 @@ import { responseStream } from './response-stream.js';
 import { statsSummary } from './stats-summary.js';
 import { usageSample } from './usage-sample.js';
 import type { UsageReader } from '../cgroups/usage.js';
+import type { VolumeSizes } from '../volumes/volume-sizes.js';
 import { VolumeUsage } from './volume-usage.js';
 
 export interface EndpointDependencies {
@@ -30,6 +31,7 @@ export interface EndpointDependencies {
   readonly usage: UsageReader;
   readonly options?: NodeAgentOptions | undefined;
   readonly reports?: NodeReports | undefined;
+  readonly sizes?: VolumeSizes | undefined;
   machine(): MachineFacts;
   pods(): Iterable<KnownPod>;
   /** Writes a container's log to the stream, then closes the stream, passing on any error. */
@@ -48,7 +50,7 @@ export class AgentEndpoints {
 
   constructor(private readonly deps: EndpointDependencies) {
     this.#sampler = new NodeSampler(deps.usage, deps.clock);
-    this.#volumes = new VolumeUsage(deps.usage, deps.clock);
+    this.#volumes = new VolumeUsage(deps.usage, deps.clock, deps.sizes);
   }
 
   /** Serves the stream as one HTTP connection. */
@@ -150,7 +152,7 @@ export class AgentEndpoints {
 
   async #summary(onlyCpuAndMemory: boolean): Promise<object> {
     const sample = await this.#sample(!onlyCpuAndMemory);
-    const volumes = onlyCpuAndMemory ? undefined : await this.#volumes.of(this.deps.pods());
+    const volumes = onlyCpuAndMemory ? undefined : await this.#volumes.withSizes(this.deps.pods());
     return statsSummary(this.deps.nodeName, sample, volumes);
   }
 
@@ -180,7 +182,7 @@ export class AgentEndpoints {
       memoryBytes: process.memoryUsage.rss(),
       startedAtMs: performance.timeOrigin,
     };
-    return agentMetrics(this.deps.nodeName, pods, await this.#volumes.of(pods), own);
+    return agentMetrics(this.deps.nodeName, pods, await this.#volumes.withSizes(pods), own);
   }
 
   #logs(path: string, query: URLSearchParams, response: ServerResponse): boolean {

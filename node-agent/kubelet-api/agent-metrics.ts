@@ -2,7 +2,6 @@
 import type { ProbeCount } from '../probes/probe-counts.js';
 import type { KnownPod } from './node-sample.js';
 import { type Family, gauge, labelText, metricsText, point } from '../../runtime/metrics/prometheus-text.js';
-import type { DiskUsage } from '../cgroups/usage.js';
 import type { ClaimedVolume } from './volume-usage.js';
 
 /** Statistics of the process that runs the node agent. */
@@ -51,23 +50,27 @@ function countsOf(pods: readonly KnownPod[]): [running: number, states: Readonly
 /** Reports each claim once, even if several pods use it. */
 function volumeFamilies(volumes: readonly ClaimedVolume[]): Family[] {
   const claims = new Map(
-    volumes.map(({ pod, claim, disk }) => {
-      return [labelText({ namespace: pod.metadata.namespace ?? '', persistentvolumeclaim: claim }), disk];
+    volumes.map((volume) => {
+      const namespace = volume.pod.metadata.namespace ?? '';
+      return [labelText({ namespace, persistentvolumeclaim: volume.claim }), volume];
     }),
   );
-  const family = (name: string, help: string, valueOf: (disk: DiskUsage) => number) =>
+  const family = (name: string, help: string, valueOf: (volume: ClaimedVolume) => number | undefined) =>
     gauge(
       `kubelet_volume_stats_${name}`,
       help,
-      Array.from(claims, ([labels, disk]) => ({ labels, value: valueOf(disk) })),
+      [...claims].flatMap(([labels, volume]) => {
+        const value = valueOf(volume);
+        return value === undefined ? [] : { labels, value };
+      }),
     );
   return [
-    family('capacity_bytes', 'Capacity of the volume, in bytes.', (disk) => disk.capacityBytes),
-    family('available_bytes', 'Free bytes of the volume.', (disk) => disk.availableBytes),
-    family('used_bytes', 'Bytes in use on the volume.', (disk) => disk.capacityBytes - disk.availableBytes),
-    family('inodes', 'Total inodes of the volume.', (disk) => disk.inodes),
-    family('inodes_free', 'Free inodes of the volume.', (disk) => disk.inodesFree),
-    family('inodes_used', 'Inodes in use on the volume.', (disk) => disk.inodes - disk.inodesFree),
+    family('capacity_bytes', 'Capacity of the volume, in bytes.', ({ disk }) => disk.capacityBytes),
+    family('available_bytes', 'Free bytes of the volume.', ({ disk }) => disk.availableBytes),
+    family('used_bytes', 'Bytes in use on the volume.', ({ used }) => used?.bytes),
+    family('inodes', 'Total inodes of the volume.', ({ disk }) => disk.inodes),
+    family('inodes_free', 'Free inodes of the volume.', ({ disk }) => disk.inodesFree),
+    family('inodes_used', 'Inodes in use on the volume.', ({ used }) => used?.files),
   ];
 }
 

@@ -46,7 +46,8 @@ function podOf(sample: PodSample, volumes: readonly ClaimedVolume[], time: strin
   const processes = sample.containers.reduce((sum, { usage }) => sum + (usage.details?.processes ?? 0), 0);
   const claimed = volumes.filter(({ pod }) => pod.metadata.uid === uid);
   const volume = claimed.map((claim) => {
-    return { ...fileSystem(claim.disk, time), name: claim.name, pvcRef: { name: claim.claim, namespace } };
+    const used = { usedBytes: claim.used?.bytes, inodesUsed: claim.used?.files };
+    return { ...fileSystem(claim.disk, time), ...used, name: claim.name, pvcRef: { name: claim.claim, namespace } };
   });
   return {
     podRef: { name, namespace, uid },

@@ -1,18 +1,22 @@
 /** Measures the disk usage of the pods' persistent volumes. */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
+import type { DiskAmount } from '../../schemas/messages/volume-usage.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { KnownPod } from './node-sample.js';
 import type { DiskUsage, UsageReader } from '../cgroups/usage.js';
+import type { VolumeSizes } from '../volumes/volume-sizes.js';
 
-export interface ClaimedVolume {
+interface VolumeLocation {
   readonly pod: Pod;
   readonly name: string;
   readonly claim: string;
-  readonly disk: DiskUsage;
+  readonly directory: string;
 }
 
-interface VolumeLocation extends Omit<ClaimedVolume, 'disk'> {
-  readonly directory: string;
+export interface ClaimedVolume extends VolumeLocation {
+  readonly disk: DiskUsage;
+  /** Of a built-in volume, its own files, or undefined while those are unknown. Of others, the whole file system. */
+  readonly used: DiskAmount | undefined;
 }
 
 /** A network file system may hang forever if its server is unavailable. */
@@ -25,10 +29,11 @@ export class VolumeUsage {
   constructor(
     private readonly reader: Pick<UsageReader, 'disk'>,
     private readonly clock: Clock,
+    private readonly sizes?: Pick<VolumeSizes, 'list'>,
   ) {}
 
   /** Omits volumes that fail or do not respond in time. */
-  async of(pods: Iterable<KnownPod>): Promise<ClaimedVolume[]> {
+  async of(pods: Iterable<KnownPod>): Promise<Omit<ClaimedVolume, 'used'>[]> {
     const all = await Promise.all(
       Array.from(pods, claimedBy)
         .flat()
@@ -37,8 +42,18 @@ export class VolumeUsage {
     return all.filter((volume) => volume !== undefined);
   }
 
-  async #measure({ directory, ...volume }: VolumeLocation): Promise<ClaimedVolume | undefined> {
-    const disk = await Promise.race([this.#query(directory), sleep(this.clock, QUERY_TIMEOUT_MS)]);
+  async withSizes(pods: Iterable<KnownPod>): Promise<ClaimedVolume[]> {
+    const [volumes, builtIn = []] = await Promise.all([this.of(pods), this.sizes?.list()]);
+    const sizes = new Map(builtIn.map(({ path, size }) => [path, size]));
+    return volumes.map((volume) => {
+      const { capacityBytes, availableBytes, inodes, inodesFree } = volume.disk;
+      const whole = { used: { bytes: capacityBytes - availableBytes, files: inodes - inodesFree } };
+      return { ...volume, used: (sizes.get(volume.directory) ?? whole).used };
+    });
+  }
+
+  async #measure(volume: VolumeLocation): Promise<Omit<ClaimedVolume, 'used'> | undefined> {
+    const disk = await Promise.race([this.#query(volume.directory), sleep(this.clock, QUERY_TIMEOUT_MS)]);
     return disk ? { ...volume, disk } : undefined;
   }
 

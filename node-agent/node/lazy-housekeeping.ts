@@ -7,6 +7,7 @@ import type { HostAccess } from './node-streams.js';
 import type { PodServices } from '../pod/pod-services.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import type { LazyTrash } from '../volumes/lazy-trash.js';
+import type { VolumeSizes } from '../volumes/volume-sizes.js';
 
 /** What housekeeping needs from the agent. */
 export interface HousekeepingContext {
@@ -21,6 +22,7 @@ export interface HousekeepingContext {
   /** Deletes archived logs until this fraction of them is left. */
   readonly shrinkLogs?: (fraction: number) => Promise<void>;
   readonly trash?: LazyTrash | undefined;
+  readonly sizes?: VolumeSizes | undefined;
   /** See `UnclaimedVolumes.reconcile`. */
   readonly reconcileUnclaimed?: () => Promise<void> | undefined;
   /** Whether the control plane answers a request now. A node notices a lost link only at its next heartbeat. */
@@ -72,6 +74,7 @@ export class LazyHousekeeping {
   stop(): void {
     this.#stopped = true;
     this.#timer?.cancel();
+    this.agent.sizes?.stop();
     this.#housekeeping?.then((housekeeping) => housekeeping.stop()).catch(() => {});
   }
 

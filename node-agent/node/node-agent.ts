@@ -220,6 +220,11 @@ export class NodeAgent {
       ...this.#logs?.queries,
       ...(faults && { podFault: faults.query }),
       ...trashQueries(deps.volumes),
+      'volume-usage': async (request, send) => {
+        const { reportVolumeUsage } = await import('../volumes/report-volume-usage.js');
+        const disk = { imageDirectory: machine.imageDirectory, evictionHard: this.#options.evictionHard };
+        await send(await reportVolumeUsage(deps.volumes, request ?? {}, disk));
+      },
       history: this.#history?.query ?? (async () => {}),
       claims: async (_, send) => send(await this.#streams.claimUsage()),
     };
@@ -230,6 +235,7 @@ export class NodeAgent {
       machine,
       shrinkLogs,
       trash: deps.volumes.trash,
+      sizes: deps.volumes.sizes,
       reconcileUnclaimed: () => deps.volumes.unclaimed?.reconcile(services.findNamespace),
       pods: () => pods.all(),
       event: events.recordNodeEvent.bind(events),

@@ -21,6 +21,7 @@ import { type NodeQueryHandler, serveQuery } from './node-queries.js';
 import type { SiteMembership } from './site-membership.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { serveStream } from '../pod/pod-streams.js';
+import type { PodVolumes } from '../volumes/pod-volumes.js';
 
 /** Diagnostic reports of a node. Each is undefined if the feature is not in use. */
 export interface NodeReports {
@@ -61,6 +62,7 @@ export interface NodeStreamsDependencies {
   readonly clock: Clock;
   readonly host?: HostAccess | undefined;
   readonly options?: NodeAgentOptions | undefined;
+  readonly volumes?: Pick<PodVolumes, 'sizes'>;
   readonly machine: Machine;
   readonly site: Pick<SiteMembership, 'settings'>;
   /** The handlers of gateways' queries, by name. */
@@ -114,6 +116,7 @@ export class NodeStreams {
       usage,
       options,
       reports: host?.reports,
+      sizes: this.deps.volumes?.sizes,
       machine: () => machine,
       pods,
       logs,

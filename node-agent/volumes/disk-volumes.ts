@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
+import type { StartAsRoot } from '../../runtime/process/root-process.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { VolumeDirectory } from '../../schemas/messages/node-link.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
@@ -36,6 +37,7 @@ import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
 import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
+import { VolumeSizes } from './volume-sizes.js';
 import { ContentTooLargeError, startWritePass, type WritePass, WrittenVolumes } from './written-volumes.js';
 
 export interface DiskVolumesOptions {
@@ -50,6 +52,8 @@ export interface DiskVolumesOptions {
   readonly asRoot: RootWork;
   /** The agent is not root, so `asRoot` sends its tasks to a helper process. */
   readonly isRootless?: boolean;
+  /** Absent if the agent is root. */
+  readonly startAsRoot?: StartAsRoot | undefined;
   /** The CSI drivers, if any. */
   readonly plugins?: Pick<NodePlugins, 'volumes' | 'onHostPathMount' | 'releasePod'> | undefined;
   /** Absent if the agent is not root. */
@@ -61,6 +65,7 @@ const messageOf = (error: unknown) => (error as Error).message;
 export class DiskVolumes implements PodVolumes {
   readonly unclaimed: UnclaimedVolumes;
   readonly trash: LazyTrash;
+  readonly sizes: VolumeSizes;
   readonly builtIn: VolumeDisk;
   private readonly root: string;
   private readonly asRoot: RootWork;
@@ -90,7 +95,10 @@ export class DiskVolumes implements PodVolumes {
     this.directories = new VolumeDirectories(join(dirname(this.root), claimedVolumes), this.asRoot);
     this.trash = new LazyTrash(join(dirname(this.root), claimedVolumes), this.asRoot, clock);
     this.builtIn = { directories: this.directories, trash: this.trash, podsRoot: root, asRoot };
-    this.unclaimed = new UnclaimedVolumes(join(dirname(root), unclaimedVolumes), this.pods, asRoot, this.trash);
+    const unclaimedRoot = join(dirname(root), unclaimedVolumes);
+    this.unclaimed = new UnclaimedVolumes(unclaimedRoot, this.pods, asRoot, this.trash);
+    const { startAsRoot } = options;
+    this.sizes = new VolumeSizes({ claimedRoot: this.directories.root, unclaimedRoot, clock, startAsRoot });
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);
     this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);

@@ -11,6 +11,7 @@ import type { UnclaimedVolumes } from './unclaimed-volumes.js';
 import type { LazyTrash } from './lazy-trash.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { VolumeDirectories } from './volume-directories.js';
+import type { VolumeSizes } from './volume-sizes.js';
 
 /** The API access that a pod's volumes need, provided by the agent. */
 export interface VolumeSources {
@@ -115,6 +116,8 @@ export interface PodVolumes {
   removeDirectory(directory: VolumeDirectory): Promise<void>;
   /** Deleted persistent volumes. Absent on a node without a disk. */
   readonly trash?: LazyTrash;
+  /** Absent on a node without a disk. */
+  readonly sizes?: VolumeSizes;
   /** Returns the UIDs of the pods that have data on disk. */
   list(): Promise<readonly string[]>;
   /** The machine's own resolv.conf content, safe to use in pods (no 127.0.0.53). */

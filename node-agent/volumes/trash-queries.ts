@@ -16,8 +16,12 @@ export const trashQueries = (volumes: PodVolumes) => ({
     const { namespace, isUnknown } = request as Partial<TrashTarget>;
     const deleted = (await volumes.trash?.openIfUsed())?.list() ?? [];
     const outside = (isUnknown && volumes.trash?.listOutside()) || [];
-    for (const item of [...deleted, ...outside, ...(volumes.unclaimed?.list() ?? [])])
-      if (!namespace || item.namespace === namespace) await send([item]);
+    const measured = (await volumes.sizes?.list()) ?? [];
+    for (const item of [...deleted, ...outside, ...(volumes.unclaimed?.list() ?? [])]) {
+      if (namespace && item.namespace !== namespace) continue;
+      const own = measured.find(({ volume, isDeleted }) => volume === item.volume && isDeleted === !item.isUnknown);
+      await send([{ ...item, used: own?.size.used }]);
+    }
   },
   'volume-directories': (_: unknown, send: (items: readonly unknown[]) => Promise<void>) =>
     send(volumes.trash?.listOutside() ?? []),

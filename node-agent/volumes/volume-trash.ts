@@ -10,6 +10,7 @@ import { flushDirectory } from '../../runtime/process/sync-directory.js';
 import {
   DELETED_VOLUMES_MAX,
   type DeletedClaim,
+  TRASH_RETENTION_MS,
   type TrashItem,
   type TrashTarget,
   undeletedName,
@@ -21,7 +22,6 @@ import { VolumeError } from './pod-volumes.js';
 import { type TrashRecord, TrashRecords } from './trash-records.js';
 import { assertNotHeld } from './volume-directories.js';
 
-const RETENTION_MS = 24 * 3_600_000;
 /** For volumes on a disk of their own, which no eviction threshold covers. The kubelet's default for `nodefs`. */
 const FREE_FRACTION_MIN = 0.1;
 
@@ -70,7 +70,7 @@ export class VolumeTrash {
   list(): TrashItem[] {
     return this.#records.oldestFirst().flatMap((record) => {
       const { uptimeMs: _, isInPlace: __, ...item } = record;
-      const remainingSeconds = Math.max(0, Math.round((RETENTION_MS - this.#records.ageMs(record)) / 1000));
+      const remainingSeconds = Math.max(0, Math.round((TRASH_RETENTION_MS - this.#records.ageMs(record)) / 1000));
       return this.#hasData(record) || existsSync(this.#undeletedPath(record)) ? [{ ...item, remainingSeconds }] : [];
     });
   }
@@ -117,7 +117,7 @@ export class VolumeTrash {
   async sweep(report: ReportErased): Promise<void> {
     await this.#change(async () => {
       for (const record of this.#records.oldestFirst())
-        if (this.#records.ageMs(record) >= RETENTION_MS) await this.#discard(record);
+        if (this.#records.ageMs(record) >= TRASH_RETENTION_MS) await this.#discard(record);
       for (const record of surplusOf(this.#records.oldestFirst())) {
         if (this.#hasData(record)) report(record, `the node keeps at most ${DELETED_VOLUMES_MAX} deleted volumes`);
         await this.#discard(record);

@@ -19,6 +19,8 @@ export interface Originator {
   readonly groups: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly class: 'system' | 'user';
+  /** The request's User-Agent header. The client chooses it, so it must grant nothing. */
+  readonly userAgent?: string | undefined;
   /** The default field manager of its writes. */
   readonly fieldManager?: string;
   /** Collects the plugins' warnings, which are sent with error responses too. Absent if nothing reads them. */

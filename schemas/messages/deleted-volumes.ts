@@ -4,18 +4,23 @@
  * and admission therefore apply, and the claim can never get an empty volume instead.
  */
 import type { IObjectMeta } from '../api/meta-v1.js';
+import type { DeletionCause } from '../kinds/storage/deletion-reasons.js';
 import type { NodeFailure } from './node-queries.js';
+import type { Measurement } from './volume-usage.js';
 
 /** Annotation on a claim: the deleted volume that it wants, as `node/volume`. */
 export const UNDELETE = 'volume.troupe.dev/undelete';
 
 export const DELETED_VOLUMES_PATH = '/troupe/v1/deleted-volumes';
 
+/** Counts only the time in which the node's agent runs. */
+export const TRASH_RETENTION_MS = 24 * 3_600_000;
+
 /** Per node. Bounds the agent's memory; disk pressure bounds the bytes. */
 export const DELETED_VOLUMES_MAX = 1_000;
 
 /** What is needed to create a claim again. Only the names are known if an earlier release deleted the claim. */
-export interface DeletedClaim {
+export interface DeletedClaim extends DeletionCause {
   readonly volume: string;
   readonly namespace: string;
   readonly claim: string;
@@ -34,6 +39,8 @@ export interface TrashItem extends DeletedClaim {
   readonly remainingSeconds?: number;
   /** It was not deleted, but has no PersistentVolume, as after a restore. `deletedAt` is its directory's last change. */
   readonly isUnknown?: boolean;
+  /** Absent if it is unknown. */
+  readonly used?: Measurement | undefined;
 }
 
 export interface DeletedVolume extends TrashItem {

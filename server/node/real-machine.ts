@@ -119,6 +119,7 @@ export async function startRealMachine(
     root: path.join(deps.dataDirectory, 'pods'),
     clock,
     ...privileges,
+    startAsRoot: nodeRuntime.startAsRoot,
     allocatable: () => ({
       cpuMillis: availableParallelism() * 1_000,
       memoryBytes: totalmem(),

@@ -3,6 +3,7 @@
  * time the volume is deleted.
  */
 import type { IObjectMeta } from '../../../schemas/api/meta-v1.js';
+import { CLAIM_DELETION, parseDeletionCause } from '../../../schemas/kinds/storage/deletion-reasons.js';
 import { KEEP_DELETED } from '../../../schemas/kinds/storage/directory-volumes.js';
 import type { DeletedClaim } from '../../../schemas/messages/deleted-volumes.js';
 import { keyOfObject, type PersistentVolume, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
@@ -65,7 +66,8 @@ export async function readNamespaceUid(
 /** Returns what the trash keeps about the volume's claim, or undefined if the volume is to be erased at once. */
 export function detailsToKeep(volume: PersistentVolume): Partial<DeletedClaim> | undefined {
   const isErased = readNote(volume)?.isEphemeral || volume.metadata.annotations?.[KEEP_DELETED] === 'false';
-  return isErased ? undefined : detailsOf(volume);
+  const cause = parseDeletionCause(volume.metadata.annotations?.[CLAIM_DELETION]);
+  return isErased ? undefined : { ...detailsOf(volume), ...cause };
 }
 
 /** Returns what is needed to create the volume's claim again. */

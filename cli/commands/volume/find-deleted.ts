@@ -5,6 +5,8 @@ import {
   type DeletedVolume,
   type DeletedVolumeList,
 } from '../../../schemas/messages/deleted-volumes.js';
+import { describeDeletion } from '../../../schemas/kinds/storage/deletion-reasons.js';
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { followUpLine } from '../../../server/process/command-line.js';
 import { explainOldServer } from '../../output/old-server.js';
 import { stderr } from '../../../server/process/terminal.js';
@@ -14,8 +16,12 @@ export interface DeletedClaimOptions extends ConnectOptions {
   readonly node?: string;
 }
 
-export const describeState = ({ isUnknown, deletedAt }: DeletedVolume): string =>
-  isUnknown ? 'unknown to the control plane' : `deleted ${deletedAt}`;
+/** Tells a volume from its namesakes. */
+export function describeState(item: DeletedVolume): string {
+  const size = item.used ? formatBytes(item.used.bytes) : 'size unknown';
+  if (item.isUnknown) return `unknown to the control plane, ${size}`;
+  return `deleted ${item.deletedAt}, ${size}, reason: ${describeDeletion(item) ?? 'unknown'}`;
+}
 
 /** The parameters that select the volume in a POST or DELETE. */
 export const queryOf = ({ node, namespace, volume, isUnknown }: DeletedVolume): Record<string, string> => ({
@@ -65,6 +71,6 @@ export async function findDeleted(
       `found no such deleted volume of ${key}; see \`${followUpLine('volume', ['list', '--deleted'])}\`. A claim is deleted only after its pods, and only administrators see the volumes of a deleted namespace`,
     );
   if (found.length === 1) return found[0];
-  const choices = found.map((item) => `${item.volume} (deleted ${item.deletedAt})`).join(', ');
+  const choices = found.map((item) => `${item.volume} (${describeState(item)})`).join(', ');
   throw new Error(`${key} was deleted ${found.length} times; choose with --volume: ${choices}`);
 }

@@ -1,19 +1,31 @@
 /** `troupe volume list`. */
 import { type ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import { describeDeletion } from '../../../schemas/kinds/storage/deletion-reasons.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
-import type { PersistentVolumeClaim } from '../../../schemas/meta/object.js';
+import { keyOf, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
+import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { ageText } from '../../output/age-text.js';
 import { columnsOf } from '../../output/table.js';
 import { withClient } from '../addon/addon-client.js';
 import { readDeleted } from './find-deleted.js';
 import type { DeletedVolume } from '../../../schemas/messages/deleted-volumes.js';
-import { stdout } from '../../../server/process/terminal.js';
+import {
+  type ClaimSize,
+  type ClaimSizeList,
+  VOLUME_USAGE_PATH,
+  type VolumeSize,
+} from '../../../schemas/messages/volume-usage.js';
+import { stderr, stdout } from '../../../server/process/terminal.js';
 
 interface ListOptions extends ConnectOptions {
   readonly deleted?: boolean;
   readonly namespace?: string;
   readonly output?: string;
 }
+
+const UNKNOWN = '<unknown>';
+
+const formatUsed = ({ used }: VolumeSize): string => (used ? formatBytes(used.bytes) : UNKNOWN);
 
 export async function listVolumes(options: ListOptions): Promise<void> {
   const text = await withClient(options, (client) => (options.deleted ? formatDeleted : formatClaims)(client, options));
@@ -28,12 +40,15 @@ async function formatDeleted(client: ClusterClient, { namespace, output }: ListO
     `${item.namespace}/${item.claim}`,
     item.volume,
     item.capacity,
+    formatUsed(item),
     item.node,
     item.isUnknown ? undefined : item.deletedAt.replace(/\.\d+Z$/, 'Z'),
     item.remainingSeconds === undefined ? 'never' : ageText(item.remainingSeconds * 1000),
+    describeDeletion(item) ?? UNKNOWN,
     noteOf(item),
   ]);
-  return formatTable([['CLAIM', 'VOLUME', 'CAPACITY', 'NODE', 'DELETED', 'EXPIRES IN', 'NOTE'], ...rows]);
+  const header = ['CLAIM', 'VOLUME', 'CAPACITY', 'USED', 'NODE', 'DELETED', 'EXPIRES IN', 'REASON', 'NOTE'];
+  return formatTable([header, ...rows]);
 }
 
 function noteOf({ isFromDeletedNamespace, isUnknown, remainingSeconds }: DeletedVolume): string {
@@ -43,7 +58,9 @@ function noteOf({ isFromDeletedNamespace, isUnknown, remainingSeconds }: Deleted
 }
 
 async function formatClaims(client: ClusterClient, { namespace, output }: ListOptions): Promise<string> {
-  const items = (await readClaims(client, namespace)).map(({ metadata, spec, status }) => ({
+  const claims = await readClaims(client, namespace);
+  const sizes = claims.length > 0 ? await readSizes(client, namespace) : undefined;
+  const items = claims.map(({ metadata, spec, status }) => ({
     namespace: metadata.namespace,
     claim: metadata.name,
     status: metadata.deletionTimestamp ? 'Terminating' : status?.phase,
@@ -51,6 +68,7 @@ async function formatClaims(client: ClusterClient, { namespace, output }: ListOp
     capacity: status?.capacity?.['storage'],
     storageClassName: spec.storageClassName,
     node: metadata.annotations?.[SELECTED_NODE],
+    used: sizes?.get(keyOf(metadata.namespace, metadata.name))?.used,
   }));
   if (output) return JSON.stringify({ items });
   if (items.length === 0) return 'No claims found.';
@@ -61,8 +79,26 @@ async function formatClaims(client: ClusterClient, { namespace, output }: ListOp
     item.capacity,
     item.storageClassName,
     item.node,
+    item.volume && formatUsed(item),
   ]);
-  return formatTable([['CLAIM', 'STATUS', 'VOLUME', 'CAPACITY', 'STORAGECLASS', 'NODE'], ...rows]);
+  return formatTable([['CLAIM', 'STATUS', 'VOLUME', 'CAPACITY', 'STORAGECLASS', 'NODE', 'USED'], ...rows]);
+}
+
+/** By the claim's key. Warns once of each cause of an unknown size. A server of release 0.2.0 measures nothing. */
+async function readSizes(client: ClusterClient, namespace: string | undefined): Promise<Map<string, ClaimSize>> {
+  const items = await client.get<ClaimSizeList>(VOLUME_USAGE_PATH, { namespace }).then(
+    (list) => list.items,
+    (error: Error): ClaimSize[] => {
+      stderr.line(`Warning: cannot read what the claims use: ${error.message}`);
+      return [];
+    },
+  );
+  const unknown = items.filter(({ used }) => !used);
+  for (const [cause, [first, ...more]] of Map.groupBy(unknown, ({ node, message }) => `node ${node}: ${message}`)) {
+    const others = more.length > 0 ? ` and ${more.length} more` : '';
+    stderr.line(`Warning: the usage of ${first!.namespace}/${first!.claim}${others} is unknown on ${cause}`);
+  }
+  return new Map(items.map((item) => [keyOf(item.namespace, item.claim), item]));
 }
 
 /** A user who may not list all namespaces gets that of the kubeconfig's context. */

@@ -16,6 +16,7 @@ import { titleOf } from './kind-picker.js';
 import { useColumns } from './use-columns.js';
 import type { Rows } from './use-rows.js';
 import { useBackupColumn } from '../../details/claim-backup.js';
+import { useUsedColumn } from '../../details/claim-usage.js';
 
 interface Props {
   readonly kind: Kind;
@@ -50,7 +51,9 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
   const selection = useSelection();
   const hasNamespace = kind.namespaced && window.scope.namespaces?.length !== 1;
   const columns = useColumns(window, isWide, hasNamespace);
+  const usedColumn = useUsedColumn(kind, window.scope.namespaces);
   const backupColumn = useBackupColumn(kind, window.scope.namespaces);
+  const claimColumns = [usedColumn, backupColumn].filter((column) => column !== undefined);
   useEffect(cursor.reset, [selectionId, sort.id, sort.isDescending]);
   useEffect(selection.clear, [selectionId]);
 
@@ -72,7 +75,7 @@ export function ResourceTable({ kind, rows, window, selectionId, isWide, sort, o
     <>
       <VirtualTable
         label={titleOf(kind)}
-        columns={backupColumn ? columns.toSpliced(hasNamespace ? 3 : 2, 0, backupColumn) : columns}
+        columns={columns.toSpliced(hasNamespace ? 3 : 2, 0, ...claimColumns)}
         rows={shown.rows}
         offset={shown.offset}
         total={shown.total}

@@ -55,6 +55,17 @@ const findBlockedDataPath = (node: KubeObject): Finding[] =>
       : [],
   );
 
+const diskPressureRule = byCondition(
+  'DiskPressure',
+  'True',
+  'NodePressure',
+  'The disk is nearly full, so pods are evicted',
+  'Free disk space on the machine.',
+);
+
+const findDiskPressure = (node: KubeObject): Finding[] =>
+  diskPressureRule(node).map((finding) => ({ ...finding, fullNode: node.metadata.name }));
+
 const nodeRules = [
   findBlockedDataPath,
   byCondition(
@@ -73,13 +84,7 @@ const nodeRules = [
     "Check the Site's spec.healing.address.",
     MINUTE,
   ),
-  byCondition(
-    'DiskPressure',
-    'True',
-    'NodePressure',
-    'The disk is nearly full, so pods are evicted',
-    'Free disk space on the machine.',
-  ),
+  findDiskPressure,
   byCondition(
     'MemoryPressure',
     'True',

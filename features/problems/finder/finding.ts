@@ -43,6 +43,10 @@ export interface Finding {
   readonly mayAwaitTermination?: boolean;
   /** A cluster-scoped type that reports the same. The finding is for the searches that do not include that type. */
   readonly standsInFor?: string;
+  /** The node whose full disk is the cause. */
+  readonly fullNode?: string | undefined;
+  /** The keys of the claims of a pod that a taint keeps out. Disk pressure on their node is then the cause. */
+  readonly taintedClaims?: readonly string[] | undefined;
   readonly unless?: (lookup: Lookup, list: ListLookup, nowMs: number) => Promise<boolean>;
 }
 

@@ -3,6 +3,7 @@ import { controllerOf, keyOf, type Pod } from '../../../schemas/meta/object.js';
 import { describeExit, findInContainer, logOf } from './container-findings.js';
 import { argumentsOf, conditionWith, type Finding, MINUTE, SECOND, sentence, sinceOf, timeOr } from './finding.js';
 import { findJobFailure } from './workload-findings.js';
+import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { isDormantSpare } from '../../../schemas/kinds/pod/spares.js';
 
 /** Volumes are provisioned, and preempted pods stop, within this time. */
@@ -12,6 +13,8 @@ const CREATING_GRACE_MS = 10 * MINUTE;
 const DELETION_GRACE_MS = 5 * MINUTE;
 /** A controller replaces an evicted pod, but the pod stays until it is garbage collected. */
 const EVICTION_SHOWN_MS = 15 * MINUTE;
+/** In the message of a pod that its node has evicted or refused. */
+const FULL_DISK = /low on resource: (ephemeral-storage|inodes)|DiskPressure/;
 
 export function findInPod(pod: Pod): Finding[] {
   const { metadata, spec, status } = pod;
@@ -72,7 +75,9 @@ function findFailure(pod: Pod): Finding[] {
   const advice = owner
     ? "Its controller replaces it. Check the pod's requests and limits, and the node's free memory and disk."
     : 'Nothing restarts this pod. Correct the cause, then delete the pod.';
-  return [{ reason: 'PodFailed', sinceMs, untilMs: owner && sinceMs + EVICTION_SHOWN_MS, cause, advice, ...logged }];
+  const untilMs = owner && sinceMs + EVICTION_SHOWN_MS;
+  const fullNode = FULL_DISK.test(status?.message ?? '') ? pod.spec.nodeName : undefined;
+  return [{ reason: 'PodFailed', sinceMs, untilMs, cause, advice, fullNode, ...logged }];
 }
 
 function findUnscheduled(pod: Pod): Finding[] {
@@ -93,6 +98,7 @@ function findUnscheduled(pod: Pod): Finding[] {
       mayAwaitTermination: true,
       cause: `No node can run the pod: ${sentence(message)}`,
       advice: adviceForUnscheduled(message),
+      taintedClaims: message.includes('untolerated taint') ? claimsOf(pod).map(({ key }) => key) : undefined,
       command: `troupe explain-placement ${argumentsOf(pod)}`,
     },
   ];

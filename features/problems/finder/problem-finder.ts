@@ -7,6 +7,7 @@ import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import type { CacheEntry, ResourceCaches } from '../../../runtime/views/resource-cache.js';
+import { ClaimSurvey } from './claim-survey.js';
 import { ClaimUsages } from './claim-usages.js';
 import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
 import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
@@ -16,6 +17,7 @@ import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
 import { UnknownVolumes } from './unknown-volumes.js';
+import { VolumeReports } from './volume-reports.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
@@ -44,11 +46,13 @@ export class ProblemFinder {
   readonly #podsWithClaims = new WeakSet<CacheEntry>();
   readonly #usages: ClaimUsages | undefined;
   readonly #unknownVolumes: UnknownVolumes | undefined;
+  readonly #volumeReports: VolumeReports | undefined;
   #parsed = 0;
 
   constructor(private readonly deps: ProblemFinderDependencies) {
     this.#usages = deps.bus && new ClaimUsages(deps.bus, deps.clock);
     this.#unknownVolumes = deps.bus && new UnknownVolumes(deps.bus, deps.clock);
+    this.#volumeReports = deps.bus && new VolumeReports(deps.bus, deps.clock);
   }
 
   /** Throws ServiceUnavailableError if the store is unavailable. */
@@ -77,6 +81,8 @@ export class ProblemFinder {
       if (rule.type === 'nodes') hidingNodes = findHidingNodes(lostNodes, await scope.list('nodes'));
     }
     reports.push(...(await this.#findFullVolumes(scope, mounting, nowMs)));
+    const survey = this.#volumeReports && (await ClaimSurvey.take(scope, this.#volumeReports));
+    if (survey) reports.push(...survey.findOversized(mounting, nowMs), ...(await survey.findLost(nowMs)));
     for (const [entry, finding] of await findFailingOperators(scope, kinds))
       reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
     const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));
@@ -86,7 +92,7 @@ export class ProblemFinder {
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );
-    return { problems: groupFindings(lasting), forbidden: [...scope.forbidden] };
+    return { problems: groupFindings(survey?.explainFullDisks(lasting) ?? lasting), forbidden: [...scope.forbidden] };
   }
 
   /** An object that a rule cannot handle becomes a problem itself, so that it hides no other. */

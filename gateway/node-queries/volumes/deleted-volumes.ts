@@ -89,7 +89,7 @@ async function changeTrash(call: QueryCall, name: string, target: TrashTarget): 
   return jsonResponse(200, { kind: 'Status', apiVersion: 'v1', status: 'Success' });
 }
 
-async function freshCache({ deps }: QueryCall, type: string) {
+export async function freshCache({ deps }: QueryCall, type: string) {
   const cache = await deps.caches.of(type);
   await cache.fresh();
   return cache;
