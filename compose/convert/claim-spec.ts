@@ -1,5 +1,4 @@
-/** The default StorageClass does not enforce it. */
-export const DEFAULT_SIZE = '1Gi';
+import { DEFAULT_SIZE } from '../../schemas/stacks/default-size.js';
 
 export const claimSpecOf = (storageClassName: string | undefined, storage = DEFAULT_SIZE): object => ({
   accessModes: ['ReadWriteOnce'],

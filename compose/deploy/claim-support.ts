@@ -3,7 +3,8 @@ import { isFederated, isForSites } from '../../schemas/federation/federated-name
 import { builtInStorageClass } from '../../schemas/kinds/storage/directory-volumes.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
-import { claimSpecOf, DEFAULT_SIZE } from '../convert/claim-spec.js';
+import { DEFAULT_SIZE } from '../../schemas/stacks/default-size.js';
+import { claimSpecOf } from '../convert/claim-spec.js';
 import { CLAIM, ignoring, type StackApi } from './stack-api.js';
 
 export interface ClaimSupport {

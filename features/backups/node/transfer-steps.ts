@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { describeHold, HOLD } from '../../../node-agent/volumes/directory-names.js';
 import type { Clock } from '../../../runtime/process/clock.js';
+import type { DeletionReason } from '../../../schemas/kinds/storage/deletion-reasons.js';
 import type { JobRequest, JobResult, TransferStep } from '../../../schemas/messages/backup-jobs.js';
 import type { DeletedClaim } from '../../../schemas/messages/deleted-volumes.js';
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
@@ -106,7 +107,7 @@ export class TransferSteps {
       await this.#markEnded(step);
     });
     if (this.#holds(step)) {
-      if (hasMoved) await this.#trash(disk.nameOf(step), step);
+      if (hasMoved) await this.#trash(disk.nameOf(step), step, 'Moved');
       await disk.remove(HOLD + step.volume);
     }
     disk.wake(step);
@@ -127,13 +128,13 @@ export class TransferSteps {
       }
       await disk.rename(fetched.name, installedAs);
     }
-    await this.#trash(replaced, step);
+    await this.#trash(replaced, step, 'Restored');
   }
 
   /** The PersistentVolume lives on, and may enter the trash under its own name. */
-  async #trash(name: string, step: TransferStep): Promise<void> {
+  async #trash(name: string, step: TransferStep, reason: DeletionReason): Promise<void> {
     const { transfer: _, ...claim } = step;
-    if (this.disk.exists(name)) await this.disk.trash(name, { ...claim, volume: `pvc-${keyOf(step)}` });
+    if (this.disk.exists(name)) await this.disk.trash(name, { ...claim, reason, volume: `pvc-${keyOf(step)}` });
   }
 
   /** The record goes first, so that a partly removed directory is never installed. */

@@ -1,32 +1,20 @@
 /** Keeps a local copy or a download from causing disk pressure, under which the agent would evict pods. */
-import { stat, statfs } from 'node:fs/promises';
-import { leastOf, type Signal } from '../../../node-agent/housekeeping/thresholds.js';
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
+import { disksOf, type GuardedDisk, readRoomForCopy, type Space } from '../../../node-agent/volumes/room-for-copy.js';
 import { sleep } from '../../../runtime/process/clock.js';
 
-export interface Space {
-  readonly bytes: number;
-  readonly inodes: number;
-}
-
 const POLL_MS = 200;
-/** Stays free above the thresholds, for what is written between two polls. */
-const MARGIN: Space = { bytes: 512 * 1024 * 1024, inodes: 20_000 };
-/** For small disks. */
-const MARGIN_FRACTION_MAX = 0.05;
 
 export class SpareSpace {
   private constructor(
     private readonly directory: string,
     private readonly agent: AgentView,
-    private readonly disks: readonly ('nodefs' | 'imagefs')[],
+    private readonly disks: readonly GuardedDisk[],
   ) {}
 
   static async of(directory: string, agent: AgentView): Promise<SpareSpace> {
-    const { imageDirectory = directory } = await agent.runtime.info();
-    const own = await stat(directory);
-    const images = await stat(imageDirectory).catch(() => own);
-    return new SpareSpace(directory, agent, own.dev === images.dev ? ['nodefs', 'imagefs'] : ['nodefs']);
+    const { imageDirectory } = await agent.runtime.info();
+    return new SpareSpace(directory, agent, await disksOf(directory, imageDirectory));
   }
 
   /** Throws unless this much is free. */
@@ -47,20 +35,7 @@ export class SpareSpace {
     }
   }
 
-  async free(): Promise<Space> {
-    const { bsize, blocks, bavail, files, ffree } = await statfs(this.directory);
-    return {
-      bytes: bavail * bsize - this.#reserved('available', blocks * bsize, MARGIN.bytes),
-      // Btrfs has no fixed number.
-      inodes: files === 0 ? Infinity : ffree - this.#reserved('inodesFree', files, MARGIN.inodes),
-    };
-  }
-
-  #reserved(kind: 'available' | 'inodesFree', capacity: number, margin: number): number {
-    const thresholds = this.disks.map((disk) => {
-      const signal: Signal = `${disk}.${kind}`;
-      return leastOf({ signal, least: this.agent.options?.evictionHard?.[signal] ?? '0' }, capacity);
-    });
-    return Math.max(...thresholds) + Math.min(margin, capacity * MARGIN_FRACTION_MAX);
+  free(): Promise<Space> {
+    return readRoomForCopy(this.directory, this.disks, this.agent.options?.evictionHard);
   }
 }
