@@ -78,6 +78,13 @@ const SCREENS: readonly Screen[] = [
     component: lazyComponent(async () => (await import('../screens/events/events-screen.js')).EventsScreen),
   },
   {
+    title: 'Backups',
+    path: '/backups',
+    icon: 'backups',
+    key: 'b',
+    component: lazyComponent(async () => (await import('../screens/backups/backups-screen.js')).BackupsScreen),
+  },
+  {
     title: 'Map',
     path: '/map',
     icon: 'map',

@@ -76,7 +76,7 @@ export function ProblemActions({
           Edit
         </ActionButton>
       )}
-      {first.kind !== CONTROL_PLANE_KIND && (
+      {first.kind !== CONTROL_PLANE_KIND && reason !== 'ClaimInTrash' && (
         <Button size="small" onClick={() => openDetails(toRef(first))}>
           {first.kind === 'Pod' ? 'Pod details' : 'Details'}
         </Button>
