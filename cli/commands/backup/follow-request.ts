@@ -30,10 +30,16 @@ export async function createRequest<T extends Request>(
   const [kind, prefix] = 'action' in spec ? ['VolumeTransfer', spec.action.toLowerCase()] : ['BackupRun', 'manual'];
   const [path, name] = [backupPath(`${kind.toLowerCase()}s`, namespace), `${prefix}-${randomBytes(5).toString('hex')}`];
   const body = { apiVersion: BACKUP_API_VERSION, kind, metadata: { name }, spec };
-  return retryRequests(
-    async () =>
-      (await client.json<T>('POST', path, { body }).catch(ignoreCodes(409))) ?? client.get<T>(`${path}/${name}`),
-  ).catch((error: Error) => {
+  const show = progressPrinter();
+  const create = async (): Promise<T> => {
+    // The client's own retries are silent, and take half a minute while the store is full.
+    const created = client.json<T>('POST', path, { body, retry: 'throttled' }).catch((error: Error) => {
+      if (error instanceof ServerError && error.status.code === 503) show(`Retrying: ${error.message}`);
+      throw error;
+    });
+    return (await created.catch(ignoreCodes(409))) ?? client.get<T>(`${path}/${name}`);
+  };
+  return retryRequests(create).catch((error: Error) => {
     if (prefix !== 'restore' || !error.message.includes(`namespaces "${namespace}" not found`)) throw error;
     throw new Error(
       `namespace ${namespace} does not exist: restore it with its volumes by running \`${followUpLine('restore', ['--namespace', namespace])}\``,
