@@ -221,7 +221,7 @@ export class NodeAgent {
       ...(faults && { podFault: faults.query }),
       ...trashQueries(deps.volumes),
       'volume-usage': async (request, send) => {
-        const { reportVolumeUsage } = await import('../volumes/report-volume-usage.js');
+        const { reportVolumeUsage } = await import('../housekeeping/report-volume-usage.js');
         const disk = { imageDirectory: machine.imageDirectory, evictionHard: this.#options.evictionHard };
         await send(await reportVolumeUsage(deps.volumes, request ?? {}, disk));
       },

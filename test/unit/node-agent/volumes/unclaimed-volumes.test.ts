@@ -64,7 +64,9 @@ test('retained data outlasts a missing or recreated namespace, until it is purge
       await unclaimed.reconcile(async () => namespace);
     const [queries, listed] = [trashQueries(volumes), [] as unknown[]];
     await queries['deleted-volumes']({}, async (items) => void listed.push(...items));
-    t.deepEqual(listed, [item]);
+    const used = (await volumes.sizes.list())[0]!.size.used;
+    t.is(used?.files, 2);
+    t.deepEqual(listed, [{ ...item, used }]);
     await queries['purge-volume'](item);
     await (await volumes.trash.open()).sweep(() => {});
     t.deepEqual(globSync('*/{*,.*}', { cwd: data }), []);

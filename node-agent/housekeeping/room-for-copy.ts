@@ -1,6 +1,6 @@
 /** How much a copy of a volume may take before it causes disk pressure, under which the agent would evict pods. */
 import { stat, statfs } from 'node:fs/promises';
-import { leastOf, type Signal } from '../housekeeping/thresholds.js';
+import { leastOf, type Signal } from './thresholds.js';
 
 export interface Space {
   readonly bytes: number;

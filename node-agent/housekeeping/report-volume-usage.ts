@@ -1,7 +1,7 @@
 /** Answers the query `volume-usage`. The gateway filters the answer for its user. */
 import { isUnrequested } from '../../schemas/kinds/storage/deletion-reasons.js';
 import type { VolumeUsageItem, VolumeUsageRequest } from '../../schemas/messages/volume-usage.js';
-import type { PodVolumes } from './pod-volumes.js';
+import type { PodVolumes } from '../volumes/pod-volumes.js';
 import { disksOf, readRoomForCopy } from './room-for-copy.js';
 
 interface DiskSettings {
