@@ -82,6 +82,10 @@ on('an administrator sees the policy, its failure, and the age of what is covere
   t.regex(await region('At risk').innerText(), /<b>m2<\/b>.*kubectl annotate --overwrite deployment web -n shop/s);
   t.regex(await region('Left out').innerText(), /cache/);
   t.deepEqual(await tab.accessibilityViolations(), []);
+  const takenOver = { time: snapshot.time, message: 'a restored copy of this cluster writes to the target' };
+  await setStatus(cluster, 'backuppolicies/default', { takenOver });
+  await tab.page.getByText(takenOver.message).waitFor();
+  t.is(await tab.page.getByText('troupe backup resume').count(), 0);
 });
 
 on("a namespace's user sees only that namespace's data, also on a phone", async (t, cluster) => {

@@ -7,7 +7,7 @@ import { CommandLine } from '../../ui/code.js';
 import { Facts } from '../../ui/facts.js';
 import { Notice } from '../../ui/states.js';
 import type { Tone } from '../../ui/status.js';
-import { Text } from '../../ui/text.js';
+import { plural, Text } from '../../ui/text.js';
 
 interface AdviceProps {
   readonly tone: Tone;
@@ -40,7 +40,16 @@ export function PolicyNotices({ policy }: { policy: BackupPolicy | null }): Reac
         command="troupe backup enable /mnt/nas/troupe --recovery-file troupe-recovery"
       />
     );
-  const { failure } = policy.status ?? {};
+  const { failure, takenOver } = policy.status ?? {};
+  if (takenOver)
+    return (
+      <Advice
+        tone="error"
+        title="Another cluster has taken over the target"
+        text={`Backups have stopped, because ${takenOver.message.replace(/\.$/, '')}. A second copy of your applications may be running. Find out which copy has the current data, and shut the other one down.`}
+        command="troupe backup list --all"
+      />
+    );
   return (
     <>
       {policy.spec.suspend && (
@@ -65,7 +74,15 @@ function describeRetention(keep: Retention): string {
   return [...(keep.last ? [`${keep.last} newest`] : []), ...periods].join(', ');
 }
 
-export function PolicyCard({ policy: { spec, status = {} } }: { policy: BackupPolicy }): ReactElement {
+/** A shorter retention takes effect only after some days. */
+function describeHeldRetention({ spec, status }: BackupPolicy): string {
+  const { keep, shortening } = status?.retention ?? {};
+  if (!keep || !shortening) return describeRetention(spec.keep);
+  return `${describeRetention(keep)}; in ${plural(shortening.daysLeft, 'day')}, only ${describeRetention(spec.keep)}`;
+}
+
+export function PolicyCard({ policy }: { policy: BackupPolicy }): ReactElement {
+  const { spec, status = {} } = policy;
   return (
     <Card title="Policy">
       <Facts
@@ -73,7 +90,7 @@ export function PolicyCard({ policy: { spec, status = {} } }: { policy: BackupPo
           ['Last complete', status.lastSuccessTime ? <Age time={status.lastSuccessTime} ago /> : 'Never'],
           ['Target', spec.target],
           ['Schedule', `${spec.schedule} (${spec.timeZone ?? 'UTC'})`],
-          ['Retention', describeRetention(spec.keep)],
+          ['Retention', describeHeldRetention(policy)],
         ]}
       />
     </Card>
