@@ -209,9 +209,9 @@ export class LabMachine {
     if (code !== 0) throw new Error(errors.trim().split('\n').at(-1));
   }
 
-  /** Runs commands with additional environment variables, which the machine does not have after a reboot. */
-  withEnvironment(variables: Readonly<Record<string, string>>): Pick<LabMachine, 'troupe'> {
-    return { troupe: (...args) => this.#run(root, variables, args) };
+  /** Runs a checkout's commands with additional variables, which the machine does not have after a reboot. */
+  withEnvironment(variables: Readonly<Record<string, string>>, checkout = root): Pick<LabMachine, 'troupe'> {
+    return { troupe: (...args) => this.#run(checkout, variables, args) };
   }
 
   #run(root: string, variables: Readonly<Record<string, string>>, args: readonly string[]): ChildProcess {
