@@ -68,6 +68,11 @@ export class ReleaseMachine {
     return (await promisify(execFile)('nsenter', ['-a', '-t', this.lab.pid!, ...words], options)).stdout;
   }
 
+  async cutPower(): Promise<void> {
+    process.kill(Number(this.lab.pid), 'SIGKILL');
+    await waitFor(() => this.lab.pid === undefined);
+  }
+
   async loadImages(): Promise<void> {
     const docker = new Docker(dockerOptions(this.lab.docker));
     await waitFor(() => docker.ping().catch(() => false));

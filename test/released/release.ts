@@ -10,7 +10,11 @@ import { gunzipSync } from 'node:zlib';
 export type StoredObject = Record<string, any>;
 export type Setting = 'embedded' | 'redis';
 /** An archive of files on a lab machine. */
-export type Recording = 'stack' | 'site-node' | 'federation';
+export type Recording = 'stack' | 'site-node' | 'federation' | 'spares' | 'target';
+type ListedCluster = 'backup' | 'stack' | 'hub' | 'member' | 'spares';
+
+/** The commit of release 0.2.0, from which the checks upgrade. */
+export const LAST_RELEASE = '5b83b8b1';
 
 const folder = fileURLToPath(new URL('../../../test/released', import.meta.url));
 
@@ -28,7 +32,7 @@ export const releasesWithBackup: readonly string[] = releases.filter((release) =
 export const backupOf = (release: string): Buffer => gunzipSync(readFileSync(backupFile(release)));
 
 /** Returns every listable object, as the release's own API served it before shutdown. */
-export function objectsOf(release: string, setting: Setting | 'backup' | 'stack' | 'hub' | 'member'): StoredObject[] {
+export function objectsOf(release: string, setting: Setting | ListedCluster): StoredObject[] {
   const json = gunzipSync(readFileSync(path.join(folder, release, `${setting}.json.gz`)));
   const { items } = JSON.parse(json.toString()) as { items: StoredObject[] };
   // ComponentStatuses have no UID: they are computed on request, not stored.
@@ -36,7 +40,7 @@ export function objectsOf(release: string, setting: Setting | 'backup' | 'stack'
 }
 
 /** Unpacks the release's stored data into a new temporary directory. */
-export function unpack(release: string, setting: Setting): string {
+export function unpack(release: string, setting: Setting | 'spares-m1'): string {
   const target = mkdtempSync(path.join(tmpdir(), 'troupe-released-'));
   execFileSync('tar', ['-xzf', path.join(folder, release, `${setting}.tar.gz`), '-C', target, '--no-same-owner']);
   return target;

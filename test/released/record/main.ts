@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { Progress } from '../../../server/process/progress.js';
 import { BareLab } from '../../../tools/lab/bare-lab.js';
+import { provideRestic } from '../../backups/programs.js';
 import { findServer } from '../../harness/check-in-lab.js';
 import { root } from '../../harness/source-rules.js';
 import { directoryOf, releases } from '../release.js';
@@ -23,13 +24,15 @@ for (const server of ['nats-server', 'redis-server']) {
   const binary = await findServer(server, progress);
   if (path.isAbsolute(binary)) process.env['PATH'] += `:${path.dirname(binary)}`;
 }
+process.env['PATH'] += `:${path.dirname(await provideRestic())}`;
 
 async function record(file: string): Promise<void> {
-  const lab = await BareLab.start({ machines: 2, hasEngine: true, onPowerChange: () => {} });
+  const recorder = recorders[file]!;
+  const lab = await BareLab.start({ machines: recorder.length - 1, hasEngine: true, onPowerChange: () => {} });
   try {
     await lab.ready();
-    const [first, second] = lab.machines.map((machine) => new ReleaseMachine(machine));
-    await recorders[file]!(new ReleaseFiles(directoryOf(release)), first!, second!);
+    const machines = lab.machines.map((machine) => new ReleaseMachine(machine));
+    await recorder(new ReleaseFiles(directoryOf(release)), ...machines);
     progress.print(`Recorded ${file}`);
   } catch (error) {
     progress.print(`Failed to record ${file}: ${(error as Error).message}`);

@@ -1,4 +1,4 @@
-/** How each file of a release is made. Every recorder gets two new machines. */
+/** How each file of a release is made. A recorder gets a new machine for each one among its parameters. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -6,10 +6,11 @@ import { until } from '../../harness/kubectl-session.js';
 import { parseJoinToken } from '../../harness/machine-commands.js';
 import { root } from '../../harness/source-rules.js';
 import { noUpstream } from '../../harness/troupe-process.js';
+import { ClaimWithPod } from '../claim-with-pod.js';
 import type { ReleaseMachine } from '../release-machine.js';
 import type { ReleaseFiles } from './release-files.js';
 
-type Recorder = (files: ReleaseFiles, first: ReleaseMachine, second: ReleaseMachine) => Promise<void>;
+type Recorder = (files: ReleaseFiles, ...machines: ReleaseMachine[]) => Promise<void>;
 
 /** Time for controllers to finish, and for agents to write their files. */
 const SETTLE_MS = 60_000;
@@ -50,6 +51,31 @@ const backup: Recorder = async (files, first, worker) => {
   files.write('cluster.backup', readFileSync(first.lab.fileIn('var/lib/cluster.backup')));
 };
 
+/** The DNS standby outlives Troupe, and has a lease on a file that tar could then not open. */
+async function shutDown(machine: ReleaseMachine): Promise<void> {
+  await machine.troupe('down --keep-pods --data /var/lib/troupe');
+  await machine.cutPower();
+}
+
+async function deployRevisions(cluster: ReleaseMachine): Promise<void> {
+  mkdirSync(cluster.lab.fileIn('var/lib/blog'));
+  for (const edition of ['first', 'second', 'third']) {
+    writeFileSync(cluster.lab.fileIn('var/lib/blog/compose.yaml'), input('blog.yaml').replace('first', edition));
+    await cluster.troupe('stack deploy -c /var/lib/blog/compose.yaml');
+  }
+}
+
+async function fillTrash(cluster: ReleaseMachine): Promise<void> {
+  const claim = new ClaimWithPod(cluster, 'archive', 'invoices');
+  await claim.apply();
+  await claim.write('paid');
+  await claim.delete();
+  await until(
+    () => cluster.troupe('volume list --deleted -n archive'),
+    (table) => table.includes('invoices'),
+  );
+}
+
 const stack: Recorder = async (files, machine) => {
   await machine.loadImages();
   const cluster = await machine.up('troupe', '--runtime docker');
@@ -63,9 +89,11 @@ const stack: Recorder = async (files, machine) => {
     (lines) => lines.includes('closed'),
   );
   await cluster.troupe('k delete pod report');
+  await deployRevisions(cluster);
+  await fillTrash(cluster);
   await files.writeObjects('stack', cluster);
-  await machine.troupe('down --keep-pods --data /var/lib/troupe');
-  files.writeArchive('stack', machine.lab.fileIn(''), 'var/lib/troupe', 'var/lib/shop');
+  await shutDown(machine);
+  files.writeArchive('stack', machine.lab.fileIn(''), 'var/lib/troupe', 'var/lib/shop', 'var/lib/blog');
 };
 
 /** The control plane is the second machine, so that a lab of one machine can replay the node. */
@@ -76,6 +104,60 @@ const siteNode: Recorder = async (files, node, control) => {
   await node.fetch('http://10.96.0.80/');
   await pause(SETTLE_MS);
   files.writeArchive('site-node', node.lab.fileIn(''), 'etc/troupe', 'var/lib/troupe-machine');
+};
+
+const spares: Recorder = async (files, control, first, second) => {
+  await Promise.all([first.loadImages(), second.loadImages()]);
+  await control.troupe('init --runtime simulated', ...noUpstream);
+  const token = parseJoinToken(await control.troupe('machines token --site shop --uses 2'));
+  for (const node of [first, second]) await node.troupe('join --runtime docker', token);
+  const cluster = control.clientOf('/etc/troupe');
+  await cluster.apply(input('spares.yaml'));
+  await until(
+    () => cluster.troupe('k get pods'),
+    (table) => table.match(/Standby/g)?.length === 2,
+    SETTLE_MS * 3,
+  );
+  await cluster.objects(); // The first list of some kinds installs their definitions.
+  await pause(SETTLE_MS);
+  await files.writeObjects('spares', cluster);
+  const machines = [control, first, second];
+  await Promise.all(machines.map((machine) => machine.cutPower()));
+  for (const { lab } of machines)
+    files.writeArchive(`spares-${lab.plan.name}`, lab.fileIn(''), 'etc/troupe', 'var/lib/troupe-machine');
+};
+
+/** Makes four backups. Each claim's file says before which of them it was written. */
+const target: Recorder = async (files, machine) => {
+  await machine.loadImages();
+  const cluster = await machine.up('troupe', '--runtime docker');
+  const db = new ClaimWithPod(cluster, 'shop', 'db');
+  const deletedClaim = new ClaimWithPod(cluster, 'shop', 'uploads');
+  const inDeletedNamespace = new ClaimWithPod(cluster, 'fair', 'db');
+  const ofTeam = new ClaimWithPod(cluster, 'team', 'db');
+  const claims = { db, uploads: deletedClaim, fair: inDeletedNamespace, team: ofTeam };
+  for (const claim of Object.values(claims)) await claim.apply();
+  await cluster.troupe('user add dev --out /var/lib/admin.kubeconfig');
+  await cluster.apply(input('team.yaml'));
+
+  for (const [name, claim] of Object.entries(claims)) await claim.write(`${name} 1`);
+  await cluster.troupe('backup enable /var/lib/target --recovery-file /var/lib/shop.recovery --data /var/lib/troupe');
+  await until(
+    () => cluster.troupe('k get backupruns -A'),
+    (table) => table.includes('Complete'),
+    SETTLE_MS * 5,
+  );
+  for (const [name, claim] of Object.entries(claims)) await claim.write(`${name} 2`);
+  await cluster.troupe('backup now');
+  await deletedClaim.delete();
+  await cluster.troupe('k delete namespace fair');
+  await db.write('db 3');
+  await cluster.troupe('backup now');
+  await ofTeam.write('team 4');
+  await machine.clientOf('/var/lib').troupe('backup now -n team');
+
+  await shutDown(machine);
+  files.writeArchive('target', machine.lab.fileIn(''), 'var/lib/troupe', 'var/lib/target', 'var/lib/shop.recovery');
 };
 
 const federation: Recorder = async (files, machine) => {
@@ -98,4 +180,6 @@ export const recorders: Readonly<Record<string, Recorder>> = {
   'stack.tar.gz': stack,
   'site-node.tar.gz': siteNode,
   'federation.tar.gz': federation,
+  'spares-m3.tar.gz': spares,
+  'target.tar.gz': target,
 };
