@@ -1,3 +1,4 @@
+import { LAST_RELEASE } from '../../released/release.js';
 import { type Check, CLUSTER_PROGRAMS, tests } from '../check.js';
 
 export const applicationChecks: readonly Check[] = [
@@ -58,6 +59,17 @@ export const applicationChecks: readonly Check[] = [
     short: { minutes: 2, args: ['consistency'], env: { TROUPE_BACKUP_ROUNDS: '1' } },
   },
   {
+    name: 'backup-released',
+    about:
+      "A released version's target and recovery file list and restore every snapshot, and backups continue in that target, after a restore and after an upgrade",
+    run: tests('--timeout=15m', 'test/backups/recovery/released-target.test.ts'),
+    env: { TROUPE_TEST_BACKUPS: '1' },
+    programs: ['restic', 'faketime'],
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['features/backups/controller', 'features/backups/restic', 'schemas/backups'],
+    minutes: 3,
+  },
+  {
     name: 'backup-targets',
     about:
       'The real restic with a directory, S3 and SFTP, and with a wrong password, a full disk, a damaged repository and an unreachable bucket. Also an agent without root',
@@ -69,6 +81,17 @@ export const applicationChecks: readonly Check[] = [
     covers: ['features/backups/node', 'features/backups/restic'],
     minutes: 5,
     short: { minutes: 1, args: ['--match=files return*'] },
+  },
+  {
+    name: 'backup-verdict',
+    about:
+      'Twenty seeded sequences of writes, backups, deletions, changed settings, wrong clocks and takeovers end with the loss of the machine. All that Troupe called covered is back with the content of its last backup, the rest was reported and stays down, and deleted claims can be retrieved. Arguments select seeds, or the fixed sequences `shorter-retention`, `old-machine`, `reapplied-namespace`, `claims-of-one-pod` and `busy-team`. `TROUPE_TEST_BUILD` tests another commit or a built checkout, and `TROUPE_VERDICT_LABS` sets how many run at once',
+    run: ['test/backups/verdict/main.ts'],
+    programs: ['restic', 'faketime'],
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['cli/commands/backup', 'cli/commands/restore', 'features/backups', 'schemas/backups'],
+    minutes: 15,
+    short: { minutes: 2, args: ['1', 'old-machine'] },
   },
   {
     name: 'compose',
@@ -105,9 +128,9 @@ export const applicationChecks: readonly Check[] = [
   {
     name: 'stack-upgrade',
     about:
-      'PostgreSQL in stacks that the last release deployed keeps every row through an upgrade and the everyday commands. `TROUPE_TEST_RELEASE` selects another commit or a built checkout',
+      'PostgreSQL in stacks that 25f69c8 and the last release deployed keeps every row through an upgrade and the everyday commands. `TROUPE_TEST_RELEASE` selects another commit or a built checkout',
     run: tests('--timeout=30m', 'test/integration/docker-stack-database.test.ts'),
-    env: { TROUPE_TEST_RELEASE: '25f69c8' },
+    env: { TROUPE_TEST_RELEASE: LAST_RELEASE },
     needs: ['Docker', 'Git history'],
     covers: ['compose', 'node-agent/volumes'],
     minutes: 5,
