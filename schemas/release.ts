@@ -18,7 +18,7 @@ export interface Release {
   readonly formatOldest: number;
 }
 
-export const release: Release = { version: '0.2.0', format: 4, formatOldest: 1 };
+export const release: Release = { version: '0.3.0', format: 4, formatOldest: 1 };
 
 export const USER_AGENT = `troupe/${release.version}`;
 

@@ -21,7 +21,7 @@ import { upgrade } from './scenarios/upgrade.js';
 import { runOfMutants } from './without-fence.js';
 
 const [name = 'by-chance', ...names] = process.argv.slice(2);
-/** The latest released version. */
+/** A release with an older storage format, so that finishing the upgrade changes the format under load. */
 const released = 'cc81587';
 const setting = (variable: string, otherwise: number) => Number(process.env[variable] ?? otherwise);
 const amount = (variable: string, otherwise: number): number =>

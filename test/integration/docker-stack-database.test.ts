@@ -12,10 +12,13 @@ import { until } from '../harness/kubectl-session.js';
 import { findSkipReason } from '../harness/on-cluster.js';
 import { StackCli } from '../harness/stack-cli.js';
 import { runTroupe, startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
+import { LAST_RELEASE } from '../released/release.js';
 import { buildStackImage } from '../stacks/cases/images.js';
 
 const why = (await findSkipReason({ runtime: 'docker' })) ?? whyNoServers();
 const release = process.env['TROUPE_TEST_RELEASE'];
+/** The last release whose nodes cannot move an image's VOLUME into a claim. */
+const WITHOUT_IMAGE_CLAIMS = '25f69c8';
 const ROWS_PER_STEP = 1_000;
 
 function check(title: string, reason: string | undefined, body: (t: ExecutionContext) => Promise<void>): void {
@@ -97,29 +100,33 @@ check('PostgreSQL keeps every committed row through the everyday commands', why,
   await shop.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
 });
 
-check(
-  'so does one that a release deployed, whichever command comes first',
-  why ?? (release ? undefined : 'run check:stack-upgrade'),
-  async (t) => {
-    const program = [path.join(buildOf(release!, t.log), 'build', 'bundle', 'main.js')];
-    const old = await startTroupe(t, { runtime: 'docker', as: { program } });
-    const bare = aDatabase(t, old, 'bare', []);
-    const parent = aDatabase(t, old, 'parent', ['data:/var/lib/postgresql']);
-    const named = aDatabase(t, old, 'named', ['data:/var/lib/postgresql/data']);
-    for (const { directory, commitRows } of [bare, parent, named]) {
-      await runTroupe(['stack', 'up', '-f', path.join(directory, 'compose.yaml')], {
-        program,
-        env: { KUBECONFIG: old.kubeconfig },
-      });
-      await commitRows('the first deployment');
-    }
+async function survivesUpgrade(t: ExecutionContext, from: string): Promise<void> {
+  const program = [path.join(buildOf(from, t.log), 'build', 'bundle', 'main.js')];
+  const old = await startTroupe(t, { runtime: 'docker', as: { program } });
+  const bare = aDatabase(t, old, 'bare', []);
+  const parent = aDatabase(t, old, 'parent', ['data:/var/lib/postgresql']);
+  const named = aDatabase(t, old, 'named', ['data:/var/lib/postgresql/data']);
+  for (const { directory, commitRows } of [bare, parent, named]) {
+    await runTroupe(['stack', 'up', '-f', path.join(directory, 'compose.yaml')], {
+      program,
+      env: { KUBECONFIG: old.kubeconfig },
+    });
+    await commitRows('the first deployment');
+  }
+  if (from === WITHOUT_IMAGE_CLAIMS)
     for (const line of ['up --force-recreate', 'rm bare'])
       t.regex(await bare.stack.fails(line), /upgrade the node first/);
-    await old.stop();
-    await startTroupe(t, { runtime: 'docker', data: old.dataDirectory });
-    t.regex((await named.stack.ok('up')).stdout, /^db +unchanged/m);
-    await bare.survive('upService', 'deletePod', 'removeAndDeploy', 'changeVariable');
-    await parent.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
-    await named.survive('deletePod', 'changeVariable', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
-  },
-);
+  await old.stop();
+  await startTroupe(t, { runtime: 'docker', data: old.dataDirectory });
+  t.regex((await named.stack.ok('up')).stdout, /^db +unchanged/m);
+  await bare.survive('upService', 'deletePod', 'removeAndDeploy', 'changeVariable');
+  await parent.survive('changeVariable', 'deletePod', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
+  await named.survive('deletePod', 'changeVariable', 'upService', 'removeAndDeploy', 'deleteClaimsAndUndelete');
+}
+
+for (const from of new Set([WITHOUT_IMAGE_CLAIMS, release ?? LAST_RELEASE]))
+  check(
+    `so does one that ${from} deployed, whichever command comes first`,
+    why ?? (release ? undefined : 'run check:stack-upgrade'),
+    (t) => survivesUpgrade(t, from),
+  );

@@ -13,6 +13,7 @@ import { parseJoinToken, runVersionOn } from '../harness/machine-commands.js';
 import { runStepOrders } from '../lifecycle/lifecycle-orders.js';
 import type { LifecycleStep } from '../lifecycle/lifecycle-steps.js';
 import { machineFaults, wellAgain } from '../lifecycle/machine-faults.js';
+import { LAST_RELEASE } from '../released/release.js';
 import { eventually } from './machine-shell.js';
 import { clientOf, create, runClient, type Scenario, sees } from './scenario.js';
 
@@ -45,7 +46,7 @@ async function run(version: string, machine: LabMachine, ...words: readonly stri
 }
 
 export const releasedUpgrade: Scenario = async (lab, progress) => {
-  const released = buildOf(process.env['TROUPE_TEST_RELEASE'] ?? '25f69c8', (text) => progress.print(text));
+  const released = buildOf(process.env['TROUPE_TEST_RELEASE'] ?? LAST_RELEASE, (text) => progress.print(text));
   const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
   const control = [m1, m2, m3];
   const image = await loadTestImage(lab.machines);

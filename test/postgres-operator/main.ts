@@ -14,6 +14,7 @@ import { buildOf, ownRoot } from '../harness/checkout.js';
 import { KubectlSession } from '../harness/kubectl-session.js';
 import { lastLogLines, mustRunOn, parseJoinToken, runVersionOn } from '../harness/machine-commands.js';
 import { loadStandInImages } from '../harness/stand-in-images.js';
+import { LAST_RELEASE } from '../released/release.js';
 import { clientOf, cutPower } from '../operations/scenario.js';
 import { patiently } from '../real-addons/addon-lab.js';
 import { createDatabase, instancesOf, primaryOf, waitUntilHealthy } from './database.js';
@@ -37,7 +38,7 @@ const progress = new Progress();
 const parts = selectParts(Object.keys(DISRUPTIONS), process.argv.slice(2));
 const images = await obtainImages(progress);
 const firstVersion = parts.includes('upgrade')
-  ? buildOf(process.env['TROUPE_TEST_RELEASE'] ?? '25f69c8', (text) => progress.print(text))
+  ? buildOf(process.env['TROUPE_TEST_RELEASE'] ?? LAST_RELEASE, (text) => progress.print(text))
   : ownRoot;
 const lab = await BareLab.start({ machines: 4, hasEngine: true, onPowerChange() {} });
 const [control, ...workers] = lab.machines as [LabMachine, ...LabMachine[]];

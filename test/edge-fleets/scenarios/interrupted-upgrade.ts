@@ -25,7 +25,7 @@ export const scenario: EdgeScenario = {
     await uplink.set(LINK);
     await createFleet(edge, { token: ['--site', 'shop'], join: simulated });
     const old = selectedOn(worker);
-    await startRollout(versionOf('0.3.0'), hub, '--timeout', '30');
+    await startRollout(versionOf('0.9.0'), hub, '--timeout', '30');
 
     await progress.step('the download resumes after a power cut', async () => {
       const sizesOn = (data: string) => globSync(`${data}/programs/packages/*/*`).map((file) => statSync(file).size);
@@ -52,11 +52,11 @@ export const scenario: EdgeScenario = {
       await eventually(() => mustRunOn(hub, 'upgrade', 'workers'));
       await waitForRollout(hub, 'Complete m2=Upgraded');
       assert.equal(state().trials, 3);
-      assert.match(selectedOn(worker), /^0\.3\.0-/);
+      assert.match(selectedOn(worker), /^0\.9\.0-/);
     });
 
     await progress.step('a version that hangs is rolled back, and not tried again', async () => {
-      const hangs = versionOf('0.4.0', {
+      const hangs = versionOf('0.9.1', {
         upgrade: "Object.defineProperty(process, 'version', { value: 'v99.0.0' });",
         run: 'console.log(process.execPath); await new Promise(() => setInterval(() => {}, 1000));',
       });
@@ -66,9 +66,9 @@ export const scenario: EdgeScenario = {
       const { message } = await waitForRollout(hub, 'Halted m2=Failed');
       assert.match(
         message!,
-        /rolled back to 0\.3\.0-\w+, because 0\.4\.0-\w+ is broken: it did not register within 10 s/,
+        /rolled back to 0\.9\.0-\w+, because 0\.9\.1-\w+ is broken: it did not register within 10 s/,
       );
-      assert.match(message!, /programs\/0\.4\.0-\w+\/node$/);
+      assert.match(message!, /programs\/0\.9\.1-\w+\/node$/);
       assert.ok((await uplink.takeTraffic()).downBytes > 20e6, 'Node.js was not downloaded');
       await runsPod(hub, 'm2-1', 'after');
       assert.equal(state().trials, 1);

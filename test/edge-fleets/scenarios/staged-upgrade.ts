@@ -65,7 +65,7 @@ export const scenario: EdgeScenario = {
     cutPower(offline);
     const pod = await runWebPod(hub, 'web', 'm3');
     const [containers, old] = [await containersOn(canary), selectedOn(canary)];
-    const good = versionOf('0.3.0');
+    const good = versionOf('0.9.0');
 
     await progress.step('bad requests are refused', async () => {
       await assertRefused(hub, /has no rollout/, 'upgrade', 'workers');
@@ -90,17 +90,17 @@ export const scenario: EdgeScenario = {
       tamper(hub);
       const { message } = await waitForRollout(hub, 'Halted m2=Pending m3=Failed m4=Offline');
       assert.match(message!, /^m3 failed: the download does not match the SHA-256 digest/);
-      assert.deepEqual(globSync(`${dataOf(canary)}/programs/0.3.0*`), []);
+      assert.deepEqual(globSync(`${dataOf(canary)}/programs/0.9.0*`), []);
       await assertRefused(hub, /another is unfinished/, 'upgrade', 'workers', 'start');
       await workers('abort');
     });
 
     await progress.step('a broken package rolls back and halts the rollout', async () => {
-      await startRollout(versionOf('0.2.9', { node: "throw new Error('no such feature');" }), hub, ...STAGES);
+      await startRollout(versionOf('0.8.9', { node: "throw new Error('no such feature');" }), hub, ...STAGES);
       const { message } = await waitForRollout(hub, 'Halted m2=Pending m3=Failed m4=Offline');
       assert.match(
         message!,
-        /^m3 failed: rolled back to 0\.2\.0-\w+, because 0\.2\.9-\w+ is broken: .*no such feature/,
+        /^m3 failed: rolled back to 0\.3\.0-\w+, because 0\.8\.9-\w+ is broken: .*no such feature/,
       );
       progress.print(await workers());
       assert.deepEqual([plain, canary].map(selectedOn), [old, old]);
@@ -123,7 +123,7 @@ export const scenario: EdgeScenario = {
       while (offline.pid === undefined) await pause(100);
       await waitForRollout(hub, 'Complete m2=Upgraded m3=Upgraded m4=Upgraded');
       await eventually(async () =>
-        assert.equal((await mustRunOn(hub, 'machines')).match(/ Ready +0\.3\.0 /g)?.length, 3),
+        assert.equal((await mustRunOn(hub, 'machines')).match(/ Ready +0\.9\.0 /g)?.length, 3),
       );
     });
     await runClient(hub, 'exec', pod, '--', 'true');

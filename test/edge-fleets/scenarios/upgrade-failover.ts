@@ -21,13 +21,13 @@ export const scenario: EdgeScenario = {
     const token = parseJoinToken(await mustRunOn(hub, 'machines', 'token', '--site', 'shop'));
     await mustRunOn(worker, 'join', token, ...simulated);
     await uplink.set({ roundTripMs: 200, kilobitsPerSecond: 256, loss: 0.01 });
-    await startRollout(versionOf('0.3.0'), hub);
+    await startRollout(versionOf('0.9.0'), hub);
     await waitUntil('the other nodes have the package', () => others.every((each) => countParts(each, false) === 2));
     await waitUntil('the worker downloads', () => countParts(worker, true) === 1);
     cutPower(hub);
     await uplink.set({ roundTripMs: 200, kilobitsPerSecond: 2_000 });
     await progress.step('the rollout completes', async () => {
-      await waitUntil('the worker has switched', () => selectedOn(worker).startsWith('0.3.0-'));
+      await waitUntil('the worker has switched', () => selectedOn(worker).startsWith('0.9.0-'));
       await eventually(() => mustRunOn(others[0]!, 'upgrade', 'workers'));
       const { version } = await waitForRollout(others[0]!, 'Complete m4=Upgraded');
       assert.equal(selectedOn(worker), version);
