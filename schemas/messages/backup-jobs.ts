@@ -25,6 +25,8 @@ export interface SnapshotRequest {
     readonly access: RepositoryAccess;
     /** Stores this path instead of a built-in volume. `volume` names the snapshot's top entry. */
     readonly hostPath?: string | undefined;
+    /** Further restic tags, which describe the snapshot without a catalog. */
+    readonly labels?: readonly string[];
   })[];
   readonly tag: string;
   readonly pauseLimitMs: number;

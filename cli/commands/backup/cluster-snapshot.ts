@@ -11,8 +11,6 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { stderr } from '../../../server/process/terminal.js';
 
-export { LAYOUT, type SnapshotIndex };
-
 /** The flags that select a snapshot. Without them, the last one that was made is used. */
 export interface SnapshotChoice {
   /** A time in RFC 3339. */

@@ -52,7 +52,7 @@ function describeCluster({ cluster }: TargetContents): string[] {
   ];
 }
 
-export function noteOf({ namespace, lastOf }: ObjectsSnapshot): string {
+function noteOf({ namespace, lastOf }: ObjectsSnapshot): string {
   const notes = [
     lastOf && `the last one with namespace ${lastOf.map(({ name }) => name).join(', ')}`,
     namespace && `made by a backup of namespace ${namespace}`,
@@ -63,7 +63,13 @@ export function noteOf({ namespace, lastOf }: ObjectsSnapshot): string {
 function describeVolumes({ claims }: TargetContents): string[] {
   if (claims.length === 0) return ['No snapshot of a volume was found.'];
   const rows = claims.flatMap(({ namespace, claim, snapshots }) =>
-    snapshots.map((one) => [`${namespace}/${claim}`, shortId(one), one.time, formatBytes(one.bytes), NOTES[one.state]]),
+    snapshots.map((one) => [
+      `${namespace}/${claim}`,
+      shortId(one),
+      one.time,
+      formatBytes(one.bytes),
+      [one.hostPath, NOTES[one.state]].filter(Boolean).join('; '),
+    ]),
   );
   return ['Volumes:', ...columnsOf([['CLAIM', 'ID', 'TIME', 'SIZE', 'NOTE'], ...rows])];
 }

@@ -11,6 +11,7 @@ import { ClusterSnapshot, findDoubts } from './cluster-snapshot.js';
 import { progressPrinter } from './follow-request.js';
 import { CLAIM, typeOf } from './namespace/restored-objects.js';
 import { type OpenTarget, recordsIn } from './open-target.js';
+import { identityOfHostPath } from './read-backups.js';
 import { READERS_MAX, readRepositories } from './target-claims.js';
 
 /** As of the cluster's last snapshot. `Unlisted` was made by a run or a move of which that snapshot knows nothing. */
@@ -95,7 +96,9 @@ export function describeClaims(
   const byClaim = Map.groupBy(snapshots, ({ repository }) => repository.split('/')[2]!);
   const records = recordsIn(objects ?? []);
   return [...byClaim.keys()].sort().map((name) => {
-    const claim = objects?.find((one) => typeOf(one) === CLAIM && one.metadata.name === name)?.metadata;
+    const claim =
+      objects?.find((one) => typeOf(one) === CLAIM && one.metadata.name === name)?.metadata ??
+      identityOfHostPath(name, records.get(name));
     const describe = (stored: VolumeSnapshot): StoredClaim['snapshots'][number] => {
       // The catalog knows the method and the node of a snapshot of release 0.2.0.
       const listed = records.get(name)?.snapshots?.find(({ id }) => id === stored.id);

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync, statfsSync } from 'node:fs';
 import path from 'node:path';
 import { ResticError } from '../../../features/backups/restic/restic-error.js';
+import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { type ClaimBackup, summarizeBackup } from '../../../schemas/backups/claim-backup.js';
@@ -10,7 +11,7 @@ import { type InventoryItem, isAtRisk, labelOf, takeInventory } from '../../../s
 import { keyOfObject, splitKey } from '../../../schemas/meta/object.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { stderr, stdout } from '../../../server/process/terminal.js';
-import { ClusterSnapshot, LAYOUT } from './cluster-snapshot.js';
+import { ClusterSnapshot } from './cluster-snapshot.js';
 import { countItems } from './describe-gaps.js';
 import { type OpenTarget, openTarget, type TargetOptions } from './open-target.js';
 import { identityOfHostPath } from './read-backups.js';

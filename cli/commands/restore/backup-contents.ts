@@ -25,12 +25,15 @@ const HOUR_MS = 3_600_000;
 
 export async function checkContents(source: InventorySource, target: OpenTarget): Promise<BackupItem[]> {
   const records = new Map(source.records.map((record) => [keyOfObject(record), record.status?.snapshots]));
+  const uids = new Map(source.claims.map((claim) => [keyOfObject(claim), claim.metadata.uid]));
   const items: BackupItem[] = [];
   const show = progressPrinter();
   for (const item of takeInventory(source)) {
-    // A claim gets the last snapshot with its name, even if that is of an earlier claim.
     const named = records.get(keyOf(item.namespace, item.name))?.findLast(({ targetId }) => targetId === target.id);
-    const wanted = item.state === 'Accepted' ? undefined : item.kind === 'Claim' ? named : item.last;
+    // A snapshot of release 0.2.0 does not say whose it is.
+    const uid = uids.get(keyOf(item.namespace, item.name));
+    const ofClaim = (named?.claimUid ?? uid) === uid ? named : undefined;
+    const wanted = item.state === 'Accepted' ? undefined : item.kind === 'Claim' ? ofClaim : item.last;
     if (wanted) show(`Looking for the snapshot of ${labelOf(item)}`);
     if (wanted && !(await isInTarget(wanted, target)))
       items.push({ ...item, flaw: `its snapshot from ${wanted.time} is missing in the target` });

@@ -20,7 +20,14 @@ export interface RecoveryState {
 export interface RecoveryPlan {
   readonly transfers: readonly { readonly namespace: string; readonly claims: readonly TransferClaim[] }[];
   /** The claims that only the user can bring back. */
-  readonly down: readonly { readonly key: string; readonly hasDump: boolean }[];
+  readonly down: readonly DownClaim[];
+}
+
+export interface DownClaim {
+  readonly key: string;
+  readonly hasDump: boolean;
+  /** Its last snapshot is of an earlier claim with the same name. */
+  readonly isSuccessor?: true;
 }
 
 export const lastTransferOf = ({ metadata }: PersistentVolume): string => metadata.annotations?.[LAST_TRANSFER] ?? '';
@@ -29,7 +36,7 @@ export function planRecovery(state: RecoveryState): RecoveryPlan {
   const claims = new Map(state.claims.map((claim) => [claim.metadata.uid, claim]));
   const records = new Map(state.records.map((record) => [keyOfObject(record), record.status?.snapshots]));
   const transfers: { namespace: string; node: string; claims: TransferClaim[] }[] = [];
-  const down: { key: string; hasDump: boolean }[] = [];
+  const down: DownClaim[] = [];
   for (const volume of state.volumes) {
     const [directory, claim] = [directoryOfVolume(volume), claims.get(volume.spec.claimRef?.uid ?? '')];
     if (!directory || !claim || claim.metadata.deletionTimestamp || isEphemeral(claim)) continue;
@@ -41,13 +48,16 @@ export function planRecovery(state: RecoveryState): RecoveryPlan {
       nodes: [node = ''],
     } = directory;
     const key = keyOf(namespace, name);
-    const method = records.get(key)?.findLast(({ targetId }) => targetId === state.targetId)?.method;
+    const { method, claimUid = claim.metadata.uid } =
+      records.get(key)?.findLast(({ targetId }) => targetId === state.targetId) ?? {};
     const empty = claim.metadata.annotations?.[BACKUP_METHOD] === 'Skip';
     const open = transfers.find(
       (one) => one.namespace === namespace && one.node === node && one.claims.length < TRANSFER_CLAIMS_MAX,
     );
     const entry = { name, ...(empty && { empty }) };
-    if (!empty && (method === undefined || method === 'Command')) down.push({ key, hasDump: method === 'Command' });
+    if (!empty && claimUid !== claim.metadata.uid) down.push({ key, hasDump: false, isSuccessor: true });
+    else if (!empty && (method === undefined || method === 'Command'))
+      down.push({ key, hasDump: method === 'Command' });
     else if (open) open.claims.push(entry);
     else transfers.push({ namespace, node, claims: [entry] });
   }

@@ -8,6 +8,7 @@ import {
   type LocalCluster,
 } from '../../../features/backups/cluster/local-cluster.js';
 import { requirePolicy, withOwnClient } from '../../../features/backups/cluster/stored-policy.js';
+import { LAYOUT } from '../../../features/backups/target/snapshot-index.js';
 import { type AnyMetadata, verifyBackup } from '../../../fleet/backup/backup-file.js';
 import { createPrivateDirectory } from '../../../fleet/backup/private-directory.js';
 import { startMachine, waitUntilReady } from '../../../fleet/install/machine-lifecycle.js';
@@ -24,16 +25,17 @@ import { Progress } from '../../../server/process/progress.js';
 import { confirm, isInteractive } from '../../../server/process/prompt.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { stdout } from '../../../server/process/terminal.js';
-import { ClusterSnapshot, LAYOUT, openClusterRepository } from '../backup/cluster-snapshot.js';
+import { ClusterSnapshot } from '../backup/cluster-snapshot.js';
 import { findOwnCluster, ownClusterFlags } from '../backup/own-cluster.js';
 import { patchPolicy, writeSecret } from '../backup/policy-writes.js';
 import { applyTargetFlags, readRecoveryFile, type TargetFlags } from '../backup/recovery-file.js';
 import { requireRestic } from '../../../features/backups/restic/find-restic.js';
 import { countItems } from '../backup/describe-gaps.js';
-import { type OpenTarget, openTarget } from '../backup/open-target.js';
+import { type OpenTarget, openTargetWith } from '../backup/open-target.js';
 import { readSource } from '../backup/read-inventory.js';
 import { checkContents, describeContents } from './backup-contents.js';
 import { beginRecovery } from './begin-recovery.js';
+import { concludeSourceRun } from './conclude-run.js';
 import { type HostPathOptions, HostPathRestorer } from './host-paths/host-path-restorer.js';
 import { findOwnNodeName } from './own-node.js';
 import { type RecoveryJournal, readJournal, updateJournal } from './recovery-journal.js';
@@ -44,6 +46,7 @@ import { type Shortfalls, WorkloadRecovery } from './workload-recovery.js';
 export interface RecoverOptions extends RestoreFileOptions, TargetFlags, HostPathOptions {
   readonly recoveryFile?: string;
   readonly at?: string;
+  readonly snapshot?: string;
   readonly waitForWorkers: number;
   readonly skipWorkerVolumes?: boolean;
   readonly yes?: boolean;
@@ -53,17 +56,14 @@ const progress = new Progress();
 
 export async function recoverCluster(options: RecoverOptions): Promise<void> {
   const access = applyTargetFlags(readRecoveryFile(options.recoveryFile!), options);
-  const snapshot = await ClusterSnapshot.open(
-    openClusterRepository(access, await requireRestic(progress, options.yes)),
-    options,
-  );
+  const target = await openTargetWith(access, await requireRestic(progress, options.yes));
+  const snapshot = await ClusterSnapshot.open(target.cluster, options);
   const existing = findOwnCluster({ fleet: options.fleet, data: options.given.data });
   const journal = existing && readJournal(existing);
-  const isRepeated =
-    journal?.cluster === access.cluster && (options.at === undefined || journal.time === snapshot.time);
+  const isChosen = (options.at ?? options.snapshot) !== undefined;
+  const isRepeated = journal?.cluster === access.cluster && (!isChosen || isOfSnapshot(journal, snapshot));
   if (isRepeated)
     progress.print(`The objects are restored already, as of ${journal.time}. Continuing with the volumes.`);
-  const target = await openTarget(options);
   const cluster = isRepeated ? existing! : await restoreObjects(snapshot, target, access.cluster, options);
   if (options.dryRun) return;
   const workloads = new WorkloadRecovery(cluster);
@@ -73,9 +73,11 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     const { spec } = await retryRequests(() => requirePolicy(client));
     const isResumed = spec.installation === ensureInstallation(cluster, new SystemRandom());
     if (!isResumed)
-      await retryRequests(() =>
-        patchPolicy(client, { suspend: true, target: access.target }).then(() => writeSecret(client, access)),
-      );
+      await retryRequests(async () => {
+        await patchPolicy(client, { suspend: true, target: access.target });
+        await writeSecret(client, access);
+        await concludeSourceRun(client, readJournal(cluster)!);
+      });
     const volumes = new VolumeRecovery(client, cluster, await findOwnNodeName(cluster));
     const claims = await volumes.run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
     const shortfalls = await workloads.finish(client, volumes.node);
@@ -92,6 +94,9 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     conclude(time, claims, shortfalls);
   });
 }
+
+const isOfSnapshot = ({ tag, time }: RecoveryJournal, { listed }: ClusterSnapshot): boolean =>
+  time === listed.time && (tag ?? listed.tag) === listed.tag;
 
 /** Says "Restored" only if everything is back. `claims` has a line for each claim that stays down. */
 function conclude(time: string, claims: readonly string[], { down, gaps }: Shortfalls): void {
@@ -148,6 +153,7 @@ async function restoreObjects(
         awaited: nodes.workers,
         cluster: id,
         time: snapshot.time,
+        tag: snapshot.listed.tag,
         made: metadata.made,
       });
     };

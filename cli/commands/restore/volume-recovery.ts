@@ -15,7 +15,7 @@ import { stderr } from '../../../server/process/terminal.js';
 import { listAll } from '../backup/own-cluster.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
 import { listOwnVolumes } from './own-node.js';
-import { lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
+import { type DownClaim, lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
 
 const API = `/apis/${BACKUP_API_VERSION}`;
@@ -117,16 +117,18 @@ export class VolumeRecovery {
     const flags = this.cluster.fleet ? [] : dataFlag(this.cluster.data);
     const restore = (...args: string[]) =>
       `\`${commandLine('volume', ['restore', ...args, '--node', this.node, ...flags])}\``;
+    const describeDown = ({ key, hasDump, isSuccessor }: DownClaim): string => {
+      if (hasDump)
+        return `${key} has a dump. Run ${restore(key, '--empty')}, and load it: \`${commandLine('backup', ['dump', key, ...flags])} | kubectl exec -i POD -- COMMAND\`.`;
+      const earlier = isSuccessor ? ` To start with that of an earlier claim with this name, run ${restore(key)}.` : '';
+      return `${key} has no backup. To start without its data, run ${restore(key, '--empty')}.${earlier}`;
+    };
     const failed = transfers.flatMap(({ namespace, claims }) => claims.map(({ name }) => `${namespace}/${name}`));
     return [
       ...failed.map(
         (key) => `${key} was not restored. Fix the cause above and repeat this command, or run ${restore(key)}.`,
       ),
-      ...down.map(({ key, hasDump }) =>
-        hasDump
-          ? `${key} has a dump. Run ${restore(key, '--empty')}, and load it: \`${commandLine('backup', ['dump', key, ...flags])} | kubectl exec -i POD -- COMMAND\`.`
-          : `${key} has no backup. To start without its data, run ${restore(key, '--empty')}.`,
-      ),
+      ...down.map(describeDown),
     ];
   }
 

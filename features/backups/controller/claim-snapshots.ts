@@ -8,8 +8,9 @@ import type { HostPathState, SnapshotResult } from '../../../schemas/messages/ba
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 import { keyOf, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
 import { truncate } from '../../../schemas/text/truncate.js';
+import { volumeLabels } from '../target/volume-repository.js';
 import { BackupError, causeOf } from './backup-error.js';
-import { accessFor, policyOf } from './backup-target.js';
+import { accessFor, policyOf, readAccess } from './backup-target.js';
 import { type BackupWork, isReady } from './backup-views.js';
 import { updateRecord } from './catalogs.js';
 import { type CoveredData, coverageOf, groupClaims, hasReservedName } from './claim-coverage.js';
@@ -142,7 +143,7 @@ export class ClaimSnapshots {
     const step = `Backing up ${first.hostPath ?? first.key} (${this.#counts.BackedUp} of ${total} done)`;
     const report = await this.run.begin(step);
     const time = this.run.now();
-    const results = await this.#takeSnapshots(group, report).catch(causeOf);
+    const results = await this.#takeSnapshots(group, time, report).catch(causeOf);
     await this.run.assertWanted();
     if (typeof results !== 'string') {
       for (const [i, data] of group.entries()) await this.#recordSnapshot(data, results[i]!, time);
@@ -178,14 +179,17 @@ export class ClaimSnapshots {
     );
   }
 
-  async #takeSnapshots(group: readonly CoveredData[], report: ReportProgress): Promise<SnapshotResult[]> {
+  async #takeSnapshots(group: readonly CoveredData[], time: string, report: ReportProgress): Promise<SnapshotResult[]> {
     const { views, jobs } = this.work;
     const { node } = group[0]!;
     if (!isReady(views.nodes.get(node))) throw new BackupError(`node ${node} is not ready`);
+    const { recoveryKey } = await readAccess(this.work);
+    const { position } = this.run;
     const volumes = await Promise.all(
       group.map(async (data) => {
-        const access = await accessFor(this.work, node, data.repository);
-        return { ...sourceOf(data), method: data.method, access };
+        const { repository, method, claimUid } = data;
+        const labels = volumeLabels(recoveryKey, repository, { position, time, method, node, claimUid });
+        return { ...sourceOf(data), method, labels, access: await accessFor(this.work, node, repository) };
       }),
     );
     const pauseLimitMs = policyOf(views).spec.pauseLimitSeconds * 1_000;

@@ -10,7 +10,7 @@ import { locateHostPath } from './host-paths.js';
 import { type CopyOptions, withLocalCopy } from './local-copy.js';
 import type { LocalVolume } from './pause-pods.js';
 import { withoutSymlinks } from './scripts.js';
-import { storeCopy } from './store-copy.js';
+import { storeCopy, type TaggedOptions } from './store-copy.js';
 import { storeInPlace } from './store-in-place.js';
 
 type Volume = SnapshotRequest['volumes'][number] & LocalVolume;
@@ -54,8 +54,8 @@ class SnapshotJob {
     for (const { access } of volumes) await (await this.context.openRestic(access)).ensure();
   }
 
-  get #options(): { readonly tag: string } {
-    return { tag: this.request.tag };
+  #optionsFor({ labels }: Volume): TaggedOptions {
+    return { tag: this.request.tag, labels };
   }
 
   #takeBaseline(volume: Volume): PendingBaseline {
@@ -71,7 +71,7 @@ class SnapshotJob {
     return withLocalCopy(this.context, volumes, { ...options, knownFilesOf }, async (copy) => {
       for (const [index, volume] of volumes.entries()) {
         const restic = await this.context.openRestic(volume.access, { signal: copy.signal });
-        const result = await storeCopy(restic, copy.volumes[index]!, baselines.get(volume), this.#options);
+        const result = await storeCopy(restic, copy.volumes[index]!, baselines.get(volume), this.#optionsFor(volume));
         this.#results.set(volume, { ...result, pauseMs: copy.pauseMs });
       }
     });
@@ -80,7 +80,7 @@ class SnapshotJob {
   async #storeDump(volume: Volume): Promise<void> {
     const { agent } = this.context;
     const restic = await this.context.openRestic(volume.access);
-    const store = (output: AsyncIterable<Uint8Array>) => restic.backUpStream('dump', output, this.#options);
+    const store = (output: AsyncIterable<Uint8Array>) => restic.backUpStream('dump', output, this.#optionsFor(volume));
     this.#results.set(volume, await withDumpOutput(agent, findDumpCommand(agent.pods(), volume), store));
   }
 
@@ -97,7 +97,7 @@ class SnapshotJob {
       return storeThroughCopy();
     }
     const restic = await this.context.openRestic(volume.access);
-    const options = { ...this.#options, prefix, allowsVanishedFiles: true };
+    const options = { ...this.#optionsFor(volume), prefix, allowsVanishedFiles: true };
     const result = await storeInPlace(this.context, restic, volume.path, this.#takeBaseline(volume), options);
     // The files may have vanished because the volume was deleted.
     await requireDirectory(volume);

@@ -14,7 +14,7 @@ import { PROVISIONED_BY } from '../../../../../schemas/kinds/storage/volume-anno
 
 const USUAL = { namespace: 'shop', node: 'lost', method: 'Pause', targetId: 't', transfer: '', isNew: false };
 
-function plan(...given: Partial<typeof USUAL>[]): RecoveryPlan {
+function plan(...given: Partial<typeof USUAL & { claimUid: string }>[]): RecoveryPlan {
   const all = given.map((one, i) => ({ ...USUAL, ...one, name: `c${i}`, uid: `u${i}` }));
   const state: unknown = {
     volumes: all.map((one) => ({
@@ -59,4 +59,10 @@ test('a transfer has at most 100 claims of one namespace and node', (t) => {
     transfers.map(({ claims }) => claims.length),
     [100, 1, 1, 1],
   );
+});
+
+test('a claim does not get the data of an earlier claim with its name', (t) => {
+  const { transfers, down } = plan({ claimUid: 'earlier' }, { claimUid: 'u1' });
+  t.deepEqual(down, [{ key: 'shop/c0', hasDump: false, isSuccessor: true }]);
+  t.like(transfers, [{ claims: [{ name: 'c1' }] }]);
 });
