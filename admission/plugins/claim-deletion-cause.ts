@@ -40,7 +40,7 @@ export const claimDeletionCause = (lookup: ObjectLookup): AdmissionPlugin => ({
         ? { reason: 'NamespaceDeleted' }
         : causeOfDeletion(originator, claim);
       await noteCause(cluster, claim, cause).catch((error: unknown) => {
-        // A controller tries again. A user must be able to delete a claim even while the store is full.
+        // Without the note, no problem would report the loss. A user's deletion needs none, so it goes ahead.
         if (isUnrequested(cause) && !(error instanceof NotFoundError)) throw error;
       });
       return undefined;

@@ -24,10 +24,18 @@ const PROBLEM_TITLES: Partial<Record<ProblemReason, string>> = {
 const PROBLEMS_SHOWN_MAX = 3;
 const PROBLEMS_REFRESH_MS = 30_000;
 
-function ProblemNotices({ selected }: { selected: readonly string[] }): ReactElement {
+/** After a takeover, the advice for an overdue backup would be wrong. */
+function ProblemNotices({
+  selected,
+  isTakenOver,
+}: {
+  selected: readonly string[];
+  isTakenOver: boolean;
+}): ReactElement {
   const { data, error } = useJson<ProblemList>('/troupe/v1/problems?logLines=0', { everyMs: PROBLEMS_REFRESH_MS });
   if (error) return <ErrorNotice title="Could not check whether backups are overdue" error={error} />;
-  const problems = (data?.problems ?? []).filter(
+  const current = (data?.problems ?? []).filter(({ reason }) => !isTakenOver || reason !== 'BackupOverdue');
+  const problems = current.filter(
     ({ reason, owner: { namespace } }) =>
       PROBLEM_TITLES[reason] && (!namespace || selected.length === 0 || selected.includes(namespace)),
   );
@@ -74,7 +82,7 @@ export function BackupsScreen(): ReactElement {
   return (
     <Page title="Backups" description="What a restore would bring back, and what it would not.">
       {policy !== undefined && <PolicyNotices policy={policy} />}
-      <ProblemNotices selected={selected} />
+      <ProblemNotices selected={selected} isTakenOver={policy?.status?.takenOver !== undefined} />
       {incomplete.length > 0 && (
         <Notice tone="warning" title="Items may be missing">
           Not all {incomplete.join(', ')} could be listed. Select a namespace, or run <code>troupe backup list</code>.

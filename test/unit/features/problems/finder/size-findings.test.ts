@@ -1,6 +1,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { nodeStreamSubject } from '../../../../../bus/subjects.js';
 import { sources } from '../../../../../features/backups/snapshot/perl/sources.mjs';
+import { nameLargestClaims } from '../../../../../features/problems/finder/largest-claims.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import {
   findTooLarge,
@@ -139,6 +140,16 @@ test('a claim is reported before a second copy no longer fits, together with the
   t.is(warningOf(measured('db', 11, 1, 'Skip')), '');
   t.regex(warningOf(measured('db', 6), measured('wal', 2)), /^Together with wal .* holds 8 GiB/);
   t.is(warningOf(measured('wal', 2), measured('db', 6)), '');
+});
+
+test('a pod that a full store refuses is not blamed on its template', (t) => {
+  const object = { kind: 'StatefulSet', namespace: 'shop', name: 'db' };
+  const finding = { reason: 'CreateFailed', sinceMs: 0, cause: '', advice: 'Correct the pod template.' } as const;
+  const adviceFor = (event: string): string =>
+    nameLargestClaims({ finding, object, owner: object, event, command: '' }, [measured('db', 2)], new Set()).finding
+      .advice;
+  t.regex(adviceFor('the store is full: delete objects or free disk space'), /^Free space .* shop\/db \(2 GiB\)\.$/);
+  t.is(adviceFor('exceeded quota'), finding.advice);
 });
 
 test('a claim is reported before it has more files than Pause copies', (t) => {
