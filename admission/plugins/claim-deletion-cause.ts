@@ -17,7 +17,7 @@ const MEMBER_AGENT = 'troupe-federation';
 /** With a service account's token, these are still run by a person or a script, and not by an operator. */
 const USER_TOOLS = /^(kubectl|troupe-k|troupe-dashboard|k9s|headlamp|hashicorp|terraform)\b/i;
 
-export function causeOfDeletion(originator: Originator, claim: PersistentVolumeClaim): DeletionCause {
+function causeOfDeletion(originator: Originator, claim: PersistentVolumeClaim): DeletionCause {
   const { username, userAgent = '' } = originator;
   if (/^helm\b/i.test(userAgent))
     return { reason: claim.metadata.annotations?.['helm.sh/hook'] ? 'DeletedAsHook' : 'DeletedByHelm' };
