@@ -17,7 +17,7 @@ const MEMBER_AGENT = 'troupe-federation';
 /** With a service account's token, these are still run by a person or a script, and not by an operator. */
 const USER_TOOLS = /^(kubectl|troupe-k|troupe-dashboard|k9s|headlamp|hashicorp|terraform)\b/i;
 
-export function causeOfDeletion(originator: Originator, claim: PersistentVolumeClaim): DeletionCause {
+function causeOfDeletion(originator: Originator, claim: PersistentVolumeClaim): DeletionCause {
   const { username, userAgent = '' } = originator;
   if (/^helm\b/i.test(userAgent))
     return { reason: claim.metadata.annotations?.['helm.sh/hook'] ? 'DeletedAsHook' : 'DeletedByHelm' };
@@ -40,7 +40,7 @@ export const claimDeletionCause = (lookup: ObjectLookup): AdmissionPlugin => ({
         ? { reason: 'NamespaceDeleted' }
         : causeOfDeletion(originator, claim);
       await noteCause(cluster, claim, cause).catch((error: unknown) => {
-        // A controller tries again. A user must be able to delete a claim even while the store is full.
+        // Without the note, no problem would report the loss. A user's deletion needs none, so it goes ahead.
         if (isUnrequested(cause) && !(error instanceof NotFoundError)) throw error;
       });
       return undefined;
