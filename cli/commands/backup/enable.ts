@@ -33,7 +33,7 @@ import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { enterTarget, prepareDeparture } from './change-target.js';
 import { openClusterRepository } from './cluster-snapshot.js';
-import { listAll, type OwnClusterOptions, ownClusterFlags, requireOwnCluster } from './own-cluster.js';
+import { assertSavesCluster, listAll, type OwnClusterOptions, ownClusterFlags, requireOwnCluster } from './own-cluster.js';
 import { type PolicyFlags, policyChanges } from './policy-flags.js';
 import { acceptPlan, planRetention, planTarget } from './policy-plan.js';
 import { patchPolicy, patchStatus, writeSecret } from './policy-writes.js';
@@ -58,6 +58,7 @@ export async function enable(options: EnableOptions): Promise<void> {
   const cluster = requireOwnCluster(options);
   await withOwnClient(cluster, async (client) => {
     const before = await findObject<BackupPolicy>(client, POLICY_PATH);
+    if (before) assertSavesCluster(cluster);
     const access = await chooseAccess(client, before, options);
     assertSafePlaces(cluster, access.target, path.resolve(options.recoveryFile));
     const sites = (options.excludeSite ?? options.limitSite) ? await listAll(client, '/apis/troupe.dev/v1/sites') : [];

@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import {
   hasEmbeddedStore,
+  hasInstallation,
   hasSharedStore,
   type LocalCluster,
 } from '../../../features/backups/cluster/local-cluster.js';
@@ -38,6 +39,14 @@ export function requireOwnCluster(options: OwnClusterOptions): LocalCluster {
       ? 'this machine is not part of a cluster'
       : `${displayPath(path.resolve(options.data))} has no store that this user can read`;
   throw new Error(`${cause}: run this on a control-plane node, or name the directory of \`troupe up\` with --data`);
+}
+
+/** For a cluster that has backups. A second installation on a shared store would suspend them. */
+export function assertSavesCluster(cluster: LocalCluster): void {
+  if (!cluster.fleet && hasSharedStore(cluster.data) && !hasInstallation(cluster))
+    throw new Error(
+      'backups were enabled on another machine: run this there, or if that is gone, run `troupe backup resume` here first',
+    );
 }
 
 /** The flags with which another of these commands selects the cluster. */

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import Docker from 'dockerode';
+import { statePath } from '../../../features/backups/cluster/local-cluster.js';
 import { dockerHostOf, dockerOptions } from '../../../node-agent/containers/docker-address.js';
 import { startTestEngine } from '../../../tools/test-runner/test-engine.js';
 import { findServer } from '../../harness/debian-binary.js';
@@ -46,6 +47,10 @@ export async function checkSharedStore(context: PlatformContext): Promise<void> 
   await progress.step('Two backups', () => shop.fillAndBackUp([`${home}/target`, '--recovery-file', 'recovery']));
   await progress.step('volume restore', () => shop.restoreVolume());
   await troupe('backup', './objects');
+  await progress.step('Another machine on the same store cannot change the backups', async () => {
+    rmSync(statePath({ data: `${home}/.troupe` }, 'installation'));
+    await assert.rejects(troupe('backup', 'enable', '--recovery-file', 'recovery'), /enabled on another machine/);
+  });
   await purge();
   await stopServers();
 
