@@ -33,7 +33,13 @@ import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { enterTarget, prepareDeparture } from './change-target.js';
 import { openClusterRepository } from './cluster-snapshot.js';
-import { assertSavesCluster, listAll, type OwnClusterOptions, ownClusterFlags, requireOwnCluster } from './own-cluster.js';
+import {
+  assertSavesCluster,
+  listAll,
+  type OwnClusterOptions,
+  ownClusterFlags,
+  requireOwnCluster,
+} from './own-cluster.js';
 import { type PolicyFlags, policyChanges } from './policy-flags.js';
 import { acceptPlan, planRetention, planTarget } from './policy-plan.js';
 import { patchPolicy, patchStatus, writeSecret } from './policy-writes.js';
