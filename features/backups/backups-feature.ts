@@ -2,8 +2,8 @@
 import type { Feature } from '../feature.js';
 import { backupDefinitions } from '../../schemas/backups/backup-definitions.js';
 import { backupRules } from './backup-rules.js';
-import { forwardClusterJobs } from './container/forward-cluster-jobs.js';
-import { serveContainer } from './container/serve-container.js';
+import { forwardClusterJobs } from './node/forward-cluster-jobs.js';
+import { serveContainer } from './user-side/serve-container.js';
 import { BackupController } from './controller/backup-controller.js';
 import { createLazyBackups } from './node/lazy-backups.js';
 

@@ -16,9 +16,10 @@ const ALLOWED: Readonly<Record<string, number>> = {
   'cli/commands/fleet/show-settings.ts': 1,
   'cli/commands/extension/deploy-extension.ts': 1,
   // Pipes between Troupe's processes.
-  'cli/commands/node-container/main.ts': 2,
+  'cli/commands/node-container/main.ts': 3,
   'node-agent/containers/docker/port-forward.ts': 4,
   'node-agent/root-work/root-worker.ts': 1,
+  'features/backups/container/relayed-connection.ts': 1,
   'features/backups/node/start-contained.ts': 1,
   'features/helm/runner/chart-worker.ts': 3,
   // Text that is already printable.

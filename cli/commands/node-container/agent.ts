@@ -12,7 +12,7 @@ import { ENGINE_CLIENT_ANNOTATION } from '../../../schemas/kinds/core/node-label
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { LogMirror } from '../../../server/node/container/log-mirror.js';
 import type { NodePoll, NodePollReply, NodeStart, RelayedServer } from '../../../server/node/container/messages.js';
-import { dialAsStream, streamOfSocket } from '../../../server/node/container/socket-stream.js';
+import { dialAsStream, streamOfSocket } from '../../../bus/link/socket-stream.js';
 import { awaitDataPathReport, requestDataPathReport } from '../../../server/node/data-path-file.js';
 import { type Machine, startMachine } from '../../../server/node/machine.js';
 import { persistMachine } from '../../../server/node/persisted-machine.js';

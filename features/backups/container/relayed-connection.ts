@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type ListenOptions, type Server } from 'node:net';
 import { join } from 'node:path';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
-import { streamOfSocket } from '../../../server/node/container/socket-stream.js';
+import { streamOfSocket } from '../../../bus/link/socket-stream.js';
 import type { NodeContainerLink } from '../../feature.js';
 import type { Connection } from '../restic/run-restic.js';
 import { locationOf, SSH_PRIVATE_KEY, validateTarget } from '../restic/target.js';

@@ -3,7 +3,7 @@
  * memory: after a restart or a crash, timestamps on the disk may be older than the data, and everything is read again.
  */
 import { existsSync } from 'node:fs';
-import type { Clock, Timer } from '../../../runtime/process/clock.js';
+import type { Clock } from '../../../runtime/process/clock.js';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
 
 export interface Baseline {
@@ -17,7 +17,7 @@ export interface PendingBaseline {
   /** Undefined if every file must be read. */
   readonly previous: Baseline | undefined;
   /** Call this when the snapshot is stored. */
-  keep(next: Baseline, hasReadAll: boolean): void;
+  readonly keep: (next: Baseline, hasReadAll: boolean) => void;
 }
 
 interface Source {
@@ -47,7 +47,7 @@ const SWEEP_EVERY_MS = 60_000;
 export class Baselines {
   /** By path. */
   readonly #entries = new Map<string, Entry>();
-  #sweep: Timer | undefined;
+  #isSweepScheduled = false;
 
   constructor(private readonly clock: Clock) {}
 
@@ -84,8 +84,10 @@ export class Baselines {
   }
 
   #scheduleSweep(): void {
-    this.#sweep ??= this.clock.after(SWEEP_EVERY_MS, () => {
-      this.#sweep = undefined;
+    if (this.#isSweepScheduled) return;
+    this.#isSweepScheduled = true;
+    this.clock.after(SWEEP_EVERY_MS, () => {
+      this.#isSweepScheduled = false;
       for (const [path, entry] of this.#entries)
         if (!this.#isValid(entry) || !existsSync(path)) this.#entries.delete(path);
       if (this.#entries.size > 0) this.#scheduleSweep();

@@ -24,7 +24,7 @@ import { LoopbackPorts } from './loopback-ports.js';
 import type { NodePoll, NodePollReply, NodeStart, RelayedServer } from './messages.js';
 import { NodeContainers } from './node-containers.js';
 import { startNodeProcess } from './node-process.js';
-import { dialAsStream, streamOfSocket } from './socket-stream.js';
+import { dialAsStream, streamOfSocket } from '../../../bus/link/socket-stream.js';
 
 export interface ContainerNodeOptions {
   readonly name: string;

@@ -26,7 +26,7 @@ export async function checkNodeInContainer(context: PlatformContext): Promise<vo
     target: readonly string[],
     more?: (shop: Shop) => Promise<void>,
   ) => {
-    const shop = new Shop(owner.kubectl, owner.troupe);
+    const shop = new Shop(owner.kubectl, (...args) => owner.troupe(...args));
     await progress.step(`${kind}: troupe up`, () => owner.troupe('up', '--detach', ...noUpstream));
     await progress.step(`${kind}: two backups`, () => shop.fillAndBackUp([...target, ...RECOVERY]));
     await progress.step(`${kind}: volume restore`, () => shop.restoreVolume());

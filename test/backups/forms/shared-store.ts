@@ -73,7 +73,10 @@ async function startServers(context: PlatformContext, entering: readonly string[
     if (found.binary === undefined) throw new Error(found.why);
     const child = spawn('env', [...entering, 'env', `--chdir=${directory}`, found.binary, ...SERVERS[name]]);
     const closed = once(child, 'close');
-    exits.push(() => Promise.all([child.kill(), closed]));
+    exits.push(() => {
+      child.kill();
+      return closed;
+    });
     await Promise.race([once(child.stdout, 'data'), once(child.stderr, 'data'), closed]);
   }
   return stop;

@@ -65,7 +65,7 @@ export const applicationChecks: readonly Check[] = [
     run: ['test/backups/forms/main.ts'],
     programs: ['kubectl', 'nats-server', 'redis-server', 'restic', 'weed', 'sshd'],
     needs: ['root', 'Debian', 'dockerd', 'micromamba'],
-    covers: ['features/backups/container', 'fleet/backup', 'server/node/container'],
+    covers: ['features/backups/container', 'features/backups/user-side', 'fleet/backup', 'server/node/container'],
     minutes: 10,
     short: { minutes: 2, args: ['shared-store'] },
   },
@@ -84,7 +84,12 @@ export const applicationChecks: readonly Check[] = [
     name: 'backup-targets',
     about:
       'The real restic with a directory, S3 and SFTP, and with a wrong password, a full disk, a damaged repository and an unreachable bucket. Also an agent without root, and backups that skip unchanged files',
-    run: tests('--timeout=10m', 'test/backups/targets.test.ts', 'test/backups/without-root.test.ts', 'test/backups/incremental.test.ts'),
+    run: tests(
+      '--timeout=10m',
+      'test/backups/targets.test.ts',
+      'test/backups/without-root.test.ts',
+      'test/backups/incremental.test.ts',
+    ),
     env: { TROUPE_TEST_BACKUPS: '1' },
     programs: ['restic', 'weed', 'sshd'],
     needs: ['root', 'Debian', 'micromamba'],

@@ -11,7 +11,7 @@ import { LinkStreams } from '../../../../bus/link/link-streams.js';
 import { LogMirror, readLogPieces } from '../../../../server/node/container/log-mirror.js';
 import { LoopbackPorts } from '../../../../server/node/container/loopback-ports.js';
 import { BASE_IMAGE } from '../../../../server/node/container/base-image.js';
-import { dialAsStream, streamOfSocket } from '../../../../server/node/container/socket-stream.js';
+import { dialAsStream, streamOfSocket } from '../../../../bus/link/socket-stream.js';
 import { root } from '../../../harness/source-rules.js';
 
 const LOOPBACK = '127.0.0.1';

@@ -6,12 +6,12 @@ import type { BusStream } from '../../../bus/stream.js';
 import { toDuplex } from '../../../bus/stream-duplex.js';
 import type { Random } from '../../../runtime/process/random.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
-import { dialAsStream } from '../../../server/node/container/socket-stream.js';
+import { dialAsStream } from '../../../bus/link/socket-stream.js';
 import { assertMounted } from '../restic/restic.js';
 import { startChild } from '../restic/start-process.js';
 import { locationOf, validateTarget } from '../restic/target.js';
 import { TargetConnection } from '../restic/target-connection.js';
-import { parseLoopbackTarget, type TargetAddress } from './messages.js';
+import { parseLoopbackTarget, type TargetAddress } from '../container/messages.js';
 import { RestDirectory } from './rest-directory.js';
 
 /** The stream carries restic's REST protocol for a directory, SFTP, or TCP to an S3 server. Throws one line. */

@@ -10,7 +10,7 @@ import { type JobControl, JobTable } from '../node/job-table.js';
 import { findRestic, resticMirror } from '../restic/find-restic.js';
 import { assertMounted, Restic } from '../restic/restic.js';
 import { Baselines } from '../snapshot/baselines.js';
-import type { ResticSource } from './messages.js';
+import type { ResticSource } from '../container/messages.js';
 import { openTargetStream } from './open-target-stream.js';
 
 /** A message of the link has at most 64 MiB. */

@@ -1,9 +1,9 @@
 /** Adapts a TCP connection to a BusStream, so that it can be carried to or from the node's container. */
 import { connect, type Socket } from 'node:net';
-import { createStreamPair } from '../../../bus/memory-stream.js';
-import type { BusStream } from '../../../bus/stream.js';
-import { toDuplex } from '../../../bus/stream-duplex.js';
-import { streamChannel } from '../../../schemas/messages/node-link.js';
+import { createStreamPair } from '../memory-stream.js';
+import type { BusStream } from '../stream.js';
+import { toDuplex } from '../stream-duplex.js';
+import { streamChannel } from '../../schemas/messages/node-link.js';
 
 /** The socket must allow half-open connections. An error on either side destroys the other. */
 export function streamOfSocket(socket: Socket): BusStream {

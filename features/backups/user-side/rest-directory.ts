@@ -104,7 +104,11 @@ async function createDurably(directory: string): Promise<void> {
 
 async function flushFile(file: string): Promise<void> {
   const handle = await open(file, 'r+');
-  await handle.sync().finally(() => handle.close());
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }
 
 /** Undefined if the file has been removed meanwhile. */

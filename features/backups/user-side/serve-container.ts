@@ -1,7 +1,7 @@
 /** In `troupe up`: answers the node's container. The code of backups is loaded by its first request. */
 import type { BackupJob } from '../../../schemas/messages/backup-jobs.js';
 import type { ContainerNodeContext } from '../../feature.js';
-import { CALLS, TARGET_STREAM, type TargetAddress } from './messages.js';
+import { CALLS, TARGET_STREAM, type TargetAddress } from '../container/messages.js';
 import type { UserSide } from './user-side.js';
 
 export function serveContainer(context: ContainerNodeContext): void {
