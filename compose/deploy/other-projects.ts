@@ -99,6 +99,12 @@ export function findDoubts(loaded: LoadedProject, plan: Plan, naming: Naming, ar
     if (origin && origin !== loaded.directory && !isUnchanged(workloadStep))
       doubts.push({ text: `this replaces service ${name}, which was deployed from ${origin}`, needsConsent: false });
     for (const path of storageOf(workload).filter((one) => !before || !storageOf(before).includes(one))) {
+      const left = before && findLeftDirectory(before, workload, path);
+      if (left)
+        doubts.push({
+          text: `service ${name} starts on the new directory ${path}, without the data of ${left}: move that there first`,
+          needsConsent: false,
+        });
       const both = `service ${name} would write to ${path} at the same time as service`;
       for (const orphan of orphans.filter((one) => overlaps([path], storageOf(one))))
         doubts.push({ text: `${both} ${serviceOf(orphan)}, which --remove-orphans deletes`, needsConsent: true });
@@ -113,6 +119,13 @@ export function findDoubts(loaded: LoadedProject, plan: Plan, naming: Naming, ar
     }
     return doubts;
   });
+}
+
+/** The host path that the service had at the mount point of `path`, if `path` does not exist. */
+function findLeftDirectory(before: KubeObject, workload: Manifest, path: string): string | undefined {
+  if (!path.startsWith('/') || identityOf(path) !== 'missing') return undefined;
+  const targets = targetsOf(workload, path);
+  return storageOf(before).find((old) => targetsOf(before, old).some((target) => targets.includes(target)));
 }
 
 /** Whether the same program writes to the same directory. Different programs often share one on purpose. */
@@ -141,7 +154,7 @@ function identityOf(path: string): string {
   }
 }
 
-function targetsOf(workload: Manifest, source: string): string[] {
+function targetsOf(workload: Workload, source: string): string[] {
   const { volumes = [], containers } = specOf(workload);
   const names = volumes.filter(({ hostPath }) => hostPath?.path === source).map(({ name }) => name);
   return (containers[0]!.volumeMounts ?? [])

@@ -34,7 +34,7 @@ import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent, hasCredentials } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
-import { assertNotHeld } from './held-host-paths.js';
+import type { HostMount } from './held-host-paths.js';
 import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
 import { ContentTooLargeError, startWritePass, type WritePass, WrittenVolumes } from './written-volumes.js';
@@ -51,6 +51,8 @@ export interface DiskVolumesOptions {
   readonly asRoot: RootWork;
   /** The agent is not root, so `asRoot` sends its tasks to a helper process. */
   readonly isRootless?: boolean;
+  /** Says why a restore keeps the pods of a host path down, if it does. */
+  readonly findHold?: (mount: HostMount) => Promise<string | null>;
   /** The CSI drivers, if any. */
   readonly plugins?: Pick<NodePlugins, 'volumes' | 'onHostPathMount' | 'releasePod'> | undefined;
   /** Absent if the agent is not root. */
@@ -93,7 +95,9 @@ export class DiskVolumes implements PodVolumes {
     this.builtIn = { directories: this.directories, trash: this.trash, podsRoot: root, asRoot };
     this.unclaimed = new UnclaimedVolumes(join(dirname(root), unclaimedVolumes), this.pods, asRoot, this.trash);
     this.drivers = new DriverVolumes(options.plugins);
-    this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);
+    this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock, (pod, path) =>
+      this.#assertNotHeld(pod, path),
+    );
     this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);
   }
 
@@ -232,10 +236,15 @@ export class DiskVolumes implements PodVolumes {
     return machineHosts();
   }
 
+  async #assertNotHeld({ metadata }: Pod, path: string): Promise<void> {
+    const hold = await this.options.findHold?.([metadata.namespace ?? '', path]);
+    if (hold) throw new VolumeError(hold);
+  }
+
   private async prepareOne(pod: Pod, volume: Volume, sources: VolumeSources, pass: WritePass): Promise<string> {
     const { hostPath } = volume;
     if (hostPath) {
-      assertNotHeld(dirname(this.root), pod.metadata.namespace, hostPath.path);
+      await this.#assertNotHeld(pod, hostPath.path);
       await this.options.plugins?.onHostPathMount(hostPath.path);
       await this.asRoot({ kind: 'host-path', hostPath });
       return hostPath.path;

@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { normalizePath, overlaps } from '../../schemas/backups/host-paths.js';
-import { VolumeError } from './pod-volumes.js';
 
 export interface HeldHostPath {
   /** The hold applies only to this namespace's pods. */
@@ -16,18 +15,23 @@ export interface HeldHostPath {
   readonly endsWhenPresent?: boolean;
 }
 
-/** `troupe restore` writes it before the agent starts. `directory` is the agent's data directory. */
-export const holdsFile = (directory: string): string => join(directory, 'held-host-paths.json');
+export const HOLDS_FILE = 'held-host-paths.json';
+
+/** `troupe restore` writes it before the agent starts. `directory` is the data directory of the agent or of `troupe up`. */
+export const holdsFile = (directory: string): string => join(directory, HOLDS_FILE);
 
 export const readHolds = <H extends HeldHostPath>(directory: string): H[] =>
   existsSync(holdsFile(directory)) ? JSON.parse(readFileSync(holdsFile(directory), 'utf8')) : [];
 
 export const isInForce = (hold: HeldHostPath): boolean => !(hold.endsWhenPresent && existsSync(hold.path));
 
-/** Throws VolumeError. */
-export function assertNotHeld(directory: string, namespace: string | undefined, hostPath: string): void {
+/** A pod's namespace, and a host path that it mounts. */
+export type HostMount = readonly [namespace: string, path: string];
+
+/** Returns the message of the hold that keeps the pod down, or null. */
+export function findHold(directory: string, [namespace, hostPath]: HostMount): string | null {
   const path = normalizePath(hostPath);
   const applies = (hold: HeldHostPath) => (hold.isReadOnly ? hold.path === path : overlaps(hold.path, path));
-  const hold = readHolds(directory).find((one) => one.namespace === namespace && applies(one) && isInForce(one));
-  if (hold) throw new VolumeError(hold.message);
+  const holds = readHolds(directory);
+  return holds.find((one) => one.namespace === namespace && applies(one) && isInForce(one))?.message ?? null;
 }

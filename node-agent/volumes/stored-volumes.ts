@@ -13,7 +13,6 @@ import type { PersistentVolume, Pod, Volume } from '../../schemas/meta/object.js
 import type { RootWork } from '../root-work/root-tasks.js';
 import { type DriverVolumes, isOfDriver } from './driver-volumes.js';
 import { writersOf } from './fs-group.js';
-import { assertNotHeld } from './held-host-paths.js';
 import { isMounted } from './mounts.js';
 import { nfsTask } from './nfs.js';
 import { VolumeError, type VolumeSources } from './pod-volumes.js';
@@ -39,6 +38,7 @@ export class StoredVolumes {
     private readonly drivers: DriverVolumes,
     private readonly asRoot: RootWork,
     private readonly clock: Clock,
+    private readonly assertNotHeld: (pod: Pod, path: string) => Promise<void>,
   ) {}
 
   /**
@@ -69,7 +69,7 @@ export class StoredVolumes {
       return volumePath;
     }
     const path = this.#locate(pod, claimed);
-    if (!directoryOfVolume(claimed)) assertNotHeld(dirname(directories.root), pod.metadata.namespace, path);
+    if (!directoryOfVolume(claimed)) await this.assertNotHeld(pod, path);
     return directories.mount(pod.metadata.uid, path, async () => {
       const checked = await this.#check(claimed, path);
       const group = writersOf(pod);

@@ -14,6 +14,7 @@ import {
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { firewallFile } from '../../node-agent/network/firewall/firewall-file.js';
 import { DELETED, withPrefix } from '../../node-agent/volumes/directory-names.js';
+import { HOLDS_FILE } from '../../node-agent/volumes/held-host-paths.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { displayPath } from '../process/command-line.js';
@@ -42,6 +43,7 @@ const ofAgent = [
   unclaimedVolumes,
   imageVolumes,
   'agent.json',
+  HOLDS_FILE,
   'resource-claims.json',
   pulledImagesFile,
   logsDirectory,

@@ -119,6 +119,8 @@ export async function startRealMachine(
     plugins,
     published: hasKubeletDirectory ? await publishedVolumes(deps) : undefined,
     root: path.join(deps.dataDirectory, 'pods'),
+    findHold: async (mount) =>
+      inContainer ? inContainer.userLink.link.call('find-hold', mount) : findHold(deps.dataDirectory, mount),
     clock,
     ...privileges,
     allocatable: () => ({

@@ -68,7 +68,6 @@ check('a backup has the bind mounts of a project, and every command names the ga
   t.like(await lastSnapshot(recordOf('blog/state')), { time, pauseMs });
   for (const command of ['backup list', 'problems', 'doctor --data $DATA', 'backup verify']) {
     const { output } = await machine.run(`troupe ${command}`);
-    t.log(output);
     t.regex(output, /the host path \S+\/uploads/);
     t.regex(output, /the image blog-web/);
   }
@@ -127,11 +126,15 @@ check('a restore into the running cluster replaces files only with --overwrite, 
 });
 
 check('a deleted namespace comes back with its bind mounts, and its copy without them', async (t) => {
-  await machine.ok('kubectl delete namespace blog; rm -r blog/state');
-  t.log(await machine.ok('troupe restore -n blog --as copy --yes'));
+  await machine.ok('kubectl delete namespace blog; rm -r blog/state; mv uploads saved');
+  await machine.ok('troupe restore -n blog --as copy --yes');
   t.notRegex(await machine.ok('test ! -e blog/state; kubectl get volumebackups -n copy'), /host-path/);
-  t.log(await machine.ok('kubectl delete namespace copy; troupe restore -n blog --yes'));
+  await machine.ok('kubectl delete namespace copy; troupe restore -n blog --yes');
   t.is(await inService('db', 'cat /data/orders'), 'paid');
+  await machine.eventually('kubectl get events -n blog | grep "uploads is missing"');
+  await machine.ok('test ! -e uploads; mv saved uploads; troupe restore -n blog --host-path uploads --as-is');
+  t.is(await inService('media', 'cat /uploads/photo'), 'photo');
+  await machine.ok('kubectl delete events -n blog --all');
 });
 
 check('on a machine with another name, the data is back, and what is missing keeps only its pods down', async (t) => {
@@ -140,18 +143,22 @@ check('on a machine with another name, the data is back, and what is missing kee
   await machine.ok(`mkdir checkout; mv blog/compose.yaml blog/Dockerfile blog/conf checkout; rm -r blog uploads
     docker images -q blog-web | sort -u | xargs docker rmi -f`);
   const plan = await machine.ok(`${RESTORE} --dry-run; test ! -e blog`);
-  t.regex(plan, /blog\/state +\S+Z +\d+ min[^]*/);
+  t.regex(plan, /blog\/state +\S+Z +\d+ min/);
   t.regex(plan, /uploads +none/);
+  await machine.ok(`cp -a whole/target damaged; rm -r damaged/volumes/blog/${recordOf('blog/state')}`);
+  t.regex(await machine.ok(`${RESTORE} --dry-run --target $PWD/damaged`), /state +none.*missing in the target/);
   const { code, output } = await machine.run(RESTORE);
-  t.log(output);
   t.is(code, 1);
   t.notRegex(output, /Restored the cluster/);
-  t.regex(output, /cd \S+\/blog && .*stack deploy blog/);
+  const [deploy] = /stack deploy blog --project-directory [^`]+/.exec(output)!;
   t.regex(output, /--host-path \S+\/uploads --as-is/);
   t.is(await inService('db', 'cat /data/orders /counter; stat -c %u:%g /data'), 'paid\n2\n70:71');
   await machine.eventually('kubectl get events -n blog | grep "uploads is missing"');
-  await machine.ok('test ! -e blog/conf; mv checkout/* blog; cd blog; troupe stack deploy blog --detach');
+  await machine.ok(`test ! -e blog/conf; mv checkout/* blog; troupe ${deploy} --detach`);
   for (const name of ['web', 'proxy']) await inService(name, 'true');
+  await machine.ok('cp -a blog elsewhere; rm -r elsewhere/state');
+  const moved = await machine.ok('troupe stack deploy blog -c elsewhere/compose.yaml --dry-run');
+  t.regex(moved, /service db starts on the new directory .* without the data of/);
   await machine.ok('test ! -e uploads; troupe restore -n blog --host-path uploads --as-is --data $DATA');
   t.is(await inService('media', 'ls /uploads'), '');
 });

@@ -6,14 +6,13 @@ import { labelOf } from '../../../schemas/backups/inventory.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
 import type { KubeObject, PersistentVolume } from '../../../schemas/meta/object.js';
 import { namespaceOf } from '../../../schemas/stacks/object-names.js';
-import { shellWord } from '../../../schemas/text/shell-word.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { listItems } from '../backup/list-items.js';
 import type { BackupItem } from './backup-contents.js';
 import { type Hold, Holds } from './host-paths/holds.js';
-import { describeChanged, type HostPathRestorer } from './host-paths/host-path-restorer.js';
+import { describeKept, type HostPathRestorer } from './host-paths/host-path-restorer.js';
 import { NODES } from './lost-nodes.js';
 import { movedPins, movePins, recreatePods } from './move-pins.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
@@ -40,20 +39,14 @@ export class WorkloadRecovery {
         .restore(hold.path, hold.snapshot!)
         .catch(({ message }: Error) => void stderr.line(message));
       if (result?.kind === 'restored') this.#holds.release(hold);
-      else if (result) this.#keep(hold, result.changed, result.isComplete);
+      else if (result?.isComplete) this.#keep(hold, result.changed);
+      else if (result) this.#holds.putUndecided(hold, result.changed);
     }
   }
 
-  /** Files that are all there, but differ, are probably newer. If some are missing too, only the user can tell. */
-  #keep(hold: Hold, changed: number, isComplete: boolean): void {
-    const [overwrite, asIs] = ['--overwrite', '--as-is'].map((flag) => this.#holds.commandFor(hold, flag));
-    const line = `${hold.path} was left as it is, because ${describeChanged(changed)}`;
-    if (!isComplete) {
-      const message = `${line}. It lacks others, so its pods stay down. To move its files aside and restore it, run ${overwrite}. To start with them, run ${asIs}.`;
-      this.#holds.put({ ...hold, message });
-      return;
-    }
-    const kept = `${line}. To move its files aside and restore it, stop its pods and run ${overwrite}.`;
+  /** Files that are all there, but differ, are probably newer. */
+  #keep(hold: Hold, changed: number): void {
+    const kept = describeKept(hold.path, changed, this.#holds.commandFor(hold, '--overwrite'));
     updateJournal(this.cluster, { kept: { ...readJournal(this.cluster)!.kept, [hold.path]: kept } });
     this.#holds.release(hold);
   }
@@ -105,11 +98,12 @@ export class WorkloadRecovery {
     const subject = `${namespace}/${objects[0]} needs the image ${name}, which no backup has`;
     if (!stack) return `${subject}. Build or load it on this machine.`;
     const flags = [
+      ...(stack.directory === undefined ? [] : ['--project-directory', stack.directory]),
       ...(namespaceOf(stack.name) === namespace ? [] : ['-n', namespace]),
       ...(this.cluster.fleet ? [] : ['--data', this.cluster.data]),
     ];
     const deploy = commandLine('stack', ['deploy', stack.name, ...flags]);
-    return `${subject}. Build it again: \`${stack.directory ? `cd ${shellWord(stack.directory)} && ` : ''}${deploy}\`.`;
+    return `${subject}. Put the project back, and build it again: \`${deploy}\`.`;
   }
 }
 

@@ -26,7 +26,8 @@ import {
 import { sourceOf } from '../read-inventory.js';
 import { checkContents, describeContents } from '../../restore/backup-contents.js';
 import { type HostPathOptions, HostPathRestorer } from '../../restore/host-paths/host-path-restorer.js';
-import { findCluster } from '../../restore/host-paths/restore-host-path.js';
+import { Holds } from '../../restore/host-paths/holds.js';
+import { findCluster, findLocalNode } from '../../restore/host-paths/restore-host-path.js';
 import { copyObjects, type Remarks } from './copied-objects.js';
 import { ObjectWriter } from './object-writer.js';
 import { RestoredClaims } from './restored-claims.js';
@@ -81,7 +82,14 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       remarks,
     );
     const items = await checkContents(sourceOf(objects, target.id), target);
-    const hostPaths = new RestoredHostPaths(client, new HostPathRestorer(target, options, findCluster(options)?.data));
+    const cluster = findCluster(options);
+    const restorer = new HostPathRestorer(target, options, cluster?.data);
+    const hostPaths = new RestoredHostPaths(
+      client,
+      restorer,
+      await findLocalNode(options),
+      cluster && new Holds(cluster),
+    );
     await hostPaths.plan(
       items.filter(({ kind }) => kind !== 'Claim'),
       isCopy,
@@ -102,8 +110,8 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
         ? 'delete its objects'
         : `run \`${followUpLine('k', ['delete', 'namespace', namespace])}\``;
     const result =
-      kept.length > 0 || hostPaths.hasOmissions
-        ? `Namespace ${namespace} is back as of ${snapshot.time}, except for the host paths named above`
+      kept.length > 0 || remarks.risks.length > 0
+        ? `Namespace ${namespace} is back as of ${snapshot.time}, but see the warnings above`
         : `Restored namespace ${namespace} as of ${snapshot.time}`;
     stdout.line(`${result}. To undo this, ${undo}.`);
   });

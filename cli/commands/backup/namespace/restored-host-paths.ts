@@ -2,12 +2,13 @@
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { podSpecOf } from '../../../../schemas/backups/workload-needs.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { machineName } from '../../../../server/node/machine.js';
 import { followUpLine } from '../../../../server/process/command-line.js';
 import type { BackupItem } from '../../restore/backup-contents.js';
-import { describeChanged, type HostPathRestorer } from '../../restore/host-paths/host-path-restorer.js';
+import type { Holds } from '../../restore/host-paths/holds.js';
+import { describeKept, type HostPathRestorer } from '../../restore/host-paths/host-path-restorer.js';
 import { findObstacle } from '../../restore/host-paths/restore-host-path.js';
 import { movedPins } from '../../restore/move-pins.js';
+import { planHolds } from '../../restore/plan-holds.js';
 import { listItems } from '../list-items.js';
 import type { Remarks } from './copied-objects.js';
 import { nameOf } from './restored-objects.js';
@@ -16,13 +17,17 @@ const commandFor = ({ namespace, name }: BackupItem, ...flags: string[]): string
   `\`${followUpLine('restore', ['-n', namespace, '--host-path', name, ...flags])}\``;
 
 export class RestoredHostPaths {
-  /** Whether a host path that backups include does not come back. */
-  hasOmissions = false;
+  /** This machine's host paths that have no snapshot. */
+  readonly #lacking: BackupItem[] = [];
   readonly #planned: BackupItem[] = [];
 
   constructor(
     private readonly client: ClusterClient,
     private readonly restorer: HostPathRestorer,
+    /** This machine's node. */
+    private readonly node: string,
+    /** Absent if this machine lacks the cluster's data directory. */
+    private readonly holds: Holds | undefined,
   ) {}
 
   /** `items` are all but claims. A copy gets no host path, because it would be the original's. Writes nothing. */
@@ -30,8 +35,9 @@ export class RestoredHostPaths {
     for (const item of items.filter(({ state }) => state !== 'ReadOnly')) {
       const { snapshot, flaw, name, record } = item;
       const subject = `${item.objects[0]} uses ${item.description}`;
-      const obstacle = snapshot && !isCopy ? await findObstacle(this.client, name, snapshot.node) : undefined;
-      if (record && !isCopy && (!snapshot || obstacle)) this.hasOmissions = true;
+      const obstacle =
+        snapshot && !isCopy ? await findObstacle(this.client, name, snapshot.node, this.node) : undefined;
+      if (!snapshot && !isCopy && item.nodes?.includes(this.node)) this.#lacking.push(item);
       if (!snapshot) (record && !isCopy ? risks : notes).push(`${subject}, which has no backup`);
       else if (isCopy) notes.push(`${subject}, which is not copied`);
       else if (obstacle)
@@ -49,7 +55,7 @@ export class RestoredHostPaths {
     const moving = this.#planned.flatMap(({ snapshot }) => (nodes.includes(snapshot!.node) ? [] : snapshot!.node));
     for (const draft of drafts) {
       const spec = podSpecOf(draft) ?? {};
-      const pins = movedPins(spec, (name) => moving.includes(name), machineName());
+      const pins = movedPins(spec, (name) => moving.includes(name), this.node);
       Object.assign(spec, pins);
       // Files from another machine are written here only with consent.
       if (pins) risks.push(`${nameOf(draft)} was pinned to a node that is gone, and moves here with its host paths`);
@@ -60,16 +66,21 @@ export class RestoredHostPaths {
     }
   }
 
-  /** Returns one line for each path that keeps its files. */
+  /** Returns one line for each path that keeps its files, or keeps its pods down. */
   async restore(): Promise<string[]> {
-    const kept: string[] = [];
-    for (const item of this.#planned.toSorted((a, b) => a.name.length - b.name.length)) {
-      const result = await this.restorer.restore(item.name, item.snapshot!);
-      if (result.kind === 'kept')
-        kept.push(
-          `${item.name} was left as it is, because ${describeChanged(result.changed)}. To move its files aside and restore it, stop its pods and run ${commandFor(item, '--overwrite')}.`,
-        );
+    const { holds } = this;
+    const lines: string[] = [];
+    for (const hold of holds ? planHolds({ items: this.#lacking, volumes: [], workers: [], holds }) : []) {
+      holds?.put(hold);
+      lines.push(hold.message);
     }
-    return kept;
+    for (const item of this.#planned.toSorted((a, b) => a.name.length - b.name.length)) {
+      const place = { namespace: item.namespace, path: item.name };
+      const result = await this.restorer.restore(item.name, item.snapshot!);
+      if (result.kind === 'restored') holds?.release(place);
+      else if (holds && !result.isComplete) lines.push(holds.putUndecided(place, result.changed));
+      else lines.push(describeKept(item.name, result.changed, commandFor(item, '--overwrite')));
+    }
+    return lines;
   }
 }

@@ -6,7 +6,7 @@ import { type HeldHostPath, holdsFile, isInForce, readHolds } from '../../../../
 import { writeFileAtomicSync } from '../../../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../../../runtime/process/make-directory.js';
 import { commandLine } from '../../../../server/process/command-line.js';
-import type { SnapshotSource } from './host-path-restorer.js';
+import { describeChanged, type SnapshotSource } from './host-path-restorer.js';
 
 export interface Hold extends HeldHostPath {
   /** What a recovery restores there. */
@@ -41,6 +41,14 @@ export class Holds {
 
   release(place: Place): void {
     this.replaceAll(this.#without(place));
+  }
+
+  /** For a path that has files with other content and lacks some of the backup's. Only the user can tell which count. */
+  putUndecided(hold: Omit<Hold, 'message'>, changed: number): string {
+    const [overwrite, asIs] = ['--overwrite', '--as-is'].map((flag) => this.commandFor(hold, flag));
+    const message = `${hold.path} was left as it is, because ${describeChanged(changed)}. It lacks others, so its pods stay down. To move its files aside and restore it, run ${overwrite}. To start with them, run ${asIs}.`;
+    this.put({ ...hold, message });
+    return message;
   }
 
   /** Works in any directory, because the pod's Event shows it too. */

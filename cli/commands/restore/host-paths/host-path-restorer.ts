@@ -19,6 +19,9 @@ export type SnapshotSource = Pick<VolumeSnapshot, 'id' | 'repository' | 'time'>;
 export const describeChanged = (count: number): string =>
   count === 1 ? '1 existing file differs from the backup' : `${count} existing files differ from the backup`;
 
+export const describeKept = (hostPath: string, changed: number, command: string): string =>
+  `${hostPath} was left as it is, because ${describeChanged(changed)}. To move its files aside and restore it, stop its pods and run ${command}.`;
+
 export class HostPathRestorer {
   constructor(
     private readonly target: Pick<OpenTarget, 'open' | 'access'>,

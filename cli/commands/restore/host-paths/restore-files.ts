@@ -103,6 +103,10 @@ class FileRestore {
     this.#flush(); // restic flushes nothing.
     const stats = source.parent.stat(source.name)!;
     const replaced = replaces && destination.parent.stat(destination.name) ? this.#moveAside(stats) : undefined;
+    if (replaced && this.#merger.compare(source, destination).changed > 0)
+      throw new Error(
+        `the backup has a file in place of a directory with Troupe's data. Other files are in ${replaced}`,
+      );
     this.#merger.addMissing(source, destination);
     if (stats.isDirectory() && (replaces || missing > 0)) this.#adoptOwnerAndMode(stats);
     this.#flush();

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { hasEmbeddedStore, type LocalCluster } from '../../../../features/backups/cluster/local-cluster.js';
+import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
 import { isOfMachine, overlaps, recordNameOf } from '../../../../schemas/backups/host-paths.js';
 import { findSnapshot, type VolumeSnapshot } from '../../../../schemas/backups/volume-backup.js';
 import { outsideMountsOf } from '../../../../schemas/backups/workload-needs.js';
@@ -21,6 +22,7 @@ import {
 } from '../../backup/open-target.js';
 import { findOwnCluster } from '../../backup/own-cluster.js';
 import { readBackups } from '../../backup/read-backups.js';
+import { findOwnNodeName } from '../own-node.js';
 import { Holds } from './holds.js';
 import { describeChanged, type HostPathOptions, HostPathRestorer } from './host-path-restorer.js';
 
@@ -47,7 +49,7 @@ export async function restoreHostPath(options: OneHostPathOptions): Promise<void
   await withClient(options, async (client) => {
     const target = await openTarget(options);
     const snapshot = await chooseSnapshot(client, target, place.path, options);
-    const obstacle = await findObstacle(client, place.path, snapshot.node);
+    const obstacle = await findObstacle(client, place.path, snapshot.node, await findLocalNode(options));
     if (obstacle) throw new Error(`cannot restore ${place.path}: ${obstacle}`);
     stderr.line(`The backup of ${place.path} from ${snapshot.time} has ${formatBytes(snapshot.bytes)}.`);
     if (options.dryRun) return void stderr.line('No changes were made (--dry-run).');
@@ -77,9 +79,20 @@ export function findCluster(
   }
 }
 
-/** Says why a path that was backed up on `node` cannot be restored on this machine now. */
-export async function findObstacle(client: ClusterClient, hostPath: string, node: string): Promise<string | undefined> {
-  const own = machineName();
+/** The name of this machine's node, if it is one. */
+export async function findLocalNode(options: Parameters<typeof findCluster>[0]): Promise<string> {
+  const [cluster, fleet] = [findCluster(options), new FleetDirectory(options.fleet)];
+  if (cluster) return findOwnNodeName(cluster);
+  return fleet.exists ? fleet.read().machine : machineName();
+}
+
+/** Says why a path that was backed up on `node` cannot be restored on the node `own` now. */
+export async function findObstacle(
+  client: ClusterClient,
+  hostPath: string,
+  node: string,
+  own: string,
+): Promise<string | undefined> {
   const nodes = (await listItems<KubeObject>(client, '/api/v1/nodes')).map(({ metadata }) => metadata.name);
   if (node !== own && nodes.includes(node)) return `it belongs to node ${node}, so run this command on that machine`;
   if (!nodes.includes(own)) return `this machine (${own}) is not a node of the cluster, so run this command on one`;

@@ -58,7 +58,7 @@ onLinux("overwriting keeps what it replaces, and neither moves nor adds to Troup
 onLinux('a single file takes the place of a directory only with consent', async (t) => {
   const { sh, restore } = setUp(t, 'rm -r snapshot/top; echo old > snapshot/top; mkdir project/state', 'file');
   t.like(await restore(), { kind: 'kept' });
-  await restore({ mayOverwrite: async () => true });
+  await restore({ mayOverwrite: async () => true, untouchable: [] });
   t.is(sh('cat project/state'), 'old');
 });
 
