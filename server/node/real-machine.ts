@@ -123,6 +123,7 @@ export async function startRealMachine(
       inContainer ? inContainer.userLink.link.call('find-hold', mount) : findHold(deps.dataDirectory, mount),
     clock,
     ...privileges,
+    startAsRoot: nodeRuntime.startAsRoot,
     allocatable: () => ({
       cpuMillis: availableParallelism() * 1_000,
       memoryBytes: totalmem(),
