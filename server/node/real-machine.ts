@@ -5,6 +5,7 @@ import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-dependencies.js';
 import type { NodeAgent } from '../../node-agent/node/node-agent.js';
 import { MachineClaimHost } from '../../node-agent/claims/machine-claim-host.js';
+import { findHold } from '../../node-agent/volumes/held-host-paths.js';
 import type { NodePlugins } from '../../node-agent/volumes/csi/node-plugins.js';
 import type { ApiTunnel } from '../../node-agent/network/machines/api-tunnel.js';
 import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
