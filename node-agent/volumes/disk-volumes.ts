@@ -35,7 +35,7 @@ import { mayHaveDriver, usedVolumes } from './used-volumes.js';
 import { hasContent, hasCredentials } from './volume-content.js';
 import { readVolumeFile } from './volume-file.js';
 import type { VolumeFiller } from './volume-filler.js';
-import { assertNotHeld } from './held-host-paths.js';
+import type { HostMount } from './held-host-paths.js';
 import { LazyTrash } from './lazy-trash.js';
 import { claimedVolumes, imageVolumes, VolumeDirectories } from './volume-directories.js';
 import { VolumeSizes } from './volume-sizes.js';
@@ -53,6 +53,8 @@ export interface DiskVolumesOptions {
   readonly asRoot: RootWork;
   /** The agent is not root, so `asRoot` sends its tasks to a helper process. */
   readonly isRootless?: boolean;
+  /** Says why a restore keeps the pods of a host path down, if it does. */
+  readonly findHold?: (mount: HostMount) => Promise<string | null>;
   /** Absent if the agent is root. */
   readonly startAsRoot?: StartAsRoot | undefined;
   /** The CSI drivers, if any. */
@@ -101,7 +103,9 @@ export class DiskVolumes implements PodVolumes {
     const { startAsRoot } = options;
     this.sizes = new VolumeSizes({ claimedRoot: this.directories.root, unclaimedRoot, clock, startAsRoot });
     this.drivers = new DriverVolumes(options.plugins);
-    this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock);
+    this.stored = new StoredVolumes(this.directories, this.drivers, this.asRoot, clock, (pod, path) =>
+      this.#assertNotHeld(pod, path),
+    );
     this.images = new ImageDirectories(join(dirname(this.root), imageVolumes), this.root, this.asRoot);
   }
 
@@ -240,10 +244,15 @@ export class DiskVolumes implements PodVolumes {
     return machineHosts();
   }
 
+  async #assertNotHeld({ metadata }: Pod, path: string): Promise<void> {
+    const hold = await this.options.findHold?.([metadata.namespace ?? '', path]);
+    if (hold) throw new VolumeError(hold);
+  }
+
   private async prepareOne(pod: Pod, volume: Volume, sources: VolumeSources, pass: WritePass): Promise<string> {
     const { hostPath } = volume;
     if (hostPath) {
-      assertNotHeld(dirname(this.root), pod.metadata.namespace, hostPath.path);
+      await this.#assertNotHeld(pod, hostPath.path);
       await this.options.plugins?.onHostPathMount(hostPath.path);
       await this.asRoot({ kind: 'host-path', hostPath });
       return hostPath.path;
