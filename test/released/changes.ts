@@ -147,6 +147,11 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
     by: 'controllers delete the objects that a rollout has retained',
     change: /^ClusterRole system:controller:(federation-controller rules\.7|site-placement-controller rules\.11)$/,
   },
+  {
+    by: 'the backup types are updated together, and a VolumeTransfer can name a snapshot',
+    change:
+      /^CustomResourceDefinition \w+\.backup\.troupe\.dev (metadata\.(generation|annotations)|spec\.\S+\.(snapshot|spec\.x-kubernetes-validations\.4))$/,
+  },
   { by: 'a pod reports its total resources', change: /^Pod shop\/\S+ status\.(resources|allocatedResources)$/ },
 ];
 
