@@ -15,7 +15,7 @@ export interface KnownVolume extends Volume {
   readonly content: string | undefined;
   /** The content at the last backup that had to include it. */
   readonly backedUp?: string | undefined;
-  /** What Troupe called each of these backups of a claim, the oldest first. */
+  /** What Troupe called each of these backups, the oldest first. */
   readonly snapshots: readonly KnownSnapshot[];
 }
 

@@ -5,21 +5,12 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Backup, hasEnded } from '../../../schemas/backups/backup.js';
 import type { BackupPolicy } from '../../../schemas/backups/backup-policy.js';
-import type { ClaimBackup } from '../../../schemas/backups/claim-backup.js';
 import type { BareLab } from '../../../tools/lab/bare-lab.js';
 import { until } from '../../harness/kubectl-session.js';
+import { type BackupList, namedSnapshotOf } from './backup-list.js';
 import { DATA, Machine, type Programs } from './machine.js';
 import { addWorkload, belongsToRun, changeVolumes, EMPTY_MODEL, type Model, shouldRun, volumesOf } from './model.js';
 import { contentOf, deploy, type Workload, writeVolumes } from './workloads.js';
-
-/** The output of `troupe backup list`. */
-export interface BackupList {
-  readonly items: readonly (ClaimBackup & { readonly namespace: string; readonly claim: string })[];
-  readonly notCovered: readonly object[];
-}
-
-export const findClaim = ({ items }: BackupList, name: string): ClaimBackup | undefined =>
-  items.find(({ namespace, claim }) => `${namespace}/${claim}` === name);
 
 const RUN_MS = 120_000;
 /** Each poll starts a process. */
@@ -128,10 +119,11 @@ export class Operator {
     this.model = changeVolumes(this.model, (volume) => {
       const { name, content, snapshots } = volume;
       if (content === undefined || !belongsToRun(volume, namespace)) return {};
-      if (volume.kind !== 'claim') return { backedUp: content };
-      const last = findClaim(list, name)?.last;
-      if (!last || snapshots.some(({ id }) => id === last.id))
-        throw new Error(`a complete run has left ${name} without a new snapshot: ${JSON.stringify(last)}`);
+      const last = namedSnapshotOf(list, volume);
+      if (!last || snapshots.some(({ id }) => id === last.id)) {
+        this.faults.push(`after a complete run, backup list names no new snapshot of ${name}`);
+        return { backedUp: content };
+      }
       const added = { id: last.id, time: last.time, target: this.target, content };
       return { backedUp: content, snapshots: [...snapshots, added] };
     });

@@ -1,8 +1,9 @@
 /** Compares what Troupe says before a machine is lost, and what it restores afterwards, with the model. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { type BackupList, isListed, namedSnapshotOf } from './backup-list.js';
 import { DATA } from './machine.js';
-import { afterRestore, type KnownSnapshot, type KnownVolume, shouldRun, volumesOf, workloadsOf } from './model.js';
-import { type BackupList, findClaim, type Operator } from './operator.js';
+import { afterRestore, type KnownSnapshot, shouldRun, volumesOf, workloadsOf } from './model.js';
+import type { Operator } from './operator.js';
 import { readVolumes, tryInPod, type Workload } from './workloads.js';
 
 /** How long a pod without its data gets to start, after all others run. */
@@ -24,23 +25,12 @@ export async function loseMachine(operator: Operator): Promise<void> {
 async function checkVerdict(operator: Operator): Promise<void> {
   const list = await operator.machine.json<BackupList>('backup list');
   for (const volume of operator.model.volumes) {
-    if (volume.kind === 'claim') checkClaimVerdict(operator, volume, list);
-    else checkPathVerdict(operator, volume, list);
+    const { name, snapshots } = volume;
+    const named = namedSnapshotOf(list, volume)?.id;
+    const last = snapshots.at(-1)?.id;
+    operator.expect(isListed(list, volume), `backup list lacks ${name}`);
+    operator.expect(named === last, `backup list names the backup ${named} of ${name}, but its last one is ${last}`);
   }
-}
-
-function checkClaimVerdict(operator: Operator, { name, snapshots }: KnownVolume, list: BackupList): void {
-  const listed = findClaim(list, name);
-  const named = listed?.state === 'BackedUp' ? listed.last?.id : undefined;
-  const last = snapshots.at(-1)?.id;
-  operator.expect(listed !== undefined, `backup list lacks ${name}`);
-  operator.expect(named === last, `backup list names the backup ${named} of ${name}, but its last one is ${last}`);
-}
-
-function checkPathVerdict(operator: Operator, { name, backedUp, content }: KnownVolume, list: BackupList): void {
-  const isReported = JSON.stringify(list.notCovered).includes(name);
-  if (backedUp !== undefined) operator.expect(!isReported, `a run had to include ${name}, but it is not covered`);
-  else if (content !== undefined) operator.expect(isReported, `no backup has ${name}, and backup list does not say so`);
 }
 
 async function restore(operator: Operator): Promise<void> {
