@@ -74,7 +74,7 @@ replay('spares', 'offline nodes keep their spares, and start one when needed', a
   await Promise.race([node.troupe('run'), failOver()]);
 });
 
-const namesOf = (pods: readonly StoredObject[]): string[] => pods.map(({ metadata }) => metadata.name).sort();
+const namesOf = (pods: readonly StoredObject[]): string[] => pods.map(({ metadata }): string => metadata.name).sort();
 
 async function listRunningPods({ lab }: ReleaseMachine): Promise<string[]> {
   const filters = { label: ['io.kubernetes.container.name=app'] };

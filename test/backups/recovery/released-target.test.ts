@@ -38,13 +38,21 @@ async function readAllSnapshots(machine: ReleaseMachine): Promise<Record<string,
   return contents;
 }
 
+const idsOf = (claims: TargetList['claims']): string[] =>
+  claims.flatMap(({ snapshots }) => snapshots.map(({ id }) => id));
+
+/** The team's claim has the most snapshots, so its oldest may expire. */
 async function assertBackupsContinue(t: ExecutionContext, cluster: ReleaseMachine): Promise<void> {
+  const before = (await listTarget(cluster)).claims.filter(({ namespace }) => namespace !== 'team');
   await new ClaimWithPod(cluster, 'shop', 'db').write('db 5');
   await cluster.troupe('backup now');
   t.is(await readSnapshot(cluster, 'shop/db'), 'db 5');
-  const contents = await readAllSnapshots(cluster);
-  for (const key of ['fair/db', 'shop/uploads']) t.deepEqual(contents[key], RECORDED[key]);
-  t.deepEqual(contents['shop/db']!.slice(0, 3), RECORDED['shop/db']);
+  t.is(before.length, 3);
+  const kept = new Set(idsOf((await listTarget(cluster)).claims));
+  t.deepEqual(
+    idsOf(before).filter((id) => !kept.has(id)),
+    [],
+  );
   await cluster.troupe(`backup verify ${RECOVERY}`);
 
   await cluster.troupe(`restore ${RECOVERY} --namespace fair --yes`);

@@ -9,7 +9,7 @@ export interface KnownSnapshot {
 }
 
 /** A volume from its creation to its deletion. One that is created again is another. */
-export interface KnownVolume extends Volume {
+interface KnownVolume extends Volume {
   readonly workload: Workload;
   /** Undefined once a restore could not bring it back. */
   readonly content: string | undefined;
