@@ -9,13 +9,13 @@ export interface KnownSnapshot {
 }
 
 /** A volume from its creation to its deletion. One that is created again is another. */
-export interface KnownVolume extends Volume {
+interface KnownVolume extends Volume {
   readonly workload: Workload;
   /** Undefined once a restore could not bring it back. */
   readonly content: string | undefined;
   /** The content at the last backup that had to include it. */
   readonly backedUp?: string | undefined;
-  /** What Troupe called each of these backups of a claim, the oldest first. */
+  /** What Troupe called each of these backups, the oldest first. */
   readonly snapshots: readonly KnownSnapshot[];
 }
 
