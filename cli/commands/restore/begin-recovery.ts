@@ -2,9 +2,9 @@
 import type { LocalCluster } from '../../../features/backups/cluster/local-cluster.js';
 import type { InventorySource } from '../../../schemas/backups/inventory.js';
 import { controllerOf, keyOf, keyOfObject, type KubeObject } from '../../../schemas/meta/object.js';
-import type { BackupItem } from './backup-contents.js';
-import { Holds } from './host-paths/holds.js';
-import { planHolds } from './plan-holds.js';
+import type { BackupItem } from '../backup/backup-contents.js';
+import { Holds } from '../backup/host-paths/holds.js';
+import { planHolds } from '../backup/host-paths/plan-holds.js';
 import type { RecoveryJournal } from './recovery-journal.js';
 
 interface RecoveryStart {

@@ -66,7 +66,7 @@ export async function restoreNamespaceOr(command: Command, restoreCluster: () =>
     throw new Error('a backup file restores only the whole cluster: use --recovery-file with --namespace');
   const { hostPath } = options;
   if (hostPath !== undefined)
-    return (await import('./host-paths/restore-host-path.js')).restoreHostPath({ ...options, hostPath });
+    return (await import('../backup/host-paths/restore-host-path.js')).restoreHostPath({ ...options, hostPath });
   if (isGiven('asIs')) throw new Error('--as-is needs --host-path');
   await (await import('../backup/namespace/restore-namespace.js')).restoreNamespace(options);
 }

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { type LocalCluster, statePath, writeState } from '../../../features/backups/cluster/local-cluster.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import type { BackupItem } from './backup-contents.js';
+import type { BackupItem } from '../backup/backup-contents.js';
 
 export interface RecoveryJournal {
   /** As in the recovery file. */

@@ -24,7 +24,7 @@ import { withOwnClient } from '../../../features/backups/cluster/stored-policy.j
 import { listAll } from '../backup/own-cluster.js';
 import { readStartFlags } from '../backup/save-file.js';
 import { NODES, removeNode } from './lost-nodes.js';
-import { findOwnNodeName } from './own-node.js';
+import { findOwnNodeName } from '../backup/own-node.js';
 import { JOURNAL } from './recovery-journal.js';
 import { CONFIG, restoreSettings, type StartOverrides } from './restore-settings.js';
 

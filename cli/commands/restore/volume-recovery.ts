@@ -14,7 +14,7 @@ import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { listAll } from '../backup/own-cluster.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
-import { listOwnVolumes } from './own-node.js';
+import { listOwnVolumes } from '../backup/own-node.js';
 import { type DownClaim, lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
 

@@ -10,11 +10,11 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { listItems } from '../backup/list-items.js';
-import type { BackupItem } from './backup-contents.js';
-import { type Hold, Holds } from './host-paths/holds.js';
-import { describeKept, type HostPathRestorer } from './host-paths/host-path-restorer.js';
+import type { BackupItem } from '../backup/backup-contents.js';
+import { type Hold, Holds } from '../backup/host-paths/holds.js';
+import { describeKept, type HostPathRestorer } from '../backup/host-paths/host-path-restorer.js';
 import { NODES } from './lost-nodes.js';
-import { movedPins, movePins, recreatePods } from './move-pins.js';
+import { movedPins, movePins, recreatePods } from '../backup/move-pins.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
 
 /** Each line names one item. */

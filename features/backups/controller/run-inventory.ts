@@ -16,7 +16,7 @@ import { policyOf, repositoryOf, siteLimitOf } from './backup-target.js';
 import { type BackupWork, itemsOf } from './backup-views.js';
 import type { CoveredData, Omission } from './claim-coverage.js';
 
-export interface RunInventory {
+interface RunInventory {
   /** Everything but claims. */
   readonly items: readonly InventoryItem[];
   readonly workloads: readonly KubeObject[];

@@ -24,10 +24,10 @@ import {
   type TargetOptions,
 } from '../open-target.js';
 import { sourceOf } from '../read-inventory.js';
-import { checkContents, describeContents } from '../../restore/backup-contents.js';
-import { type HostPathOptions, HostPathRestorer } from '../../restore/host-paths/host-path-restorer.js';
-import { Holds } from '../../restore/host-paths/holds.js';
-import { findCluster, findLocalNode } from '../../restore/host-paths/restore-host-path.js';
+import { checkContents, describeContents } from '../backup-contents.js';
+import { type HostPathOptions, HostPathRestorer } from '../host-paths/host-path-restorer.js';
+import { Holds } from '../host-paths/holds.js';
+import { findCluster, findLocalNode } from '../host-paths/restore-host-path.js';
 import { copyObjects, type Remarks } from './copied-objects.js';
 import { ObjectWriter } from './object-writer.js';
 import { RestoredClaims } from './restored-claims.js';

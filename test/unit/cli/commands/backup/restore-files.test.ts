@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { ExecutionContext } from 'ava';
-import { type FileRequest, restoreFiles } from '../../../../../cli/commands/restore/host-paths/restore-files.js';
+import { type FileRequest, restoreFiles } from '../../../../../cli/commands/backup/host-paths/restore-files.js';
 import { asRoot, onLinux } from '../../../../harness/skip-if.js';
 
 /** `snapshot/top` is what the backup has, and `project/state` where it goes. */

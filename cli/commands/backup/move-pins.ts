@@ -7,9 +7,9 @@ import { controllerOf, type KubeObject, type PodSpec } from '../../../schemas/me
 import { isFinishedJob } from '../../../schemas/stacks/service-actions.js';
 import { truncate } from '../../../schemas/text/truncate.js';
 import { stderr } from '../../../server/process/terminal.js';
-import { ignoreCodes } from '../backup/list-items.js';
-import { selectRestored } from '../backup/namespace/restored-objects.js';
-import { listWorkloads } from '../backup/read-inventory.js';
+import { ignoreCodes } from './list-items.js';
+import { selectRestored } from './namespace/restored-objects.js';
+import { listWorkloads } from './read-inventory.js';
 
 type Pins = Pick<PodSpec, 'nodeName' | 'nodeSelector' | 'affinity'>;
 

@@ -4,7 +4,7 @@ import type { VolumeSnapshot } from '../../../../schemas/backups/volume-backup.j
 import { runningClusters } from '../../../../server/lifecycle/running-clusters.js';
 import { confirm, isInteractive } from '../../../../server/process/prompt.js';
 import { stderr } from '../../../../server/process/terminal.js';
-import type { OpenTarget } from '../../backup/open-target.js';
+import type { OpenTarget } from '../open-target.js';
 import { type FileResult, restoreFiles } from './restore-files.js';
 
 export interface HostPathOptions {

@@ -12,21 +12,15 @@ import { formatBytes } from '../../../../schemas/text/format-bytes.js';
 import { machineName } from '../../../../server/node/machine.js';
 import { stderr, stdout } from '../../../../server/process/terminal.js';
 import { withClient } from '../../addon/addon-client.js';
-import { listItems } from '../../backup/list-items.js';
-import {
-  backupsOfNamespace,
-  type OpenTarget,
-  openTarget,
-  recordsIn,
-  type TargetOptions,
-} from '../../backup/open-target.js';
-import { findOwnCluster } from '../../backup/own-cluster.js';
-import { readBackups } from '../../backup/read-backups.js';
+import { listItems } from '../list-items.js';
+import { backupsOfNamespace, type OpenTarget, openTarget, recordsIn, type TargetOptions } from '../open-target.js';
+import { findOwnCluster } from '../own-cluster.js';
+import { readBackups } from '../read-backups.js';
 import { findOwnNodeName } from '../own-node.js';
 import { Holds } from './holds.js';
 import { describeChanged, type HostPathOptions, HostPathRestorer } from './host-path-restorer.js';
 
-export interface OneHostPathOptions extends TargetOptions, HostPathOptions {
+interface OneHostPathOptions extends TargetOptions, HostPathOptions {
   readonly namespace: string;
   readonly hostPath: string;
   readonly fleet: string;

@@ -11,8 +11,8 @@ import { keyOf, keyOfObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { formatBytes } from '../../../schemas/text/format-bytes.js';
 import { columnsOf } from '../../output/table.js';
-import { progressPrinter } from '../backup/follow-request.js';
-import type { OpenTarget } from '../backup/open-target.js';
+import { progressPrinter } from './follow-request.js';
+import type { OpenTarget } from './open-target.js';
 
 export interface BackupItem extends InventoryItem {
   /** What a restore uses. The target has it. */

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { movedPins } from '../../../../../cli/commands/restore/move-pins.js';
+import { movedPins } from '../../../../../cli/commands/backup/move-pins.js';
 
 const move = (spec: object) => movedPins(spec, (name) => name === 'old', 'new');
 const requiring = (operator: string, ...values: string[]) => ({

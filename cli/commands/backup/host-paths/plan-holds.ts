@@ -1,11 +1,11 @@
 /** Decides which host paths keep their pods down after a recovery, and says how each hold ends. */
 import { existsSync, readdirSync } from 'node:fs';
-import { isWithin, normalizePath } from '../../../schemas/backups/host-paths.js';
-import type { KubeObject } from '../../../schemas/meta/object.js';
-import type { BackupItem } from './backup-contents.js';
-import type { Hold, Holds } from './host-paths/holds.js';
+import { isWithin, normalizePath } from '../../../../schemas/backups/host-paths.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
+import type { BackupItem } from '../backup-contents.js';
+import type { Hold, Holds } from './holds.js';
 
-export interface HoldFacts {
+interface HoldFacts {
   readonly items: readonly BackupItem[];
   /** The PersistentVolumes that are not built in. */
   readonly volumes: readonly KubeObject[];
