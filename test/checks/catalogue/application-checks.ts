@@ -28,7 +28,7 @@ export const applicationChecks: readonly Check[] = [
     about:
       'With real restic: listing, verifying and dumping backups, restoring a volume and a namespace, and a drain that moves PostgreSQL',
     run: tests('--timeout=30m', '--serial'),
-    args: ['test/backups/commands.test.ts', 'test/backups/drain.test.ts'],
+    args: ['test/backups/commands.test.ts', 'test/backups/drain.test.ts', 'test/backups/host-paths.test.ts'],
     env: { TROUPE_TEST_BACKUPS: '1' },
     programs: [...CLUSTER_PROGRAMS, 'postgresql', 'restic', 'weed', 'etcd'],
     needs: ['root', 'dockerd', 'micromamba'],
