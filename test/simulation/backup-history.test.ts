@@ -56,7 +56,7 @@ story('a run that is replaced halfway removes nothing', async (t, rig) => {
   await backUp(rig);
   const before = [...rig.nodes.bucket.keys()];
   const run = await rig.request('BackupRun', { allNamespaces: true }, 'kube-system');
-  await rig.until('it copies', () => /^Backing up/.test(run.read()?.['status']?.message));
+  await rig.until('it copies', () => run.read()?.['status']?.message?.startsWith('Backing up'));
   rig.takeOver();
   t.regex((await run.ended()).message, /a second copy/);
   t.true(areStored(rig, before));

@@ -6,6 +6,7 @@ export const CALLS = {
   pollJob: 'backups-poll',
   cancelJob: 'backups-cancel',
   checkDirectory: 'backups-check-directory',
+  removeUnusedKeys: 'backups-remove-unused-keys',
   getRestic: 'backups-restic',
   getCertificates: 'backups-certificates',
 } as const;

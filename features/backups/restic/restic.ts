@@ -58,7 +58,7 @@ export class Restic {
     await create().catch(async (error: unknown) => {
       if (!(error instanceof ResticError && error.reason === 'unfinished')) throw error;
       // If this fails, the second attempt reports the fix.
-      await removeUnusedKeys(this.access).catch(() => {});
+      await (this.options.removeUnusedKeys ?? removeUnusedKeys)(this.access).catch(() => {});
       await create();
     });
   }

@@ -24,6 +24,8 @@ export interface ResticOptions {
   readonly wrapper?: readonly string[] | undefined;
   /** Set if the target is reached through another machine. Throws if a directory is not mounted there. */
   readonly connect?: ((access: RepositoryAccess) => Promise<Connection>) | undefined;
+  /** That machine then also undoes an interrupted `restic init`. */
+  readonly removeUnusedKeys?: ((access: RepositoryAccess) => Promise<void>) | undefined;
 }
 
 export interface ResticCommand {

@@ -11,6 +11,7 @@ export function serveContainer(context: ContainerNodeContext): void {
   link.handle(CALLS.pollJob, async (job: BackupJob) => (await load()).jobs.poll(job));
   link.handle(CALLS.cancelJob, async (id: string) => (await load()).jobs.cancel(id));
   link.handle(CALLS.checkDirectory, async (target: string) => (await load()).checkDirectory(target));
+  link.handle(CALLS.removeUnusedKeys, async (address: TargetAddress) => (await load()).removeUnusedKeys(address));
   link.handle(CALLS.getRestic, async () => (await load()).getRestic());
   link.handle(CALLS.getCertificates, async () => (await load()).getCertificates());
   streams.handle(TARGET_STREAM, async (address: TargetAddress) => (await load()).openTargetStream(address, random));

@@ -8,9 +8,10 @@ import { clusterJobs } from '../node/cluster-jobs.js';
 import type { JobHandler } from '../node/job-context.js';
 import { type JobControl, JobTable } from '../node/job-table.js';
 import { findRestic, resticMirror } from '../restic/find-restic.js';
+import { removeUnusedKeys } from '../restic/remove-unused-keys.js';
 import { assertMounted, Restic } from '../restic/restic.js';
 import { Baselines } from '../snapshot/baselines.js';
-import type { ResticSource } from '../container/messages.js';
+import type { ResticSource, TargetAddress } from '../container/messages.js';
 import { openTargetStream } from './open-target-stream.js';
 
 /** A message of the link has at most 64 MiB. */
@@ -23,6 +24,12 @@ export class UserSide {
 
   constructor(private readonly context: ContainerNodeContext) {
     this.jobs = new JobTable(context.clock, (job, control) => this.#run(job, control));
+  }
+
+  /** In a directory, only that of an existing target. */
+  async removeUnusedKeys(address: TargetAddress): Promise<void> {
+    if (address.target.startsWith('/')) await assertMounted(address.target);
+    await removeUnusedKeys({ ...address, password: '' });
   }
 
   async getRestic(): Promise<ResticSource> {
