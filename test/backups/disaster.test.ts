@@ -1,5 +1,5 @@
 /** Machines are destroyed, and the manual's commands bring PostgreSQL back on another one. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';
 import { accessTo } from '../../features/backups/restic/repository-access.js';
 import { sharedApiAddress } from '../../tools/lab/addresses.js';
@@ -87,3 +87,29 @@ check(
     t.is(await m1.orders('own'), own);
   },
 );
+
+check('a workload that could run anywhere follows its host path to the new machine', async (t) => {
+  const [m1, m2, m3] = await startLab(t, 3);
+  const token = parseJoinToken(await m1.run('troupe init'));
+  const metadata = { name: 'web', labels: { app: 'web' }, annotations: { 'backup.troupe.dev/include': '/files' } };
+  const volumeMounts = [{ name: 'files', mountPath: '/files' }];
+  const spec = {
+    containers: [{ name: 'web', image: 'troupe/test-redis:1', command: ['sleep', '9999'], volumeMounts }],
+    volumes: [{ name: 'files', hostPath: { path: '/var/lib/files', type: 'DirectoryOrCreate' } }],
+    terminationGracePeriodSeconds: 1,
+  };
+  const deployment = { metadata, spec: { selector: { matchLabels: metadata.labels }, template: { metadata, spec } } };
+  writeFileSync(m1.file('web.json'), JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', ...deployment }));
+  await m1.run('troupe k apply -f web.json; troupe k rollout status deployment/web; echo paid > /var/lib/files/orders');
+  await m2.run(`troupe join ${token}`);
+  await sees(m1.machine, ['m1 control', 'm2 pods']);
+  await m1.backUp(m3);
+  await m1.machine.stop();
+  t.regex(
+    await m3.run(`${RESTORE} --skip-worker-volumes`),
+    /Deployment\/web is now pinned to m3[^]*Restored the cluster/,
+  );
+  await m3.run('troupe k rollout status deployment/web');
+  t.is(await m3.run('troupe k exec deployment/web -- cat /files/orders'), 'paid');
+  t.notRegex(await m3.run('troupe problems || true'), /BackupFailing/);
+});

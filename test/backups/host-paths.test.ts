@@ -113,6 +113,14 @@ check('a host path that has become a symbolic link fails alone', async (t) => {
   await machine.ok('rm blog/state; mv blog/real blog/state; troupe backup now');
 });
 
+check('a bind mount that always was a symbolic link is a gap, and fails no run', async (t) => {
+  await machine.ok('mkdir linked');
+  await machine.write('linked/compose.yaml', { services: { db: service(['./state:/data']) } });
+  await machine.ok('ln -s ../secret linked/state; troupe stack deploy -c linked/compose.yaml linked');
+  t.regex(await machine.ok('troupe backup now -n linked'), /Not covered: .* is a symbolic link[^]*1 not covered/);
+  await machine.ok('kubectl delete namespace linked');
+});
+
 check('a restore into the running cluster replaces files only with --overwrite, and keeps them', async (t) => {
   const restore = 'troupe restore -n blog --host-path blog/state --yes';
   await inService('db', 'echo wrong > /data/orders');

@@ -2,7 +2,7 @@
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { retryRequests } from '../../../fleet/maintenance/retry-requests.js';
 import { WORKLOAD_TYPES } from '../../../schemas/backups/inventory.js';
-import { hostPathsOf, isTopWorkload, podSpecOf } from '../../../schemas/backups/workload-needs.js';
+import { hostPathsOf, isTopWorkload, pinnedNodeOf, podSpecOf } from '../../../schemas/backups/workload-needs.js';
 import { controllerOf, type KubeObject, type PodSpec } from '../../../schemas/meta/object.js';
 import { isFinishedJob } from '../../../schemas/stacks/service-actions.js';
 import { truncate } from '../../../schemas/text/truncate.js';
@@ -39,9 +39,14 @@ function pathOf({ kind, metadata }: KubeObject): string {
   return `${root}/namespaces/${metadata.namespace}/${kind.toLowerCase()}s/${metadata.name}`;
 }
 
-function patchOf({ kind }: KubeObject, spec: Pins): object {
+const labelOf = ({ kind, metadata }: KubeObject): string => `${metadata.namespace}/${kind}/${metadata.name}`;
+
+function patchPins(client: ClusterClient, object: KubeObject, spec: Pins): Promise<unknown> {
   const template = { spec: { template: { spec } } };
-  return kind === 'CronJob' ? { spec: { jobTemplate: template } } : template;
+  const body = object.kind === 'CronJob' ? { spec: { jobTemplate: template } } : template;
+  return retryRequests(() =>
+    client.json('PATCH', pathOf(object), { body, contentType: 'application/merge-patch+json' }),
+  );
 }
 
 /** Returns one line for each workload that cannot be moved. Idempotent. */
@@ -52,9 +57,8 @@ export async function movePins(client: ClusterClient, lost: readonly string[], n
     return pins && !isFinishedJob(object) ? { object, pins } : [];
   });
   for (const { object, pins } of pinned.filter((one) => one.object.kind !== 'Pod' && isTopWorkload(one.object))) {
-    const label = `${object.metadata.namespace}/${object.kind}/${object.metadata.name}`;
-    const request = { body: patchOf(object, pins), contentType: 'application/merge-patch+json' };
-    await retryRequests(() => client.json('PATCH', pathOf(object), request)).then(
+    const label = labelOf(object);
+    await patchPins(client, object, pins).then(
       () => stderr.line(`${label} was pinned to a lost node, and is now pinned to ${node}.`),
       ({ message }: Error) =>
         stuck.push(
@@ -68,6 +72,25 @@ export async function movePins(client: ClusterClient, lost: readonly string[], n
   ))
     await retryRequests(() => client.json('DELETE', pathOf(object), {})).catch(ignoreCodes(404));
   return stuck;
+}
+
+/**
+ * Pins to `node` those of the workloads that could run anywhere. On another node, they would start on an empty host
+ * path. `labels` are like `shop/Deployment/web`. Warns of each that refuses. Idempotent.
+ */
+export async function pinWorkloads(client: ClusterClient, labels: readonly string[], node: string): Promise<void> {
+  for (const object of labels.length > 0 ? await listWorkloads(client) : []) {
+    const label = labelOf(object);
+    if (!labels.includes(label) || ['Pod', 'DaemonSet'].includes(object.kind) || isFinishedJob(object)) continue;
+    if (pinnedNodeOf(podSpecOf(object)!) !== undefined) continue;
+    await patchPins(client, object, { nodeSelector: { [HOSTNAME_LABEL]: node } }).then(
+      () => stderr.line(`${label} is now pinned to ${node}, because its host path was on a lost node.`),
+      ({ message }: Error) =>
+        stderr.line(
+          `Warning: ${label} may start on a node without its host path: ${truncate(message, CAUSE_CHARACTERS_MAX)}`,
+        ),
+    );
+  }
 }
 
 /** Creates the pods again that went with a lost node. Returns one line for each that is refused. Idempotent. */

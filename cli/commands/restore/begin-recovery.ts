@@ -26,11 +26,20 @@ function asSimulated(item: BackupItem): BackupItem {
   return item.kind === 'HostPath' && item.snapshot ? { ...item, flaw: 'a simulated node does not restore it' } : item;
 }
 
+function findHostPathUsers(items: readonly BackupItem[]): Record<string, string[]> {
+  const onOneNode = items.filter(
+    ({ kind, state, nodes }) => kind === 'HostPath' && !['Accepted', 'ReadOnly'].includes(state) && nodes?.length === 1,
+  );
+  const usersOf = ({ namespace, objects }: BackupItem): string[] => objects.map((object) => `${namespace}/${object}`);
+  const byNode = Map.groupBy(onOneNode, ({ nodes }) => nodes![0]!);
+  return Object.fromEntries(Array.from(byNode, ([node, own]) => [node, own.flatMap(usersOf)]));
+}
+
 /** Holds the host paths, and returns what the journal needs for the later steps. */
 export function beginRecovery(
   cluster: LocalCluster,
   { source, items, workers, isSimulated }: RecoveryStart,
-): Pick<RecoveryJournal, 'formerNodes' | 'flawed' | 'barePods'> {
+): Pick<RecoveryJournal, 'formerNodes' | 'flawed' | 'barePods' | 'hostPathUsers'> {
   const holds = new Holds(cluster);
   holds.replaceAll(isSimulated ? [] : planHolds({ items, volumes: source.volumes, workers, holds }));
   const pods = source.workloads.filter(({ kind }) => kind === 'Pod');
@@ -41,5 +50,6 @@ export function beginRecovery(
     formerNodes: cluster.fleet ? [] : [...new Set(nodes)],
     flawed: (isSimulated ? items.map(asSimulated) : items).filter((item) => item.flaw && hasData(item)),
     barePods: pods.filter(isBarePod),
+    hostPathUsers: workers.length > 0 ? findHostPathUsers(items) : {},
   };
 }

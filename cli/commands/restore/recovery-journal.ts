@@ -28,6 +28,8 @@ export interface RecoveryJournal {
   readonly kept?: Readonly<Record<string, string>>;
   /** The pods without a controller that went with their node, until they are created again. */
   readonly barePods?: readonly KubeObject[];
+  /** By node: the workloads whose host paths were only there. Empty if no other node can take their pods. */
+  readonly hostPathUsers?: Readonly<Record<string, readonly string[]>>;
   /** The backup's PersistentVolumes, each with the UID of its last transfer. One with another UID has been restored. */
   readonly volumes?: Readonly<Record<string, string>>;
 }

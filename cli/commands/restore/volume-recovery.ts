@@ -12,6 +12,7 @@ import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js
 import type { KubeObject, PersistentVolume, Pod } from '../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { stderr } from '../../../server/process/terminal.js';
+import { pinWorkloads } from '../backup/move-pins.js';
 import { listAll } from '../backup/own-cluster.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
 import { listOwnVolumes } from '../backup/own-node.js';
@@ -48,7 +49,7 @@ export class VolumeRecovery {
         stderr.line(
           `Node ${name} has not returned, so its volumes are restored here. If it is gone for good, run \`${commandLine('machines', ['remove', name])}\`.`,
         );
-        await retryRequests(() => removeNode(client, name));
+        await retryRequests(() => this.#removeLost(name));
       }
       updateJournal(cluster, { awaited: [] });
       if (lost.length > 0) await this.#restore(false);
@@ -60,13 +61,19 @@ export class VolumeRecovery {
   async #begin(): Promise<void> {
     const { client, cluster } = this;
     const { replaced } = readJournal(cluster)!;
-    for (const name of replaced) if (name !== this.node) await removeNode(client, name);
+    for (const name of replaced) if (name !== this.node) await this.#removeLost(name);
     // On a machine with the old name, these pods would wait forever for volumes that no backup has.
     for (const { metadata, spec } of await this.#list<Pod>(`/api/v1/pods?fieldSelector=spec.nodeName%3D${this.node}`))
       if (spec.volumes?.some(({ ephemeral }) => ephemeral) && metadata.creationTimestamp <= readJournal(cluster)!.made)
         await client.json('DELETE', `/api/v1/namespaces/${metadata.namespace}/pods/${metadata.name}`);
     const all = await this.#list<PersistentVolume>(VOLUMES);
     updateJournal(cluster, { volumes: Object.fromEntries(all.map((one) => [one.metadata.name, lastTransferOf(one)])) });
+  }
+
+  /** Only this machine has the node's host paths, or holds their pods back. */
+  async #removeLost(name: string): Promise<void> {
+    await pinWorkloads(this.client, readJournal(this.cluster)!.hostPathUsers?.[name] ?? [], this.node);
+    await removeNode(this.client, name);
   }
 
   async #restore(skipsWorkers: boolean): Promise<void> {

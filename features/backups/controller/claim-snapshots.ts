@@ -113,19 +113,24 @@ export class ClaimSnapshots {
     const states = await jobs.run(node, 'inspectHostPaths', request).catch(causeOf);
     const readable = all.filter(({ hostPath }) => !hostPath);
     for (const [i, data] of all.filter(({ hostPath }) => hostPath).entries()) {
-      const state = typeof states === 'string' ? ({ kind: 'refused', message: states } as const) : states?.[i];
-      if (state?.kind === 'present') readable.push(data);
-      else
-        await this.#record(data.key, { claimUid: data.claimUid, node, ...this.#explain(data, state) }, data.hostPath);
+      const omission =
+        typeof states === 'string' ? { result: 'Failed' as const, message: states } : this.#explain(data, states?.[i]);
+      if (!omission) readable.push(data);
+      else await this.#record(data.key, { claimUid: data.claimUid, node, ...omission }, data.hostPath);
     }
     return readable;
   }
 
-  #explain({ key, claimUid, node }: CoveredData, state: HostPathState | undefined): Outcome {
+  /** Undefined if the path can be read. One that never could is a gap, and fails no run. */
+  #explain({ key, claimUid, node }: CoveredData, state: HostPathState | undefined): Outcome | undefined {
+    if (state?.kind === 'present') return undefined;
     if (state?.kind === 'special') return { result: 'Skipped', message: 'it is a socket, a pipe or a device' };
-    if (state?.kind === 'refused')
-      return { result: 'Failed', message: truncate(String(state.message), MESSAGE_CHARACTERS_MAX) };
     const hadData = this.work.views.records.get(key)?.status?.snapshots?.some((one) => one.claimUid === claimUid);
+    if (state?.kind === 'refused')
+      return {
+        result: hadData ? 'Failed' : 'NotCovered',
+        message: truncate(String(state.message), MESSAGE_CHARACTERS_MAX),
+      };
     if (hadData) return { result: 'Failed', message: `it is missing on node ${node}` };
     // Without a UID, the inventory does not take this for an accepted gap.
     return { result: 'Skipped', message: 'it does not exist yet', claimUid: undefined };

@@ -33,7 +33,7 @@ export const applicationChecks: readonly Check[] = [
     programs: [...CLUSTER_PROGRAMS, 'postgresql', 'restic', 'weed', 'etcd'],
     needs: ['root', 'dockerd', 'micromamba'],
     covers: ['cli/commands/backup', 'cli/commands/volume'],
-    minutes: 6,
+    minutes: 12,
     short: { minutes: 4, args: ['test/backups/commands.test.ts'] },
   },
   {
