@@ -185,5 +185,5 @@ function formatNextSteps(
     : `Worker nodes still connect to ${old}. Run this on each of them within an hour:\n  ${commandLine('join', [token])}`;
   const later = `Workers that joined after the backup need your approval, and newer volumes have lost their claims: \`${commandLine('problems')}\` lists both.
 Repeat \`${commandLine('machines', ['remove', 'NAME'])}\` for each machine that was removed after the backup.`;
-  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents, later, ...describeLostAddresses(machines, own)].join('\n')}\n`;
+  return `\nRestored the objects of cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents, later, ...describeLostAddresses(machines, own)].join('\n')}\n`;
 }

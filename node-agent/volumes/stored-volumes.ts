@@ -32,6 +32,9 @@ const COMMON: readonly string[] = [
   'volumeMode',
 ];
 
+/** Creating the directory would start the pod without its data. */
+const LOST_DATA_ADVICE = ': look for its data with `troupe volume list --deleted`, or run `troupe volume restore`';
+
 export class StoredVolumes {
   constructor(
     private readonly directories: VolumeDirectories,
@@ -103,7 +106,8 @@ export class StoredVolumes {
     if (local) {
       if (volumeMode === 'Block') return deviceAt(local.path);
       const simulated = local.path.startsWith(SIMULATED_VOLUMES_PATH) ? directoryOfVolume(volume) : undefined;
-      return simulated ? this.directories.create(simulated) : directoryAt(path);
+      if (simulated) return this.directories.create(simulated);
+      return directoryAt(path, directoryOfVolume(volume) ? LOST_DATA_ADVICE : '');
     }
     if (hostPath && volumeMode !== 'Block') {
       await this.asRoot({ kind: 'host-path', hostPath });
@@ -115,9 +119,9 @@ export class StoredVolumes {
   }
 }
 
-async function directoryAt(path: string): Promise<string> {
+async function directoryAt(path: string, advice = ''): Promise<string> {
   const found = await stat(path).catch(() => undefined);
-  if (!found) throw new VolumeError(`path "${path}" does not exist`);
+  if (!found) throw new VolumeError(`path "${path}" does not exist${advice}`);
   if (!found.isDirectory()) throw new VolumeError(`path "${path}" is not a directory`);
   return path;
 }

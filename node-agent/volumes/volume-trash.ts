@@ -52,18 +52,23 @@ export class VolumeTrash {
   /** Moves a volume's directory, or the directory `from`, into the trash. Idempotent. */
   add(claim: DeletedClaim, from?: string): Promise<void> {
     return this.#change(async () => {
-      const target = this.#deletedPath(claim);
       if (from) {
         await mkdir(this.root, { recursive: true, mode: 0o700 });
         await this.#records.put(claim);
-        return this.asRoot({ kind: 'move', from, to: target });
+        return this.asRoot({ kind: 'move', from, to: this.#deletedPath(claim) });
       }
       // A retained volume may have been bound to another claim than the one in its directory's name.
       const name = (await this.#names()).find((each) => parseName(each)?.volume === claim.volume);
       if (name === undefined) return;
-      await this.#records.put(claim);
-      await this.#move(join(this.root, name), target);
+      const unique = this.#withFreeName(claim);
+      await this.#records.put(unique);
+      await this.#move(join(this.root, name), this.#deletedPath(unique));
     });
+  }
+
+  /** A restored cluster can fill a volume again whose earlier data is still in the trash. */
+  #withFreeName(claim: DeletedClaim): DeletedClaim {
+    return this.#hasData(claim) ? this.#withFreeName({ ...claim, volume: `${claim.volume}-again` }) : claim;
   }
 
   /** Includes undeleted volumes, because only the control plane knows whether their PersistentVolume was created. */

@@ -130,7 +130,7 @@ class WorkloadItems {
     const coverage = coverageFrom(backup, use.workload.metadata.namespace ?? '', acceptance);
     const isOwn = coverage.last?.hostPath === use.need.name && coverage.last.node === nodes[0];
     if (coverage.state === 'Pending' || (coverage.state === 'Covered' && !isOwn))
-      return { state: 'Pending', message: 'no backup has included it yet', fix: coverage.fix };
+      return { state: 'Pending', message: `no backup has included it on node ${nodes[0]} yet`, fix: coverage.fix };
     return isOwn ? coverage : { ...coverage, last: undefined };
   }
 }

@@ -40,6 +40,8 @@ export interface ClaimSize extends VolumeSize {
   readonly claim: string;
   readonly volume: string;
   readonly node: string;
+  /** The node has answered, and has no directory for the volume. */
+  readonly isMissing?: boolean;
 }
 
 /** The response of `GET /troupe/v1/volume-usage`: each claim that has a built-in volume. */

@@ -113,3 +113,25 @@ check('a workload that could run anywhere follows its host path to the new machi
   t.is(await m3.run('troupe k exec deployment/web -- cat /files/orders'), 'paid');
   t.notRegex(await m3.run('troupe problems || true'), /BackupFailing/);
 });
+
+check('a recovery finds out what was deleted on a surviving worker, and what has moved there', async (t) => {
+  const [m1, m2] = await startLab(t, 2);
+  await m2.run(`troupe join ${parseJoinToken(await m1.run('troupe init'))}`);
+  await sees(m1.machine, ['m1 control', 'm2 pods']);
+  await m1.deploy('deleted', 'm2');
+  await m1.deploy('moved', 'm1');
+  const orders = await m1.orders('deleted');
+  await m1.backUp(m2);
+  await m1.run('troupe k delete statefulset deleted; troupe k delete pvc data-deleted-0');
+  await m1.run('troupe volume move default/data-moved-0 --to m2');
+  await m1.sql('moved', ADD);
+
+  const { message } = await t.throwsAsync(m1.run(`troupe reset --yes; ${RESTORE}`));
+  t.log(message);
+  t.regex(message, /data-deleted-0 gets its backup. The trash of node m2[^]*data-moved-0 stays down, because node m2/);
+  t.is(await m1.orders('deleted'), orders);
+  const [undelete] = /volume undelete default\/data-moved-0[^`]+/.exec(message)!;
+  await m1.run('troupe k scale statefulset moved --replicas 0; troupe k delete pvc data-moved-0');
+  await m1.run(`troupe ${undelete}; troupe k scale statefulset moved --replicas 1`);
+  t.regex(await m1.orders('moved'), /^20001\|/);
+});

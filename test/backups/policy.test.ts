@@ -94,3 +94,32 @@ check('promise 8: a restored cluster writes nothing to the target until it is re
   await restore('--data', copy);
   t.falsy((await policyOf(copy)).spec.suspend);
 });
+
+check('a takeover warns of later backups, stops the original, and is undone only with --take-over', async (t) => {
+  const { data, target, file, copy } = await setUp(t);
+  await backup(data, 'enable', target, '--recovery-file', file);
+  await awaitBackups(data, 1);
+  await runTroupe(['restore', '--recovery-file', file, '--data', copy]);
+  t.like((await policyOf(copy)).status, { failure: undefined });
+  await backup(data, 'now');
+  t.regex((await backup(copy, 'resume')).stderr, /another copy of this cluster wrote to the target at/);
+  await awaitBackups(copy, 3);
+  await t.throwsAsync(backup(data, 'now'), { message: /a second copy of this cluster has taken over/ });
+  await t.throwsAsync(backup(data, 'resume'), { message: /pass --take-over/ });
+  await backup(data, 'disable');
+  t.regex((await backup(data, 'enable', '--recovery-file', file, '--keep', '9')).stdout, /suspended.*--take-over/);
+  await backup(data, 'resume', '--take-over');
+  await awaitBackups(data, 4);
+  await t.throwsAsync(backup(copy, 'now'), { message: /has taken over/ });
+
+  const [first, ...others] = (await policyOf(data)).status!.snapshots!.map(({ id }) => id);
+  await t.throwsAsync(backup(copy, 'delete', 'cluster', first!, '--yes'), { message: /nothing was deleted/ });
+  await t.throwsAsync(backup(data, 'delete', 'cluster', first!), { message: /pass --yes/ });
+  await t.throwsAsync(backup(data, 'delete', 'cluster', others.at(-1)!, '--yes'), { message: /is the last backup/ });
+  await backup(data, 'delete', 'cluster', first!, '--yes');
+  const { cluster } = JSON.parse((await backup(data, 'list', '--all', '-o', 'json')).stdout);
+  t.deepEqual(
+    cluster.map(({ id }: { id: string }) => id),
+    others,
+  );
+});

@@ -99,7 +99,7 @@ function addPolicyCommands(backup: Command): void {
   withOwnCluster(backup.command('resume'))
     .description('Resume backups; a restored cluster takes over the target from its original')
     .option('--take-over', 'Take the target back from another copy of this cluster, whose backups then stop')
-    .option('--yes', 'Download restic without asking')
+    .option('--yes', 'Do not ask for confirmation, also not to download restic')
     .action(async (options) => (await import('./resume.js')).resume(options));
   withOwnCluster(backup.command('delete'))
     .description('Delete snapshots from the target, such as those of deleted claims, which never expire')

@@ -1,4 +1,5 @@
 /** Finds out what a backup has of each thing that its workloads need, by looking into the target. */
+import type { ListedSnapshot } from '../../../features/backups/restic/restic.js';
 import { ResticError } from '../../../features/backups/restic/restic-error.js';
 import {
   type InventoryItem,
@@ -19,37 +20,43 @@ export interface BackupItem extends InventoryItem {
   readonly snapshot?: VolumeSnapshot | undefined;
   /** Why there is no snapshot, or why it is not of the last backup. */
   readonly flaw?: string | undefined;
+  /** Its repository has snapshots that the backup does not know. A move to another node leaves such ones. */
+  readonly mayHaveMoved?: boolean;
 }
 
 const HOUR_MS = 3_600_000;
 
 export async function checkContents(source: InventorySource, target: OpenTarget): Promise<BackupItem[]> {
-  const records = new Map(source.records.map((record) => [keyOfObject(record), record.status?.snapshots]));
+  const records = new Map(source.records.map((record) => [keyOfObject(record), record.status]));
   const uids = new Map(source.claims.map((claim) => [keyOfObject(claim), claim.metadata.uid]));
   const items: BackupItem[] = [];
   const show = progressPrinter();
+  let count = 0;
   for (const item of takeInventory(source)) {
-    const named = records.get(keyOf(item.namespace, item.name))?.findLast(({ targetId }) => targetId === target.id);
+    const { snapshots = [], expired = [] } = records.get(keyOf(item.namespace, item.name)) ?? {};
+    const named = snapshots.findLast(({ targetId }) => targetId === target.id);
     // A snapshot of release 0.2.0 does not say whose it is.
     const uid = uids.get(keyOf(item.namespace, item.name));
     const ofClaim = (named?.claimUid ?? uid) === uid ? named : undefined;
     const wanted = item.state === 'Accepted' ? undefined : item.kind === 'Claim' ? ofClaim : item.last;
-    if (wanted) show(`Looking for the snapshot of ${labelOf(item)}`);
-    if (wanted && !(await isInTarget(wanted, target)))
-      items.push({ ...item, flaw: `its snapshot from ${wanted.time} is missing in the target` });
-    else if (item.state === 'Failed')
-      items.push({ ...item, snapshot: wanted, flaw: `its last backup failed: ${item.message}` });
-    else items.push({ ...item, snapshot: wanted, flaw: item.message });
+    if (wanted) show(`Looking for snapshot ${++count} in the target`);
+    const stored = wanted ? await listRepository(wanted, target) : [];
+    const known = new Set([...snapshots, ...expired].map(({ tag }) => tag));
+    const mayHaveMoved = item.kind === 'Claim' && stored.some(({ tags: [tag = ''] }) => !known.has(tag));
+    const flaw = item.state === 'Failed' ? `its last backup failed: ${item.message}` : item.message;
+    if (wanted && !stored.some(({ id }) => id === wanted.id))
+      items.push({ ...item, mayHaveMoved, flaw: `its snapshot from ${wanted.time} is missing in the target` });
+    else items.push({ ...item, mayHaveMoved, snapshot: wanted, flaw });
   }
   return items;
 }
 
-async function isInTarget({ repository, id }: VolumeSnapshot, target: OpenTarget): Promise<boolean> {
+async function listRepository({ repository }: VolumeSnapshot, target: OpenTarget): Promise<ListedSnapshot[]> {
   try {
-    return (await target.open(repository).snapshots()).some((one) => one.id === id);
+    return await target.open(repository).snapshots();
   } catch (error) {
     // A damaged repository must not prevent the recovery of the others.
-    if (error instanceof ResticError && error.reason !== 'unreachable') return false;
+    if (error instanceof ResticError && error.reason !== 'unreachable') return [];
     throw error;
   }
 }

@@ -20,7 +20,7 @@ interface Candidate {
   claims: number;
 }
 
-const SIMULATED = 'node.troupe.dev/simulated';
+export const SIMULATED = 'node.troupe.dev/simulated';
 
 /** Claims that share a pod, directly or through others, form one group. */
 export function groupByPods(claims: readonly string[], pods: readonly Pod[]): ClaimGroup[] {

@@ -15,12 +15,14 @@ import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import type { BackupPolicy, TargetHead } from '../../../schemas/backups/backup-policy.js';
 import { formatKeep, isShorter, mergeKeep } from '../../../schemas/backups/held-retention.js';
+import type { TargetEntry } from '../../../schemas/messages/backup-jobs.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { Progress } from '../../../server/process/progress.js';
 import { stdout } from '../../../server/process/terminal.js';
 import { openClusterRepository } from './cluster-snapshot.js';
 import { type OpenTarget, openTargetWith } from './open-target.js';
 import { type OwnClusterOptions, requireOwnCluster } from './own-cluster.js';
+import { acceptPlan } from './policy-plan.js';
 import { adoptTarget, patchPolicy } from './policy-writes.js';
 import { unlistMissingSnapshots } from './unlist-snapshots.js';
 
@@ -47,6 +49,7 @@ export async function resume(options: ResumeOptions): Promise<void> {
       throw new Error(
         `cannot resume backups, because ${describeForeignEntry(foreign, installation)}. If this cluster has the current data, shut the other one down and pass --take-over`,
       );
+    if (foreign && !options.takeOver) await acceptPlan([describeLaterEntry(foreign)], options, 'Take over the target?');
     await patchPolicy(client, { suspend: true });
     if (isRestored || foreign) await takeOver(client, policy, target, history, installation);
     else await adoptTarget(client, { snapshots: history.snapshots, head: ownHead(policy), heldKeep: undefined });
@@ -56,6 +59,9 @@ export async function resume(options: ResumeOptions): Promise<void> {
       stdout.line('This cluster now owns the target. Any other copy of it stops its backups, and reports a problem.');
   });
 }
+
+const describeLaterEntry = ({ time }: TargetEntry): string =>
+  `Warning: another copy of this cluster wrote to the target at ${time}, after the backup from which this one was restored. If it still runs, its backups stop, and this cluster's data becomes the newest backup.`;
 
 const ownHead = ({ spec: { targetId }, status }: BackupPolicy): TargetHead =>
   status?.head?.targetId === targetId ? status.head : headAt({ targetId });

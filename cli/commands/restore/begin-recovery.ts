@@ -39,7 +39,7 @@ function findHostPathUsers(items: readonly BackupItem[]): Record<string, string[
 export function beginRecovery(
   cluster: LocalCluster,
   { source, items, workers, isSimulated }: RecoveryStart,
-): Pick<RecoveryJournal, 'formerNodes' | 'flawed' | 'barePods' | 'hostPathUsers'> {
+): Pick<RecoveryJournal, 'formerNodes' | 'flawed' | 'barePods' | 'hostPathUsers' | 'maybeMoved'> {
   const holds = new Holds(cluster);
   holds.replaceAll(isSimulated ? [] : planHolds({ items, volumes: source.volumes, workers, holds }));
   const pods = source.workloads.filter(({ kind }) => kind === 'Pod');
@@ -50,6 +50,7 @@ export function beginRecovery(
     formerNodes: cluster.fleet ? [] : [...new Set(nodes)],
     flawed: (isSimulated ? items.map(asSimulated) : items).filter((item) => item.flaw && hasData(item)),
     barePods: pods.filter(isBarePod),
+    maybeMoved: items.flatMap(({ namespace, name, mayHaveMoved }) => (mayHaveMoved ? keyOf(namespace, name) : [])),
     hostPathUsers: workers.length > 0 ? findHostPathUsers(items) : {},
   };
 }

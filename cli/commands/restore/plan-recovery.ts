@@ -6,6 +6,8 @@ import { directoryOfVolume, LAST_TRANSFER } from '../../../schemas/kinds/storage
 import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
 import { keyOf, keyOfObject, type PersistentVolume, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
 
+type Stray = VolumeDirectory & { readonly node: string };
+
 export interface RecoveryState {
   readonly volumes: readonly PersistentVolume[];
   readonly claims: readonly PersistentVolumeClaim[];
@@ -15,12 +17,21 @@ export interface RecoveryState {
   readonly backedUp: Readonly<Record<string, string>>;
   /** Whether the node has, or may still have, the volume's data. */
   mayHave(node: string, directory: VolumeDirectory): boolean;
+  /** The directories that surviving nodes have, although the restored cluster does not expect them there. */
+  readonly strays?: readonly Stray[];
 }
 
 export interface RecoveryPlan {
-  readonly transfers: readonly { readonly namespace: string; readonly claims: readonly TransferClaim[] }[];
+  readonly transfers: readonly PlannedTransfer[];
   /** The claims that only the user can bring back. */
   readonly down: readonly DownClaim[];
+}
+
+interface PlannedTransfer {
+  readonly namespace: string;
+  /** Where the backup has the volumes. */
+  readonly node: string;
+  readonly claims: readonly TransferClaim[];
 }
 
 export interface DownClaim {
@@ -28,6 +39,8 @@ export interface DownClaim {
   readonly hasDump: boolean;
   /** Its last snapshot is of an earlier claim with the same name. */
   readonly isSuccessor?: true;
+  /** A copy that may be newer than the backup. Only the user can decide to trust its node. */
+  readonly stray?: Stray;
 }
 
 export const lastTransferOf = ({ metadata }: PersistentVolume): string => metadata.annotations?.[LAST_TRANSFER] ?? '';
@@ -55,7 +68,9 @@ export function planRecovery(state: RecoveryState): RecoveryPlan {
       (one) => one.namespace === namespace && one.node === node && one.claims.length < TRANSFER_CLAIMS_MAX,
     );
     const entry = { name, ...(empty && { empty }) };
-    if (!empty && claimUid !== claim.metadata.uid) down.push({ key, hasDump: false, isSuccessor: true });
+    const stray = state.strays?.find((one) => one.namespace === namespace && one.claim === name);
+    if (stray && !empty) down.push({ key, hasDump: false, stray });
+    else if (!empty && claimUid !== claim.metadata.uid) down.push({ key, hasDump: false, isSuccessor: true });
     else if (!empty && (method === undefined || method === 'Command'))
       down.push({ key, hasDump: method === 'Command' });
     else if (open) open.claims.push(entry);

@@ -82,7 +82,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     const claims = await volumes.run(options.skipWorkerVolumes ? undefined : options.waitForWorkers);
     const shortfalls = await workloads.finish(client, volumes.node);
     const { time, siteNodes, awaited } = readJournal(cluster)!;
-    const spared = [...awaited, ...siteNodes];
+    const spared = [...awaited, ...siteNodes, ...volumes.uncheckedNodes];
     if (spared.length > 0)
       stdout.line(
         `The volumes of ${spared.join(', ')} were left alone. If such a node is lost, remove it and run \`troupe volume restore\`.`,

@@ -30,6 +30,8 @@ export interface RecoveryJournal {
   readonly barePods?: readonly KubeObject[];
   /** By node: the workloads whose host paths were only there. Empty if no other node can take their pods. */
   readonly hostPathUsers?: Readonly<Record<string, readonly string[]>>;
+  /** The claims that may have moved to a worker after the backup. They wait for the workers. */
+  readonly maybeMoved?: readonly string[];
   /** The backup's PersistentVolumes, each with the UID of its last transfer. One with another UID has been restored. */
   readonly volumes?: Readonly<Record<string, string>>;
 }

@@ -9,15 +9,19 @@ import { nameOf } from '../../../node-agent/volumes/directory-names.js';
 import { hasEnded } from '../../../schemas/backups/backup.js';
 import { BACKUP_API_VERSION } from '../../../schemas/backups/backup-policy.js';
 import type { VolumeTransfer } from '../../../schemas/backups/volume-transfer.js';
-import type { KubeObject, PersistentVolume, Pod } from '../../../schemas/meta/object.js';
+import type { VolumeDirectory } from '../../../schemas/messages/node-link.js';
+import { type KubeObject, keyOf, type PersistentVolume, type Pod } from '../../../schemas/meta/object.js';
 import { commandLine, dataFlag } from '../../../server/process/command-line.js';
 import { stderr } from '../../../server/process/terminal.js';
 import { pinWorkloads } from '../backup/move-pins.js';
+import { SIMULATED } from '../backup/node-chooser.js';
 import { listAll } from '../backup/own-cluster.js';
+import { describeState } from '../volume/find-deleted.js';
 import { awaitNodes, NODES, removeNode } from './lost-nodes.js';
 import { listOwnVolumes } from '../backup/own-node.js';
 import { type DownClaim, lastTransferOf, planRecovery, type RecoveryPlan } from './plan-recovery.js';
 import { readJournal, updateJournal } from './recovery-journal.js';
+import { askSurvivors, NO_SURVIVORS } from './surviving-volumes.js';
 
 const API = `/apis/${BACKUP_API_VERSION}`;
 const VOLUMES = '/api/v1/persistentvolumes';
@@ -26,6 +30,10 @@ const POLL_MS = 1_000;
 const OWN_NODE_MS = 300_000;
 
 export class VolumeRecovery {
+  #survivors = NO_SURVIVORS;
+  /** The other nodes of the last plan that take the volumes which they lack. */
+  #returned: readonly string[] = [];
+
   constructor(
     private readonly client: ClusterClient,
     private readonly cluster: LocalCluster,
@@ -52,9 +60,14 @@ export class VolumeRecovery {
         await retryRequests(() => this.#removeLost(name));
       }
       updateJournal(cluster, { awaited: [] });
-      if (lost.length > 0) await this.#restore(false);
+      await this.#restore(false);
     }
     return this.#describe(await this.#plan(waitMs === undefined));
+  }
+
+  /** The workers whose volumes are neither restored nor known to exist. Call it after `run`. */
+  get uncheckedNodes(): readonly string[] {
+    return this.#survivors.unchecked;
   }
 
   /** Removes what remains of the old control-plane nodes, and records the volumes. */
@@ -79,8 +92,10 @@ export class VolumeRecovery {
   async #restore(skipsWorkers: boolean): Promise<void> {
     await this.#follow([]);
     const created: string[] = [];
-    for (const { namespace, claims } of (await this.#plan(skipsWorkers)).transfers) {
-      const spec = { action: 'Restore', claims, node: this.node, onlyIfLost: true };
+    for (const { namespace, claims, node: former } of (await this.#plan(skipsWorkers)).transfers) {
+      for (const { name } of claims) this.#mentionTrash(namespace, name);
+      const node = this.#returned.includes(former) ? former : this.node;
+      const spec = { action: 'Restore', claims, node, onlyIfLost: true };
       const body = { apiVersion: BACKUP_API_VERSION, kind: 'VolumeTransfer', metadata: { generateName: PREFIX }, spec };
       await this.client.json<KubeObject>('POST', `${API}/namespaces/${namespace}/volumetransfers`, { body }).then(
         ({ metadata }) => created.push(metadata.uid),
@@ -88,6 +103,14 @@ export class VolumeRecovery {
       );
     }
     await this.#follow(created);
+  }
+
+  #mentionTrash(namespace: string, claim: string): void {
+    const found = this.#survivors.copies.findLast((one) => one.namespace === namespace && one.claim === claim);
+    if (found)
+      stderr.line(
+        `Note: ${namespace}/${claim} gets its backup. The trash of node ${found.node} has ${found.volume} (${describeState(found)}), which may be newer, and expires within 24 hours.`,
+      );
   }
 
   /** Also waits for the transfers of an interrupted run, and until those in the backup are being undone. */
@@ -106,17 +129,27 @@ export class VolumeRecovery {
 
   async #plan(skipsWorkers: boolean): Promise<RecoveryPlan> {
     const { cluster } = this;
-    const { volumes: backedUp = {}, workers, siteNodes, awaited } = readJournal(cluster)!;
-    const present = (await this.#list<KubeObject>(NODES)).map(({ metadata }) => metadata.name);
+    const { volumes: backedUp = {}, workers, siteNodes, awaited, maybeMoved = [] } = readJournal(cluster)!;
+    const nodes = (await this.#list<KubeObject>(NODES)).map(({ metadata }) => metadata);
+    const present = nodes.map(({ name }) => name);
+    const withDisk = nodes.filter(({ labels }) => !labels?.[SIMULATED]).map(({ name }) => name);
     const spared = new Set([...present, ...siteNodes, ...(skipsWorkers ? workers : awaited)]);
     const own = await listOwnVolumes(path.join(cluster.data, cluster.fleet ? 'node' : ''));
+    this.#returned = skipsWorkers ? [] : withDisk.filter((name) => workers.includes(name) && !awaited.includes(name));
+    const { missing, copies } = (this.#survivors = await askSurvivors(this.client, this.#returned));
+    const waiting = skipsWorkers || awaited.length === 0 ? [] : maybeMoved;
+    const mayHave = (node: string, directory: VolumeDirectory): boolean => {
+      if (waiting.includes(keyOf(directory.namespace, directory.claim))) return true;
+      return node === this.node ? own.includes(nameOf(directory)) : spared.has(node) && !missing.has(directory.volume);
+    };
     return planRecovery({
       volumes: await this.#list(VOLUMES),
       claims: await this.#list('/api/v1/persistentvolumeclaims'),
       records: await this.#list(`${API}/volumebackups`),
       targetId: (await retryRequests(() => requirePolicy(this.client))).spec.targetId,
       backedUp,
-      mayHave: (node, directory) => (node === this.node ? own.includes(nameOf(directory)) : spared.has(node)),
+      mayHave,
+      strays: copies.filter(({ isUnknown }) => isUnknown),
     });
   }
 
@@ -124,7 +157,12 @@ export class VolumeRecovery {
     const flags = this.cluster.fleet ? [] : dataFlag(this.cluster.data);
     const restore = (...args: string[]) =>
       `\`${commandLine('volume', ['restore', ...args, '--node', this.node, ...flags])}\``;
-    const describeDown = ({ key, hasDump, isSuccessor }: DownClaim): string => {
+    const describeDown = ({ key, hasDump, isSuccessor, stray }: DownClaim): string => {
+      if (stray) {
+        const remove = commandLine('k', ['delete', 'pvc', stray.claim, '-n', stray.namespace]);
+        const undelete = commandLine('volume', ['undelete', key, '--volume', stray.volume, '--node', stray.node]);
+        return `${key} stays down, because node ${stray.node} has a copy that may be newer than the backup. To use that, scale its workload to 0, and run \`${remove}\` and \`${undelete}\`. To use the backup, run ${restore(key)}.`;
+      }
       if (hasDump)
         return `${key} has a dump. Run ${restore(key, '--empty')}, and load it: \`${commandLine('backup', ['dump', key, ...flags])} | kubectl exec -i POD -- COMMAND\`.`;
       const earlier = isSuccessor ? ` To start with that of an earlier claim with this name, run ${restore(key)}.` : '';

@@ -30,6 +30,8 @@ const ACTIVE_MAX = 64;
 const RESULTS_MAX = 256;
 /** No volume has this name. */
 const TARGET_LOCK = '/';
+/** Runs and transfers ask these at the same time, so they must neither replace nor wait for each other. */
+const READING: readonly JobKind[] = ['identify', 'inspectTarget', 'inspectHostPaths'];
 
 export class JobTable {
   readonly #active = new Map<string, ActiveJob>();
@@ -140,5 +142,5 @@ const abort = (job: ActiveJob, cause: string): void =>
 function scopeOf({ kind, request }: BackupJob): Scope {
   if ('transfer' in request) return { owner: request.transfer, locks: [request.volume] };
   if ('volumes' in request) return { owner: request.tag, locks: request.volumes.map(({ volume }) => volume) };
-  return { owner: 'tag' in request ? request.tag : undefined, locks: kind === 'identify' ? [] : [TARGET_LOCK] };
+  return { owner: 'tag' in request ? request.tag : undefined, locks: READING.includes(kind) ? [] : [TARGET_LOCK] };
 }

@@ -9,6 +9,7 @@ import { type QueryCall, querierOf } from '../query-call.js';
 import { freshCache } from './deleted-volumes.js';
 
 const TIMEOUT_MS = 5_000;
+const MISSING = { message: 'the node has no directory for it', isMissing: true };
 
 export async function listClaimSizes(call: QueryCall): Promise<ApiResponse> {
   const scope = await authorizePods(call);
@@ -23,7 +24,7 @@ export async function listClaimSizes(call: QueryCall): Promise<ApiResponse> {
   const { answers, failures } = await queryVolumeUsage(querierOf(call), nodes, {}, TIMEOUT_MS);
   const messages = new Map(failures.map(({ node, message }) => [node, message]));
   const items = builtIn.map(({ entry: { namespace = '', name }, volume, node }): ClaimSize => {
-    const unknown = { message: messages.get(node) ?? 'the node has no directory for it' };
+    const unknown = messages.has(node) ? { message: messages.get(node) } : MISSING;
     return { namespace, claim: name, volume, node, ...(answers.get(node)?.sizes.get(volume) ?? unknown) };
   });
   return jsonResponse(200, { items, failures } satisfies ClaimSizeList);

@@ -7,6 +7,8 @@ import {
   type TrashTarget,
   undeletedName,
 } from '../../../schemas/messages/deleted-volumes.js';
+import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
+import type { PersistentVolume } from '../../../schemas/meta/object.js';
 import { compileScope } from '../../../schemas/messages/node-queries.js';
 import type { ApiResponse } from '../../api-request.js';
 import { jsonResponse } from '../../respond.js';
@@ -28,6 +30,11 @@ export async function listDeletedVolumes(call: QueryCall): Promise<ApiResponse> 
   ]);
   const isUnknown = wantsUnknown(call);
   const isKnown = isUnknown ? await readKnown(call) : () => true;
+  const isUndeleted = (volume: string, node: string): boolean => {
+    const successor = volumes.get(undeletedName(volume))?.object as PersistentVolume | undefined;
+    // After a restore, another node can have its own copy of the same volume.
+    return successor !== undefined && (directoryOfVolume(successor)?.nodes.includes(node) ?? true);
+  };
   const items: DeletedVolume[] = [];
   let characters = 0;
   const receive = (node: string, received: readonly TrashItem[]) => {
@@ -36,7 +43,7 @@ export async function listDeletedVolumes(call: QueryCall): Promise<ApiResponse> 
       if ([namespace, claim, volume, deletedAt].some((text) => typeof text !== 'string'))
         throw new Error('the node sent an invalid item');
       if (!isVisible({ namespace, namespaceUid, pod: claim })) continue;
-      if (item.isUnknown ? isKnown(volume, node) : volumes.get(undeletedName(volume))) continue;
+      if (item.isUnknown ? isKnown(volume, node) : isUndeleted(volume, node)) continue;
       characters += JSON.stringify(item).length;
       if (characters > RESPONSE_CHARACTERS_MAX) throw new Error('too many deleted volumes; select a namespace');
       const isFromDeletedNamespace = !namespaceUid || namespaces.get(namespace)?.uid !== namespaceUid;

@@ -177,3 +177,17 @@ test('a volume that the control plane has lost never expires, and is undeleted o
   await trash.assign(lost);
   t.is(rowsIn(await (await restart()).undelete(lost)), 'new');
 });
+
+test('a volume that is filled and deleted again joins its earlier data in the trash', async (t) => {
+  const { trash, add } = await start(t);
+  await add(claim);
+  await trash.add(claim);
+  t.deepEqual(
+    trash
+      .list()
+      .map(({ volume }) => volume)
+      .sort(),
+    ['pvc-1', 'pvc-1-again'],
+  );
+  for (const volume of ['pvc-1', 'pvc-1-again']) t.is(rowsIn(await trash.undelete({ ...claim, volume })), 'paid');
+});

@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 import test from 'ava';
 import { describeShortening, planTarget } from '../../../../../cli/commands/backup/policy-plan.js';
 import { describeClaims, withLastOf } from '../../../../../cli/commands/backup/target-contents.js';
+import { findStoppedBackups } from '../../../../../cli/commands/doctor/backups.js';
 import { describeRestore } from '../../../../../cli/commands/volume/restore-plan.js';
 import type { RestoreSource } from '../../../../../cli/commands/volume/restore-sources.js';
 import type { BackupPolicy } from '../../../../../schemas/backups/backup-policy.js';
@@ -47,10 +48,21 @@ test("another target names what stays behind, the recovery file, and a directory
 
 test("a restore names the other claims of its pods, mixed backups and a predecessor's snapshots", (t) => {
   const source = (claim: string, snapshot: VolumeSnapshot, earlier: VolumeSnapshot[] = []) =>
-    ({ claim: { namespace: 'shop', claim, state: 'BackedUp' }, exists: true, snapshot, earlier }) as unknown as RestoreSource;
+    ({
+      claim: { namespace: 'shop', claim, state: 'BackedUp' },
+      exists: true,
+      snapshot,
+      earlier,
+    }) as unknown as RestoreSource;
   const plan = (sources: RestoreSource[], left: string[] = []) => describeRestore(sources, left, {}).join(' ');
-  t.is(plan([source('db', run(2))]), 'Replace the data of shop/db with its backup from 2025-02-01T03:00:00Z (22222222).');
-  t.regex(plan([source('db', run(2))], ['shop/wal']), /also use shop\/wal.* restore shop\/db shop\/wal --from 22222222/);
+  t.is(
+    plan([source('db', run(2))]),
+    'Replace the data of shop/db with its backup from 2025-02-01T03:00:00Z (22222222).',
+  );
+  t.regex(
+    plan([source('db', run(2))], ['shop/wal']),
+    /also use shop\/wal.* restore shop\/db shop\/wal --from 22222222/,
+  );
   t.regex(plan([source('db', run(2)), source('wal', run(1))]), /from different backups/);
   t.regex(plan([source('db', run(2), [run(1)])]), /an earlier claim with this name has a backup .* --from 11111111/);
 });
@@ -59,7 +71,12 @@ test("a target's list tells the snapshots of the current claim from all others",
   const stored = [run(1, { claimUid: 'earlier' }), run(2), run(3), run(4, { repository: 'volumes/shop/gone/1' })];
   const objects = [
     { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'db', uid: 'current' } },
-    { apiVersion: 'backup.troupe.dev/v1', kind: 'VolumeBackup', metadata: { name: 'db' }, status: { snapshots: [run(2)] } },
+    {
+      apiVersion: 'backup.troupe.dev/v1',
+      kind: 'VolumeBackup',
+      metadata: { name: 'db' },
+      status: { snapshots: [run(2)] },
+    },
   ] as unknown as KubeObject[];
   const statesIn = (found?: KubeObject[]) =>
     describeClaims('shop', stored, found).flatMap((claim) => claim.snapshots.map(({ state }) => state));
@@ -71,4 +88,14 @@ test('a snapshot is the last of a namespace only if no later one has it', (t) =>
   const index = (...namespaces: string[]) => ({ namespaces, unlisted: [] });
   t.deepEqual(withLastOf(run(1), index('a', 'b'), [index(), undefined, index('b')]).lastOf, [{ name: 'a' }]);
   t.is(withLastOf(run(1), index('a'), []).lastOf, undefined);
+});
+
+test('doctor reports backups that were taken over, are suspended or have failed', (t) => {
+  const event = { time: snapshots[0]!.time, message: 'of a cause' };
+  const textFor = (spec: object, status: object) =>
+    JSON.stringify(findStoppedBackups({ spec, status } as BackupPolicy));
+  t.regex(textFor({ suspend: true }, { takenOver: event }), /"bad".*stopped, because of a cause/);
+  t.regex(textFor({ suspend: true }, {}), /suspended/);
+  t.regex(textFor({}, { failure: event }), /the last one failed: of a cause/);
+  t.is(textFor({}, {}), '[]');
 });

@@ -14,7 +14,7 @@ import { PROVISIONED_BY } from '../../../../../schemas/kinds/storage/volume-anno
 
 const USUAL = { namespace: 'shop', node: 'lost', method: 'Pause', targetId: 't', transfer: '', isNew: false };
 
-function plan(...given: Partial<typeof USUAL & { claimUid: string }>[]): RecoveryPlan {
+function plan(...given: Partial<typeof USUAL & { claimUid: string; strayOn: string }>[]): RecoveryPlan {
   const all = given.map((one, i) => ({ ...USUAL, ...one, name: `c${i}`, uid: `u${i}` }));
   const state: unknown = {
     volumes: all.map((one) => ({
@@ -30,6 +30,7 @@ function plan(...given: Partial<typeof USUAL & { claimUid: string }>[]): Recover
     })),
     claims: all.map((one) => ({ metadata: { ...one, annotations: { [BACKUP_METHOD]: one.method } } })),
     records: all.map((one) => ({ metadata: one, status: { snapshots: [one] } })),
+    strays: all.flatMap(({ namespace, name, strayOn: node }) => (node ? { namespace, claim: name, node } : [])),
     targetId: 't',
     backedUp: Object.fromEntries(all.filter(({ isNew }) => !isNew).map(({ uid }) => [uid, ''])),
     mayHave: (node: string) => node === 'alive',
@@ -65,4 +66,10 @@ test('a claim does not get the data of an earlier claim with its name', (t) => {
   const { transfers, down } = plan({ claimUid: 'earlier' }, { claimUid: 'u1' });
   t.deepEqual(down, [{ key: 'shop/c0', hasDump: false, isSuccessor: true }]);
   t.like(transfers, [{ claims: [{ name: 'c1' }] }]);
+});
+
+test('a claim stays down if a surviving node has a copy that the backup does not know', (t) => {
+  const { transfers, down } = plan({ strayOn: 'worker' }, { strayOn: 'worker', node: 'alive' });
+  t.like({ transfers, down }, { transfers: [], down: [{ key: 'shop/c0', stray: { node: 'worker' } }] });
+  t.is(down.length, 1);
 });

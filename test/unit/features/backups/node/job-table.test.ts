@@ -73,3 +73,10 @@ test('a stopping agent cancels its jobs, but leaves them to the next agent', asy
   await stopped;
   t.deepEqual([cancelled(), (await poll('a')).kind], [['a'], 'running']);
 });
+
+test('several transfers and a run can inspect the target at once', async (t) => {
+  const { table, clock, started, cancelled } = aTable();
+  for (const id of ['a', 'b']) void table.poll({ id, kind: 'inspectTarget', request: {} });
+  await clock.advance(2_000);
+  t.deepEqual([[...started.keys()], cancelled()], [['a', 'b'], []]);
+});
