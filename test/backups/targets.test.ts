@@ -66,7 +66,9 @@ for (const kind of ['a directory', 'S3', 'SFTP'])
     await restic.backUpDirectory(data, { tag: 'expired' });
     const { id } = await restic.backUpDirectory(data, { tag, time: '2026-01-02T03:04:05Z' });
     await restic.forget(['expired']);
-    t.deepEqual(await restic.snapshots(), [{ id, tags: [tag], paths: [data], time: '2026-01-02T03:04:05Z', bytes: 70 * 2 ** 20 }]);
+    t.deepEqual(await restic.snapshots(), [
+      { id, tags: [tag], paths: [data], time: '2026-01-02T03:04:05Z', bytes: 70 * 2 ** 20 },
+    ]);
     sh('mkdir -p out/data; echo stale | tee out/data/a out/data/extra out/data/sparse');
     await restic.restore(id, join(directory, 'out'));
     t.is(list('out/data'), list('data'));

@@ -16,6 +16,10 @@ export const TARGET_STREAM = 'backups-target';
 
 export type TargetAddress = Omit<RepositoryAccess, 'password'>;
 
+export function addressOf({ target, repository, credentials }: RepositoryAccess): TargetAddress {
+  return { target, repository, credentials };
+}
+
 export interface ResticSource {
   /** The user's own restic. Absent if it cannot run on Linux. */
   readonly executable?: Uint8Array | undefined;

@@ -9,7 +9,7 @@ import type { NodeContainerLink } from '../../feature.js';
 import type { Connection } from '../restic/run-restic.js';
 import { locationOf, SSH_PRIVATE_KEY, validateTarget } from '../restic/target.js';
 import { TargetConnection } from '../restic/target-connection.js';
-import { CALLS, parseLoopbackTarget, TARGET_STREAM, type TargetAddress } from './messages.js';
+import { addressOf, CALLS, parseLoopbackTarget, TARGET_STREAM } from './messages.js';
 
 /** Takes the place of ssh. */
 const SFTP_RELAY = `const socket = require('net').connect(process.argv[2]);
@@ -79,8 +79,7 @@ export class RelayedConnection implements Connection {
   }
 
   async #listen(options: ListenOptions): Promise<Server> {
-    const { target, repository, credentials } = this.access;
-    const address: TargetAddress = { target, repository, credentials };
+    const address = addressOf(this.access);
     const server = createServer({ allowHalfOpen: true }, (socket) =>
       this.user.streams.connect(streamOfSocket(socket), TARGET_STREAM, address),
     );

@@ -5,7 +5,7 @@ import type { AgentView } from '../../../node-agent/node/agent-features.js';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
 import { Progress } from '../../../server/process/progress.js';
 import type { NodeContext } from '../../feature.js';
-import { CALLS } from '../container/messages.js';
+import { addressOf, CALLS } from '../container/messages.js';
 import { provideRestic } from '../container/provide-restic.js';
 import { RelayedConnection } from '../container/relayed-connection.js';
 import { fetchRestic, findRestic } from '../restic/find-restic.js';
@@ -39,8 +39,7 @@ export class NodeRestic {
       start: this.startAsRoot,
       wrapper: contained && asAgentUser(node.dataDirectory),
       connect: userLink && ((access) => RelayedConnection.open(access, userLink)),
-      removeUnusedKeys:
-        userLink && (({ password: _, ...address }) => userLink.link.call(CALLS.removeUnusedKeys, address)),
+      removeUnusedKeys: userLink && ((access) => userLink.link.call(CALLS.removeUnusedKeys, addressOf(access))),
     };
   }
 

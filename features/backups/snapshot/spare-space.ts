@@ -1,6 +1,11 @@
 /** Keeps a local copy or a download from causing disk pressure, under which the agent would evict pods. */
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
-import { disksOf, type GuardedDisk, readRoomForCopy, type Space } from '../../../node-agent/housekeeping/room-for-copy.js';
+import {
+  disksOf,
+  type GuardedDisk,
+  readRoomForCopy,
+  type Space,
+} from '../../../node-agent/housekeeping/room-for-copy.js';
 import { sleep } from '../../../runtime/process/clock.js';
 
 const POLL_MS = 200;

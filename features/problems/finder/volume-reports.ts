@@ -48,7 +48,9 @@ export class VolumeReports {
       this.#reports.set(name, { askedMs: this.clock.monotonic(), revision, hasVolumes: used.has(name), answer, last });
     }
     const found = new Map<string, NodeVolumes>();
-    for (const [name, report] of [...this.#reports]) {
+    // Another call can change the map while this one waits.
+    const reports = [...this.#reports];
+    for (const [name, report] of reports) {
       const answer = await report.answer;
       if (answer) found.set(name, answer);
     }

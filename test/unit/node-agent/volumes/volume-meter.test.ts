@@ -60,7 +60,7 @@ function startMeter(directories: { path: string; isFinal: boolean }[], walkMs: n
 }
 
 test('however often sizes are requested, walks take a tenth of the time and reach each volume', async (t) => {
-  const paths = createDirectories(t, ...'abcdefgh');
+  const paths = createDirectories(t, ...'abcdefgh'.split(''));
   const { clock, walks, meter } = startMeter(
     paths.map((path) => ({ path, isFinal: false })),
     10_000,
