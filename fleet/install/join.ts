@@ -1,6 +1,9 @@
 /** `troupe join TOKEN`: adds this machine to a cluster. */
+import { rm } from 'node:fs/promises';
 import { availableParallelism, hostname } from 'node:os';
+import path from 'node:path';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
+import { FileAgentState, forgetStorePosition } from '../../node-agent/node/agent-state.js';
 import { ForegroundClock } from '../../runtime/process/clock.js';
 import { hashCaKey, type JoinToken, parseJoinToken } from '../../schemas/fleet/join-token.js';
 import {
@@ -12,6 +15,7 @@ import {
   supportsFailover,
   type VirtualIp,
 } from '../../schemas/fleet/machines.js';
+import { localApiDirectory } from '../../server/node/machine-caches.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
@@ -227,10 +231,17 @@ async function rejoin(
   directory: FleetDirectory,
   progress: Progress,
 ): Promise<void> {
+  const wasRestored = eraOf(facts.fleet) > eraOf(directory.read());
   directory.writeProxy(proxy);
   directory.write({ ...directory.read(), controlMachines: facts.fleet.controlMachines, tunnel });
   applyFleetFacts(directory, facts);
-  const { machine, cluster } = directory.read();
-  await restartMachine(directory, progress);
+  const { machine, cluster, data } = directory.read();
+  await restartMachine(directory, progress, () => forgetVersions(path.join(data, 'node'), wasRestored));
   progress.print(`${machine} reconnected to cluster ${cluster}.`);
+}
+
+/** A replaced control plane that came back may have reached later resourceVersions than the restored one has. */
+async function forgetVersions(nodeDirectory: string, wasRestored: boolean): Promise<void> {
+  await forgetStorePosition(new FileAgentState(path.join(nodeDirectory, 'agent.json')));
+  if (wasRestored) await rm(localApiDirectory(nodeDirectory), { recursive: true, force: true });
 }

@@ -78,7 +78,7 @@ export async function startMachine(
 export async function restartMachine(
   directory: FleetDirectory,
   progress: Progress,
-  meanwhile: () => void = () => {},
+  meanwhile: () => void | Promise<void> = () => {},
   newRuntime?: string,
 ): Promise<void> {
   const fleet = directory.read();
@@ -87,7 +87,7 @@ export async function restartMachine(
   if (hasSystemd()) await runVisibly('systemctl', ['stop', path.basename(unitFile)]);
   await stopMachineProcesses(data);
   clearProcessStatus(data);
-  meanwhile();
+  await meanwhile();
   await startMachine({ fleet: directory.file, data, runtime, progress }, runsControlPlane(fleet));
 }
 

@@ -13,6 +13,17 @@ export interface AgentState {
   save(desired: DesiredPods): Promise<void>;
 }
 
+/**
+ * Makes the next agent accept the pods of a control plane with any store generation. The saved pods keep running until
+ * then. Only for a stopped agent.
+ */
+export async function forgetStorePosition(state: AgentState): Promise<void> {
+  const saved = await state.load();
+  if (!saved) return;
+  const pods = saved.pods.map((pod) => ({ ...pod, metadata: { ...pod.metadata, resourceVersion: '' } }));
+  await state.save({ storeGeneration: 0, revision: 0, pods });
+}
+
 /** Spares are kept apart, because after a rollback an earlier agent would start them. */
 type SavedPods = DesiredPods & { readonly spares?: DesiredPods['pods'] | undefined };
 

@@ -12,6 +12,10 @@ type NodeStatus = NonNullable<Node['status']>;
 /** The kubelet's message for an unresponsive runtime. */
 export const RUNTIME_DOWN = 'container runtime is down';
 
+const AHEAD_OF_STORE =
+  "the node has followed another copy of the control plane, and ignores this one's pods: " +
+  "run `troupe join` on it again, or restart the control plane's store";
+
 /**
  * How long runtime info is reused. The first status immediately follows the first query, and the engine is slow to
  * count its objects.
@@ -33,6 +37,8 @@ export class Machine implements MachineFacts {
   pressures: readonly Pressure[] = [];
   /** The node is terminating its pods and admits no new ones. */
   isShuttingDown = false;
+  /** The agent has seen a later store generation than the control plane has, so it ignores all pod messages. */
+  isAheadOfStore = false;
   isInSite = false;
   canHeal = false;
   /** About the node's neighbors and its site's address. */
@@ -163,10 +169,16 @@ export class Machine implements MachineFacts {
     } catch {
       this.#down = RUNTIME_DOWN;
     }
-    const down = this.isShuttingDown ? 'node is shutting down' : (this.#down ?? this.#info?.networkProblem);
+    const down = this.#findNotReadyCause();
     const { pressures, isInSite, canHeal, siteConditions } = this;
     const observed = { down, images, pressures, isInSite, canHeal, siteConditions };
     return nodeStatus(this.#info, this.options, observed, this.#sent, this.clock.now());
+  }
+
+  #findNotReadyCause(): string | undefined {
+    if (this.isShuttingDown) return 'node is shutting down';
+    if (this.isAheadOfStore) return AHEAD_OF_STORE;
+    return this.#down ?? this.#info?.networkProblem;
   }
 
   object(name: string, status: NodeStatus): Node {

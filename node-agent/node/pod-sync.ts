@@ -59,6 +59,7 @@ export class PodSync {
     const earlyChanges = this.#earlyChanges.splice(0);
     const obey = () => {
       const verdict = this.deps.desired.replace(desired);
+      if (verdict.kind === 'obey') this.deps.machine.isAheadOfStore = false;
       if (isAnswer || verdict.kind === 'obey') this.#markSynced();
       this.#apply(verdict);
       for (const changed of earlyChanges) if (changed.after === this.deps.desired.revision) this.change(changed);

@@ -116,7 +116,10 @@ export class Registration {
     if (this.#isRegistering || this.#stopped) return;
     this.#isRegistering = true;
     try {
+      // Read first, because a message of a later generation may overtake the answer.
+      const { storeGeneration } = this.deps.desired;
       const desired = (this.#canResume && (await this.#resume())) || (await this.#register());
+      this.deps.machine.isAheadOfStore = desired.storeGeneration < storeGeneration;
       this.#isRegistering = false;
       this.#accept(desired);
     } catch (error) {

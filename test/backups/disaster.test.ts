@@ -1,4 +1,5 @@
 /** Machines are destroyed, and the manual's commands bring PostgreSQL back on another one. */
+import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'ava';
 import { accessTo } from '../../features/backups/restic/repository-access.js';
@@ -6,6 +7,7 @@ import { sharedApiAddress } from '../../tools/lab/addresses.js';
 import { parseJoinToken } from '../harness/machine-commands.js';
 import { scriptOf } from '../harness/manual.js';
 import { skipIf } from '../harness/skip-if.js';
+import { eventually, reboot } from '../operations/reboot.js';
 import { sees } from '../operations/scenario.js';
 import { PAGE, RESTORE, RESUME, startLab } from './disaster-lab.js';
 import { whyNoBackupCheck } from './programs.js';
@@ -134,4 +136,28 @@ check('a recovery finds out what was deleted on a surviving worker, and what has
   await m1.run('troupe k scale statefulset moved --replicas 0; troupe k delete pvc data-moved-0');
   await m1.run(`troupe ${undelete}; troupe k scale statefulset moved --replicas 1`);
   t.regex(await m1.orders('moved'), /^20001\|/);
+});
+
+check('a worker that has reached the returned control plane follows the restored one after a join', async (t) => {
+  const [m1, m2, m3] = await startLab(t, 3);
+  await m2.run(`troupe join ${parseJoinToken(await m1.run('troupe init'))}`);
+  await sees(m1.machine, ['m1 control', 'm2 pods']);
+  await m1.deploy('db', 'm2');
+  await m1.backUp(m3);
+  await m3.run(`${RESTORE} --skip-worker-volumes`);
+
+  const generationIn = (text: string) => Number(/"storeGeneration":(\d+)/.exec(text)![1]);
+  const workerGeneration = async () => generationIn(await m2.run('cat /var/lib/troupe-machine/node/agent.json'));
+  const restored = generationIn(await m3.run('cat /var/lib/troupe-machine/node/agent.json'));
+  while ((await workerGeneration()) <= restored) {
+    const before = await workerGeneration();
+    await reboot([m1.machine]);
+    await eventually(async () => assert.ok((await workerGeneration()) > before));
+  }
+  await m1.deploy('stale', 'm2');
+
+  await m2.run(`troupe join ${parseJoinToken(await m3.run('troupe machines token'))}`);
+  await m3.deploy('new', 'm2');
+  t.notRegex(await m2.run('docker ps'), /stale/);
+  t.regex(await m3.orders('db'), /^20000\|/);
 });

@@ -133,6 +133,13 @@ const rules: readonly (readonly [name: string, module: string, test: string, fin
     '!== areContainersReady',
     '&& !areContainersReady',
   ],
+  [
+    'a node that ignores the restored store is Ready',
+    'node-agent/node/registration.js',
+    'unit/node-agent/node/other-store',
+    'desired.storeGeneration < storeGeneration',
+    'false',
+  ],
 ];
 
 export const restoreMutations = rules.map(([name, module, test, find, replace]) => ({
