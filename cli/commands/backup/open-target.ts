@@ -6,6 +6,7 @@ import { accessTo, CLUSTER_REPOSITORY, type TargetAccess } from '../../../featur
 import { Restic } from '../../../features/backups/restic/restic.js';
 import { readClusterHistory } from '../../../features/backups/target/cluster-repository.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
+import type { ObjectsSnapshot } from '../../../schemas/backups/backup-policy.js';
 import type { VolumeBackupStatus } from '../../../schemas/backups/volume-backup.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -34,6 +35,8 @@ export interface NamespaceBackup {
   readonly snapshot: ClusterSnapshot;
   /** The Namespace is the first. */
   readonly objects: readonly KubeObject[];
+  /** The last snapshot of an earlier namespace with this name. */
+  readonly predecessor: ObjectsSnapshot | undefined;
 }
 
 export async function openTarget(options: TargetOptions): Promise<OpenTarget> {
@@ -71,8 +74,10 @@ export async function* backupsOfNamespace(
     if (choice.at !== undefined && parseTime(listed.time) > parseTime(choice.at)) continue;
     show(`Reading the backup from ${listed.time}`);
     const snapshot = new ClusterSnapshot(cluster, listed);
-    if ((await snapshot.readIndex()).namespaces.includes(name))
-      yield { snapshot, objects: await snapshot.readNamespace(name) };
+    if (!(await snapshot.readIndex()).namespaces.includes(name)) continue;
+    const earlier = snapshots.slice(0, snapshots.indexOf(listed));
+    const predecessor = earlier.findLast(({ lastOf }) => lastOf?.some((one) => one.name === name));
+    yield { snapshot, objects: await snapshot.readNamespace(name), predecessor };
   }
 }
 

@@ -59,5 +59,7 @@ const removeNamed = (stack: string, flags: RemoveFlags): Promise<void> =>
       }
       if (foreign.length > 0)
         stdout.line(`${kept} namespace ${api.namespace}, which also contains ${shortList(foreign)}`);
+      if (foreign.some((id) => id.startsWith('VolumeBackup/')))
+        stdout.line('Its VolumeBackups list the backups of its data. Those stay in the target if you delete it.');
     }),
   );

@@ -88,7 +88,8 @@ export async function findObstacle(
   own: string,
 ): Promise<string | undefined> {
   const nodes = (await listItems<KubeObject>(client, '/api/v1/nodes')).map(({ metadata }) => metadata.name);
-  if (node !== own && nodes.includes(node)) return `it belongs to node ${node}, so run this command on that machine`;
+  if (node !== own && nodes.includes(node))
+    return `it belongs to node ${node}, so run this command on that machine, with an administrator's --kubeconfig`;
   if (!nodes.includes(own)) return `this machine (${own}) is not a node of the cluster, so run this command on one`;
   const writes = ({ spec }: Pod): boolean =>
     outsideMountsOf(spec).some(

@@ -3,6 +3,7 @@ import { type ClusterClient, ServerError } from '../../../../client/cluster-clie
 import { findObject } from '../../../../client/find-object.js';
 import { pathOf, ResourceTypes } from '../../../../client/resource-types.js';
 import { requirePolicy } from '../../../../features/backups/cluster/stored-policy.js';
+import type { ObjectsSnapshot } from '../../../../schemas/backups/backup-policy.js';
 import { isHostPathRecord } from '../../../../schemas/backups/host-paths.js';
 import { shortId } from '../../../../schemas/backups/snapshot-order.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
@@ -54,7 +55,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       throw new Error(
         "the recovery file is not for this cluster's backup target, from which its nodes would restore the volumes",
       );
-    const { snapshot, objects } = await chooseBackup(target, from, choiceOf(options, begun));
+    const { snapshot, objects, predecessor } = await chooseBackup(target, from, choiceOf(options, begun));
     const mark = `${from} ${snapshot.time} ${shortId(snapshot)}`;
     if (begun && !mark.startsWith(begun))
       throw new Error(
@@ -64,7 +65,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       for (const one of await activeTransfers(client, namespace)) await followTransfer(client, one);
     const types = await ResourceTypes.of(client);
     const remarks: Remarks = {
-      notes: [],
+      notes: predecessor ? [describePredecessor(from, predecessor)] : [],
       risks: (await snapshot.readIndex()).unlisted.map((type) => `the backup may lack the namespace's ${type}`),
     };
     const served = selectRestored(objects).filter((one) => {
@@ -95,6 +96,7 @@ export async function restoreNamespace(options: NamespaceOptions): Promise<void>
       isCopy,
       remarks,
     );
+    hostPaths.stopWorkloads(drafts, remarks);
     await hostPaths.movePins(drafts, remarks);
     stderr.line(
       `The backup from ${snapshot.time} has ${drafts.length} objects to restore into namespace ${namespace}.`,
@@ -150,6 +152,9 @@ async function chooseBackup(target: OpenTarget, name: string, choice: SnapshotCh
     `no backup${which} has objects in namespace ${name}: \`${followUpLine('backup', ['list', '--all'])}\` shows what the target has`,
   );
 }
+
+const describePredecessor = (name: string, last: ObjectsSnapshot): string =>
+  `namespace ${name} had been deleted or emptied before this backup: --snapshot ${shortId(last)} restores it as of ${last.time}`;
 
 async function mayProceed({ notes, risks }: Remarks, { dryRun, yes }: NamespaceOptions): Promise<boolean> {
   stderr.lines([...notes.map((line) => `Note: ${line}.`), ...risks.map((line) => `Warning: ${line}.`)]);

@@ -12,6 +12,7 @@ import { planHolds } from '../host-paths/plan-holds.js';
 import { listItems } from '../list-items.js';
 import type { Remarks } from './copied-objects.js';
 import { nameOf } from './restored-objects.js';
+import { stopWorkload } from './stop-workload.js';
 
 const commandFor = ({ namespace, name }: BackupItem, ...flags: string[]): string =>
   `\`${followUpLine('restore', ['-n', namespace, '--host-path', name, ...flags])}\``;
@@ -20,6 +21,10 @@ export class RestoredHostPaths {
   /** This machine's host paths that have no snapshot. */
   readonly #lacking: BackupItem[] = [];
   readonly #planned: BackupItem[] = [];
+  /** Why a host path that has a snapshot cannot be restored by this command. */
+  readonly #obstacles = new Map<BackupItem, string>();
+  /** How each stopped workload is started. */
+  readonly #starts: string[] = [];
 
   constructor(
     private readonly client: ClusterClient,
@@ -40,12 +45,30 @@ export class RestoredHostPaths {
       if (!snapshot && !isCopy && item.nodes?.includes(this.node)) this.#lacking.push(item);
       if (!snapshot) (record && !isCopy ? risks : notes).push(`${subject}, which has no backup`);
       else if (isCopy) notes.push(`${subject}, which is not copied`);
-      else if (obstacle)
-        risks.push(`${subject}, and starts with whatever that has. ${commandFor(item)} restores it, but ${obstacle}`);
+      else if (obstacle) this.#obstacles.set(item, obstacle);
       else {
         this.#planned.push(item);
         if (flaw) risks.push(`${subject}, which gets older data, from ${snapshot.time}: ${flaw}`);
       }
+    }
+  }
+
+  /**
+   * Changes the drafts whose host paths this command cannot restore. They would start on empty directories, which would
+   * become the newest backup.
+   */
+  stopWorkloads(drafts: readonly KubeObject[], { risks }: Remarks): void {
+    for (const draft of drafts) {
+      const blocked = [...this.#obstacles].filter(([item]) => item.objects.includes(nameOf(draft)));
+      const stopped = blocked[0] && stopWorkload(draft, blocked[0][0].stack?.name);
+      const effect = stopped ? 'is restored without pods' : 'starts with whatever that has';
+      for (const [item, obstacle] of blocked)
+        risks.push(
+          `${nameOf(draft)} uses ${item.description}, and ${effect}. If its files are gone, ${commandFor(item)} restores them, but ${obstacle}`,
+        );
+      if (!stopped) continue;
+      Object.assign(draft, stopped.draft);
+      this.#starts.push(`Once its host paths have their files, start ${nameOf(draft)}: ${stopped.startCommand}`);
     }
   }
 
@@ -69,7 +92,7 @@ export class RestoredHostPaths {
   /** Returns one line for each path that keeps its files, or keeps its pods down. */
   async restore(): Promise<string[]> {
     const { holds } = this;
-    const lines: string[] = [];
+    const lines = [...this.#starts];
     for (const hold of holds ? planHolds({ items: this.#lacking, volumes: [], workers: [], holds }) : []) {
       holds?.put(hold);
       lines.push(hold.message);
