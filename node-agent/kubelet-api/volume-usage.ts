@@ -15,7 +15,7 @@ interface VolumeLocation {
 
 export interface ClaimedVolume extends VolumeLocation {
   readonly disk: DiskUsage;
-  /** Of a built-in volume, its own files, or undefined while those are unknown. Of others, the whole file system. */
+  /** A built-in volume's own files, or undefined while those are unknown. For others, the whole file system. */
   readonly used: DiskAmount | undefined;
 }
 

@@ -86,7 +86,7 @@ export interface TargetHead {
   readonly position: Position;
   /** The target's newest entry when that run began. A later one must have one of `tags`. */
   readonly follows: Position;
-  /** Of the last few runs, the oldest first. */
+  /** One for each of the last few runs, the oldest first. */
   readonly tags: readonly string[];
 }
 

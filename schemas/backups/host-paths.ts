@@ -1,7 +1,7 @@
 /** How backups name and compare host paths. Pure, and shared with the dashboard. */
 import { fnv1a } from '../stacks/stack-labels.js';
 
-/** The kernel's and the node's own files, which every machine has anew. */
+/** The kernel's and the node's own files, which every machine creates for itself. */
 const OF_MACHINE =
   /^\/(dev|proc|sys|(var\/)?run|(usr\/)?lib\/modules|usr\/share\/zoneinfo|etc\/(localtime|timezone|machine-id|ssl\/certs|cni)|opt\/cni|var\/lib\/(kubelet|cni))(\/|$)/;
 const SLUG_LENGTH_MAX = 40;

@@ -146,7 +146,7 @@ function isOfSystem(workload: KubeObject): boolean {
   return isMirror(workload) || (isNodeService && settingsOf(workload, BACKUP_INCLUDE).length === 0);
 }
 
-/** Of the read-only mounts, it returns those that are included and those that pin a stack's service to its node. */
+/** Returns a read-only mount only if it is included, or pins a stack's service to its node. */
 export function needsOf(workload: KubeObject): Need[] {
   const pod = podSpecOf(workload);
   if (!pod || isOfSystem(workload)) return [];

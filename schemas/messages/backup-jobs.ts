@@ -60,8 +60,11 @@ export interface TransferJobs {
   /**
    * Makes the fetched directory the volume, once, and moves what it replaces to the trash. Fails unless the volume is
    * held and idle, and the last fetch was complete and of this snapshot. Afterwards, `fetch` does nothing.
+   * If the volume `isArriving` from another node, what it replaces is kept as an unknown volume, without a time limit.
    */
-  install(step: TransferStep & { readonly snapshotId?: string | undefined }): { readonly path: string };
+  install(step: TransferStep & { readonly snapshotId?: string | undefined; readonly isArriving?: boolean }): {
+    readonly path: string;
+  };
   /** Drops this transfer's hold and fetched directory. With `hasMoved`, a volume that it holds goes to the trash first. */
   end(step: TransferStep & { readonly hasMoved: boolean }): null;
 }

@@ -1,4 +1,4 @@
-/** Who owns a target, and which of its snapshots expire, in a simulated cluster without random faults. */
+/** A target's ownership and the expiry of its snapshots, in a simulated cluster without random faults. */
 import test, { type ExecutionContext } from 'ava';
 import { API, BackupRig, CORE } from './backups/backup-rig.js';
 import { runStory } from './run-story.js';

@@ -144,8 +144,8 @@ export class TransferPhases {
   }
 
   async #install(one: TransferVolume): Promise<string> {
-    const install = () =>
-      this.work.jobs.run(this.#node, 'install', { ...this.#stepOf(one), snapshotId: one.snapshot?.id });
+    const request = { ...this.#stepOf(one), snapshotId: one.snapshot?.id, isArriving: one.oldNode !== this.#node };
+    const install = () => this.work.jobs.run(this.#node, 'install', request);
     const first = await install().catch(causeOf);
     if (typeof first !== 'string') return first.path;
     await this.#fetch(one); // A late request may have fetched an earlier snapshot.

@@ -39,6 +39,8 @@ interface TransferRecord {
   readonly fetched?: { readonly name: string; readonly snapshotId: string | undefined };
   /** The commit point of `install`: the name that the fetched directory has, or is about to get. */
   readonly installedAs?: string;
+  /** What had that name is a copy that the control plane does not know, and stays out of the trash. */
+  readonly keepsReplaced?: boolean | undefined;
 }
 
 const [RECORD, FETCHED, REPLACED, ENDED] = ['.transfer-', '.fetched-', '.replaced-', '.ended-transfers'];
@@ -85,7 +87,7 @@ export class TransferSteps {
     return { isIdle: pods.length === 0, pods };
   }
 
-  async install({ snapshotId, ...step }: JobRequest<'install'>): Promise<JobResult<'install'>> {
+  async install({ snapshotId, isArriving, ...step }: JobRequest<'install'>): Promise<JobResult<'install'>> {
     this.#assertNotEnded(step);
     const record = this.#recordOf(step);
     if (!record?.installedAs) {
@@ -93,7 +95,7 @@ export class TransferSteps {
       if (!this.#holds(step)) throw refusal('the volume is not held');
       if ((await this.disk.usersOf(step.volume)).length > 0) throw refusal('a pod still uses the volume');
       if (!this.#isFetched(record, snapshotId)) throw refusal('its download is incomplete');
-      await this.#save({ ...record!, installedAs: this.disk.nameOf(step) });
+      await this.#save({ ...record!, installedAs: this.disk.nameOf(step), keepsReplaced: isArriving });
     }
     await this.#completeInstall(step);
     return { path: this.disk.pathOf(this.disk.nameOf(step)) };
@@ -118,9 +120,9 @@ export class TransferSteps {
   /** The old data enters the trash last, because disk pressure empties the trash. */
   async #completeInstall(step: TransferStep): Promise<void> {
     const { disk } = this;
-    const { fetched, installedAs } = this.#recordOf(step) ?? {};
+    const { fetched, installedAs, keepsReplaced } = this.#recordOf(step) ?? {};
     if (!fetched || !installedAs) return;
-    const replaced = REPLACED + keyOf(step);
+    const replaced = keepsReplaced ? disk.nameOf({ ...step, volume: spareNameOf(step) }) : REPLACED + keyOf(step);
     if (disk.exists(fetched.name)) {
       if (disk.exists(installedAs)) {
         if (!this.#holds(step)) return; // An administrator has given the old data back to the pods.
@@ -128,13 +130,13 @@ export class TransferSteps {
       }
       await disk.rename(fetched.name, installedAs);
     }
-    await this.#trash(replaced, step, 'Restored');
+    if (!keepsReplaced) await this.#trash(replaced, step, 'Restored');
   }
 
   /** The PersistentVolume lives on, and may enter the trash under its own name. */
   async #trash(name: string, step: TransferStep, reason: DeletionReason): Promise<void> {
     const { transfer: _, ...claim } = step;
-    if (this.disk.exists(name)) await this.disk.trash(name, { ...claim, reason, volume: `pvc-${keyOf(step)}` });
+    if (this.disk.exists(name)) await this.disk.trash(name, { ...claim, reason, volume: spareNameOf(step) });
   }
 
   /** The record goes first, so that a partly removed directory is never installed. */
@@ -171,3 +173,4 @@ export class TransferSteps {
 
 const keyOf = ({ transfer, volume }: TransferStep): string =>
   createHash('sha256').update(`${transfer}/${volume}`).digest('hex').slice(0, 32);
+const spareNameOf = (step: TransferStep): string => `pvc-${keyOf(step)}`;

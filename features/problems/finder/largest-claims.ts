@@ -12,7 +12,7 @@ const isRefusedByStore = ({ finding, event = '' }: Report): boolean =>
 
 /**
  * `pressed` are the nodes under disk pressure. A problem of a namespace names only that namespace's claims, because its
- * alert goes to that namespace's receivers, whoever searched.
+ * alert goes to that namespace's receivers, regardless of the requester.
  */
 export function nameLargestClaims(
   report: Report,

@@ -9,7 +9,7 @@ import { MINUTE, SECOND } from './finding.js';
 
 interface Report {
   readonly askedMs: number;
-  /** Of the PersistentVolumes. A volume enters the trash just before its PersistentVolume disappears. */
+  /** The revision of PersistentVolumes. A volume enters the trash just before its PersistentVolume disappears. */
   readonly revision: number;
   readonly hasVolumes: boolean;
   readonly answer: Promise<NodeVolumes | undefined>;

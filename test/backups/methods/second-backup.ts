@@ -15,7 +15,7 @@ interface Cost {
   readonly seconds: number;
 }
 
-/** Of this process and the children that have exited. */
+/** Counts this process and the children that have exited. */
 function readCpuSeconds(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ');
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;

@@ -112,6 +112,28 @@ test('promise 5: a pod never sees a partly restored volume, and the replaced dat
   t.is(contentOf(await trash.undelete(trash.list()[0]!)), 'old');
 });
 
+test('a volume that arrives keeps the copy that the node had out of the trash, whenever the agent crashes', async (t) => {
+  for (let count = 0, hasCrashed = true; hasCrashed; count++) {
+    const { disk, clock, steps, fetch, live, recover, trashed, volumes } = await aNode(t);
+    const arrive = (using: TransferSteps) => using.install({ ...install, isArriving: true });
+    await fetch();
+    await steps.hold(step);
+    hasCrashed = await arrive(new TransferSteps(crashing(disk, count), clock)).then(
+      () => false,
+      () => true,
+    );
+    await recover();
+    await arrive(steps);
+    await steps.end(end);
+    const others = volumes.trash.listOutside().filter(({ volume }) => volume !== step.volume);
+    t.deepEqual([contentOf(live), trashed()], ['new', []]);
+    t.deepEqual(
+      others.map((one) => [one.claim, contentOf(disk.pathOf(disk.nameOf(one)))]),
+      [['db', 'old']],
+    );
+  }
+});
+
 for (const next of ['restart', 'retry', 'end'])
   test(`after a crash at any change, the next ${next} leaves a whole volume and the old data`, async (t) => {
     for (let count = 0, hasCrashed = true; hasCrashed; count++) {
