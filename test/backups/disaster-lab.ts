@@ -16,9 +16,9 @@ import { S3Server } from './s3-server.js';
 
 export const PAGE = 'operations/backup-and-restore.md';
 const HOME = 'var/lib/operator';
-export const [ENABLE, RESTORE, RESUME] = ['Schedule backups', 'Disaster recovery'].flatMap((heading) =>
-  promptedCommandsOf(PAGE, heading).map(({ command }) => command),
-) as [string, string, string];
+const commandsOf = (heading: string) => promptedCommandsOf(PAGE, heading).map(({ command }) => command);
+export const [ENABLE] = commandsOf('Schedule backups') as [string];
+export const [RESTORE, RESUME] = commandsOf('Disaster recovery') as [string, string];
 
 /** A root shell on one machine. */
 export class Operator {
