@@ -22,7 +22,7 @@ skipIf(whyNoBackupCheck, test.serial)(
     t.log(output);
     t.regex(output, /Moved data-db-0 to node m1.*can be shut down\. To schedule/s);
     t.is(await m1.orders('db'), orders);
-    t.regex(await m1.run('troupe volume list'), / m1$/);
+    t.regex(await m1.run('troupe volume list'), / m1 +\S+( \w+)?$/);
     await m1.run('unset KUBECONFIG; troupe machines uncordon m2; troupe volume move default/data-db-0 --to m2');
     t.is(await m1.orders('db'), orders);
   },

@@ -20,7 +20,7 @@ export const nodeJobMutations = [
   steps('a late download follows the install', 'earlier?.installedAs ||', ''),
   steps('a step runs after the end', 'this.#ended().includes(keyOf(step))', 'false'),
   steps("a transfer takes another's hold", '=== transfer', '!== undefined'),
-  steps('replaced data misses the trash', "await this.#trash(replaced, step, 'Restored');", ''),
+  steps('replaced data misses the trash', "await this.#trash(replaced, step, 'Restored');", ';'),
   steps("a returned worker's copy enters the trash", 'keepsReplaced: isArriving', 'keepsReplaced: false'),
   directories('a held volume is mounted', 'assertNotHeld(this.root, volume);', ''),
   directories('a hold misses a set-up', 'this.#setUps.add(entry);', ''),

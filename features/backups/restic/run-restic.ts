@@ -130,7 +130,8 @@ class ResticRun {
     const status = parseLine<Counts & { message_type: string }>(line);
     if (status.message_type === 'status') {
       const { bytes_done = 0, bytes_restored = 0, bytes_skipped = 0, total_bytes } = status;
-      const total = total_bytes ? ` of ${Math.ceil(total_bytes / 1e6)}` : '';
+      // A restore's total lacks the files that it skips.
+      const total = total_bytes ? ` of ${Math.ceil((total_bytes + bytes_skipped) / 1e6)}` : '';
       this.#progress = `${Math.ceil((bytes_done + bytes_restored + bytes_skipped) / 1e6)}${total} MB`;
       this.options.progress?.(this.#progress);
     } else if ((this.#characters += line.length + 1) < OUTPUT_CHARACTERS_MAX) this.#lines.push(line);
