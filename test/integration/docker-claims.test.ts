@@ -55,7 +55,7 @@ check(
     const volume = (...args: string[]) => runTroupe(['volume', ...args, '--kubeconfig', troupe.kubeconfig]);
     await until(
       () => volume('list', '--deleted'),
-      ({ stdout }) => /^default\/data-db-0 .* 24h$/m.test(stdout),
+      ({ stdout }) => /^default\/data-db-0 .* 24h .* deleted by a user$/m.test(stdout),
     );
     await volume('undelete', 'default/data-db-0');
     await k.apply(database);

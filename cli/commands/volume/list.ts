@@ -40,14 +40,14 @@ async function formatDeleted(client: ClusterClient, { namespace, output }: ListO
     `${item.namespace}/${item.claim}`,
     item.volume,
     item.capacity,
-    formatUsed(item),
     item.node,
     item.isUnknown ? undefined : item.deletedAt.replace(/\.\d+Z$/, 'Z'),
     item.remainingSeconds === undefined ? 'never' : ageText(item.remainingSeconds * 1000),
+    formatUsed(item),
     describeDeletion(item) ?? UNKNOWN,
     noteOf(item),
   ]);
-  const header = ['CLAIM', 'VOLUME', 'CAPACITY', 'USED', 'NODE', 'DELETED', 'EXPIRES IN', 'REASON', 'NOTE'];
+  const header = ['CLAIM', 'VOLUME', 'CAPACITY', 'NODE', 'DELETED', 'EXPIRES IN', 'USED', 'REASON', 'NOTE'];
   return formatTable([header, ...rows]);
 }
 
