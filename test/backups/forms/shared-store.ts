@@ -33,7 +33,12 @@ export async function checkSharedStore(context: PlatformContext): Promise<void> 
   if (engine.kind === 'absent') throw new Error(engine.reason);
   await ensureTestImage(new Docker(dockerOptions(engine.docker)));
   const stopServers = await startServers(context, entering, home);
-  const env = { DOCKER_HOST: dockerHostOf(engine.docker), HOME: home, TROUPE_STORE_PASSWORD: PASSWORD };
+  const env = {
+    DOCKER_HOST: dockerHostOf(engine.docker),
+    HOME: home,
+    KUBECONFIG: `${home}/.troupe/admin.kubeconfig`,
+    TROUPE_STORE_PASSWORD: PASSWORD,
+  };
   const troupe: Troupe = async (...args) => {
     const { stdout, stderr } = await runTroupe(args, { entering: [...entering, 'env', `--chdir=${home}`], env });
     return stdout + stderr;
