@@ -21,7 +21,7 @@ export async function startKubeApiserver(programs: string, directory: string, ku
       --initial-advertise-peer-urls ${peers} --initial-cluster default=${peers}`,
     'kube-apiserver': `--etcd-servers ${etcd} --cert-dir . --bind-address 127.0.0.1 --secure-port ${port}
       --advertise-address 127.0.0.1 --endpoint-reconciler-type none --service-cluster-ip-range 10.96.0.0/16
-      --authorization-mode RBAC --token-auth-file tokens.csv --service-account-issuer https://kubernetes.default.svc
+      --allow-privileged --authorization-mode RBAC --token-auth-file tokens.csv --service-account-issuer https://kubernetes.default.svc
       --service-account-key-file accounts.key --service-account-signing-key-file accounts.key
       --enable-admission-plugins OwnerReferencesPermissionEnforcement --disable-admission-plugins ServiceAccount`,
   };

@@ -41,7 +41,7 @@ async function installFromConda(progress: Progress): Promise<string> {
   return path.join(directory, 'env', 'bin');
 }
 
-async function buildWithGo(progress: Progress, commands: readonly string[] = COMMANDS): Promise<string> {
+export async function buildWithGo(progress: Progress, commands: readonly string[] = COMMANDS): Promise<string> {
   const [, version, minor] = /kubernetes (v1\.(\d+)\.\d+)/.exec(
     readFileSync(path.join(root, MODULE, 'go.mod'), 'utf8'),
   )!;
@@ -66,7 +66,7 @@ const unpack = (name: string, suite: string, progress: Progress): Promise<string
   );
 
 /** Older versions of etcd, such as conda-forge's, cannot keep kube-apiserver's watch cache current. */
-const withEtcd = async (programs: string, progress: Progress): Promise<string> =>
+export const withEtcd = async (programs: string, progress: Progress): Promise<string> =>
   `${await unpack('etcd-server', 'trixie', progress)}/usr/bin:${programs}`;
 
 /** Returns a PATH with kube-apiserver and etcd, or undefined if they cannot be had. */

@@ -1,0 +1,131 @@
+/** Finds the differences between two servers' answers, and groups those that the list lacks by their likely cause. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Answer } from './answer.js';
+import type { Json } from './api-client.js';
+import { type DeliberateDifference, deliberateDifferences } from './deliberate-differences.js';
+import type { Sequence, Step } from './sequence.js';
+
+interface Mismatch {
+  readonly aspect: 'decision' | 'conflict' | 'warning' | 'object' | 'managedFields' | 'write';
+  /** The path of a field; or the warning, conflict or owned field that only one server has. */
+  readonly subject: string;
+  readonly kubernetes: Json;
+  readonly troupe: Json;
+}
+
+export interface Difference extends Mismatch {
+  readonly sequence: Sequence;
+  readonly step: Step;
+  readonly answers: { readonly kubernetes: Answer; readonly troupe: Answer };
+}
+
+export interface Comparison {
+  /** The steps that were compared. A sequence ends where the servers decide differently. */
+  steps: number;
+  accepted: number;
+  readonly listed: Map<DeliberateDifference, number>;
+  readonly unlisted: Map<string, Difference[]>;
+}
+
+const isNested = (value: Json): boolean => typeof value === 'object' && value !== null;
+
+function compareValues(kubernetes: Json, troupe: Json, subject = ''): Mismatch[] {
+  if (isDeepStrictEqual(kubernetes, troupe)) return [];
+  if (!isNested(kubernetes) || !isNested(troupe) || Array.isArray(kubernetes) !== Array.isArray(troupe))
+    return [{ aspect: 'object', subject, kubernetes, troupe }];
+  const names = Object.keys({ ...kubernetes, ...troupe });
+  return names.flatMap((name) => compareValues(kubernetes[name], troupe[name], `${subject}.${name}`));
+}
+
+function compareSets(
+  aspect: Mismatch['aspect'],
+  theirs: readonly string[] = [],
+  ours: readonly string[] = [],
+): Mismatch[] {
+  const [kubernetes, troupe] = [new Set(theirs), new Set(ours)];
+  return [...new Set([...theirs, ...ours])]
+    .map((subject) => ({ aspect, subject, kubernetes: kubernetes.has(subject), troupe: troupe.has(subject) }))
+    .filter((mismatch) => mismatch.kubernetes !== mismatch.troupe);
+}
+
+function compareAnswers(kubernetes: Answer, troupe: Answer): Mismatch[] {
+  if (kubernetes.status !== troupe.status || troupe.status >= 500) {
+    const subject = [kubernetes.message, troupe.message].filter(Boolean).join(' | ');
+    return [{ aspect: 'decision', subject, kubernetes: kubernetes.status, troupe: troupe.status }];
+  }
+  const objects = compareValues(kubernetes.object, troupe.object);
+  const owners = compareSets('managedFields', kubernetes.managedFields, troupe.managedFields);
+  const isWriteDifferent = objects.length + owners.length === 0 && kubernetes.isWritten !== troupe.isWritten;
+  const write = { aspect: 'write', subject: '', kubernetes: kubernetes.isWritten, troupe: troupe.isWritten } as const;
+  return [
+    ...compareSets('conflict', kubernetes.conflicts, troupe.conflicts),
+    ...compareSets('warning', kubernetes.warnings, troupe.warnings),
+    ...objects,
+    ...owners,
+    ...(isWriteDifferent ? [write] : []),
+  ];
+}
+
+/** Leaves out names, values and the path of a pod template, so that one fault has one cause in all kinds. */
+function causeOf({ aspect, subject, kubernetes, troupe, sequence, step }: Difference): string {
+  const general = subject
+    .replaceAll(/\S+ "[^"]*" is (invalid|forbidden): \[?|(spec\.jobTemplate\.)?(spec\.)?template\./g, '')
+    .replace(/^\S+ (Update|Apply) \S+/, '$1')
+    .replaceAll(/k:\{[^}]*\}|"[^"]*"|\d+/g, '_')
+    .slice(0, 90);
+  const show = (value: Json) => (aspect === 'object' && value ? typeof value : JSON.stringify(value));
+  const where = aspect === 'write' ? `${sequence.kind}, ${step.name}` : general;
+  return `${aspect}: ${where} (Kubernetes ${show(kubernetes)}, Troupe ${show(troupe)})`;
+}
+
+function record(comparison: Comparison, difference: Difference): void {
+  const entry = deliberateDifferences.find(({ matches }) => matches(difference));
+  if (entry) return void comparison.listed.set(entry, (comparison.listed.get(entry) ?? 0) + 1);
+  const cause = causeOf(difference);
+  if (!comparison.unlisted.has(cause)) comparison.unlisted.set(cause, []);
+  comparison.unlisted.get(cause)!.push(difference);
+}
+
+function compareSequence(comparison: Comparison, sequence: Sequence, theirs: Answer[], ours: Answer[]): void {
+  const seen = new Set<string>();
+  for (const [i, step] of sequence.steps.entries()) {
+    const answers = { kubernetes: theirs[i]!, troupe: ours[i]! };
+    comparison.steps++;
+    if (answers.kubernetes.status < 300) comparison.accepted++;
+    for (const mismatch of compareAnswers(answers.kubernetes, answers.troupe)) {
+      // A field that differs does so in the following steps too.
+      const key = `${mismatch.aspect} ${mismatch.subject}`;
+      if (!seen.has(key) || !mismatch.subject) record(comparison, { ...mismatch, sequence, step, answers });
+      seen.add(key);
+    }
+    if (answers.kubernetes.status < 300 !== answers.troupe.status < 300 && !step.query?.includes('dryRun')) return;
+  }
+}
+
+export function compare(
+  sequences: readonly Sequence[],
+  kubernetes: ReadonlyMap<Sequence, Answer[]>,
+  troupe: ReadonlyMap<Sequence, Answer[]>,
+): Comparison {
+  const comparison: Comparison = { steps: 0, accepted: 0, listed: new Map(), unlisted: new Map() };
+  for (const sequence of sequences)
+    compareSequence(comparison, sequence, kubernetes.get(sequence)!, troupe.get(sequence)!);
+  return comparison;
+}
+
+const shorten = (value: Json): string => JSON.stringify(value)?.slice(0, 400) ?? 'nothing';
+
+/** Describes each cause with the example that needs the fewest steps. */
+export function describeUnlisted({ unlisted }: Comparison): string[] {
+  const position = ({ sequence, step }: Difference) => sequence.steps.indexOf(step);
+  return [...unlisted.keys()].sort().map((cause) => {
+    const all = unlisted.get(cause)!;
+    const example = all.reduce((best, other) => (position(other) < position(best) ? other : best));
+    const { aspect, subject, sequence, step, kubernetes, troupe } = example;
+    return [
+      `${all.length} x ${cause}`,
+      `  --only '${sequence.title}', step ${position(example)}: ${step.name} ${step.query ?? ''} ${shorten(step.body ?? step.edits)}`,
+      `  ${subject}${aspect === 'object' ? `: Kubernetes ${shorten(kubernetes)}, Troupe ${shorten(troupe)}` : ''}`,
+    ].join('\n');
+  });
+}
