@@ -7,11 +7,12 @@ import type { CacheEntry } from '../runtime/views/resource-cache.js';
 import { bufferOf } from '../schemas/meta/buffer-of.js';
 import { tryItem } from '../runtime/process/skipped-items.js';
 import type { KubeObject } from '../schemas/meta/object.js';
+import { bytesWithZeroValues } from '../schemas/openapi/zero-value-bytes.js';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
 
 /** The parts of a kind that a Table needs. */
-export type TableView = Pick<KindDefinition, 'columns' | 'cells'>;
+export type TableView = Pick<KindDefinition, 'columns' | 'cells' | 'schema' | 'custom'>;
 
 /** Caches the JSON of each kind's column definitions. */
 const columnTexts = new WeakMap<TableView, string>();
@@ -47,7 +48,7 @@ export function partialEntry({ bytes, object }: Pick<CacheEntry, 'bytes' | 'obje
   );
 }
 
-const textOf = (bytes: Uint8Array) => bufferOf(bytes).toString();
+const textOf = (bytes: Uint8Array, view: TableView) => bufferOf(bytesWithZeroValues(bytes, view)).toString();
 
 /** JSON of one row. */
 export function tableRow(
@@ -60,7 +61,11 @@ export function tableRow(
   const { object } = entry;
   const cells = JSON.stringify(cellsOf(definition, object, nowMs));
   const shown =
-    include === 'None' ? 'null' : include === 'Object' ? textOf(entry.bytes) : partialEntry(entry, metaVersion);
+    include === 'None'
+      ? 'null'
+      : include === 'Object'
+        ? textOf(entry.bytes, definition)
+        : partialEntry(entry, metaVersion);
   return `{"cells":${cells},"object":${shown}}`;
 }
 

@@ -7,8 +7,9 @@ import { convertToVersion } from './convert-to-version.js';
 import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 import { authorizerFor } from './cel-authorizer.js';
 import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
-import { nameAndNamespaceOf } from './write-names.js';
+import { nameAndNamespaceOf, schemaOf } from './write-names.js';
 import type { CelVariables } from './evaluation.js';
+import { withZeroValues } from '../../schemas/openapi/zero-values.js';
 
 export interface CelVariableDependencies {
   readonly lookup: ObjectLookup;
@@ -26,9 +27,10 @@ export async function buildCelVariables(
   const { definition, object, oldObject } = request;
   const { namespace } = definition.namespaced ? nameAndNamespaceOf(request) : {};
   const found = namespace ? await lookup.find('namespaces', namespace) : undefined;
+  const schema = schemaOf(version, request.subresource);
   return {
-    object: object && convertToVersion(version, object, request),
-    oldObject: oldObject && convertToVersion(version, oldObject, request),
+    object: object && withZeroValues(convertToVersion(version, object, request), schema),
+    oldObject: oldObject && withZeroValues(convertToVersion(version, oldObject, request), schema),
     namespaceObject: found && namespaceVariable(found.object),
     request: requestVariable(request, version),
     authorizer: authorizerFor(request, authorizer),

@@ -19,6 +19,13 @@ export function kindOf(definition: KindDefinition, subresource: string): NamedKi
 export const hasOwnKind = (definition: KindDefinition, subresource: string): boolean =>
   kindOf(definition, subresource).kind !== definition.kind;
 
+/** Returns the full definition name of the objects of a write. They may be of a subresource's own kind, such as Scale. */
+export function schemaOf(definition: KindDefinition, subresource: string): string {
+  if (!hasOwnKind(definition, subresource)) return definition.schema;
+  const { group, version, kind } = kindOf(definition, subresource);
+  return `io.k8s.api.${group.split('.')[0] || 'core'}.${version}.${kind}`;
+}
+
 export const resourceOf = ({ group, version, plural }: KindDefinition) => ({ group, version, resource: plural });
 
 /**

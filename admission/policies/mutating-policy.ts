@@ -68,7 +68,9 @@ export function applyMutations(
   let result = object;
   for (const mutation of mutations) {
     try {
-      result = form.completed(result, applyMutation(mutation, result, { ...facts, object: result }, variables, form));
+      result = form.mutated(result, (shown) =>
+        applyMutation(mutation, shown, { ...facts, object: shown }, variables, form),
+      );
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       failures.push(error.message);

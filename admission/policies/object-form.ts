@@ -5,34 +5,34 @@ import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ValueSchema } from '../../schemas/meta/value-schema.js';
 import { normalizeObject } from '../../schemas/openapi/structural.js';
-import { hasOwnKind, kindOf } from '../matching/write-names.js';
+import { hasOwnKind, schemaOf } from '../matching/write-names.js';
 import { MutationError } from './mutated-object.js';
+import { inFormOf, withZeroValues } from '../../schemas/openapi/zero-values.js';
 
 export interface ObjectForm {
   readonly schema: ValueSchema;
-  /** Prunes and defaults `after`, or returns `before` if nothing changed. Throws MutationError for a wrong type. */
-  completed(before: KubeObject, after: KubeObject): KubeObject;
+  /**
+   * Calls `mutate` with the object as clients see it, and prunes and defaults the result. Returns `before` if nothing
+   * changed. Throws MutationError for a wrong type.
+   */
+  mutated(before: KubeObject, mutate: (shown: KubeObject) => KubeObject): KubeObject;
 }
 
 export function formOf(version: KindDefinition, subresource: string): ObjectForm {
   const isOwn = hasOwnKind(version, subresource);
-  const schema = isOwn ? ownSchema(version, subresource) : version.schema;
+  const schema = schemaOf(version, subresource);
   const custom = isOwn ? undefined : version.custom;
   return {
     schema: valuesOf({ schema, ...(custom && { custom }) }),
-    completed(before, after) {
-      if (after === before) return before;
+    mutated(before, mutate) {
+      const shown = withZeroValues(before, schema);
+      const after = mutate(shown);
+      if (after === shown) return before;
       const { object, error } = custom?.prune(after) ?? normalizeObject(after, schema, 'Ignore');
       if (error !== undefined) throw new MutationError(error);
-      const complete = cloneJson(object) as KubeObject;
+      const complete = cloneJson(inFormOf(object, before, schema)) as KubeObject;
       if (!isOwn) version.applyDefaults(complete);
       return complete;
     },
   };
-}
-
-/** Returns the full definition name of a subresource's own kind, such as Scale, Binding or Eviction. */
-function ownSchema(definition: KindDefinition, subresource: string): string {
-  const { group, version, kind } = kindOf(definition, subresource);
-  return `io.k8s.api.${group.split('.')[0] || 'core'}.${version}.${kind}`;
 }

@@ -2,6 +2,8 @@
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { requestVariable } from '../matching/request-variable.js';
 import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
+import { schemaOf } from '../matching/write-names.js';
+import { withZeroValues } from '../../schemas/openapi/zero-values.js';
 
 const REVIEW_VERSIONS: readonly string[] = ['v1', 'v1beta1'];
 
@@ -11,7 +13,8 @@ export const reviewVersionOf = (versions: readonly string[]): string | undefined
 
 /** The objects in `request` must already be in `version`, which the webhook's rules matched. */
 export function reviewOf(request: AdmissionRequest, version: KindDefinition, uid: string, reviewVersion: string) {
-  const { object = null, oldObject = null } = request;
+  const schema = schemaOf(version, request.subresource);
+  const [object, oldObject] = [request.object, request.oldObject].map((one) => withZeroValues(one ?? null, schema));
   return {
     kind: 'AdmissionReview',
     apiVersion: `admission.k8s.io/${reviewVersion}`,

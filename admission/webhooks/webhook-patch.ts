@@ -7,7 +7,8 @@ import { normalizeObject } from '../../schemas/openapi/structural.js';
 import { typeNamed } from '../../schemas/openapi/table.js';
 import { applyJsonPatch } from '../../schemas/patch/json-patch.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
-import { hasOwnKind, kindOf } from '../matching/write-names.js';
+import { hasOwnKind, schemaOf } from '../matching/write-names.js';
+import { inFormOf, withZeroValues } from '../../schemas/openapi/zero-values.js';
 
 /**
  * Returns the pruned and defaulted object. Throws InternalError if the patch does not apply or changes the kind, and
@@ -19,7 +20,9 @@ export function applyWebhookPatch(
   definition: KindDefinition,
   subresource: string,
 ): KubeObject {
-  const patched = decodeObject(applyPatch(object, patch), definition, subresource);
+  const schema = schemaOf(definition, subresource);
+  const decoded = decodeObject(applyPatch(withZeroValues(object, schema), patch), definition, subresource);
+  const patched = inFormOf(decoded, object, schema);
   if (patched.apiVersion !== object.apiVersion || patched.kind !== object.kind)
     throw new InternalError(
       `a webhook may not change the kind ${object.kind} to ${patched.apiVersion}, Kind=${patched.kind}`,
@@ -51,10 +54,8 @@ function decodeObject(value: unknown, definition: KindDefinition, subresource: s
 }
 
 function structured(value: KubeObject, definition: KindDefinition, subresource: string) {
-  const { group, version, kind } = kindOf(definition, subresource);
-  const isOwn = hasOwnKind(definition, subresource);
-  if (!isOwn && definition.custom) return definition.custom.prune(value);
-  const schema = isOwn ? `io.k8s.api.${group.split('.')[0] || 'core'}.${version}.${kind}` : definition.schema;
+  if (!hasOwnKind(definition, subresource) && definition.custom) return definition.custom.prune(value);
+  const schema = schemaOf(definition, subresource);
   // The options of streams have no OpenAPI schema.
   return typeNamed(schema) ? normalizeObject(value, schema, 'Ignore') : { object: value, error: undefined };
 }

@@ -10,9 +10,12 @@ import { ChunkWriter } from '../respond.js';
 import { columnDefinitions, partialEntry, tableHead, tableRow } from '../table.js';
 import { includeObjectOf } from './list-options.js';
 import { type Sliced, Slicer } from '../../runtime/process/slicer.js';
+import { bytesWithZeroValues } from '../../schemas/openapi/zero-value-bytes.js';
 
 /** A page of kubectl. A longer Table is built in slices, because every row parses its object. */
 const UNSLICED_ENTRIES_MAX = 500;
+/** Whole objects are only scanned for missing fields, which costs a tenth of that. */
+const UNSLICED_OBJECTS_MAX = 5_000;
 const ENTRIES_PER_PAUSE = 16;
 const COMMA = Buffer.from(',');
 const OPEN = Buffer.from('{');
@@ -37,7 +40,7 @@ export function listResponse(
   negotiated: Negotiated,
 ): ApiResponse | Promise<ApiResponse> {
   const work = writeList(formatOf(call, metadata, negotiated), entries);
-  if (negotiated.shape === 'object' || entries.length <= UNSLICED_ENTRIES_MAX) {
+  if (entries.length <= (negotiated.shape === 'object' ? UNSLICED_OBJECTS_MAX : UNSLICED_ENTRIES_MAX)) {
     let step = work.next();
     while (!step.done) step = work.next();
     return encodeResponse(200, step.value, negotiated);
@@ -71,10 +74,11 @@ function formatOf(call: ResourceCall, metadata: string, { shape, metaVersion }: 
   const head = headOf(definition.listKind, apiVersionOf(definition));
   // Go tests compare items with objects that they have read singly. Troupe's own commands need an item's kind.
   const omitsTypeMeta = call.deps.omitsItemTypeMeta && !definition.custom && prefersProtobuf(call.request);
-  if (!omitsTypeMeta) return { head, bytesOf: (entry) => entry.bytes };
+  const bytesOf = ({ bytes }: CacheEntry) => bytesWithZeroValues(bytes, definition);
+  if (!omitsTypeMeta) return { head, bytesOf };
   const typeMeta = Buffer.from(`{"kind":"${definition.kind}","apiVersion":"${apiVersionOf(definition)}",`);
   const skippedIn = (bytes: Uint8Array) => (typeMeta.equals(bytes.subarray(0, typeMeta.length)) ? typeMeta : OPEN);
-  return { head, itemStart: OPEN, bytesOf: ({ bytes }) => bytes.subarray(skippedIn(bytes).length) };
+  return { head, itemStart: OPEN, bytesOf: (entry) => bytesOf(entry).subarray(skippedIn(entry.bytes).length) };
 }
 
 function* writeList(

@@ -10,6 +10,7 @@ import { aboutCall, cacheOf, keyOfCall, type ResourceCall } from '../resource-ca
 import { columnDefinitions, partialEntry, tableHead, tableRow, type TableView } from '../table.js';
 import { includeObjectOf } from '../lists/list-options.js';
 import { waitForVersion } from '../lists/resource-version.js';
+import { bytesWithZeroValues } from '../../schemas/openapi/zero-value-bytes.js';
 
 export const OBJECT_SHAPES: readonly Shape[] = ['object', 'table', 'partial'];
 
@@ -48,7 +49,7 @@ export function shapeEntry(
   { shape, metaVersion }: Negotiated,
   view: TableView = call.definition,
 ): Uint8Array {
-  if (shape === 'object') return entry.bytes;
+  if (shape === 'object') return bytesWithZeroValues(entry.bytes, view);
   if (shape === 'partial') return Buffer.from(partialEntry(entry, metaVersion));
   const head = tableHead(`{"resourceVersion":"${entry.resourceVersion}"}`, columnDefinitions(view), metaVersion);
   const row = tableRow(view, entry, includeObjectOf(call), metaVersion, call.deps.clock.now());

@@ -15,6 +15,7 @@ import { admitUnstored } from './admit-unstored.js';
 import { prepareNewIdentity } from './object-identity.js';
 import { reviewedSelectors } from './reviewed-selectors.js';
 import { writeOptionsOf } from './write-options.js';
+import { withZeroValues } from '../../schemas/openapi/zero-values.js';
 
 type Review = Record<string, any>;
 
@@ -98,7 +99,7 @@ async function answerReview(call: ResourceCall): Promise<ApiResponse> {
   if (errors.length > 0) throw new InvalidError({ ...definition, name: '' }, errors);
   const review = await admitUnstored(call, 'CREATE', object);
   const answer = await ANSWERS[definition.kind]?.(call, review);
-  return encodeResponse(201, Buffer.from(JSON.stringify(answer)), negotiated);
+  return encodeResponse(201, Buffer.from(JSON.stringify(withZeroValues(answer, definition.schema))), negotiated);
 }
 
 /** Returns the create verb of a review kind, or undefined for other kinds. */

@@ -8,6 +8,7 @@ import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { Negotiated } from '../negotiation.js';
 import { columnDefinitions, type IncludeObject, partialEntry, partialObject, tableHead, tableRow } from '../table.js';
+import { bytesWithZeroValues } from '../../schemas/openapi/zero-value-bytes.js';
 
 export type EventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
 
@@ -52,7 +53,7 @@ export class WatchFormat {
     isFirst: boolean,
   ): readonly Uint8Array[] {
     const { shape, metaVersion } = this.negotiated;
-    if (shape === 'object') return [HEADS[type], entry.bytes, TAIL];
+    if (shape === 'object') return [HEADS[type], bytesWithZeroValues(entry.bytes, this.definition), TAIL];
     if (shape === 'partial') return [line(type, partialEntry(entry, metaVersion))];
     const row = tableRow(this.definition, entry, this.include, metaVersion, this.now());
     return [line(type, this.#table(entry.resourceVersion, row, isFirst))];

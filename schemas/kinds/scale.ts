@@ -23,7 +23,8 @@ export const scaleSubresource: Subresource = {
 };
 
 /** The table format for `kubectl get --subresource=scale`. */
-export const scaleView: Pick<KindDefinition, 'columns' | 'cells'> = {
+export const scaleView: Pick<KindDefinition, 'columns' | 'cells' | 'schema'> = {
+  schema: scaleSchema,
   columns: [
     NAME_COLUMN,
     column('Desired', 'replicas is the desired number of instances for the scaled object.', 'integer'),

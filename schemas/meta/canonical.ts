@@ -212,8 +212,15 @@ function metadataOffset(buffer: Buffer): number {
   return endOfString(buffer, kindEnd + API_VERSION_START.length) + METADATA_START.length;
 }
 
+/** Like `endOfObject` for the metadata whose fields start at `start`, but skips managedFields with a native search. */
+export function endOfMetadata(buffer: Buffer, start: number): number {
+  const managed = managedOffset(buffer, start);
+  const managedEndAt = managed < 0 ? -1 : buffer.indexOf(managedEnd, managed);
+  return endOfObject(buffer, managedEndAt < 0 ? start : managedEndAt + 1);
+}
+
 /** Returns the offset after the end of the JSON object that contains `at`, or 0 if the object is unterminated. */
-function endOfObject(buffer: Buffer, at: number): number {
+export function endOfObject(buffer: Buffer, at: number): number {
   for (let depth = 1, i = at; i < buffer.length; i++) {
     const byte = buffer[i]!;
     if (byte === QUOTE) i = endOfString(buffer, i + 1);
@@ -224,7 +231,7 @@ function endOfObject(buffer: Buffer, at: number): number {
 }
 
 /** Returns the offset of a string's closing quote. */
-function endOfString(buffer: Buffer, at: number): number {
+export function endOfString(buffer: Buffer, at: number): number {
   let i = at;
   while (i < buffer.length && buffer[i] !== QUOTE) i += buffer[i] === BACKSLASH ? 2 : 1;
   return i;

@@ -3,12 +3,14 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { controllerRef, type Deployment, type PodTemplateSpec, type ReplicaSet } from '../../../schemas/meta/object.js';
 import { newestAnnotations, withSizes } from './revision-annotations.js';
 import { maxSurgeOf, replicasOf } from './rollout-math.js';
+import { inFormOf } from '../../../schemas/openapi/zero-values.js';
+import { POD_TEMPLATE_SCHEMA } from '../../../schemas/kinds/pod/workload-template.js';
 
 const HASH_LABEL = 'pod-template-hash';
 
-/** Compares two templates, ignoring the `pod-template-hash` label. */
+/** Compares two templates, ignoring the `pod-template-hash` label and the zero values that a client may send back. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
-  return deepEqual(withoutHash(a), withoutHash(b));
+  return deepEqual(withoutHash(inFormOf(a, b, POD_TEMPLATE_SCHEMA)), withoutHash(b));
 }
 
 function withoutHash(template: PodTemplateSpec | undefined): unknown {

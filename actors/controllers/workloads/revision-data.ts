@@ -7,6 +7,8 @@ import { cloneJson } from '../../../schemas/meta/clone.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { defaultPodTemplate } from '../../../schemas/kinds/pod/pod-defaults.js';
 import type { ControllerRevision, PodTemplateSpec } from '../../../schemas/meta/object.js';
+import { withZeroValues } from '../../../schemas/openapi/zero-values.js';
+import { POD_TEMPLATE_SCHEMA } from '../../../schemas/kinds/pod/workload-template.js';
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -43,11 +45,11 @@ export function templateOf({ data }: Pick<ControllerRevision, 'data'>): PodTempl
  * revision, which would restart all pods.
  */
 export function areTemplatesEquivalent(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
-  return deepEqual(revisionData(withDefaults(a)), revisionData(withDefaults(b)));
+  return deepEqual(withDefaults(a), withDefaults(b));
 }
 
 function withDefaults(template: PodTemplateSpec): PodTemplateSpec {
   const copy = cloneJson(template);
   defaultPodTemplate(copy);
-  return copy;
+  return withZeroValues(copy, POD_TEMPLATE_SCHEMA);
 }

@@ -96,12 +96,11 @@ export function historyOf(owner: Revised, known: KnownRevisions, rules: HistoryR
   };
 }
 
-/** Finds a revision by equal data. The newest one also matches after defaulting, as defaults may have been added. */
+/** Prefers a revision with equal data. Others can differ by a default that was added since, or by zero values. */
 function revisionOf(template: PodTemplateSpec, revisions: readonly ControllerRevision[]) {
   const data = revisionData(template);
-  const newest = revisions.at(-1);
   const same = revisions.findLast((revision) => deepEqual(revision.data, data));
-  return same ?? (newest && areTemplatesEquivalent(templateOf(newest), template) ? newest : undefined);
+  return same ?? revisions.findLast((revision) => areTemplatesEquivalent(templateOf(revision), template));
 }
 
 function newRevision(owner: Revised, revision: number, { isTaken }: KnownRevisions, { hashLabel }: HistoryRules) {

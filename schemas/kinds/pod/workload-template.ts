@@ -17,8 +17,10 @@ import { checkNotNegative, type Errors } from './pod-field-rules.js';
 import { type Path, SPEC, STATUS } from './pod-path.js';
 import { checkLongRunningTemplate } from './pod-validation.js';
 import { unsupportedFieldWarnings } from './pod-unsupported-fields.js';
-import { podSpecWarnings } from './pod-warnings.js';
+import { podSpecWarnings, annotationWarnings } from './pod-warnings.js';
+import { appArmorWarnings } from './pod-apparmor.js';
 
+export const POD_TEMPLATE_SCHEMA = 'io.k8s.api.core.v1.PodTemplateSpec';
 export const TEMPLATE = SPEC.child('template');
 export const SELECTOR = SPEC.child('selector');
 
@@ -142,7 +144,12 @@ export function templateWarnings(
   previous?: HasMetadata,
 ): string[] {
   if (previous && previous.metadata.generation === object.metadata.generation) return [];
-  return [...podSpecWarnings(path.child('spec'), template?.spec), ...unsupportedFieldWarnings(template, path)];
+  return [
+    ...annotationWarnings(`${path}.`, template?.metadata?.annotations, template?.spec),
+    ...appArmorWarnings(`${path}.`, template ?? {}),
+    ...podSpecWarnings(path.child('spec'), template?.spec),
+    ...unsupportedFieldWarnings(template, path),
+  ];
 }
 
 export const containerColumns: readonly Column[] = [
@@ -168,9 +175,9 @@ export const templateCells = ({ template, selector }: WorkloadSpec): Cell[] => [
   formatLabelSelector(selector),
 ];
 
-/** Warnings about the name of an object whose pods are named after it. */
-export function jobNameWarnings({ metadata: { name } }: HasMetadata): string[] {
-  const messages = dns1123Label(name);
+/** Warnings about the name of a new object whose pods are named after it. */
+export function workloadNameWarnings({ metadata: { name } }: HasMetadata, previous?: HasMetadata): string[] {
+  const messages = previous ? [] : dns1123Label(name);
   if (messages.length === 0) return [];
   const text =
     'this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended';

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { ExtractedField, ExtractedTypes } from '../extract.js';
+import { zeroValues } from '../../../schemas/openapi/scalars.js';
 
 interface GoField {
   /** As written, except that named types have their full definition name: `[]*io.k8s.api.core.v1.Capability`. */
@@ -9,6 +10,7 @@ interface GoField {
   /** Empty for a struct whose fields JSON inlines. */
   readonly jsonName: string;
   readonly omitsEmpty: boolean;
+  readonly omitsZero: boolean;
   readonly hasDefault: boolean;
 }
 
@@ -49,7 +51,17 @@ function factsOf(field: ExtractedField, go: GoField, aliases: ReadonlyMap<string
     always: (!field.shape && field.ref && !isPointer && !field.required) || undefined,
     goType: name && (isWhole ? `=${name}` : isPlain ? name : undefined),
     dropZero: ((isPlain || field.shape) && go.omitsEmpty && !isPointer) || undefined,
+    unset: unsetValueOf(field, go),
   };
+}
+
+/** `omitempty` has no effect on a struct, which times, quantities and arbitrary JSON are too. */
+function unsetValueOf({ shape, ref, type = 'any' }: ExtractedField, go: GoField): ExtractedField['unset'] {
+  if (go.omitsZero) return undefined;
+  if (go.type.startsWith('*') || shape || type === 'byte') return go.omitsEmpty ? undefined : null;
+  if (ref) return {};
+  if (go.omitsEmpty && /^(string|boolean|int32|int64|double)$/.test(type)) return undefined;
+  return zeroValues[type] as ExtractedField['unset'];
 }
 
 function readPackage(directory: string, scope: string, structs: Map<string, GoField[]>, aliases: Map<string, string>) {
@@ -81,6 +93,7 @@ function parseFields(body: string, qualify: (type: string) => string): GoField[]
   return [...fields].map(([, comment, type, tag]) => {
     const [jsonName = '', ...options] = tag!.split(',');
     const hasDefault = comment!.includes('+default=');
-    return { type: qualify(type!), jsonName, omitsEmpty: options.includes('omitempty'), hasDefault };
+    const [omitsEmpty, omitsZero] = [options.includes('omitempty'), options.includes('omitzero')];
+    return { type: qualify(type!), jsonName, omitsEmpty, omitsZero, hasDefault };
   });
 }
