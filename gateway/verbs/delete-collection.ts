@@ -6,7 +6,7 @@ import type { ApiResponse } from '../api-request.js';
 import { listResponse } from '../lists/list-response.js';
 import { negotiate } from '../negotiation.js';
 import { cacheOf, type ResourceCall } from '../resource-call.js';
-import { deleteOptionsOf, messageOf } from './delete-options.js';
+import { deleteMessageOf, deleteOptionsOf } from './delete-options.js';
 import { LIST_SHAPES, listMetadata, pageOf } from './list.js';
 import { listOptionsOf } from '../lists/list-options.js';
 
@@ -27,7 +27,7 @@ async function deleteEntry({ client, definition }: ResourceCall, entry: CacheEnt
 export async function deleteCollection(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiate(call.request, call.query.get('pretty'), LIST_SHAPES);
   const options = listOptionsOf(call);
-  const message = messageOf(deleteOptionsOf(call));
+  const message = deleteMessageOf(call, deleteOptionsOf(call));
   const listed = await pageOf(await cacheOf(call), options);
   const { entries } = listed.page;
   for (let at = 0; at < entries.length; at += IN_FLIGHT_MAX) {

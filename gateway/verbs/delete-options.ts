@@ -76,3 +76,10 @@ export function messageOf(options: DeleteOptions): Delete {
     ...(policy === undefined ? {} : { propagationPolicy: policy }),
   };
 }
+
+/** Like `messageOf`, and warns if the kind's dependents stay although the client did not ask for that. */
+export function deleteMessageOf({ definition, warnings }: ResourceCall, options: DeleteOptions): Delete {
+  const message = messageOf(options);
+  if (definition.orphanWarning && message.propagationPolicy === undefined) warnings.push(definition.orphanWarning);
+  return message;
+}

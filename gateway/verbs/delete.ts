@@ -5,7 +5,7 @@ import type { Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
 import { encodeResponse } from '../encode.js';
 import { keyOfCall, type ResourceCall } from '../resource-call.js';
-import { deleteOptionsOf, messageOf } from './delete-options.js';
+import { deleteMessageOf, deleteOptionsOf } from './delete-options.js';
 import { negotiateWrite, withWriteWarnings, writtenResponse } from './written-response.js';
 
 function successStatus({ definition, path }: ResourceCall, { stored }: Written): Status {
@@ -26,7 +26,7 @@ function successStatus({ definition, path }: ResourceCall, { stored }: Written):
 export async function deleteOne(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiateWrite(call);
   const options = deleteOptionsOf(call);
-  const written = await call.client.delete(call.definition.type, keyOfCall(call), messageOf(options));
+  const written = await call.client.delete(call.definition.type, keyOfCall(call), deleteMessageOf(call, options));
   // 202 means accepted, but not done yet. Only clients that use the old option `orphanDependents` get it.
   if (written.result === 'terminating' || written.result === 'unchanged')
     return writtenResponse(call, options.orphanDependents === false ? 202 : 200, written, negotiated);

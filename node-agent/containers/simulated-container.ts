@@ -11,6 +11,8 @@ export interface SimulatedBehaviour {
   readonly stopDelayMs: number | undefined;
   /** If undefined, the container runs until it is stopped. */
   readonly exitAfterMs: number | undefined;
+  /** Its exit with 0 means that its work is done. This includes a Job's container with `exit-after: never`. */
+  readonly runsToCompletion: boolean;
   readonly exitCode: number;
   readonly neverReady: boolean;
   /** The node's ports at which a never-ready hostNetwork pod fails its probes. */
@@ -26,14 +28,13 @@ export interface SimulatedBehaviour {
 export function behaviourOf(spec: ContainerSpec, initMs: number): SimulatedBehaviour {
   const label = (name: string) => spec.labels[SIMULATED_PREFIX + name];
   const terminates = spec.kind === 'init' && spec.labels[SIDECAR_LABEL] !== 'true';
+  const lifetimeMs = spec.kind === 'main' ? durationOf(label('exit-after') ?? defaultLifetime(spec)) : undefined;
+  const exitAfterMs = terminates ? initMs : lifetimeMs;
   return {
     startDelayMs: durationOf(label('start-delay')),
     stopDelayMs: durationOf(label('stop-delay')),
-    exitAfterMs: terminates
-      ? initMs
-      : spec.kind === 'main'
-        ? durationOf(label('exit-after') ?? defaultLifetime(spec))
-        : undefined,
+    exitAfterMs,
+    runsToCompletion: exitAfterMs !== undefined || (spec.kind === 'main' && spec.labels[JOB_LABEL] === 'true'),
     exitCode: Number(label(terminates ? 'init-exit-code' : 'exit-code') ?? 0),
     neverReady: label('never-ready') === 'true',
     unreadyHostPorts: spec.labels[UNREADY_PORTS_LABEL]?.split(',').map(Number) ?? [],

@@ -215,11 +215,17 @@ export class SimulatedRuntime implements ContainerRuntime {
     if (container?.state.state !== 'running') return;
     const wantedMs = container.behaviour.stopDelayMs ?? this.#randomness.stopDelayMs();
     const killed = wantedMs > graceSeconds * 1_000;
-    if (wantedMs === 0) return this.#exit(id, 0);
+    if (wantedMs === 0) return this.#terminate(container);
     const ended = new Promise<void>((resolve) => container.exitListeners.push(resolve));
     const delayMs = Math.min(wantedMs, graceSeconds * 1_000);
-    this.options.clock.after(delayMs, () => (killed ? this.#exit(id, 137, 9) : this.#exit(id, 0)));
+    this.options.clock.after(delayMs, () => (killed ? this.#exit(id, 137, 9) : this.#terminate(container)));
     await ended;
+  }
+
+  /** A server shuts down cleanly. A container that would have exited by itself has not done its work, so it fails. */
+  #terminate({ state, behaviour }: SimulatedContainer): void {
+    if (behaviour.runsToCompletion) this.#exit(state.id, 143, 15);
+    else this.#exit(state.id, 0);
   }
 
   async removeContainer(id: string): Promise<void> {

@@ -125,6 +125,8 @@ export interface KindDefinition<T = KubeObject> {
   readonly requiresResourceVersionOnUpdate: boolean;
   /** A delete without a propagation policy orphans the dependents, as for the oldest workload kinds. */
   readonly orphansByDefault?: boolean;
+  /** The warning for a delete without a propagation policy. */
+  readonly orphanWarning?: string;
   /** Returns the default grace period of a deletion in seconds, or undefined if none is granted. Only pods define it. */
   graceSecondsOf?(object: T): number | undefined;
 
@@ -171,7 +173,9 @@ export interface KindDefinition<T = KubeObject> {
   needsAllocation?(next: T, previous: T | undefined): boolean;
   /** Warnings for a create, or for an update of `previous` (deprecated fields and the like). */
   warningsOf?(object: T, previous?: T): string[];
-  /** The same for an update through /status. */
+  /** Warnings about a new object that only its draft shows, before `prepareForCreate` and the defaults. */
+  draftWarningsOf?(draft: T): string[];
+  /** Warnings for an update through /status. */
   statusWarningsOf?(object: T): string[];
 
   /** The columns of Kubernetes' table printer. The first is Name, except for Events. */

@@ -24,6 +24,7 @@ import {
 import { deleteIfUnchanged, type Dependent, dropFinalizer, dropOwners, unblockOwners } from './dependent-writes.js';
 import { OwnerStates } from './owner-states.js';
 import { assertReadable } from '../../../runtime/views/unreadable.js';
+import { MisplacedOwners } from './misplaced-owners.js';
 
 /** All types except Events, which neither own nor are owned. */
 const isCollected = ({ type }: KindDefinition): boolean => type !== 'events';
@@ -40,6 +41,7 @@ export class GarbageCollector implements Controller {
   readonly concurrency = 64;
   readonly #views = new Map<string, View<OwnershipInfo>>();
   readonly #states: OwnerStates;
+  readonly #misplaced: MisplacedOwners;
   #context!: ControllerContext;
 
   /** Keys of objects with an unresolvable owner. They are retried when a new type is defined. */
@@ -48,6 +50,7 @@ export class GarbageCollector implements Controller {
 
   constructor(private readonly kinds: KindCatalog) {
     this.#states = new OwnerStates(kinds, (type) => this.#views.get(type));
+    this.#misplaced = new MisplacedOwners(kinds, (type) => this.#views.get(type));
   }
 
   async start(context: ControllerContext): Promise<void> {
@@ -94,6 +97,7 @@ export class GarbageCollector implements Controller {
 
   #changed(type: string, before: OwnershipInfo | undefined, after: OwnershipInfo | undefined): void {
     if (before && before.uid !== after?.uid) {
+      this.#misplaced.noteDeleted(before.uid);
       for (const { type: other, item } of this.#dependentsOf(before.uid)) this.#enqueue(other, item.key);
       this.#enqueueOwners(before);
     }
@@ -177,6 +181,8 @@ export class GarbageCollector implements Controller {
     const { type, item } = dependent;
     const states = await Promise.all(owners.map((owner) => this.#states.of(owner, item, client)));
     if (owners.some((owner) => !this.#states.addressOf(owner, item.namespace))) this.#recordUnresolved(type, item.key);
+    for (const [i, owner] of owners.entries())
+      if (states[i] === 'gone' || !item.namespace) this.#misplaced.report(dependent, owner, this.#context.events);
     const lost = new Set(owners.filter((_, i) => states[i] !== 'solid').map(({ uid }) => uid));
     if (lost.size === 0) return;
     if (states.includes('solid')) return dropOwners(client, dependent, lost);

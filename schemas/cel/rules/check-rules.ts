@@ -163,7 +163,8 @@ function formErrors(rule: ValidationRule, schema: JsonSchema, path: string): Fie
   const errors: FieldError[] = [];
   const { message = '', messageExpression = '', reason, fieldPath = '' } = rule;
   const lines = /[\n\r]/;
-  if (rule.rule.trim() === '') errors.push(required(`${path}.rule`, 'rule is not specified'));
+  // The type requires `rule`, but nothing has checked that yet.
+  if (!rule.rule?.trim()) errors.push(required(`${path}.rule`, 'rule is not specified'));
   else if (message !== '' && message.trim() === '') {
     errors.push(invalid(`${path}.message`, message, 'must be non-empty if specified'));
   } else if (lines.test(message.trim())) {

@@ -163,7 +163,7 @@ function compileOr({ name, target, args }: Call, scope: Scope): Run {
   const [first, second] = [scope.compile(target!), scope.compile(args[0]!)];
   return (frame) => {
     const value = first(frame);
-    if (!(value instanceof Optional)) return value;
+    if (!(value instanceof Optional)) throw new Failure('no such overload');
     if (value.value === undefined) return second(frame);
     return name === 'or' ? value : value.value;
   };

@@ -11,6 +11,14 @@ function keepSecretNames(account: ServiceAccount): void {
   if (account.secrets) account.secrets = account.secrets.map(({ name }) => (name ? { name } : {}));
 }
 
+const ENFORCE_MOUNTABLE = 'kubernetes.io/enforce-mountable-secrets';
+
+function warningsOf(account: ServiceAccount, previous?: ServiceAccount): string[] {
+  const isSet = (one?: ServiceAccount) => one?.metadata.annotations?.[ENFORCE_MOUNTABLE] !== undefined;
+  const text = 'deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets';
+  return isSet(account) && !isSet(previous) ? [`metadata.annotations[${ENFORCE_MOUNTABLE}]: ${text}`] : [];
+}
+
 export const serviceAccount = defineKind<ServiceAccount>({
   group: '',
   version: 'v1',
@@ -30,6 +38,7 @@ export const serviceAccount = defineKind<ServiceAccount>({
   prepareForCreate: keepSecretNames,
   prepareForUpdate: keepSecretNames,
   validate: (object: ServiceAccount) => validateObjectMeta(object.metadata, RULES),
+  warningsOf,
   columns: [NAME_COLUMN, column('Secrets', 'Number of secrets that pods of this account may use.'), AGE_COLUMN],
   cells: (object: ServiceAccount, nowMs) => [object.metadata.name, object.secrets?.length ?? 0, ageCell(object, nowMs)],
 });

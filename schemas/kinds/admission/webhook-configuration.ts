@@ -102,6 +102,35 @@ function validate({ metadata, webhooks = [] }: Configuration): FieldError[] {
   return errors;
 }
 
+/** Webhooks are never called for reviews, because a failing webhook could then lock everyone out. */
+const REVIEWS: Readonly<Record<string, readonly string[]>> = {
+  'authentication.k8s.io': ['selfsubjectreviews', 'tokenreviews'],
+  'authorization.k8s.io': [
+    'localsubjectaccessreviews',
+    'selfsubjectaccessreviews',
+    'selfsubjectrulesreviews',
+    'subjectaccessreviews',
+  ],
+};
+
+function reviewsNamedBy(apiGroups: readonly string[] = [], resources: readonly string[] = []): string[] {
+  if (resources.includes('*')) return [];
+  return Object.entries(REVIEWS)
+    .filter(([group]) => apiGroups.includes(group))
+    .flatMap(([group, reviews]) =>
+      reviews.filter((name) => resources.includes(name)).map((name) => `${name}.${group}`),
+    );
+}
+
+function warningsOf({ webhooks = [] }: Configuration): string[] {
+  const text = 'is excluded from admission webhooks; this rule will have no effect';
+  return webhooks.flatMap(({ rules = [] }, i) =>
+    rules.flatMap(({ apiGroups, resources }, j) =>
+      reviewsNamedBy(apiGroups, resources).map((review) => `webhooks[${i}].rules[${j}]: ${review} ${text}`),
+    ),
+  );
+}
+
 const shared = {
   group: ADMISSION_GROUP,
   version: 'v1',
@@ -111,6 +140,7 @@ const shared = {
   requiresResourceVersionOnUpdate: true,
   validateCreate: rejectStaticName,
   validate,
+  warningsOf,
   columns: [NAME_COLUMN, column('Webhooks', 'Number of webhooks in the configuration.', 'integer'), AGE_COLUMN],
   cells: (object: Configuration, nowMs: number) => [
     object.metadata.name,

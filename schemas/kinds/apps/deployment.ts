@@ -21,6 +21,7 @@ import {
   templateCells,
   templateColumns,
   templateWarnings,
+  workloadNameWarnings,
 } from '../pod/workload-template.js';
 import { withState } from '../../meta/state-annotations.js';
 import { COMPLETED_PODS } from '../../stacks/pod-settings.js';
@@ -145,7 +146,10 @@ export const deployment = defineKind<DeploymentInput>({
   validate,
   validateUpdate: checkSelectorUnchanged,
   validateStatusUpdate,
-  warningsOf: (object, previous) => templateWarnings(TEMPLATE, object.spec.template, object, previous),
+  warningsOf: (object, previous) => [
+    ...workloadNameWarnings(object, previous),
+    ...templateWarnings(TEMPLATE, object.spec.template, object, previous),
+  ],
 
   columns: [
     NAME_COLUMN,

@@ -18,6 +18,7 @@ import {
   templateCells,
   templateColumns,
   templateWarnings,
+  workloadNameWarnings,
 } from '../pod/workload-template.js';
 
 type ReplicaSetInput = DefaultedObject<IReplicaSet>;
@@ -80,7 +81,10 @@ export const replicaSet = defineKind<ReplicaSetInput>({
   validate,
   validateUpdate: checkSelectorUnchanged,
   validateStatusUpdate,
-  warningsOf: (object, previous) => templateWarnings(TEMPLATE, object.spec.template, object, previous),
+  warningsOf: (object, previous) => [
+    ...workloadNameWarnings(object, previous),
+    ...templateWarnings(TEMPLATE, object.spec.template, object, previous),
+  ],
 
   columns: [
     NAME_COLUMN,

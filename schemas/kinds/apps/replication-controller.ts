@@ -20,7 +20,7 @@ import {
   TEMPLATE,
   templateColumns,
   templateWarnings,
-  jobNameWarnings,
+  workloadNameWarnings,
 } from '../pod/workload-template.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
@@ -80,7 +80,7 @@ export const replicationController = defineKind<DefaultedObject<IReplicationCont
   validate,
   validateStatusUpdate: ({ status = {} }) => checkReplicaStatus(status, COUNTS, PARTS),
   warningsOf: (object, previous) => [
-    ...(previous ? [] : jobNameWarnings(object)),
+    ...workloadNameWarnings(object, previous),
     ...templateWarnings(TEMPLATE, object.spec.template, object, previous),
   ],
   columns: [

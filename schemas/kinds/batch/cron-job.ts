@@ -11,7 +11,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } fr
 import { checkEnum, checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';
 import { STATUS_SUBRESOURCE_RULES } from '../status-subresource-rules.js';
-import { printableSelector, templateCells, templateColumns, jobNameWarnings } from '../pod/workload-template.js';
+import { printableSelector, templateCells, templateColumns, workloadNameWarnings } from '../pod/workload-template.js';
 import { findScheduleError } from './cron-schedule.js';
 import { checkJobSpec, defaultJobTemplate } from './job-spec.js';
 import { jobSpecWarnings } from './job-warnings.js';
@@ -97,7 +97,7 @@ export const cronJob = defineKind<CronJobInput>({
   validate,
   validateCreate,
   warningsOf: (object, previous) => [
-    ...(previous ? [] : jobNameWarnings(object)),
+    ...workloadNameWarnings(object, previous),
     ...jobSpecWarnings(JOB_SPEC, object.spec.jobTemplate.spec, object, previous),
   ],
   columns: [

@@ -21,7 +21,7 @@ import {
   TEMPLATE,
   templateCells,
   templateColumns,
-  jobNameWarnings,
+  workloadNameWarnings,
 } from '../pod/workload-template.js';
 import { checkJobSpec, defaultJobSpec } from './job-spec.js';
 import { validateJobStatusUpdate } from './job-status.js';
@@ -158,6 +158,8 @@ export const job = defineKind<JobInput>({
   schema: 'io.k8s.api.batch.v1.Job',
   hasGeneration: true,
   orphansByDefault: true,
+  orphanWarning:
+    'child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning',
   selectableFields: { 'status.successful': ({ status }) => String(status?.succeeded ?? 0) },
   applyDefaults,
   prepareForCreate(object) {
@@ -170,7 +172,7 @@ export const job = defineKind<JobInput>({
   validateUpdate: withObjectErrorsFirst(validate, validateChange),
   validateStatusUpdate: validateJobStatusUpdate,
   warningsOf: (object, previous) => [
-    ...(previous ? [] : jobNameWarnings(object)),
+    ...workloadNameWarnings(object, previous),
     ...jobSpecWarnings(SPEC, object.spec, object, previous),
   ],
   columns: [

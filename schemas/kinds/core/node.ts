@@ -8,7 +8,7 @@ import { dns1123Subdomain } from '../../meta/names.js';
 import type { Node } from '../../meta/object.js';
 import { compareQuantities, isQuantity } from '../../meta/quantity.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS, wideColumn } from '../define-kind.js';
-import { familyOf, looseCidr } from '../networking/ip-rules.js';
+import { familyOf, looseCidr, cidrWarnings } from '../networking/ip-rules.js';
 import type { Cell } from '../kind.js';
 import { ratcheted } from '../ratcheting.js';
 import { validateTaints } from './taint-rules.js';
@@ -129,6 +129,14 @@ function keepStatus(next: Node, previous: Node): void {
   else next.status = previous.status;
 }
 
+function warningsOf({ spec }: Node): string[] {
+  return [
+    ...(spec?.configSource ? ['spec.configSource: the feature is removed'] : []),
+    ...(spec?.externalID ? ['spec.externalID: this field is deprecated, and is unused by Kubernetes'] : []),
+    ...(spec?.podCIDRs ?? []).flatMap((cidr, i) => cidrWarnings(`spec.podCIDRs[${i}]`, cidr)),
+  ];
+}
+
 export const node = defineKind<Node>({
   group: '',
   version: 'v1',
@@ -149,6 +157,7 @@ export const node = defineKind<Node>({
   },
   validate,
   validateUpdate,
+  warningsOf,
   columns: [
     NAME_COLUMN,
     column('Status', 'The status of the node'),

@@ -9,6 +9,7 @@ import type { Secret } from '../../meta/object.js';
 import { decodedBytes } from './base64-size.js';
 import { WHEN_IMMUTABLE } from './config-map.js';
 import { AGE_COLUMN, ageCell, column, countOf, defineKind, NAME_COLUMN } from '../define-kind.js';
+import { findKeyPairWarning } from './key-pair-warning.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const SERVICE_ACCOUNT_NAME = 'kubernetes.io/service-account.name';
@@ -98,6 +99,11 @@ function validateUpdate(next: Secret, previous: Secret): FieldError[] {
   return errors;
 }
 
+function warningsOf({ type, data = {} }: Secret): string[] {
+  const warning = type === 'kubernetes.io/tls' && findKeyPairWarning(data['tls.crt'] ?? '', data['tls.key'] ?? '');
+  return warning ? [warning] : [];
+}
+
 export const secret = defineKind<Secret>({
   group: '',
   version: 'v1',
@@ -108,6 +114,7 @@ export const secret = defineKind<Secret>({
   applyDefaults,
   validate,
   validateUpdate,
+  warningsOf,
   columns: [
     NAME_COLUMN,
     column('Type', 'Used to facilitate programmatic handling of secret data.'),

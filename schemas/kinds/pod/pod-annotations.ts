@@ -14,10 +14,10 @@ import { SPEC } from './pod-path.js';
 
 export const MIRROR = 'kubernetes.io/config.mirror';
 const DELETION_COST = 'controller.kubernetes.io/pod-deletion-cost';
-const SECCOMP_POD = 'seccomp.security.alpha.kubernetes.io/pod';
-const SECCOMP_CONTAINER = 'container.seccomp.security.alpha.kubernetes.io/';
-const APPARMOR = 'container.apparmor.security.beta.kubernetes.io/';
-const LOCALHOST = 'localhost/';
+export const SECCOMP_POD = 'seccomp.security.alpha.kubernetes.io/pod';
+export const SECCOMP_CONTAINER = 'container.seccomp.security.alpha.kubernetes.io/';
+export const APPARMOR = 'container.apparmor.security.beta.kubernetes.io/';
+export const LOCALHOST = 'localhost/';
 const SECCOMP_NAMES: readonly string[] = ['runtime/default', 'docker/default', 'unconfined'];
 
 type Annotations = Readonly<Record<string, string>> | undefined;

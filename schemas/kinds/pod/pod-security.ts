@@ -33,7 +33,7 @@ const SECURITY_CONTEXT: GoStruct = {
 };
 
 const PROFILE_TYPES: readonly string[] = ['Localhost', 'RuntimeDefault', 'Unconfined'];
-const APPARMOR_PATH_MAX = 4095;
+export const APPARMOR_PATH_MAX = 4095;
 const SYSCTL_MAX = 253;
 const SYSCTL_SEGMENT = '[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
 const SYSCTL_PATTERN = `^(${SYSCTL_SEGMENT}[\\./])*${SYSCTL_SEGMENT}$`;

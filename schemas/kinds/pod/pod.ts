@@ -12,7 +12,8 @@ import { completePodLevelResources } from './pod-resource-defaults.js';
 import { initialPodStatus, preparePodStatusUpdate, validatePodStatusUpdate } from './pod-status.js';
 import { validatePodUpdate } from './pod-update.js';
 import { validatePod, validatePodCreate } from './pod-validation.js';
-import { podWarnings } from './pod-warnings.js';
+import { podWarnings, podStatusWarnings } from './pod-warnings.js';
+import { appArmorWarnings, copyAppArmorAnnotations } from './pod-apparmor.js';
 
 const STREAM = ['create', 'get'];
 
@@ -70,6 +71,7 @@ export const pod = defineKind<PodInput>({
     }
     object.status = initialPodStatus(object);
     applyMatchLabelKeys(object);
+    copyAppArmorAnnotations(object);
   },
   prepareForUpdate(next, previous) {
     next.status = previous.status;
@@ -82,7 +84,9 @@ export const pod = defineKind<PodInput>({
   validateUpdate: validatePodUpdate,
   validateStatusUpdate: validatePodStatusUpdate,
   targetRules: { ephemeralcontainers: ephemeralContainersRules, resize: resizeRules },
+  draftWarningsOf: (draft) => (draft.spec?.os?.name === 'windows' ? [] : appArmorWarnings('', draft)),
   warningsOf: podWarnings,
+  statusWarningsOf: podStatusWarnings,
   columns: podColumns,
   cells: podCells,
 });
