@@ -1,5 +1,5 @@
 /** POST: decodes the object, creates it through the resource client and responds with the committed bytes. */
-import { AlreadyExistsError, StatusError } from '../../schemas/errors.js';
+import { AlreadyExistsError, BadRequestError } from '../../schemas/errors.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { ApiResponse } from '../api-request.js';
 import { createOrTakeOver, mayTakeOver } from '../offered/takeover.js';
@@ -24,7 +24,7 @@ export async function create(call: ResourceCall): Promise<ApiResponse> {
     await call.client.create(call.definition.type, draft, { ...write, dryRun: true }).catch((error: unknown) => {
       if (!(error instanceof AlreadyExistsError)) throw error;
     });
-    throw new StatusError(500, '', 'resourceVersion should not be set on objects to be created');
+    throw new BadRequestError('resourceVersion should not be set on objects to be created');
   }
   const written = await (mayTakeOver(call, draft.metadata.name)
     ? createOrTakeOver(call, draft, write)

@@ -1,5 +1,5 @@
 /** Validates an applied configuration against its type, with Kubernetes' error messages. */
-import { BadRequestError, StatusError } from '../errors.js';
+import { BadRequestError } from '../errors.js';
 import type { KindDefinition } from '../kinds/kind.js';
 import { apiVersionOf } from '../meta/group-version.js';
 import type { KubeObject } from '../meta/object.js';
@@ -8,7 +8,7 @@ import { valuesOf } from './kind-fields.js';
 import { itemElement, formatElement } from './path-element.js';
 import { ATOMIC, fieldIn, isFields, structureOf } from './values.js';
 
-/** Throws BadRequestError, or StatusError (500) if the object does not match its schema. */
+/** Throws BadRequestError, also if the object does not match its schema, for which Kubernetes returns 500. */
 export function checkApplied(
   applied: KubeObject,
   definition: Pick<KindDefinition, 'group' | 'version' | 'kind' | 'schema' | 'custom'>,
@@ -22,7 +22,7 @@ export function checkApplied(
   if (problem === undefined) return;
   const { metadata } = applied;
   const about = `${textIn(metadata, 'namespace')}/${textIn(metadata, 'name')}; ${typeText(apiVersion, kind)}`;
-  throw new StatusError(500, '', `failed to create typed patch object (${about}): ${problem}`);
+  throw new BadRequestError(`failed to create typed patch object (${about}): ${problem}`);
 }
 
 /** Describes how the value violates its schema. Returns undefined if it is valid. */

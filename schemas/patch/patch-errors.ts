@@ -1,5 +1,5 @@
 /** The errors for patches that do not apply, matching kube-apiserver's. */
-import { StatusError } from '../errors.js';
+import { BadRequestError, StatusError } from '../errors.js';
 
 /**
  * A well-formed patch that does not apply to the object (422). Kubernetes hides the detail; it is kept in `cause` for
@@ -15,9 +15,5 @@ export class UnprocessablePatchError extends StatusError {
 /** A `test` operation in a JSON patch failed. */
 export class PatchTestError extends UnprocessablePatchError {}
 
-/** An invalid strategic merge patch, for which Kubernetes returns 500 without a reason. */
-export class StrategicPatchError extends StatusError {
-  constructor(message: string) {
-    super(500, '', message);
-  }
-}
+/** An invalid strategic merge patch, for which Kubernetes returns 500. */
+export class StrategicPatchError extends BadRequestError {}

@@ -17,9 +17,8 @@ export interface Input {
 const BATCH_SIZE = 24;
 /** No input costs more than its batch, so only those of a more expensive batch are measured alone. */
 const BATCH_CPU_MS = 900;
-/** Kubernetes refuses these mistakes with the status 500 or 504, and so does Troupe. */
-const AS_IN_KUBERNETES =
-  /"message":"(failed to create typed (patch|live) object|resourceVersion should not be set|Too large resource version)/;
+/** Kubernetes refuses this mistake with the status 504, and so does Troupe. */
+const AS_IN_KUBERNETES = /"message":"Too large resource version/;
 const NOT_SIMULATED = /a simulated node keeps no/;
 
 const headOf = ({ body }: Reply): string => body.toString('utf8', 0, 600);

@@ -452,8 +452,7 @@ check('a patch that does not apply, or produces an invalid object, changes nothi
       '{"spec":{"template":{"spec":{"containers":[{"image":"nameless"}]}}}}',
       { type: 'application/strategic-merge-patch+json' },
     );
-    // Kubernetes also responds with a server error here.
-    t.deepEqual([strategic.status, strategic.body.kind], [500, 'Status']);
+    t.deepEqual([strategic.status, strategic.body.kind], [400, 'Status']);
     t.regex(strategic.body.message, /does not contain declared merge key: name/);
     isRefused(t, await send('PATCH', `${maps(place)}/none`, '{}', { type: 'application/merge-patch+json' }), {
       status: 404,

@@ -5,6 +5,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { nameOf } from './all-objects.js';
 import type { StoredObject } from './release.js';
+import { kinds } from '../../schemas/kind-registry.js';
+import { apiVersionOf } from '../../schemas/meta/group-version.js';
+import { withZeroValues } from '../../schemas/openapi/zero-values.js';
 
 const nightRun = {
   by: 'a CronJob runs when it is due',
@@ -186,10 +189,11 @@ export function changesOf(before: readonly StoredObject[], now: ReadonlyMap<stri
 export const lossesOf = (before: readonly StoredObject[], now: ReadonlyMap<string, StoredObject>): string[] =>
   changesOf(before, now).filter((change) => / (deleted|metadata\.(uid|deletionTimestamp))$/.test(change));
 
-/** The object as kubectl prints it, without its resourceVersion. */
+/** The object as kubectl prints it, without its resourceVersion, and with the zero values that releases omitted. */
 function asListed(object: StoredObject): StoredObject {
   const { resourceVersion: _, managedFields: __, ...metadata } = object['metadata'];
-  return { ...object, metadata };
+  const kind = kinds.find((one) => one.kind === object['kind'] && apiVersionOf(one) === object['apiVersion']);
+  return withZeroValues({ ...object, metadata }, kind?.schema ?? '');
 }
 
 function titleOf({ kind, metadata }: StoredObject): string {

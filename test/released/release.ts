@@ -11,7 +11,7 @@ export type StoredObject = Record<string, any>;
 export type Setting = 'embedded' | 'redis';
 /** An archive of files on a lab machine. */
 export type Recording = 'stack' | 'site-node' | 'federation' | 'spares' | 'target';
-type ListedCluster = 'backup' | 'stack' | 'hub' | 'member' | 'spares';
+type ListedCluster = 'backup' | 'stack' | 'hub' | 'member' | 'spares' | 'sparse';
 
 /** The commit of release 0.2.0, from which the checks upgrade. */
 export const LAST_RELEASE = '5b83b8b1';
@@ -40,7 +40,7 @@ export function objectsOf(release: string, setting: Setting | ListedCluster): St
 }
 
 /** Unpacks the release's stored data into a new temporary directory. */
-export function unpack(release: string, setting: Setting | 'spares-m1'): string {
+export function unpack(release: string, setting: Setting | 'spares-m1' | 'sparse'): string {
   const target = mkdtempSync(path.join(tmpdir(), 'troupe-released-'));
   execFileSync('tar', ['-xzf', path.join(folder, release, `${setting}.tar.gz`), '-C', target, '--no-same-owner']);
   return target;

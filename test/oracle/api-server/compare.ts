@@ -78,27 +78,30 @@ function causeOf({ aspect, subject, kubernetes, troupe, sequence, step }: Differ
   return `${aspect}: ${where} (Kubernetes ${show(kubernetes)}, Troupe ${show(troupe)})`;
 }
 
-function record(comparison: Comparison, difference: Difference): void {
-  const entry = deliberateDifferences.find(({ matches }) => matches(difference));
-  if (entry) return void comparison.listed.set(entry, (comparison.listed.get(entry) ?? 0) + 1);
-  const cause = causeOf(difference);
-  if (!comparison.unlisted.has(cause)) comparison.unlisted.set(cause, []);
-  comparison.unlisted.get(cause)!.push(difference);
+/** Counts the listed differences, and returns the others. */
+function dropListed({ listed }: Comparison, differences: readonly Difference[]): Difference[] {
+  return differences.filter((difference) => {
+    const entry = deliberateDifferences.find(({ matches }) => matches(difference));
+    if (entry) listed.set(entry, (listed.get(entry) ?? 0) + 1);
+    return !entry;
+  });
 }
 
+/** Stops where the servers' objects may have come to differ, because all later differences could follow from that. */
 function compareSequence(comparison: Comparison, sequence: Sequence, theirs: Answer[], ours: Answer[]): void {
-  const seen = new Set<string>();
   for (const [i, step] of sequence.steps.entries()) {
     const answers = { kubernetes: theirs[i]!, troupe: ours[i]! };
+    const [isAccepted, isAcceptedHere] = [answers.kubernetes.status < 300, answers.troupe.status < 300];
     comparison.steps++;
-    if (answers.kubernetes.status < 300) comparison.accepted++;
-    for (const mismatch of compareAnswers(answers.kubernetes, answers.troupe)) {
-      // A field that differs does so in the following steps too.
-      const key = `${mismatch.aspect} ${mismatch.subject}`;
-      if (!seen.has(key) || !mismatch.subject) record(comparison, { ...mismatch, sequence, step, answers });
-      seen.add(key);
-    }
-    if (answers.kubernetes.status < 300 !== answers.troupe.status < 300 && !step.query?.includes('dryRun')) return;
+    if (isAccepted) comparison.accepted++;
+    const mismatches = compareAnswers(answers.kubernetes, answers.troupe);
+    const [first] = dropListed(
+      comparison,
+      mismatches.map((mismatch) => ({ ...mismatch, sequence, step, answers })),
+    );
+    if (first) comparison.unlisted.set(causeOf(first), [...(comparison.unlisted.get(causeOf(first)) ?? []), first]);
+    const hasDiverged = isAccepted !== isAcceptedHere || (isAccepted && first && first.aspect !== 'warning');
+    if (hasDiverged && !step.query?.includes('dryRun')) return;
   }
 }
 

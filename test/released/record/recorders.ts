@@ -42,6 +42,15 @@ const redis: Recorder = async (files, machine) => {
   files.writeArchive('redis', machine.lab.fileIn('var/lib'), 'appendonlydir');
 };
 
+const sparse: Recorder = async (files, machine) => {
+  const cluster = await machine.up('data', '--runtime simulated --nodes 3');
+  await cluster.apply(input('sparse.yaml'));
+  await pause(SETTLE_MS);
+  await files.writeObjects('sparse', cluster);
+  await machine.troupe('down --keep-pods --data /var/lib/data');
+  files.writeArchive('sparse', machine.lab.fileIn('var/lib'), 'data');
+};
+
 const backup: Recorder = async (files, first, worker) => {
   await worker.troupe('join --runtime simulated', parseJoinToken(await first.troupe('init --runtime simulated')));
   const cluster = first.clientOf('/etc/troupe');
@@ -176,6 +185,7 @@ const federation: Recorder = async (files, machine) => {
 export const recorders: Readonly<Record<string, Recorder>> = {
   'embedded.tar.gz': embedded,
   'redis.tar.gz': redis,
+  'sparse.tar.gz': sparse,
   'cluster.backup.gz': backup,
   'stack.tar.gz': stack,
   'site-node.tar.gz': siteNode,

@@ -148,7 +148,7 @@ test('a create must not set resourceVersion, which is checked after validation a
   const api = await ApiStage.start(t);
   const create = (name: string, query = '') =>
     api.request('POST', PATH + query, { metadata: { name, resourceVersion: '5' } });
-  const rejected = { status: 500, body: { message: 'resourceVersion should not be set on objects to be created' } };
+  const rejected = { status: 400, body: { message: 'resourceVersion should not be set on objects to be created' } };
   t.like(await create('a'), rejected);
   t.like(await create('a', '?dryRun=All'), { status: 201 });
   t.like(await create('Not Valid'), { status: 422 });

@@ -62,6 +62,8 @@ test('an empty optional propagates until it is dereferenced', (t) => {
     '{"a": {"b": 1}}.?a.b': 'optional.of(1)',
     '{"a": {"b": 1}}.?c.b': 'optional.none()',
     '[1, 2][?5].orValue(9)': '9',
+    'dyn(1).orValue(9)': 'error: no such overload',
+    'dyn(1).or(optional.of(9))': 'error: no such overload',
     'optional.none().or(optional.of(2)).value()': '2',
     'optional.of(1).or(optional.of(1 / 0))': 'optional.of(1)',
     'optional.of(2).optMap(x, x * 2)': 'optional.of(4)',

@@ -123,3 +123,19 @@ test('an ownership cycle does not block foreground deletion', async (t) => {
   await run();
   t.deepEqual(names(stage), []);
 });
+
+test('an Event explains why an object whose owner is in another namespace is deleted', async (t) => {
+  const { stage, run } = await start();
+  stage.store.put('namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'other' } });
+  stage.store.put('configmaps', aConfigMap('far', [], { namespace: 'other' }));
+  stage.store.put('configmaps', aConfigMap('copy', [owner('far')]));
+  stage.store.put('configmaps', aConfigMap('orphan', [owner('gone')]));
+  await run();
+  t.deepEqual(names(stage), ['far']);
+  t.deepEqual(
+    stage.events.map(({ involved, reason, message }) => `${involved.name} ${reason}: ${message}`),
+    [
+      'copy OwnerRefInvalidNamespace: ownerRef [v1/ConfigMap, namespace: default, name: far, uid: uid-far] does not exist in namespace "default"',
+    ],
+  );
+});

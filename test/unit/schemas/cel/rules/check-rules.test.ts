@@ -37,6 +37,7 @@ test('the fields of a rule are validated before it is compiled', (t) => {
       { rule: 'true &&\ntrue' },
       { rule: 'true', message: 'a\nb', messageExpression: ' ' },
       { rule: 'true', reason: 'Other', fieldPath: '.b' },
+      { message: 'no rule' } as never,
     ),
   );
   t.deepEqual(errors, [
@@ -47,6 +48,7 @@ test('the fields of a rule are validated before it is compiled', (t) => {
     'schema.x-kubernetes-validations[3].reason: Unsupported value: "Other": supported values: ' +
       '"FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"',
     'schema.x-kubernetes-validations[3].fieldPath: Invalid value: ".b": must be a valid path',
+    'schema.x-kubernetes-validations[4].rule: Required value: rule is not specified',
   ]);
 });
 
