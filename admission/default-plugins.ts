@@ -55,6 +55,7 @@ import type { AdmissionAuthorizer } from './permissions/process-authorizer.js';
 import { WebhookCaller } from './webhooks/webhook-caller.js';
 import type { Contained } from '../runtime/containment/containment.js';
 import { unlessFederated } from './plugins/unless-federated.js';
+import { storedVersionsPlugin } from './plugins/stored-versions.js';
 import { sparePods } from './plugins/spare-pods.js';
 
 export interface PluginDependencies extends Contained {
@@ -132,6 +133,7 @@ export function defaultPlugins(
     serviceAllocation(caches, random),
     disruptionBudgets(caches, clock),
     claimDeletionCause(lookup),
+    storedVersionsPlugin(caches),
     enforced(resourceQuotaPlugin(caches, asks, choice?.limitedResources)),
   ];
   return choice?.arrange(all, { lookup, kinds, clock, authorizer }) ?? all;

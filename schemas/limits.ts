@@ -93,6 +93,8 @@ export const ask = {
   overtakenTriesMax: 100,
   /** An overtaken write whose turn comes this long after its first failure gets a 429. */
   overtakenWaitMaxMs: 20_000,
+  /** After this long, the next overtaken write starts anyway. Half of a webhook's default timeout. */
+  overtakenTurnMaxMs: 5_000,
   /** Attempts after generateName collisions, as in Kubernetes. */
   nameTriesMax: 8,
 } as const;

@@ -4,12 +4,13 @@
  */
 import { InvalidError } from '../../schemas/errors.js';
 import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
-import type { Allocation } from '../../schemas/messages/resource.js';
+import type { Create } from '../../schemas/messages/resource.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
 import { checkObjectSize } from './object-size.js';
+import { defaultedCopy } from './own-copy.js';
 import type { Change } from './update.js';
 
 /** Throws InvalidError or RequestEntityTooLargeError. */
@@ -17,10 +18,12 @@ export function newObject(
   draft: KubeObject,
   definition: KindDefinition,
   rules: RuleContext,
-  settled?: Allocation,
+  { settled, ownFields, managers }: Omit<Create, 'object'> = {},
 ): Change {
   const object = draft;
   object.metadata = newMetadata(draft.metadata, definition, rules);
+  const needsRequested = definition.prepareForCreate !== undefined && (managers ?? ownFields) === undefined;
+  const requested = needsRequested ? defaultedCopy(object, definition) : object;
   definition.prepareForCreate?.(object, rules);
   definition.applyDefaults(object);
   checkObjectSize(object, undefined, definition);
@@ -31,7 +34,7 @@ export function newObject(
   errors.push(...own.errors);
   if (errors.length > 0)
     throw new InvalidError({ group: definition.group, kind: definition.kind, name: object.metadata.name }, errors);
-  return { object, warnings: [...(definition.warningsOf?.(object) ?? []), ...own.warnings] };
+  return { object, requested, warnings: [...(definition.warningsOf?.(object) ?? []), ...own.warnings] };
 }
 
 /**

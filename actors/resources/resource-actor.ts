@@ -11,6 +11,7 @@ import {
   NotFoundError,
   StatusError,
 } from '../../schemas/errors.js';
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { QuotaAccounting } from '../../schemas/messages/quota-accounting.js';
 import type {
   Bind,
@@ -37,12 +38,7 @@ import type { Random } from '../../runtime/process/random.js';
 import { appliedObject } from './server-side-apply.js';
 import { newObject } from './creation.js';
 import { deletionOf } from './deletion.js';
-import {
-  areSameManagers,
-  managedFieldsForUpdate,
-  managedFieldsForCreate,
-  writerOf,
-} from '../../schemas/apply/managers.js';
+import { areSameManagers, managedFieldsForCreate, writerOf } from '../../schemas/apply/managers.js';
 import { checkManagersSize } from './object-size.js';
 import { bindPod, markPodEvicted } from './pod.js';
 import { checkDeletePreconditions, checkPreconditions } from './preconditions.js';
@@ -53,6 +49,8 @@ import { encodeCanonical, readManagedFields, splice, findSpliceOffset } from '..
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
+import { apiVersionOf } from '../../schemas/meta/group-version.js';
+import { managersAfterUpdate } from './update-managers.js';
 import { completesDeletion, applyReplace, patchedObject, type Change } from './update.js';
 
 const closedDefinition = 'closed/definition/';
@@ -130,50 +128,47 @@ export class ResourceActor implements ResourceBehaviour {
     const sentManagers = message.object.metadata['managedFields'];
     checkManagersSize(sentManagers, '');
     // Validate before checking the name, as Kubernetes does: an invalid duplicate is Invalid, not AlreadyExists.
-    const { object, warnings, isUnallocated } = message.isJudged
-      ? { object: message.object, warnings: [], isUnallocated: undefined }
-      : newObject(message.object, definition, this.#rules(context), message.settled);
+    const change: Change = message.isJudged
+      ? { object: message.object, warnings: [] }
+      : newObject(message.object, definition, this.#rules(context), message);
+    const { object, requested = object, warnings, isUnallocated } = change;
     if (current) {
       await context.check();
       throw new AlreadyExistsError(errorSubjectOf(context));
     }
     if (isUnallocated) return unsettled(object, '');
     const managers =
-      message.managers ?? managedFieldsForCreate(object, message, sentManagers, definition, this.#time());
+      message.managers ?? managedFieldsForCreate(requested, message, sentManagers, definition, this.#time());
     if (message.dryRun) return this.#dryRun(context, object, managers, warnings);
     const guards = withReservations(message.settled, guardsOf(message));
     return written('created', await context.put(object, managers, guards), warnings, message);
   }
 
   async #replace(message: Replace, context: ResourceContext): Promise<Written> {
-    const { current, definition } = context;
-    if (!current && message.createUid) {
+    if (!context.current && message.createUid) {
       const object = { ...message.object, metadata: { ...message.object.metadata, uid: message.createUid } };
       const { dryRun, namespaceUid, fieldManager, settled } = message;
       return this.#create({ object, dryRun, namespaceUid, fieldManager, settled }, context);
     }
     const existing = await this.#existing(context);
     await this.#require(message.preconditions, context);
-    return this.#change(
-      applyReplace(message, existing.object, definition, this.#rules(context)),
-      existing,
-      message,
-      context,
-    );
+    const definition = kindOf(message.target === 'scale' ? existing.object : message.object, context);
+    const change = applyReplace(message, existing.object, definition, this.#rules(context));
+    return this.#change(change, existing, message, context, definition);
   }
 
   async #patch(message: Patch, context: ResourceContext): Promise<Written> {
     const existing = await this.#existing(context);
     await this.#require(message.preconditions, context);
-    const { definition } = context;
+    const definition = kindOf(existing.object, context);
     const { patchType } = message;
     const managers = readManagedFields(existing.bytes);
     const [about, rules] = [errorSubjectOf(context), this.#rules(context)];
     const change =
       patchType === 'apply'
-        ? appliedObject(message, existing.object, managers, definition, about, rules)
+        ? await appliedObject(message, existing.object, managers, definition, about, rules, context.versions)
         : patchedObject({ ...message, patchType }, existing.object, managers, definition, about, rules);
-    return this.#change(change, existing, message, context);
+    return this.#change(change, existing, message, context, definition);
   }
 
   async #delete(message: Delete, context: ResourceContext): Promise<Written> {
@@ -263,31 +258,24 @@ export class ResourceActor implements ResourceBehaviour {
     existing: ObjectVersion,
     message: Replace | Patch,
     context: ResourceContext,
+    definition: KindDefinition,
   ): Promise<Written> {
     const { dryRun, fieldManager, target, settled } = message;
     const { object } = change;
     if (change.isUnallocated) return unsettled(object, existing.resourceVersion);
-    const { definition } = context;
     const before = readManagedFields(existing.bytes);
     checkManagersSize(change.sentManagers, before);
     const warnings = [...change.warnings, ...replicasWarnings(object, existing.object, before, fieldManager)];
-    const managers =
-      change.managers ??
-      managedFieldsForUpdate(
-        existing.object,
-        object,
-        before,
-        change.sentManagers,
-        definition,
-        writerOf(definition, fieldManager, target),
-        this.#time(),
-      );
+    const write = { writer: writerOf(definition, fieldManager, target), time: this.#time() };
+    const computed = change.managers ?? managersAfterUpdate(change, before, write, definition, context.versions);
+    let managers = typeof computed === 'string' ? computed : await computed;
     if (object === existing.object && areSameManagers(managers, before)) {
       const isOutdated = dryRun ? undefined : context.isOutdated?.();
       if (!isOutdated || !(await isOutdated)) {
         await context.check();
         return written('unchanged', existing, warnings, message);
       }
+      managers = before;
     }
     if (dryRun) return this.#dryRun(context, object, managers, warnings, existing.resourceVersion);
     if (completesDeletion(object, definition))
@@ -315,6 +303,15 @@ export class ResourceActor implements ResourceBehaviour {
   #rules({ isDraft = false }: ResourceContext) {
     return { nowMs: this.clock.now(), uuid: () => this.random.uuid(), isDraft };
   }
+}
+
+/**
+ * Returns the kind in the object's own version. Controllers write a custom resource in the version that it is stored
+ * in, and the storage version's schema would prune the fields that it names differently.
+ */
+function kindOf({ apiVersion }: KubeObject, { definition }: ResourceContext): KindDefinition {
+  const { custom } = definition;
+  return custom && apiVersion !== apiVersionOf(definition) ? custom.kindIn(apiVersion) : definition;
 }
 
 /** Returns the guards that must be open for a create: the namespace's, and the definition's for a custom type. */

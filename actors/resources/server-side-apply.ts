@@ -1,8 +1,10 @@
 /** Computes the result of a server-side apply. */
-import { applyObject } from '../../schemas/apply/apply-object.js';
+import { applyAcrossVersions, applyObject } from '../../schemas/apply/apply-object.js';
+import { withoutGeneratedFields } from '../../schemas/apply/generated-fields.js';
 import { resetFieldsOf, valuesOf } from '../../schemas/apply/kind-fields.js';
 import { parseManagedFields, serializeManagedFields } from '../../schemas/apply/managed-fields.js';
 import { toWriterReplicasPath, fromWriterReplicasPath } from '../../schemas/apply/moved-replicas.js';
+import { builtInVersions, OtherVersions, type TypeVersions } from '../../schemas/apply/other-versions.js';
 import type { ErrorSubject } from '../../schemas/errors.js';
 import { scaleAsApplied } from '../../schemas/kinds/custom-scale.js';
 import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
@@ -12,17 +14,21 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { writerOf } from '../../schemas/apply/managers.js';
 import { checkManagersSize } from './object-size.js';
-import { type Change, changeTo } from './update.js';
+import { type Change, changeTo, finished } from './update.js';
 
-/** `managers` is the current managedFields list. Throws ApplyConflictError and the errors of `patchedObject`. */
-export function appliedObject(
+/**
+ * `managers` is the current managedFields list. Throws ApplyConflictError, and the errors of `patchedObject` and of a
+ * conversion.
+ */
+export async function appliedObject(
   message: Patch,
   previous: KubeObject,
   managers: string,
   definition: KindDefinition,
   about: ErrorSubject,
   rules: RuleContext,
-): Change {
+  versions: TypeVersions | undefined = builtInVersions(definition),
+): Promise<Change> {
   const applied =
     message.target === 'scale'
       ? scaleAsApplied(message.patch as Scale, previous, definition)
@@ -34,14 +40,20 @@ export function appliedObject(
     time: formatTime(rules.nowMs),
     reset: resetFieldsOf(definition, message.target),
   };
-  const before = parseManagedFields(managers);
+  const { writer } = application;
+  const applier = message.target === '' ? writer.manager : undefined;
+  const before = withoutGeneratedFields(parseManagedFields(managers), previous, definition.type, applier);
   const isScale = message.target === 'scale';
   const here = isScale ? toWriterReplicasPath(before, definition) : before;
-  const { object, entries } = applyObject(previous, here, application, valuesOf(definition));
+  const others = versions && OtherVersions.of(versions, writer, here);
+  const { object, entries } = others
+    ? await applyAcrossVersions(previous, here, application, valuesOf(definition), others)
+    : applyObject(previous, here, application, valuesOf(definition));
+  const write = { ...message, target: targetOf(message) };
   const change =
     object === previous
-      ? { object, warnings: [] }
-      : changeTo(object, previous, { ...message, target: targetOf(message) }, previous, definition, about, rules);
+      ? finished(previous, previous, write, definition, rules)
+      : changeTo(object, previous, write, previous, definition, about, rules);
   const after = serializeManagedFields(isScale ? fromWriterReplicasPath(entries, definition) : entries);
   checkManagersSize(after, managers);
   return { ...change, managers: after };

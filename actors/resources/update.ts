@@ -13,17 +13,21 @@ import { invalid } from '../../schemas/meta/field-errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { validateObjectMetaUpdate } from '../../schemas/meta/metadata-validation.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
-import { shareEqualParts } from '../../schemas/meta/structural-sharing.js';
 import { type NormalizedObject, normalizeObject } from '../../schemas/openapi/structural.js';
 import { applyPatch, touchesManagedFields, type PatchType } from '../../schemas/patch/apply-patch.js';
 import { checkObjectSize } from './object-size.js';
 import { checkPreconditions } from './preconditions.js';
 import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
+import { defaultedCopy, shareParts } from './own-copy.js';
+import { prepareUpdate } from './prepared-update.js';
 
 export interface Change {
   readonly object: KubeObject;
   readonly warnings: readonly string[];
+  /** The writer owns the fields in which `requested` differs from `base`. Both default to `object`. */
+  readonly requested?: KubeObject;
+  readonly base?: KubeObject;
   /** `metadata.managedFields` as the client sent it. */
   readonly sentManagers?: unknown;
   /** The resulting managedFields list, if it is already known, as after an apply (schemas/apply/managers.ts). */
@@ -39,7 +43,7 @@ export function applyReplace(
   rules: RuleContext,
 ): Change {
   const change = message.isJudged
-    ? { object: deepEqual(message.object, previous) ? previous : message.object, warnings: [] }
+    ? { object: deepEqual(message.object, previous) ? previous : message.object, base: previous, warnings: [] }
     : validatedObject(message, previous, definition, rules);
   if (message.managers !== undefined) return { ...change, managers: message.managers };
   // managedFields in a subresource's body are ignored.
@@ -56,7 +60,7 @@ function validatedObject(
   const { object, target, isStatusAlone } = message;
   const whole = isStatusAlone ? { ...previous, status: object['status'] } : object;
   const next = target === 'scale' ? applyScaleOfKind(previous, object, definition) : whole;
-  return finished(next, previous, message, definition, rules, []);
+  return finished(next, previous, message, definition, rules);
 }
 
 /**
@@ -80,7 +84,8 @@ export function patchedObject(
       ? withManagers(previous, managers)
       : previous;
   const merged = applyPatch({ schema }, message.patchType, base, message.patch);
-  if (merged === base) return { object: previous, warnings: [] };
+  // A patch that changes nothing still stores the defaults that the object lacks.
+  if (merged === base) return finished(previous, previous, message, definition, rules);
   const change = changeTo(merged, base, message, previous, definition, about, rules);
   return isAboutManagers ? { ...change, sentManagers: merged.metadata?.['managedFields'] } : change;
 }
@@ -176,45 +181,34 @@ function pruneUnknownFields(
   throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', shown, reason)]);
 }
 
-function finished(
+/** Prepares and validates `draft`, which may share parts with `previous` or be `previous` itself. */
+export function finished(
   draft: KubeObject,
   previous: KubeObject,
-  { target, settled, isTakeover }: Replace | Patch,
+  message: Replace | Patch,
   definition: KindDefinition,
   context: RuleContext,
-  decodeWarnings: string[],
+  decodeWarnings: readonly string[] = [],
 ): Change {
-  const next: KubeObject = { ...draft, metadata: carriedOver(draft.metadata, previous.metadata) };
-  prepare(next, previous, target, definition, context);
-  // Defaulting fills an empty list with the new storage version.
-  if (isTakeover) next['status'] = { ...next['status'], storedVersions: [] };
-  definition.applyDefaults(next);
+  const { target, settled } = message;
+  const { next, requested } = prepareUpdate(draft, previous, message, definition, context);
   if (target !== 'status') checkObjectSize(next, previous, definition);
-  shareParts(next, previous);
-  if (!isAllocated(next, previous, settled, definition)) return { object: next, warnings: [], isUnallocated: true };
-  // Compare after defaulting, so that omitting a default value is not a change.
-  if (definition.hasGeneration && target !== 'status' && specChanged(next, previous, definition)) {
+  // Both sides have their defaults, so neither an omitted default nor one that an earlier release lacked is a change.
+  const base = specChanged(next, previous, definition)
+    ? shareParts(defaultedCopy(previous, definition), previous)
+    : previous;
+  if (!context.isDraft && !isAllocated(next, base, settled, definition))
+    return { object: next, warnings: [], isUnallocated: true };
+  if (definition.hasGeneration && target !== 'status' && specChanged(next, base, definition)) {
     next.metadata.generation = (previous.metadata.generation ?? 0) + 1;
   }
-  if (context.isDraft) return { object: next, warnings: decodeWarnings };
-  const own = checkOwnMetadata(next, previous);
-  const errors = [...violations(next, previous, target, definition, context), ...own.errors];
+  if (context.isDraft) return { object: next, base, requested, warnings: decodeWarnings };
+  const own = checkOwnMetadata(next, base);
+  const errors = [...violations(next, base, target, definition, context), ...own.errors];
   if (errors.length > 0)
     throw new InvalidError({ group: definition.group, kind: definition.kind, name: previous.metadata.name }, errors);
-  const warnings = [...decodeWarnings, ...warningsOf(next, previous, target, definition), ...own.warnings];
-  if (deepEqual(next, previous)) return { object: previous, warnings };
-  return { object: next, warnings };
-}
-
-/**
- * Makes `next` share its unchanged parts with `previous`, because a resubmitted object is compared five times after
- * this (rules, generation, field ownership). `next` and its metadata are our own copies, so they may be modified.
- */
-function shareParts(next: KubeObject, previous: KubeObject): void {
-  for (const name in next) if (name !== 'metadata') next[name] = shareEqualParts(next[name], previous[name]);
-  const metadata = next.metadata as unknown as Record<string, unknown>;
-  const before = previous.metadata as unknown as Record<string, unknown>;
-  for (const name in metadata) metadata[name] = shareEqualParts(metadata[name], before[name]);
+  const warnings = [...decodeWarnings, ...warningsOf(next, base, target, definition), ...own.warnings];
+  return { object: deepEqual(next, previous) ? previous : next, base, requested, warnings };
 }
 
 function warningsOf(
@@ -255,20 +249,6 @@ function allViolations(
   return errors.concat(definition.validateUpdate?.(next, previous) ?? [], definition.validate(next));
 }
 
-function prepare(
-  next: KubeObject,
-  previous: KubeObject,
-  target: WriteTarget,
-  definition: KindDefinition,
-  context: RuleContext,
-): void {
-  const rules = definition.targetRules?.[target];
-  if (target === 'status') definition.prepareForStatusUpdate?.(next, previous, context);
-  else if (target === 'finalize') Object.assign(next, { status: previous['status'] });
-  else if (rules) rules.prepare(next, previous, context);
-  else definition.prepareForUpdate?.(next, previous, context);
-}
-
 /**
  * Everything except metadata and status counts as spec. For custom types the status counts too, if it can be changed
  * through the main resource.
@@ -277,20 +257,4 @@ function specChanged(next: KubeObject, previous: KubeObject, { custom }: KindDef
   const { metadata: _m, status, ...after } = next;
   const { metadata: _pm, status: before, ...earlier } = previous;
   return !deepEqual(after, earlier) || (custom !== undefined && !deepEqual(status, before));
-}
-
-/** Takes server-set fields from the stored object, and labels, annotations, owners and finalizers from the caller. */
-function carriedOver(draft: ObjectMeta, previous: ObjectMeta): ObjectMeta {
-  const metadata: ObjectMeta = { ...previous };
-  for (const field of ['labels', 'annotations', 'ownerReferences', 'finalizers'] as const) {
-    const value = draft[field];
-    // Fast path for nearly all status writes: deleting an absent property costs as much as the rest of this function.
-    if (value === undefined && metadata[field] === undefined) continue;
-    if (value === undefined || (Array.isArray(value) && value.length === 0)) delete metadata[field];
-    else Object.assign(metadata, { [field]: value });
-  }
-  if (draft.name && draft.name !== previous.name) metadata.name = draft.name;
-  if (draft.namespace && draft.namespace !== previous.namespace) metadata.namespace = draft.namespace;
-  if (draft.uid && draft.uid !== previous.uid) metadata.uid = draft.uid;
-  return metadata;
 }

@@ -2,6 +2,7 @@
 import { NotFoundError } from '../../schemas/errors.js';
 import { type Labels, type LabelSelector, matchesSelector } from '../../schemas/meta/label-selector.js';
 import { splitKey } from '../../schemas/meta/object.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { type ObjectLookup, andThen } from '../../runtime/writes/object-lookup.js';
 import type { AdmissionRequest } from '../../runtime/writes/admission-plugin.js';
 
@@ -25,6 +26,16 @@ export function matchesSelectors(
   if (!isEmpty(objectSelector) && !hasLabels(object) && !hasLabels(oldObject)) return false;
   if (isEmpty(namespaceSelector) || isOutsideNamespaces(request)) return true;
   return andThen(namespaceLabels(request, known), (labels) => matchesSelector(namespaceSelector, labels));
+}
+
+/** Whether the namespace selector rules out every object in the namespace. False if that is not known at once. */
+export function excludesNamespace(
+  { namespaceSelector }: Selectors,
+  name: string | undefined,
+  caches: Pick<ResourceCaches, 'loaded'>,
+): boolean {
+  const namespace = name === undefined ? undefined : caches.loaded('namespaces')?.get(name);
+  return namespace !== undefined && !matchesSelector(namespaceSelector ?? {}, namespace.labels);
 }
 
 /** Namespace selectors always match cluster-scoped objects, except for namespaces themselves. */

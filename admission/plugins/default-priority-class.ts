@@ -12,6 +12,7 @@ export const defaultPriorityClass = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'DefaultPriorityClass',
   handles: ({ definition, operation, subresource }) =>
     definition.type === type && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
+  ignoresUpdate: ({ mayChange }) => !mayChange('globalDefault'),
   async check({ object }) {
     const { metadata, globalDefault } = object as PriorityClass;
     if (!globalDefault) return;

@@ -9,6 +9,7 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
   name: 'DefaultTolerationSeconds',
   handles: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
+  ignoresUpdate: ({ mayChange }) => !mayChange('spec'),
   change: ({ operation, object }) =>
     object && (operation === 'CREATE' ? completePod(object, addDefaultTolerations) : withTolerations(object)),
 };

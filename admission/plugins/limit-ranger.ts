@@ -30,6 +30,7 @@ export function limitRanger(caches: ResourceCaches): AdmissionPlugin {
     name: 'LimitRanger',
     handles: (write) => isLimited(write) && (presence.current ?? true),
     onChange: (listener) => presence.onChange(listener),
+    ignoresUpdate: ({ namespace }) => hasNone(caches, limitRange.type, namespace),
     canSkip: ({ object }) => hasNone(caches, limitRange.type, object?.metadata.namespace),
     change({ definition, operation, object, oldObject }) {
       if (!object || definition.type !== 'pods' || oldObject?.metadata.deletionTimestamp) return undefined;

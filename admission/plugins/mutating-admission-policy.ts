@@ -23,6 +23,7 @@ export function mutatingAdmissionPolicy(
     name: 'MutatingAdmissionPolicy',
     isExternal: true,
     handles: (write) => write.operation !== 'DELETE' && policies.mayMatch(write),
+    ignoresUpdate: (update) => policies.ignores(update),
     onChange: (listener) => policies.onChange(listener),
     async change(request, round) {
       const { object, options, operation, subresource } = request;

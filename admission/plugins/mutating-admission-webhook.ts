@@ -53,6 +53,7 @@ export function mutatingAdmissionWebhook(deps: WebhookRegistryDependencies, call
     name: 'MutatingAdmissionWebhook',
     isExternal: true,
     handles: (write) => registered.mayMatch(write),
+    ignoresUpdate: (update) => registered.ignores(update),
     onChange: (listener) => registered.onChange(listener),
     async change(request, round) {
       const { object, operation, subresource } = request;

@@ -16,6 +16,7 @@ export const persistentVolumeClaimResize = (known: ObjectLookup): AdmissionPlugi
   name: 'PersistentVolumeClaimResize',
   handles: ({ definition, operation, subresource }) =>
     definition.type === 'persistentvolumeclaims' && operation === 'UPDATE' && subresource === '',
+  ignoresUpdate: ({ mayChange }) => !mayChange('spec'),
   async check({ definition, object, oldObject }) {
     // Validation already rejects any size change of an unbound claim.
     if (!object || oldObject?.['status']?.phase !== 'Bound') return;

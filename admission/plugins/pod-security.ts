@@ -80,6 +80,11 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
     throw new ForbiddenError({ group: '', resource: 'pods', name }, reason);
   }
 
+  function isUnrestricted(name = ''): boolean {
+    const namespace = isStrict ? undefined : caches.loaded('namespaces')?.get(name);
+    return namespace !== undefined && !hasPolicy(namespace.labels);
+  }
+
   return {
     name: 'PodSecurity',
     handles: (write) =>
@@ -87,11 +92,11 @@ export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: Pod
         ? isWritten(write)
         : (hasPodTemplate(write) || write.subresource === 'exec') && (isStrict || (labelled.current ?? true)),
     onChange: (listener) => labelled.onChange(listener),
-    canSkip({ object }) {
-      if (isStrict) return false;
-      const namespace = caches.loaded('namespaces')?.get(object?.metadata.namespace ?? '');
-      return namespace !== undefined && !hasPolicy(namespace.labels);
-    },
+    ignoresUpdate: ({ definition, key, namespace, mayChange }) =>
+      definition.type === 'namespaces'
+        ? !mayChange('metadata', 'labels') && !exemptions.hasNamespace(key)
+        : isUnrestricted(namespace),
+    canSkip: ({ object }) => isUnrestricted(object?.metadata.namespace),
     async check(request) {
       const { definition, object, oldObject } = request;
       if (!object) return;

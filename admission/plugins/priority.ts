@@ -10,6 +10,7 @@ export const priorityPlugin = (known: ObjectLookup): AdmissionPlugin => ({
   name: 'Priority',
   handles: (write) =>
     isNewPod(write) || (write.definition.type === 'pods' && write.operation === 'UPDATE' && write.subresource === ''),
+  ignoresUpdate: ({ mayChange }) => !mayChange('spec'),
   change({ object, oldObject }) {
     if (!object) return undefined;
     if (oldObject) return withPriorityOf(oldObject, object);

@@ -51,12 +51,17 @@ export function resourceQuotaPlugin(
 ): AdmissionPlugin {
   const deps = { lookup: new ObjectLookup(caches), accounts: new QuotaAccounts(asks), limited };
   const presence = watchPresence(caches, resourceQuota.type);
+  const isUnlimited = (type: string, namespace: string | undefined): boolean =>
+    !mayNeedQuota(limited, type) && hasNone(caches, resourceQuota.type, namespace);
   return {
     name: 'ResourceQuota',
     handles: (write) => mayTake(write) && (mayNeedQuota(limited, write.definition.type) || (presence.current ?? true)),
     onChange: (listener) => presence.onChange(listener),
-    canSkip: ({ definition, object }) =>
-      !mayNeedQuota(limited, definition.type) && hasNone(caches, resourceQuota.type, object?.metadata.namespace),
+    // An annotation may name a claim's class.
+    ignoresUpdate: ({ definition, namespace, mayChange }) =>
+      isUnlimited(definition.type, namespace) ||
+      !(mayChange('spec') || mayChange('status') || mayChange('metadata', 'annotations')),
+    canSkip: ({ definition, object }) => isUnlimited(definition.type, object?.metadata.namespace),
     reserve: (request) => new QuotaHold(request, deps),
   };
 }

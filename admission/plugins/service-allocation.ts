@@ -28,6 +28,8 @@ import { ServiceAllocator } from '../service-allocation/service-allocator.js';
 export const serviceAllocation = (caches: ResourceCaches, random: Random): AdmissionPlugin => ({
   name: 'ServiceAllocation',
   handles: ({ definition: { type }, operation }) => type === definition.type && operation !== 'CONNECT',
+  // Removing the last finalizer completes a deletion, which releases the Service's addresses.
+  ignoresUpdate: ({ mayChange }) => !mayChange('spec') && !mayChange('metadata', 'finalizers'),
   complete: (request, client) => new ServiceHold(request, { caches, random, client }),
 });
 

@@ -41,6 +41,11 @@ export const sparePods: readonly AdmissionPlugin[] = [
     name: 'SparePodUpdates',
     isFor: (originator) => originator.class === 'user',
     handles: ({ definition, operation }) => definition.type === 'pods' && operation === 'UPDATE',
+    ignoresUpdate: ({ subresource, mayChange }) =>
+      subresource !== 'resize' &&
+      !mayChange('spec') &&
+      !mayChange('metadata', 'labels') &&
+      !mayChange('metadata', 'annotations', PRIMARY_ANNOTATION),
     check,
   },
 ];

@@ -20,6 +20,7 @@ export function validatingAdmissionPolicy(
     name: 'ValidatingAdmissionPolicy',
     isExternal: true,
     handles: (write) => policies.mayMatch(write),
+    ignoresUpdate: (update) => policies.ignores(update),
     onChange: (listener) => policies.onChange(listener),
     async check(request) {
       const all = await policies.all(request);

@@ -14,6 +14,7 @@ export function validatingAdmissionWebhook(deps: WebhookRegistryDependencies, ca
     name: 'ValidatingAdmissionWebhook',
     isExternal: true,
     handles: (write) => registered.mayMatch(write),
+    ignoresUpdate: (update) => registered.ignores(update),
     onChange: (listener) => registered.onChange(listener),
     async check(request) {
       const selected: Invocation[] = [];

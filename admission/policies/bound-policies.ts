@@ -9,7 +9,8 @@ import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { type AdmissionObjects, admissionObjects, type StaticManifests } from '../admission-objects.js';
 import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
-import type { WriteKind } from '../../runtime/writes/admission-plugin.js';
+import { excludesNamespace, type Selectors } from '../matching/match-selectors.js';
+import type { PendingUpdate, WriteKind } from '../../runtime/writes/admission-plugin.js';
 
 /** The fields that validating and mutating policies share. */
 export type Policy = KubeObject & {
@@ -47,7 +48,7 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
   readonly #bound = new Map<readonly P[], readonly BoundPolicy<P, B>[]>();
 
   constructor(
-    caches: ResourceCaches,
+    private readonly caches: ResourceCaches,
     private readonly kinds: KindCatalog,
     types: { readonly policies: string; readonly bindings: string },
     manifests: StaticManifests | undefined,
@@ -66,11 +67,26 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
    * Whether any policy may match such a write. True while the policies are loading, so that the write waits for them.
    */
   mayMatch(write: WriteKind): boolean {
+    return this.#matchRules(write)?.length !== 0;
+  }
+
+  /** Whether no policy selects the update's namespace. A policy whose `paramKind` is unknown denies, whatever is bound. */
+  ignores(update: PendingUpdate): boolean {
+    const excludes = (match: IMatchResources = {}) =>
+      excludesNamespace(match as Selectors, update.namespace, this.caches);
+    const isExcluded = ({ policy: { spec }, bindings }: BoundPolicy<P, B>): boolean =>
+      excludes(spec.matchConstraints) ||
+      (!spec.paramKind && bindings.every((binding) => excludes(binding.spec.matchResources)));
+    return this.#matchRules(update)?.every(isExcluded) ?? false;
+  }
+
+  /** Returns undefined while the policies are loading. */
+  #matchRules(write: WriteKind): readonly BoundPolicy<P, B>[] | undefined {
     const versions = this.kinds.versionsOf(write.definition.type);
-    if (isExemptFromRules(write.definition, versions)) return false;
+    if (isExemptFromRules(write.definition, versions)) return [];
     const [policies, bindings] = [this.#policies.currentFor(write), this.#bindings.currentFor(write)];
-    if (!policies || !bindings) return true;
-    return this.#join(policies, bindings).some(({ policy: { spec } }) => {
+    if (!policies || !bindings) return undefined;
+    return this.#join(policies, bindings).filter(({ policy: { spec } }) => {
       const { resourceRules: rules, matchPolicy } = spec.matchConstraints ?? {};
       return findMatchingVersion({ rules, matchPolicy }, write, versions) !== undefined;
     });

@@ -4,8 +4,8 @@ import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { ObjectLookup } from '../../runtime/writes/object-lookup.js';
 import { type AdmissionObjects, admissionObjects, type StaticManifests } from '../admission-objects.js';
 import { isExemptFromRules, findMatchingVersion } from '../matching/match-rules.js';
-import { matchesSelectors } from '../matching/match-selectors.js';
-import type { AdmissionRequest, WriteKind } from '../../runtime/writes/admission-plugin.js';
+import { excludesNamespace, matchesSelectors } from '../matching/match-selectors.js';
+import type { AdmissionRequest, PendingUpdate, WriteKind } from '../../runtime/writes/admission-plugin.js';
 import type { AdmissionAuthorizer } from '../permissions/process-authorizer.js';
 import type { Invocation, WebhookConfiguration } from './admission-webhook.js';
 
@@ -32,6 +32,13 @@ export class RegisteredWebhooks {
     if (isExemptFromRules(write.definition, this.#versionsOf(write))) return false;
     const current = this.#configurations.currentFor(write);
     return !current || this.#matchRules(current, write).length > 0;
+  }
+
+  /** Whether no webhook selects the update's namespace. */
+  ignores(update: PendingUpdate): boolean {
+    const current = this.#configurations.currentFor(update);
+    const isExcluded = ({ webhook }: Invocation) => excludesNamespace(webhook, update.namespace, this.deps.caches);
+    return current !== undefined && this.#matchRules(current, update).every(isExcluded);
   }
 
   /** Calls `listener` whenever the result of `mayMatch` may have changed. */

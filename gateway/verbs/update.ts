@@ -6,7 +6,7 @@ import { invalid } from '../../schemas/meta/field-errors.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ApiResponse } from '../api-request.js';
 import { decodeBody } from '../request-body.js';
-import { aboutCall, type ResourceCall } from '../resource-call.js';
+import { aboutCall, keyOfCall, type ResourceCall } from '../resource-call.js';
 import { checkCreatePermission } from './create-permission.js';
 import { readEntry } from './get.js';
 import { checkReplacement } from './object-identity.js';
@@ -62,8 +62,10 @@ export async function updateAs(call: ResourceCall, target: WriteTarget): Promise
   const preconditions = preconditionsOf(object);
   checkVersion(call, preconditions);
   const mayCreate = call.definition.createOnUpdate && target === '' && preconditions.resourceVersion === undefined;
-  if (call.definition.requiresResourceVersionOnUpdate && preconditions.resourceVersion === undefined && !mayCreate)
-    return refuseUnversioned(call);
+  if (call.definition.requiresResourceVersionOnUpdate && preconditions.resourceVersion === undefined) {
+    const isNew = mayCreate && !(await call.client.read(call.definition.type, keyOfCall(call)));
+    if (!isNew) return refuseUnversioned(call);
+  }
   const written = await call.client.replace(call.definition.type, object, {
     ...options,
     fieldManager: fieldManagerOf(call),

@@ -1,14 +1,12 @@
 /**
  * Writes through a version other than the storage version. The resource actor's rules run here, on the object in the
  * client's version. The result is converted and sent to the real actor, conditional on the resourceVersion that it was
- * based on. A conflict restarts the write, unless the client set a resourceVersion precondition.
+ * based on. The client's write pipeline restarts a write that another one has overtaken.
  */
 import type { AskParameters } from '../../runtime/actor/bus-directory.js';
 import type { Asks } from '../../runtime/writes/resource-client.js';
 import type { ResourceBehaviour, ResourceContext } from '../../runtime/host/resource-host.js';
 import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
-import { StatusError } from '../../schemas/errors.js';
-import { ask as limits } from '../../schemas/limits.js';
 import type { Create, Patch, Replace, Written } from '../../schemas/messages/resource.js';
 import { encodeCanonical, readManagedFields, splice, findSpliceOffset } from '../../schemas/meta/canonical.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
@@ -49,33 +47,19 @@ export class VersionAsks implements Asks {
     // The local rules must reach `put` even in a dry run, so that the real actor's rules run too. `put` restores the
     // flag.
     const message = { ...(parameters.message as Message), dryRun: false };
-    for (let tries = 1; ; tries++) {
-      if (method !== 'create') await this.cache.fresh();
-      const current = method === 'create' ? undefined : this.cache.get(name);
-      const context = new VersionContext(this.version, current, parameters, this, this.actors);
-      try {
-        const own = (await this.rules.handle(method, message, context)) as Written;
-        const { answer } = context;
-        return answer ? { ...answer, warnings: [...own.warnings, ...answer.warnings] } : own;
-      } catch (error) {
-        if (!context.isRefused || !isOvertaken(error, parameters) || tries >= limits.conflictTriesMax) throw error;
-      }
-    }
+    if (method !== 'create') await this.cache.fresh();
+    const current = method === 'create' ? undefined : this.cache.get(name);
+    const context = new VersionContext(this.version, current, parameters, this, this.actors);
+    const own = (await this.rules.handle(method, message, context)) as Written;
+    const { answer } = context;
+    return answer ? { ...answer, warnings: [...new Set([...own.warnings, ...answer.warnings])] } : own;
   }
-}
-
-/** Whether the error is a conflict that may be retried, because the client specified no resourceVersion. */
-function isOvertaken(error: unknown, { method, message }: AskParameters): boolean {
-  if (method === 'create' || !(error instanceof StatusError) || error.code !== 409) return false;
-  return !(message as Replace | Patch).preconditions.resourceVersion;
 }
 
 /** The context of one attempt at a write. */
 class VersionContext implements ResourceContext {
   /** The real actor's reply, converted to this version. */
   answer: Written | undefined;
-  /** Whether the request to the real actor failed. */
-  isRefused = false;
 
   constructor(
     private readonly version: Version,
@@ -87,6 +71,10 @@ class VersionContext implements ResourceContext {
 
   get definition() {
     return this.version.definition;
+  }
+
+  get versions() {
+    return this.version.versions;
   }
 
   get key(): ObjectKey {
@@ -101,7 +89,8 @@ class VersionContext implements ResourceContext {
     const message: Create | Replace = current
       ? { ...common, target, preconditions: { uid: current.uid, resourceVersion: current.resourceVersion } }
       : { ...common, namespaceUid, definitionUid };
-    const written = await this.#report(current ? 'replace' : 'create', message);
+    const method = current ? 'replace' : 'create';
+    const written = (await this.actors.ask({ ...parameters, method, message, id: undefined })) as Written;
     this.answer = { ...written, stored: await this.asks.convert(written.stored) };
     return this.answer.stored as unknown as CacheEntry; // The rules use only the fields that both types have.
   }
@@ -114,12 +103,8 @@ class VersionContext implements ResourceContext {
   /** There is nothing to check, because the cache was refreshed before the attempt. */
   async check(): Promise<void> {}
 
-  async #report(method: string, message: Create | Replace): Promise<Written> {
-    try {
-      return (await this.actors.ask({ ...this.parameters, method, message, id: undefined })) as Written;
-    } catch (error) {
-      this.isRefused = true;
-      throw error;
-    }
+  /** Only the real actor can tell whether the stored bytes would change, so it gets unchanged objects too. */
+  async isOutdated(): Promise<boolean> {
+    return true;
   }
 }

@@ -4,6 +4,7 @@
  */
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
+import { hasConversionWebhook } from '../../schemas/custom/stored-versions.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { NotImplementedError } from '../http-errors.js';
@@ -36,8 +37,9 @@ export class Versions {
     if (!version) return call;
     const { rules = noRules } = this.deps;
     const cache = await this.#cacheOf(version);
-    const { definition } = version;
-    const client = call.client.by((actors) => new VersionAsks(version, cache, rules, actors), { definition, cache });
+    const { definition, versions } = version;
+    const served = { definition, cache, versions };
+    const client = call.client.by((actors) => new VersionAsks(version, cache, rules, actors), served);
     return { ...call, cache, client };
   }
 
@@ -71,9 +73,10 @@ export class Versions {
 
   /**
    * Whether all stored objects match the current CRD, which may have changed since they were written. Later writes
-   * always match it.
+   * always match it. With a webhook, writes may have to convert the object for the managers of other versions.
    */
   async #isAsStored({ definition, stored }: CustomType): Promise<boolean> {
+    if (hasConversionWebhook(definition) && definition.spec.versions.length > 1) return false;
     if (definition.metadata.generation === 1) return true;
     const apiVersion = apiVersionOf(stored);
     const entries = (await this.deps.caches.of(stored.type)).list();

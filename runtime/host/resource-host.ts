@@ -6,6 +6,7 @@
  */
 import { type Ask, AnswerLostError, type Bus, NoResponderError, type Subscription } from '../../bus/bus.js';
 import { askSubject } from '../../bus/subjects.js';
+import type { TypeVersions } from '../../schemas/apply/other-versions.js';
 import { InternalError, ServiceUnavailableError, StatusError, TooManyRequestsError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { mailbox as limits } from '../../schemas/limits.js';
@@ -46,6 +47,8 @@ export interface ResourceContext {
   readonly current: ObjectVersion | undefined;
   /** If true, only the merged object is needed; it is validated later. */
   readonly isDraft?: boolean;
+  /** Converts a custom resource for the managers of its other versions. Absent in an actor, which calls no webhook. */
+  readonly versions?: TypeVersions | undefined;
   /**
    * Replaces `current` with `next`; `managedFields` is JSON text. Throws a StatusError such as ConflictError, or
    * UnknownOutcomeError, which becomes a 504.

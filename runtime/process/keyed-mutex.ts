@@ -14,4 +14,9 @@ export class KeyedMutex {
     });
     return mine;
   }
+
+  /** Waits for the key like a task. Resolves with the function that releases it, which is idempotent. */
+  acquire(key: string): Promise<() => void> {
+    return new Promise((acquired) => void this.run(key, () => new Promise<void>((release) => acquired(release))));
+  }
 }

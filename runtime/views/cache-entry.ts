@@ -16,6 +16,7 @@ import {
 } from '../../schemas/meta/object.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { Clock } from '../process/clock.js';
+import { freezeInTests } from './frozen-objects.js';
 import { type Parsed, ParsedRing } from './parsed-ring.js';
 import type { CacheEntry } from './resource-cache.js';
 import type { Slab, SlabArena } from './slab-arena.js';
@@ -90,9 +91,9 @@ export class SlabEntry implements CacheEntry {
   ) {
     this.key = facts.key;
     this.namespace = facts.namespace;
-    this.labels = facts.labels;
+    this.labels = freezeInTests(facts.labels);
     this.fields = facts.fields;
-    this.#object = object;
+    this.#object = freezeInTests(object);
   }
 
   /** Copies canonical bytes into the arena, inserting the resourceVersion. */
@@ -137,7 +138,7 @@ export class SlabEntry implements CacheEntry {
   }
 
   #parse(isCreated: boolean): KubeObject {
-    const object = parseCanonical(this.bytes);
+    const object = freezeInTests(parseCanonical(this.bytes));
     this.#object = object;
     if (!isCreated) this.parsed.trackUsed(this);
     return object;

@@ -11,6 +11,7 @@ import {
   ownershipInfoOf,
 } from '../../schemas/meta/object.js';
 import type { EntryFields } from './cache-entry.js';
+import { freezeInTests } from './frozen-objects.js';
 import type { CacheEntry } from './resource-cache.js';
 
 export class DetachedEntry implements CacheEntry {
@@ -35,7 +36,7 @@ export class DetachedEntry implements CacheEntry {
     this.uid = uid;
     this.labels = labels;
     this.fields = fields;
-    this.#object = object;
+    this.#object = freezeInTests(object);
   }
 
   get name(): string {
@@ -52,6 +53,6 @@ export class DetachedEntry implements CacheEntry {
   }
 
   get object(): KubeObject {
-    return (this.#object ??= parseCanonical(this.bytes));
+    return (this.#object ??= freezeInTests(parseCanonical(this.bytes)));
   }
 }

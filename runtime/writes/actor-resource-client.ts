@@ -20,6 +20,8 @@ import type { ResourceCache } from '../views/resource-cache.js';
 import {
   type Admission,
   hasOnlyMutatingPlugins,
+  isIgnoredByAll,
+  NO_PLUGINS,
   runMutatingStage,
   runValidatingStage,
   dropSkippablePlugins,
@@ -32,6 +34,7 @@ import { evictPod, evictionOf } from './eviction.js';
 import { withName } from './generated-name.js';
 import { andThen } from './object-lookup.js';
 import { ObjectAsks, type RevisionsSeen } from './object-asks.js';
+import { pendingUpdate } from './pending-update.js';
 import type { WriteOptions } from './admission-plugin.js';
 import {
   type AskOptions,
@@ -39,6 +42,7 @@ import {
   type Draft,
   type Originator,
   ResourceClient,
+  type ServedVersion,
   type UnstoredWrite,
 } from './resource-client.js';
 import { changeWithRetry } from './change-with-retry.js';
@@ -66,7 +70,7 @@ export class ActorResourceClient extends ResourceClient {
     return new ActorResourceClient(this.deps, originator, seen);
   }
 
-  by(decorate: (asks: Asks) => Asks, version?: ClientDependencies['version']): ActorResourceClient {
+  by(decorate: (asks: Asks) => Asks, version?: ServedVersion): ActorResourceClient {
     const { directory } = this.deps;
     return new ActorResourceClient(
       { ...this.deps, directory: decorate(directory), version },
@@ -155,7 +159,7 @@ export class ActorResourceClient extends ResourceClient {
     const key = keyOfObject(object);
     if (!createUid) return this.#change(definition, key, { method: 'replace', message }, options);
     const isSeen = this.#pluginsFor(definition, 'UPDATE', '') ?? this.#pluginsFor(definition, 'CREATE', '');
-    if (!isSeen && !creationError) {
+    if (!isSeen && !creationError && !this.#versionOf(type)) {
       const { guards } = this.deps;
       const namespaceUid = await guards.namespaceUid(definition, object, this.#mayProvide(message));
       return this.#asks.write(type, key, 'replace', { ...message, createUid, namespaceUid }, options);
@@ -195,10 +199,21 @@ export class ActorResourceClient extends ResourceClient {
     options: AskOptions,
   ): Promise<Written> {
     const { target } = change.message;
-    const matchingPlugins = this.#pluginsFor(definition, 'UPDATE', target);
-    if (!matchingPlugins) return this.#asks.write(definition.type, key, change.method, change.message, options);
-    const write = this.#attributesOf(definition, key, 'UPDATE', target, change.message);
-    return this.#pipeline(options).update(write, matchingPlugins, change);
+    const matching = this.#pluginsFor(definition, 'UPDATE', target);
+    const isIgnored = !matching || isIgnoredByAll(matching, pendingUpdate(definition, key, change.message));
+    const version = this.#versionOf(definition.type);
+    const admit = (plugins: MatchingPlugins, askOptions: AskOptions): Promise<Written> => {
+      const write = this.#attributesOf(definition, key, 'UPDATE', target, change.message);
+      return this.#pipeline(askOptions, version).update(write, plugins, change);
+    };
+    if (!isIgnored) return admit(matching, options);
+    // A converted write is always conditional, so it needs the pipeline's retries.
+    if (version) return admit(NO_PLUGINS, options);
+    const sent = this.#asks.write(definition.type, key, change.method, change.message, options);
+    if (!matching?.complete.length) return sent;
+    // The defaults that a stored Service lacks may need an allocation, whatever the patch is about.
+    const { budgetMs } = options;
+    return sent.then((written) => (written.result === 'unsettled' ? admit(matching, { budgetMs }) : written));
   }
 
   /**
@@ -223,8 +238,7 @@ export class ActorResourceClient extends ResourceClient {
   }
 
   async #exists(type: string, key: ObjectKey): Promise<boolean> {
-    const { version, caches } = this.deps;
-    const cache = version?.definition.type === type ? version.cache : await caches.forGet(type);
+    const cache = this.#versionOf(type)?.cache ?? (await this.deps.caches.forGet(type));
     if (!cache) return (await this.read(type, key)) !== undefined;
     if (!cache.get(key)) await cache.fresh();
     return cache.get(key) !== undefined;
@@ -378,10 +392,11 @@ export class ActorResourceClient extends ResourceClient {
   }
 
   /** Only the first ask gets the caller's ID. A retry is a different request and must not get the first one's reply. */
-  #pipeline({ askId, budgetMs }: AskOptions): WritePipeline {
+  #pipeline({ askId, budgetMs }: AskOptions, version?: ServedVersion): WritePipeline {
     let id = askId;
     return new WritePipeline({
       rules: this.deps.rules,
+      versions: version?.versions,
       clock: this.deps.clock,
       retries: this.deps.retries,
       cluster: () => this.as(CLUSTER),
@@ -396,13 +411,16 @@ export class ActorResourceClient extends ResourceClient {
   }
 
   #cacheOf(type: string): ResourceCache | undefined {
-    const { version, caches } = this.deps;
-    return version?.definition.type === type ? version.cache : caches.loaded(type);
+    return this.#versionOf(type)?.cache ?? this.deps.caches.loaded(type);
+  }
+
+  #versionOf(type: string): ServedVersion | undefined {
+    const { version } = this.deps;
+    return version?.definition.type === type ? version : undefined;
   }
 
   #kind(type: string): KindDefinition {
-    const { version, kindByType } = this.deps;
-    const definition = version?.definition.type === type ? version.definition : kindByType(type);
+    const definition = this.#versionOf(type)?.definition ?? this.deps.kindByType(type);
     if (!definition) throw new UnservedTypeError(type);
     return definition;
   }

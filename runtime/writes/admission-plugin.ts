@@ -21,7 +21,7 @@ export interface WriteKind {
 
 /** The options that the client sent with the write. */
 export type WriteOptions = Partial<
-  Pick<Patch, 'fieldManager' | 'fieldValidation' | 'force'> &
+  Pick<Patch, 'fieldManager' | 'fieldValidation' | 'force' | 'isTakeover'> &
     Pick<Delete, 'gracePeriodSeconds' | 'propagationPolicy' | 'preconditions'>
 >;
 
@@ -45,6 +45,14 @@ export interface AdmissionRequest extends WriteKind {
   readonly oldObject?: KubeObject | undefined;
 }
 
+/** What is known about an update without reading the object. */
+export interface PendingUpdate extends WriteKind {
+  readonly key: ObjectKey;
+  readonly namespace: string | undefined;
+  /** False if the update leaves the field at this path as it is, whatever the object's state. */
+  readonly mayChange: (...path: readonly string[]) => boolean;
+}
+
 export interface AdmissionPlugin {
   /** The name that Kubernetes uses. */
   readonly name: string;
@@ -54,6 +62,11 @@ export interface AdmissionPlugin {
   handles(write: WriteKind): boolean;
   /** Calls `listener` whenever the result of `handles` may have changed. */
   onChange?(listener: () => void): void;
+  /**
+   * Whether the plugin has nothing to do for this update, whatever the object's state. An update that all plugins
+   * ignore is not conditional on a resourceVersion, so other writes cannot make it start again.
+   */
+  ignoresUpdate?(update: PendingUpdate): boolean;
 
   /**
    * True for webhooks and policies. They see objects with managedFields, and a mutation by them causes a second round

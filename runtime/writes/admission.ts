@@ -4,11 +4,12 @@
  */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import type { AdmissionPlugin, AdmissionRequest, Operation } from './admission-plugin.js';
+import type { AdmissionPlugin, AdmissionRequest, Operation, PendingUpdate } from './admission-plugin.js';
 import type { Originator } from './resource-client.js';
 
 /** The plugins that match one kind of write, grouped by stage and in order. */
 export interface MatchingPlugins {
+  readonly all: readonly AdmissionPlugin[];
   readonly change: readonly AdmissionPlugin[];
   readonly complete: readonly AdmissionPlugin[];
   readonly check: readonly AdmissionPlugin[];
@@ -60,16 +61,24 @@ export class Admission {
       (plugin) =>
         (!plugin.isFor || this.included.includes(plugin)) && plugin.handles({ definition, operation, subresource }),
     );
-    if (looking.length === 0) return undefined;
-    return {
-      change: looking.filter((plugin) => plugin.change !== undefined),
-      complete: looking.filter((plugin) => plugin.complete !== undefined),
-      check: looking.filter((plugin) => plugin.check !== undefined),
-      reserve: looking.filter((plugin) => plugin.reserve !== undefined),
-      hasExternal: looking.some(({ isExternal }) => isExternal),
-    };
+    return looking.length > 0 ? groupByStage(looking) : undefined;
   }
 }
+
+const groupByStage = (all: readonly AdmissionPlugin[]): MatchingPlugins => ({
+  all,
+  change: all.filter((plugin) => plugin.change !== undefined),
+  complete: all.filter((plugin) => plugin.complete !== undefined),
+  check: all.filter((plugin) => plugin.check !== undefined),
+  reserve: all.filter((plugin) => plugin.reserve !== undefined),
+  hasExternal: all.some(({ isExternal }) => isExternal),
+});
+
+export const NO_PLUGINS: MatchingPlugins = groupByStage([]);
+
+/** Either all plugins see an update or none, because a mutation by one may concern the others. */
+export const isIgnoredByAll = ({ all }: MatchingPlugins, update: PendingUpdate): boolean =>
+  all.every((plugin) => plugin.ignoresUpdate?.(update));
 
 /** Whether there are only mutating plugins, in which case the write needs no pipeline. */
 export const hasOnlyMutatingPlugins = ({ complete, check, reserve }: MatchingPlugins): boolean =>

@@ -3,11 +3,11 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Clock } from '../process/clock.js';
 import type { KeyedMutex } from '../process/keyed-mutex.js';
 import type { Random } from '../process/random.js';
-import type { ResourceCache, ResourceCaches } from '../views/resource-cache.js';
+import type { ResourceCaches } from '../views/resource-cache.js';
 import type { Admission } from './admission.js';
 import type { CreationGuards } from './creation-guards.js';
 import type { Rules } from './preview-change.js';
-import type { Asks } from './resource-client.js';
+import type { Asks, ServedVersion } from './resource-client.js';
 
 export interface ClientDependencies {
   readonly directory: Asks;
@@ -24,5 +24,5 @@ export interface ClientDependencies {
   /** By object: orders the retries of writes that others overtook during admission. */
   readonly retries: KeyedMutex;
   /** Set if objects of one type are read and written in a version other than the storage version. */
-  readonly version?: { readonly definition: KindDefinition; readonly cache: ResourceCache } | undefined;
+  readonly version?: ServedVersion | undefined;
 }

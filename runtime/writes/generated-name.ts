@@ -15,7 +15,9 @@ export function withName(
   write: (named: KubeObject) => Promise<Written>,
 ): Promise<Written> {
   const { name, generateName } = object.metadata;
-  return name || !generateName ? write(object) : withGeneratedName(object, generateName, random, write);
+  if (name) return write(object);
+  if (generateName) return withGeneratedName(object, generateName, random, write);
+  return write({ ...object, metadata: { ...object.metadata, name: '' } }); // Validation reports the missing name.
 }
 
 async function withGeneratedName(

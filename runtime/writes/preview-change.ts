@@ -27,6 +27,7 @@ class PreviewContext implements ResourceContext {
     readonly definition: KindDefinition,
     readonly key: ObjectKey,
     readonly current: ObjectVersion | undefined,
+    readonly versions: ResourceContext['versions'],
     readonly isDraft: boolean,
   ) {}
 
@@ -50,10 +51,10 @@ class PreviewContext implements ResourceContext {
 export async function previewChange(
   rules: Rules,
   { method, message }: Change,
-  about: { readonly definition: KindDefinition; readonly key: ObjectKey; readonly current?: ObjectVersion | undefined },
+  about: Pick<ResourceContext, 'definition' | 'key' | 'current' | 'versions'>,
   isDraft = false,
 ): Promise<Outcome> {
-  const context = new PreviewContext(about.definition, about.key, about.current, isDraft);
+  const context = new PreviewContext(about.definition, about.key, about.current, about.versions, isDraft);
   const { stored, warnings } = (await rules.handle(
     method,
     { ...message, dryRun: false, isBrief: false },

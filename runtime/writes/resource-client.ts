@@ -3,6 +3,7 @@
  * passes the matching admission plugins (write-pipeline.ts) and is then sent to the object's actor. The ask is retried
  * with the same ID within its time budget. All methods throw StatusError.
  */
+import type { TypeVersions } from '../../schemas/apply/other-versions.js';
 import type { StatusError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
@@ -61,6 +62,13 @@ export interface Asks {
   ask(parameters: AskParameters): Promise<unknown>;
 }
 
+/** A version in which the objects of a type are converted for reads and writes. */
+export interface ServedVersion {
+  readonly definition: KindDefinition;
+  readonly cache: ResourceCache;
+  readonly versions?: TypeVersions | undefined;
+}
+
 export abstract class ResourceClient {
   /** Returns a client for another originator. */
   abstract as(originator: Originator): ResourceClient;
@@ -69,10 +77,7 @@ export abstract class ResourceClient {
    * Returns a client whose transport is wrapped by `decorate`. With `version`, it reads and writes objects of that type
    * in that version instead of the storage version.
    */
-  abstract by(
-    decorate: (asks: Asks) => Asks,
-    version?: { readonly definition: KindDefinition; readonly cache: ResourceCache },
-  ): ResourceClient;
+  abstract by(decorate: (asks: Asks) => Asks, version?: ServedVersion): ResourceClient;
 
   /** Resolves `generateName`, with up to 8 attempts. */
   abstract create(type: string, draft: Draft, options?: AskOptions & Omit<Create, 'object'>): Promise<Written>;

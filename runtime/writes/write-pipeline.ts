@@ -19,7 +19,7 @@ import type { Create, Delete, Evict, Allocation, Written } from '../../schemas/m
 import { readManagedFields } from '../../schemas/meta/canonical.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import { type KubeObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
-import type { ObjectVersion } from '../host/resource-host.js';
+import type { ObjectVersion, ResourceContext } from '../host/resource-host.js';
 import type { Clock } from '../process/clock.js';
 import type { KeyedMutex } from '../process/keyed-mutex.js';
 import { hasOnlyMutatingPlugins, runMutatingStage, runValidatingStage, type MatchingPlugins } from './admission.js';
@@ -35,6 +35,7 @@ export type Removal =
 
 export interface PipelineDependencies {
   readonly rules: Rules;
+  readonly versions: ResourceContext['versions'];
   readonly clock: Clock;
   readonly retries: KeyedMutex;
   /** A client with the control plane's identity, for the plugins' reservations. */
@@ -73,7 +74,7 @@ export class WritePipeline {
     matchingPlugins: MatchingPlugins,
     change: Exclude<Change, { method: 'create' }>,
   ): Promise<Written> {
-    return this.#seen(write, matchingPlugins, change, async (current) => {
+    return this.#seen(write, change, async (current) => {
       const next =
         matchingPlugins.change.length > 0 ? await this.#mutate(write, matchingPlugins, change, current) : change;
       return this.#finish(write, matchingPlugins, next, current);
@@ -81,7 +82,7 @@ export class WritePipeline {
   }
 
   remove(write: WriteAttributes, matchingPlugins: MatchingPlugins, removal: Removal): Promise<Written> {
-    return this.#seen(write, matchingPlugins, removal, (current) =>
+    return this.#seen(write, removal, (current) =>
       withHolds(async (holds) => {
         const request = { ...write, oldObject: objectForPlugins(write, matchingPlugins, current, current) };
         // There is nothing to mutate but, as in Kubernetes, mutating plugins may deny a deletion.
@@ -97,7 +98,6 @@ export class WritePipeline {
   /** Retries after a 4xx error if the object has changed, because the error may not apply to the new version. */
   async #seen(
     write: WriteAttributes,
-    { hasExternal }: MatchingPlugins,
     { message }: Exclude<Change, { method: 'create' }> | Removal,
     attempt: (current: ObjectVersion) => Promise<Written>,
   ): Promise<Written> {
@@ -123,22 +123,29 @@ export class WritePipeline {
           [current, isFinal] = [newest, false];
           return run();
         };
-        // External plugins may be slow, and a plugin's own write to this object would deadlock in the queue.
-        const takesTurns = isOvertaken && !hasExternal && write.originator.class === 'user';
+        const takesTurns = isOvertaken && write.originator.class === 'user';
         untilMs ??= this.deps.clock.monotonic() + limits.overtakenWaitMaxMs;
         result = takesTurns ? this.#inTurn(write, untilMs, retry) : retry();
       }
     }
   }
 
-  /** Serializes the retries of one object. Otherwise the attempts grow with the square of the number of writers. */
-  #inTurn({ definition, key }: WriteAttributes, untilMs: number, retry: () => Promise<Written>): Promise<Written> {
+  /**
+   * Serializes the retries of one object. Otherwise the attempts grow with the square of the number of writers. A turn
+   * is bounded, because its webhook may be waiting for a write to the same object that is further back in the queue.
+   */
+  async #inTurn({ definition, key }: WriteAttributes, untilMs: number, retry: () => Promise<Written>) {
     const { clock, retries } = this.deps;
     const address = `${definition.type}/${key}`;
-    return retries.run(address, () => {
-      if (clock.monotonic() <= untilMs) return retry();
+    const endTurn = await retries.acquire(address);
+    const timer = clock.after(limits.overtakenTurnMaxMs, endTurn);
+    try {
+      if (clock.monotonic() <= untilMs) return await retry();
       throw new TooManyRequestsError(`too many requests are queued for ${address}, please try again later`);
-    });
+    } finally {
+      timer.cancel();
+      endTurn();
+    }
   }
 
   /** The mutating stage of an update. Returns `change` itself, or a replace if a plugin mutated its result. */
@@ -148,7 +155,7 @@ export class WritePipeline {
     change: Change,
     current: ObjectVersion,
   ): Promise<Change> {
-    const draft = await previewChange(this.deps.rules, change, { ...write, current }, true);
+    const draft = await this.#preview(write, change, current, true);
     const object = objectForPlugins(write, matchingPlugins, draft, current);
     const admitted = await runMutatingStage(matchingPlugins, {
       ...write,
@@ -156,11 +163,12 @@ export class WritePipeline {
       oldObject: objectForPlugins(write, matchingPlugins, current, current),
     });
     if (!admitted || admitted === object || change.method === 'create') return change;
-    const { dryRun, target, preconditions, fieldManager } = change.message;
+    const { dryRun, target, preconditions, fieldManager, isTakeover } = change.message;
     // Fields that plugins add have no manager, unless the plugins also edit managedFields.
-    const isShown = draft.managers !== undefined && showsManagers(write, matchingPlugins);
-    const managers = isShown ? managersAfterAdmission(admitted, draft.managers) : draft.managers;
-    return { method: 'replace', message: { object: admitted, target, preconditions, dryRun, fieldManager, managers } };
+    const before = draft.managers ?? readManagedFields(current.bytes);
+    const managers = showsManagers(write, matchingPlugins) ? managersAfterAdmission(admitted, before) : before;
+    const message = { object: admitted, target, preconditions, dryRun, fieldManager, isTakeover, managers };
+    return { method: 'replace', message };
   }
 
   #finish(
@@ -175,7 +183,7 @@ export class WritePipeline {
     return withHolds(async (holds) => {
       const oldObject = current && objectForPlugins(write, matchingPlugins, current, current);
       const outcomeOf = async (next: Change): Promise<AdmissionRequest> => {
-        const outcome = await previewChange(this.deps.rules, withCopiedObject(next), { ...write, current });
+        const outcome = await this.#preview(write, withCopiedObject(next), current);
         return { ...write, object: objectForPlugins(write, matchingPlugins, outcome, current), oldObject };
       };
       let request = await outcomeOf(whole);
@@ -188,6 +196,11 @@ export class WritePipeline {
       }
       return holds.send(() => this.#send(write, next, current));
     });
+  }
+
+  #preview(write: WriteAttributes, change: Change, current?: ObjectVersion, isDraft = false): Promise<Outcome> {
+    const { rules, versions } = this.deps;
+    return previewChange(rules, change, { definition: write.definition, key: write.key, current, versions }, isDraft);
   }
 
   async #complete(

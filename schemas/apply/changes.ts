@@ -1,7 +1,7 @@
 /** Computes which fields differ between two states of an object, by Kubernetes' rules for field ownership. */
 import { deepEqual } from '../meta/deep-equal.js';
 import type { ValueSchema } from '../meta/value-schema.js';
-import { EMPTY, type FieldSet, fieldSet, LEAF } from './field-set.js';
+import { EMPTY, type FieldSet, fieldSet, LEAF, recursiveDifference } from './field-set.js';
 import { fieldElement } from './path-element.js';
 import { sharedSet } from './shared-sets.js';
 import { ATOMIC, type Fields, fieldIn, isFields, hasNoChildren, itemsOf, structureOf } from './values.js';
@@ -25,6 +25,13 @@ const REMOVED: Diff = { changed: undefined, removed: LEAF };
 export function changesBetween(before: object, after: object, schema: ValueSchema): Changes {
   const { changed = EMPTY, removed = EMPTY } = compare(before, after, schema) ?? {};
   return { changed, removed };
+}
+
+/** Leaves out the fields that the write cannot change (`resetFieldsOf`). */
+export function withoutReset(changes: Changes, reset: FieldSet | undefined): Changes {
+  if (!reset) return changes;
+  const { changed, removed } = changes;
+  return { changed: recursiveDifference(changed, reset), removed: recursiveDifference(removed, reset) };
 }
 
 /** `undefined` means that the value is absent. At most one of the two is absent. */

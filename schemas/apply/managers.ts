@@ -1,10 +1,10 @@
 /** Computes an object's `metadata.managedFields` after a write, as the JSON in its canonical bytes ('' for none). */
 import { updateOwnership, type Writer } from './update-ownership.js';
-import { withoutReset } from './apply-object.js';
-import { changesBetween } from './changes.js';
+import { type Changes, changesBetween, withoutReset } from './changes.js';
 import { EMPTY } from './field-set.js';
 import { NO_FIELDS, setOfText } from './field-set-text.js';
 import { createdFieldsText } from './created-fields.js';
+import { withoutGeneratedFields } from './generated-fields.js';
 import { resetFieldsOf, valuesOf } from './kind-fields.js';
 import {
   type ManagedEntry,
@@ -50,6 +50,7 @@ function listAfter(
   definition: KindDefinition,
   writer: Writer,
   time: string,
+  elsewhere?: ReadonlyMap<string, Changes>,
 ): string {
   if (Array.isArray(sent) && isReset(sent)) return '';
   const sentEntries =
@@ -65,9 +66,11 @@ function listAfter(
     withoutReset(changes, resetFieldsOf(definition, writer.subresource)),
     writer,
     time,
+    elsewhere,
   );
   if (after === entries && !sentEntries?.length) return before;
-  return serializeManagedFields(isScale ? fromWriterReplicasPath(withoutTimeOf(after, writer), definition) : after);
+  if (isScale) return serializeManagedFields(fromWriterReplicasPath(withoutTimeOf(after, writer), definition));
+  return serializeManagedFields(withoutGeneratedFields(after, previous, definition.type));
 }
 
 /** Kubernetes records no time for managers that wrote through `scale`. */

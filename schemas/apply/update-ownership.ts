@@ -42,20 +42,22 @@ export const UNOWNED: FieldSet = {
 
 /**
  * Gives the changed fields to the writer and takes removed fields from all managers. Returns the same `entries` array
- * if ownership is unchanged.
+ * if ownership is unchanged. `elsewhere` has the changes in API versions whose fields differ from the writer's.
  */
 export function updateOwnership(
   entries: readonly ManagedEntry[],
-  { changed, removed }: Changes,
+  changes: Changes,
   { manager, apiVersion, subresource }: Writer,
   time: string,
+  elsewhere?: ReadonlyMap<string, Changes>,
 ): readonly ManagedEntry[] {
-  const own = difference(changed, UNOWNED);
+  const own = difference(changes.changed, UNOWNED);
   const entry: ManagedEntry = { manager, operation: 'Update', apiVersion, time, subresource, fields: own };
   const after: ManagedEntry[] = [];
   let isSame = isEmpty(own);
   let isNew = !isSame;
   for (const before of entries) {
+    const { changed, removed } = elsewhere?.get(before.apiVersion) ?? changes;
     const isWriter = isNew && isSameManager(before, entry);
     const kept = difference(isWriter ? before.fields : difference(before.fields, changed), removed);
     if (isWriter) {

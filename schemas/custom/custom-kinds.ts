@@ -28,9 +28,15 @@ export function customKinds(definition: CustomResourceDefinition): readonly Kind
   const { spec, status } = definition;
   const names = status?.acceptedNames?.kind ? status.acceptedNames : spec.names;
   const stored = spec.versions.find(({ storage }) => storage);
-  return spec.versions
-    .filter((version) => version.served || version === stored)
-    .map((version) => kindOfVersion(definition, names, version, stored ?? version));
+  const build = (version: DefinitionVersion): KindDefinition =>
+    kindOfVersion(definition, names, version, stored ?? version, kindIn);
+  const all = spec.versions.map(build);
+  function kindIn(apiVersion: string): KindDefinition {
+    const name = apiVersion.slice(apiVersion.indexOf('/') + 1);
+    const removed = { name, served: false, storage: false, subresources: stored?.subresources };
+    return all.find(({ version }) => version === name) ?? build(removed);
+  }
+  return all.filter((_, at) => spec.versions[at]!.served || spec.versions[at] === stored);
 }
 
 function kindOfVersion(
@@ -38,6 +44,7 @@ function kindOfVersion(
   names: DefinitionNames,
   version: DefinitionVersion,
   stored: DefinitionVersion,
+  kindIn: CustomStructure['kindIn'],
 ): KindDefinition {
   const { group, scope, versions } = definition.spec;
   const { name, subresources = {}, selectableFields } = version;
@@ -80,7 +87,7 @@ function kindOfVersion(
     namespaced,
     subresources: subresourcesOf(subresources, kind, elsewhere, podTemplatePathOf(definition)),
     schema: `${group.split('.').reverse().join('.')}.${name}.${kind}`,
-    custom: structureOf(rules, () => documentedSchema(schema, selectableFields)),
+    custom: structureOf(rules, kindIn, () => documentedSchema(schema, selectableFields)),
     ...(version.deprecated
       ? { deprecation: version.deprecationWarning ?? `${group}/${name} ${kind} is deprecated` }
       : {}),
@@ -101,8 +108,13 @@ function kindOfVersion(
   });
 }
 
-function structureOf(rules: CustomTypeRules, document: () => CustomStructure['openApi']): CustomStructure {
+function structureOf(
+  rules: CustomTypeRules,
+  kindIn: CustomStructure['kindIn'],
+  document: () => CustomStructure['openApi'],
+): CustomStructure {
   return {
+    kindIn,
     prune: (object) => rules.prune(object),
     get values() {
       return resourceValues(rules.root);

@@ -1,6 +1,7 @@
 /**
  * A structural schema compiled for traversing objects: without documentation fields, and with everything precomputed.
  */
+import { deepFreeze } from '../meta/deep-freeze.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import type { Junctions } from './check-junctions.js';
 import { withDefaults } from './defaults.js';
@@ -128,8 +129,3 @@ function junctionsOf({ anyOf = [], oneOf = [], allOf = [], not }: JsonSchema): J
 }
 
 /** Deep-freezes a default, because all objects share it. */
-function deepFreeze<T>(value: T): T {
-  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
-  for (const inner of Object.values(value)) deepFreeze(inner);
-  return Object.freeze(value);
-}

@@ -77,6 +77,8 @@ export interface CustomStructure {
    */
   prune(object: KubeObject): { object: KubeObject; unknown: readonly string[]; error?: string };
   readonly values: ValueSchema;
+  /** The kind in any version of the CRD, served or not. A version that the CRD no longer has preserves all fields. */
+  kindIn(apiVersion: string): KindDefinition;
   /** The version's schema for OpenAPI documents: as in the definition, with apiVersion, kind and metadata. */
   readonly openApi: Readonly<Record<string, unknown>>;
 }

@@ -177,6 +177,13 @@ export function readMetadata(bytes: Uint8Array): ObjectMeta {
   return JSON.parse(`{${before}${text}`) as ObjectMeta;
 }
 
+/** Returns the apiVersion that an object is stored in, without parsing it. */
+export function readApiVersion(bytes: Uint8Array): string {
+  const buffer = bufferOf(bytes);
+  const start = endOfString(buffer, KIND_START.length) + API_VERSION_START.length;
+  return buffer.toString('utf8', start, endOfString(buffer, start));
+}
+
 /** The metadata fields that differ between the objects of one workload, in encoding order. */
 const PER_OBJECT_FIELDS = ['"name":"', ',"namespace":"', ',"uid":"', ',"creationTimestamp":"'].map((text) =>
   Buffer.from(text),

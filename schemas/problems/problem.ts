@@ -58,6 +58,7 @@ export const problemReasons = {
   IssuerNotReady: ['IssuerNotReady', 'warning'],
   CertificateExpiring: ['CertificateExpiring', 'warning'],
   APIServiceDown: ['KubeAggregatedAPIDown', 'warning'],
+  ObjectsNotMigrated: ['ObjectsNotMigrated', 'warning'],
   DeletionStuck: ['KubeDeletionStuck', 'warning'],
   OperatorFailing: ['OperatorFailing', 'warning'],
   HelmChartFailed: ['HelmChartFailed', 'warning'],

@@ -54,6 +54,7 @@ export async function createAuthorization(mode: AuthorizationMode | undefined): 
     plugins: [new EscalationCheck(roles), new SignerCheck(roles), new SwitchGuard(roles)].map((plugin) => ({
       name: plugin.name,
       handles: (write) => plugin.handles(write),
+      ignoresUpdate: (update) => plugin instanceof SwitchGuard && plugin.ignoresUpdate(update),
       check: (request) => (isEnforced() ? plugin.check(request) : undefined),
     })),
     healthCheck: {

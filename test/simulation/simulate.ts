@@ -1,4 +1,5 @@
 /** `npm run simulate` runs whole clusters in virtual time, with faults chosen by a seed. */
+import '../harness/freeze-caches.js';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { allMutations, type JudgedMutation } from './all-mutations.js';

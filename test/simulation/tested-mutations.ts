@@ -269,7 +269,7 @@ export const testedMutations: readonly TestedMutation[] = [
     name: 'overtaken writes all retry at once',
     module: 'runtime/writes/write-pipeline.js',
     test: 'unit/runtime/writes/actor-resource-client',
-    find: 'isOvertaken && !hasExternal',
+    find: "isOvertaken && write.originator.class === 'user'",
     replace: 'false',
   },
   {

@@ -11,6 +11,7 @@ export const denyServiceExternalIps: AdmissionPlugin = {
   name: 'DenyServiceExternalIPs',
   handles: ({ definition, operation, subresource }) =>
     definition.type === 'services' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
+  ignoresUpdate: ({ mayChange }) => !mayChange('spec'),
   canSkip: ({ object }) => addressesOf(object).length === 0,
   check({ object, oldObject }) {
     const before = addressesOf(oldObject);

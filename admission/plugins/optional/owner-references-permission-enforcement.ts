@@ -81,6 +81,7 @@ export function ownerReferencesPermissionEnforcement(
     name: 'OwnerReferencesPermissionEnforcement',
     handles: ({ definition, operation, subresource }) =>
       (operation === 'CREATE' || operation === 'UPDATE') && !(definition.type === 'pods' && subresource === 'status'),
+    ignoresUpdate: ({ mayChange }) => !mayChange('metadata', 'ownerReferences'),
     canSkip: ({ object }) => ownersOf(object).length === 0,
     check: (request) => (deepEqual(ownersOf(request.object), ownersOf(request.oldObject)) ? undefined : check(request)),
   };

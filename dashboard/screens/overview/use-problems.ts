@@ -58,6 +58,7 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   LogSinkFailing: 'Log sink failing',
   LogSinkLagging: 'Log sink lagging',
   AlertReceiverFailing: 'Alert receiver failing',
+  ObjectsNotMigrated: 'Objects not migrated',
   OperatorFailing: 'Operator failing',
   HelmChartFailed: 'Helm release failing',
   ControllersOff: 'Controllers off',

@@ -68,6 +68,9 @@ export const federatedNamespaces = (authorizer: AdmissionAuthorizer): AdmissionP
   name: 'FederatedNamespaces',
   // The status and finalize subresources can change metadata too.
   handles: ({ definition, operation }) => definition.type === 'namespaces' && ['CREATE', 'UPDATE'].includes(operation),
+  ignoresUpdate: ({ mayChange }) =>
+    !mayChange('metadata', 'labels', FEDERATED_LABEL) &&
+    !mayChange('metadata', 'annotations', PERMITTED_CLUSTERS_ANNOTATION),
   canSkip: isUnchanged,
   async check(request) {
     if (isUnchanged(request)) return;

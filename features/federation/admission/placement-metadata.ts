@@ -112,6 +112,7 @@ export const placementMetadata = (lookup: ObjectLookup): AdmissionPlugin => ({
   isFor: (originator) => originator.class === 'user',
   handles: ({ definition, operation, subresource }) =>
     ['CREATE', 'UPDATE'].includes(operation) && subresource === '' && isPlaceable(definition),
+  ignoresUpdate: ({ mayChange }) => !FIELDS.some((field) => NAMES.some((name) => mayChange('metadata', field, name))),
   canSkip: (request) => changesOf(request).length === 0,
   async check(request) {
     const changes = changesOf(request);

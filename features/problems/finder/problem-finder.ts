@@ -18,6 +18,7 @@ import { type Rule, rules } from './rules.js';
 import { findFullVolume } from './storage-findings.js';
 import { type ContainmentSources, findControllersOff, findSetAside } from './containment-reports.js';
 import { UnknownVolumes } from './unknown-volumes.js';
+import { UnmigratedObjects } from './unmigrated-objects.js';
 import { VolumeReports } from './volume-reports.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
@@ -48,9 +49,11 @@ export class ProblemFinder {
   readonly #usages: ClaimUsages | undefined;
   readonly #unknownVolumes: UnknownVolumes | undefined;
   readonly #volumeReports: VolumeReports | undefined;
+  readonly #unmigrated: UnmigratedObjects;
   #parsed = 0;
 
   constructor(private readonly deps: ProblemFinderDependencies) {
+    this.#unmigrated = new UnmigratedObjects(deps.caches);
     this.#usages = deps.bus && new ClaimUsages(deps.bus, deps.clock);
     this.#unknownVolumes = deps.bus && new UnknownVolumes(deps.bus, deps.clock);
     this.#volumeReports = deps.bus && new VolumeReports(deps.bus, deps.clock);
@@ -86,6 +89,8 @@ export class ProblemFinder {
     if (survey) reports.push(...survey.findOversized(mounting, nowMs), ...(await survey.findLost(nowMs)));
     for (const [entry, finding] of [...(await findFailingOperators(scope, kinds)), ...(await findUncoveredData(scope))])
       reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
+    for (const [crd, finding] of await this.#unmigrated.find(scope))
+      reports.push(...(await reportsOf(scope, crd, [finding], nowMs)));
     const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));
     for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
       reports.push(...(await reportsOf(scope, node, [finding], clock.now())));

@@ -2,7 +2,7 @@
  * Allows only users with cluster-admin privileges to turn off access enforcement. The switch is stored on a namespace,
  * so permission to update namespaces would otherwise be enough.
  */
-import type { AdmissionPlugin, AdmissionRequest } from '../../../runtime/writes/admission-plugin.js';
+import type { AdmissionPlugin, AdmissionRequest, PendingUpdate } from '../../../runtime/writes/admission-plugin.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js';
 import { isSuperuser, type RbacAuthorizer } from './rbac-authorizer.js';
@@ -16,6 +16,10 @@ export class SwitchGuard implements AdmissionPlugin {
   /** Includes subresources, because they can change annotations too. */
   handles({ definition, operation }: Parameters<AdmissionPlugin['handles']>[0]): boolean {
     return definition.type === 'namespaces' && operation === 'UPDATE';
+  }
+
+  ignoresUpdate({ key }: PendingUpdate): boolean {
+    return key !== ENFORCED.namespace;
   }
 
   check({ key, object, oldObject, originator }: AdmissionRequest): void {

@@ -45,12 +45,14 @@ function applyDefaults(object: InputObject<IDaemonSet>): void {
   spec.revisionHistoryLimit ??= 10;
   spec.template ??= {};
   defaultPodTemplate(spec.template);
+  // Kubernetes adds the annotation while it decodes a request, so the writer owns it.
+  if (object.metadata.annotations?.[TEMPLATE_GENERATION] === undefined) setTemplateGeneration(object, 0);
 }
 
 const templateGenerationOf = ({ metadata }: DaemonSetInput): number =>
   Number(parseInteger(metadata.annotations?.[TEMPLATE_GENERATION] ?? '') ?? 0);
 
-function setTemplateGeneration({ metadata }: DaemonSetInput, generation: number): void {
+function setTemplateGeneration({ metadata }: Pick<DaemonSetInput, 'metadata'>, generation: number): void {
   metadata.annotations = { ...metadata.annotations, [TEMPLATE_GENERATION]: String(generation) };
 }
 
@@ -121,7 +123,6 @@ export const daemonSet = defineKind<DaemonSetInput>({
   },
   prepareForUpdate(next, previous) {
     STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
-    applyDefaults(next); // A template that only lacks its defaults has not changed.
     const isSame = deepEqual(next.spec.template, previous.spec.template);
     setTemplateGeneration(next, templateGenerationOf(previous) + (isSame ? 0 : 1));
   },

@@ -145,5 +145,14 @@ export const horizontalPodAutoscalerV1: KindDefinition = {
   version: 'v1',
   schema: 'io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler',
   conversion: { toStored, fromStored },
+  // The other defaults are fields of v2, which the stored form gets.
+  applyDefaults(object: AutoscalerV1) {
+    (object.spec ??= {}).minReplicas ??= 1;
+  },
+  validate(object) {
+    const stored = toStored(object);
+    horizontalPodAutoscaler.applyDefaults(stored);
+    return horizontalPodAutoscaler.validate(stored);
+  },
   cells: (object, nowMs) => horizontalPodAutoscaler.cells(toStored(object), nowMs),
 };

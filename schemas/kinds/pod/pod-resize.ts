@@ -3,6 +3,7 @@
  * KEP-5419).
  */
 import type { IContainer, IPodSpec, IResourceRequirements } from '../../api/core-v1.js';
+import { cloneJson } from '../../meta/clone.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid } from '../../meta/field-errors.js';
 import type { Input, PodInput } from '../input.js';
@@ -139,6 +140,7 @@ export const resizeRules: TargetRules<PodInput> = {
       ...(resources ? { resources } : {}),
     };
     if (resources) {
+      next.spec = cloneJson(next.spec); // It shares parts with the stored pod.
       defaultPod(next);
       next.spec.resources = completePodLevelResources(next.spec);
     }

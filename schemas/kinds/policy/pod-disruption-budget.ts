@@ -61,6 +61,7 @@ export const podDisruptionBudget = defineKind<PodDisruptionBudget>({
   subresources: [{ name: 'status', kind: 'PodDisruptionBudget', verbs: STATUS_VERBS }],
   schema: 'io.k8s.api.policy.v1.PodDisruptionBudget',
   hasGeneration: true,
+  requiresResourceVersionOnUpdate: true,
   prepareForCreate(object) {
     object.status = { currentHealthy: 0, desiredHealthy: 0, disruptionsAllowed: 0, expectedPods: 0 };
   },

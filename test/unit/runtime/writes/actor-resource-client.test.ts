@@ -1,4 +1,5 @@
 import test from 'ava';
+import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { Admission } from '../../../../runtime/writes/admission.js';
 import { ActorResourceClient } from '../../../../runtime/writes/actor-resource-client.js';
 import type { ClientDependencies } from '../../../../runtime/writes/client-dependencies.js';
@@ -36,7 +37,8 @@ test('generateName is tried eight times, then fails with a retryable AlreadyExis
 });
 
 test('concurrent patches of one object take at most two attempts each', async (t) => {
-  const { container } = await startStage();
+  const plugin: AdmissionPlugin = { name: 'Any', handles: ({ operation }) => operation === 'UPDATE', check() {} };
+  const { container } = await startStage({ plugins: [plugin] });
   let attempts = 0;
   const client = container
     .resolve(ActorResourceClient)
