@@ -64,6 +64,16 @@ export const apiChecks: readonly Check[] = [
     minutes: 25,
   },
   {
+    name: 'migrator',
+    about:
+      "Knative's storage version migrator moves 520 custom resources through a conversion webhook, and none loses a field when the old version is removed. In one process, and over NATS and Redis",
+    run: ['test/conformance/migrator/main.ts'],
+    needs: ['Go'],
+    programs: ['kubectl'],
+    covers: ['actors/resources', 'gateway/versions', 'runtime/writes', 'schemas/custom'],
+    minutes: 5,
+  },
+  {
     name: 'operators',
     about: 'Applies, explains, lists and deletes the CRDs and manifests in DIR',
     run: ['test/conformance/operators/main.ts'],

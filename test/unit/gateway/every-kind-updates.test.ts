@@ -1,4 +1,6 @@
 import test, { type ExecutionContext } from 'ava';
+import { newObject } from '../../../actors/resources/creation.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
 import { textOfSet } from '../../../schemas/apply/field-set-text.js';
 import { createdFields } from '../../../schemas/apply/kind-fields.js';
 import { kindByType, kinds } from '../../../schemas/kind-registry.js';
@@ -30,6 +32,13 @@ const withoutBookkeeping = ({ metadata: { managedFields: _, resourceVersion: __,
 const ownedBy = ({ metadata }: any, manager: string): string =>
   JSON.stringify(metadata.managedFields.find((entry: any) => entry.manager === manager)?.fieldsV1 ?? {});
 
+/** The ownership that release 0.2.0 recorded. It left out only what admission plugins added. */
+function fieldsAfterPreparation(manifest: object, { metadata: { name, namespace, uid } }: any, kind: KindDefinition) {
+  const draft = { ...structuredClone(manifest), metadata: { name, namespace, uid } } as KubeObject;
+  const { object } = newObject(draft, kind, { nowMs: 0, uuid: () => uid });
+  return JSON.parse(textOfSet(createdFields(object, kind)));
+}
+
 for (const isEarlier of [false, true]) {
   const origin = isEarlier ? 'whose creator owns its generated fields' : 'that was created without it';
   test(`an object of each kind ${origin} moves to server-side apply unchanged`, async (t) => {
@@ -37,9 +46,7 @@ for (const isEarlier of [false, true]) {
     for (const kind of STORED) {
       const { manifest, created, path } = await create(api, kind);
       const [entry] = created.metadata.managedFields ?? [];
-      const fieldsV1 = isEarlier
-        ? JSON.parse(textOfSet(createdFields(withoutBookkeeping(created), kind)))
-        : entry?.fieldsV1;
+      const fieldsV1 = isEarlier ? fieldsAfterPreparation(manifest, created, kind) : entry?.fieldsV1;
       // kubectl and Helm hand the fields of their client-side manager to their applier.
       const managedFields = [{ ...entry, manager: 'helm', operation: 'Apply', fieldsV1 }];
       if (entry) await api.ok('PATCH', path, { metadata: { managedFields } }, MERGE);
@@ -48,6 +55,7 @@ for (const isEarlier of [false, true]) {
         t.is(status, 200, `${kind.type}: ${body.message}`);
         if (status === 200) t.deepEqual(withoutBookkeeping(body), withoutBookkeeping(created), kind.type);
       }
+      await api.ok('DELETE', path);
     }
   });
 }
@@ -82,7 +90,7 @@ for (const [type, generated] of [
     t.regex(JSON.stringify(fieldsV1), generated);
     const client = api.stage.controlPlane.clientFor('test');
     const managers = JSON.stringify([{ ...created.metadata.managedFields[0], fieldsV1 }]);
-    await client.replace(type, withoutBookkeeping(created), { managers, isJudged: false });
+    await client.replace(type, withoutBookkeeping(created), { managers });
     t.regex(ownedBy(await api.ok('GET', path), 'client-side'), generated);
     const patched = await api.ok('PATCH', path, { metadata: { annotations: { a: 'b' } } }, MERGE);
     t.is(ownedBy(patched, 'client-side'), ownedBy(created, 'client-side'));
