@@ -22,6 +22,7 @@ export function newObject(
 ): Change {
   const object = draft;
   object.metadata = newMetadata(draft.metadata, definition, rules);
+  const warnings = definition.draftWarningsOf?.(object) ?? [];
   const needsRequested = definition.prepareForCreate !== undefined && (managers ?? ownFields) === undefined;
   const requested = needsRequested ? defaultedCopy(object, definition) : object;
   definition.prepareForCreate?.(object, rules);
@@ -34,7 +35,7 @@ export function newObject(
   errors.push(...own.errors);
   if (errors.length > 0)
     throw new InvalidError({ group: definition.group, kind: definition.kind, name: object.metadata.name }, errors);
-  return { object, requested, warnings: [...(definition.warningsOf?.(object) ?? []), ...own.warnings] };
+  return { object, requested, warnings: [...warnings, ...(definition.warningsOf?.(object) ?? []), ...own.warnings] };
 }
 
 /**

@@ -4,6 +4,7 @@ import type { Patch, Replace, WriteTarget } from '../../schemas/messages/resourc
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { defaultedCopy, ownCopy, shareParts } from './own-copy.js';
+import { inFormOf } from '../../schemas/openapi/zero-values.js';
 
 export interface PreparedUpdate {
   /** The object to store. Its top level and metadata may be modified. */
@@ -15,11 +16,13 @@ export interface PreparedUpdate {
 export function prepareUpdate(
   sent: KubeObject,
   previous: KubeObject,
-  { target, isTakeover }: Replace | Patch,
+  message: Replace | Patch,
   definition: KindDefinition,
   context: RuleContext,
 ): PreparedUpdate {
-  const draft: KubeObject = { ...sent, metadata: carriedOver(sent.metadata, previous.metadata) };
+  const { target, isTakeover } = message;
+  const object = inStoredForm(sent, previous, message, definition);
+  const draft: KubeObject = { ...object, metadata: carriedOver(sent.metadata, previous.metadata) };
   if (target === 'status' && !isTakeover) return prepareStatusUpdate(draft, previous, definition, context);
   const requested = shareParts(defaultedCopy(draft, definition), previous);
   const prepared = ownCopy(requested, definition);
@@ -31,6 +34,15 @@ export function prepareUpdate(
     : shareParts(defaultedCopy(prepared, definition), previous);
   // The other subresources discard most of the request, and their writers must not own that.
   return { next, requested: target === '' ? requested : next };
+}
+
+/** Keeps zero values, which clients read and send back, from counting as changes. */
+function inStoredForm(sent: KubeObject, previous: KubeObject, message: Replace | Patch, { schema }: KindDefinition) {
+  if (message.target !== 'status') return inFormOf(sent, previous, schema);
+  if ('isStatusAlone' in message && message.isStatusAlone) return sent;
+  // A status that does change is stored as sent, because its controller may compare it with what it wrote.
+  const isSame = deepEqual(inFormOf(sent, previous, schema)['status'], previous['status']);
+  return isSame ? { ...sent, status: previous['status'] } : sent;
 }
 
 /** The most frequent update. Its preparation replaces only top-level fields, so one copy is enough. */

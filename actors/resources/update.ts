@@ -21,6 +21,7 @@ import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
 import { defaultedCopy, shareParts } from './own-copy.js';
 import { prepareUpdate } from './prepared-update.js';
+import { withZeroValues } from '../../schemas/openapi/zero-values.js';
 
 export interface Change {
   readonly object: KubeObject;
@@ -83,9 +84,11 @@ export function patchedObject(
     : isAboutManagers
       ? withManagers(previous, managers)
       : previous;
-  const merged = applyPatch({ schema }, message.patchType, base, message.patch);
+  // Only a JSON patch depends on which parents exist.
+  const shown = message.patchType === 'json' ? withZeroValues(base, schema) : base;
+  const merged = applyPatch({ schema }, message.patchType, shown, message.patch);
   // A patch that changes nothing still stores the defaults that the object lacks.
-  if (merged === base) return finished(previous, previous, message, definition, rules);
+  if (merged === shown) return finished(previous, previous, message, definition, rules);
   const change = changeTo(merged, base, message, previous, definition, about, rules);
   return isAboutManagers ? { ...change, sentManagers: merged.metadata?.['managedFields'] } : change;
 }

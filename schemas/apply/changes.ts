@@ -40,9 +40,11 @@ function compare(before: unknown, after: unknown, schema: ValueSchema): Diff | u
   const known = before === undefined ? fieldsOfNew(after, schema) : undefined;
   if (known) return known;
   const structure = structureOf(after ?? before, schema);
+  const isAddedOrRemoved = (before === undefined || after === undefined) && Boolean(schema.alwaysPresent?.length);
   if (schema.ownership === 'deduced' && isFields(before) !== isFields(after) && before != null && after != null)
     return otherStructure(before, after, schema);
-  if (structure === 'whole' || (hasNoChildren(before) && hasNoChildren(after))) return compareWhole(before, after);
+  const isLeaf = hasNoChildren(before) && hasNoChildren(after) && !isAddedOrRemoved;
+  if (structure === 'whole' || isLeaf) return compareWhole(before, after);
   const parts = structure === 'items' ? compareItems(before, after, schema) : compareFields(before, after, schema);
   return parts.finish(before === undefined, after === undefined);
 }
@@ -54,11 +56,15 @@ function compare(before: unknown, after: unknown, schema: ValueSchema): Diff | u
 function fieldsOfNew(value: unknown, schema: ValueSchema): Diff | undefined {
   const names = isFields(value) && structureOf(value, schema) === 'fields' ? scalarNames(value) : undefined;
   if (!names) return undefined;
+  for (const name of schema.alwaysPresent ?? []) {
+    if (isFields(schema.fieldOf(name)!.unset)) return undefined;
+    if (!names.includes(name)) names.push(name);
+  }
   return { changed: sharedSet(schema, names), removed: undefined };
 }
 
 /** Returns undefined if the object is empty or has a non-scalar value. */
-function scalarNames(object: Fields): readonly string[] | undefined {
+function scalarNames(object: Fields): string[] | undefined {
   const names: string[] = [];
   for (const name in object) {
     const value = object[name];
@@ -110,26 +116,23 @@ function compareFields(before: unknown, after: unknown, schema: ValueSchema): Ch
       parts.add(fieldElement(name), compareField(name, before, after, schema));
     }
   }
+  if (isFields(before) && isFields(after)) return parts;
+  for (const name of schema.alwaysPresent ?? [])
+    if (fieldIn(before ?? after, name) === undefined)
+      parts.add(fieldElement(name), compareField(name, before, after, schema));
   return parts;
 }
 
 function compareField(name: string, before: unknown, after: unknown, schema: ValueSchema): Diff | undefined {
-  const previous = fieldIn(before, name);
-  const current = fieldIn(after, name);
-  if (previous === current) return undefined;
+  if (before && after && fieldIn(before, name) === fieldIn(after, name)) return undefined;
   const field = schema.fieldOf(name) ?? ATOMIC;
-  if (!field.isAlwaysPresent) return compare(previous, current, field);
-  return compare(previous ?? zeroValue(before, current), current ?? zeroValue(after, previous), field);
+  return compare(fieldOrUnset(before, name, field), fieldOrUnset(after, name, field), field);
 }
 
-/** The Go zero value of a field that is always serialized. */
-function zeroValue(object: unknown, other: unknown): unknown {
-  if (!isFields(object)) return undefined;
-  if (isFields(other)) return {};
-  return typeof other === 'object' ? null : ZERO_VALUES[typeof other];
+function fieldOrUnset(object: unknown, name: string, { unset }: ValueSchema): unknown {
+  const value = fieldIn(object, name);
+  return value === undefined && isFields(object) ? unset : value;
 }
-
-const ZERO_VALUES: Fields = { string: '', number: 0, boolean: false };
 
 function compareItems(before: unknown, after: unknown, schema: ValueSchema): ChildChanges {
   const parts = new ChildChanges();

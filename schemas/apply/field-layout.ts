@@ -64,7 +64,7 @@ export class FieldLayout {
     } else if (structure === 'items' && Array.isArray(value)) {
       this.#write(name, { length: value.length, keys: schema.keys });
       for (const item of value) this.#writeItem(item, schema);
-    } else if (schema.ownership === 'atomic' && !schema.isAlwaysPresent) this.#write(name, 'any');
+    } else if (schema.ownership === 'atomic' && schema.unset === undefined) this.#write(name, 'any');
     else {
       const isScalar = typeof value !== 'object';
       this.#write(name, { schema, isScalar, isSet: isSet(value), isWhole: structure === 'whole' });
@@ -115,7 +115,7 @@ function isWhole(value: unknown, step: Whole): boolean {
   if (step.isScalar && typeof value !== 'object' && isSet(value) === step.isSet) return true;
   if (!step.isWhole || structureOf(value, step.schema) !== 'whole') return false;
   // A field that is always serialized is only owned once it is set.
-  return !step.schema.isAlwaysPresent || isSet(value) === step.isSet;
+  return step.schema.unset === undefined || isSet(value) === step.isSet;
 }
 
 const isSet = (value: unknown): boolean => (typeof value === 'object' ? !hasNoChildren(value) : Boolean(value));

@@ -25,10 +25,10 @@ export interface ValueSchema {
    * declared by the type.
    */
   readonly isMap?: boolean;
-  /**
-   * The field exists even if unset (Go struct values and required fields), so it is never added or removed as a whole.
-   */
-  readonly isAlwaysPresent?: boolean;
+  /** The value that Go writes if the field is unset. Such a field is added and removed only with its parent. */
+  readonly unset?: unknown;
+  /** For granular values: the names of the fields that have `unset`. */
+  readonly alwaysPresent?: readonly string[];
   /** For atomic values: the required JSON type, if the schema specifies one. */
   readonly json?: 'string' | 'number' | 'boolean' | 'list' | 'map';
   /** The schema of a list's items, if known. */

@@ -42,8 +42,6 @@ export interface FieldShape {
   mapType?: 'atomic' | 'granular';
   /** As in Kubernetes, the field is omitted if it has Go's zero value ("", 0, false, an empty list or map). */
   dropZero?: true;
-  /** The field is a non-pointer struct in Go, so it is present even if unset. The same holds for required fields. */
-  always?: true;
   /** What Go writes if the field is unset; absent if Go omits it. For a struct, `{}` stands for its own such fields. */
   unset?: null | '' | '0' | 0 | false | Record<string, never>;
   /** The field's feature gate is disabled, so its value is decoded and then dropped. */

@@ -14,12 +14,14 @@ export function valueSchemaOf(schema: string): ValueSchema {
 /** Objects of a named type. */
 class ObjectValues implements ValueSchema {
   readonly ownership: Ownership;
+  readonly alwaysPresent: readonly string[];
   readonly #fields = new Map<string, ValueSchema>();
 
   constructor(schema: string) {
     const shape = typeNamed(schema);
     if (!shape) throw new Error(`type ${schema} is not in the OpenAPI type table`);
     this.ownership = shape.mapType ?? 'granular';
+    this.alwaysPresent = Object.keys(shape.fields).filter((name) => shape.fields[name]!.unset !== undefined);
     // Fields are created eagerly, but their types lazily, because types can be recursive.
     for (const [name, field] of Object.entries(shape.fields)) this.#fields.set(name, new FieldValues(field));
   }
@@ -49,7 +51,7 @@ const atomic = (json: ValueSchema['json'], items?: ValueSchema): ValueSchema => 
 /** One field of a type. */
 class FieldValues implements ValueSchema {
   readonly isMap: boolean;
-  readonly isAlwaysPresent: boolean;
+  readonly unset: unknown;
   readonly json: ValueSchema['json'];
   #ownership: Ownership | undefined;
   #inner: ValueSchema | undefined;
@@ -57,7 +59,7 @@ class FieldValues implements ValueSchema {
 
   constructor(private readonly field: FieldShape) {
     this.isMap = field.shape === 'map' || field.shape === 'mapOfLists';
-    this.isAlwaysPresent = field.required === true || field.always === true;
+    this.unset = field.unset;
     this.json = field.shape === 'list' ? 'list' : field.shape || field.ref ? 'map' : scalars[field.type ?? 'any'];
   }
 
@@ -67,6 +69,10 @@ class FieldValues implements ValueSchema {
 
   fieldOf(name: string): ValueSchema | undefined {
     return this.isMap ? this.#values : this.#values.fieldOf(name);
+  }
+
+  get alwaysPresent(): ValueSchema['alwaysPresent'] {
+    return this.field.shape ? undefined : this.#values.alwaysPresent;
   }
 
   get items(): ValueSchema {

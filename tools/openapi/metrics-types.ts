@@ -6,7 +6,7 @@ const usage: FieldShape = { shape: 'map', type: 'quantity', required: true };
 const kindFields: TypeShape['fields'] = {
   apiVersion: { type: 'string', dropZero: true },
   kind: { type: 'string', dropZero: true },
-  metadata: { ref: 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta', always: true },
+  metadata: { ref: 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta' },
   timestamp: { type: 'time', required: true },
   window: { type: 'string', required: true },
 };

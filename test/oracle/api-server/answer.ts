@@ -1,5 +1,6 @@
 /** Reduces a response to what two correct servers must agree on: without times, UIDs and allocated values. */
 import type { Json, Response } from './api-client.js';
+import { sortedJson } from '../kubernetes/mechanism.js';
 
 export interface Answer {
   readonly status: number;
@@ -21,7 +22,7 @@ export const WRITTEN_IN_BACKGROUND = ['APIService', 'CustomResourceDefinition', 
 const UID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
 /** Generated objects have times in 2020. */
 const CURRENT_TIME = /(?!2020)\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g;
-const CLUSTER_IP = /\b10\.96\.\d+\.\d+/g;
+const CLUSTER_IP = /\b10\.(9[6-9]|10\d|11[01])\.\d+\.\d+/g;
 const NODE_PORT = /("(?:nodePort|healthCheckNodePort)":)3\d{4}\b/g;
 
 const mask = (value: Json): Json =>
@@ -44,6 +45,12 @@ function pathsOf(fields: Json, prefix: string): string[] {
 const linesOf = ({ manager, operation, apiVersion, subresource, fieldsV1 }: Json): string[] =>
   pathsOf(fieldsV1, `${manager} ${operation} ${apiVersion}${subresource ? ` /${subresource}` : ''} `);
 
+/** The API gives their order no meaning. */
+function withSortedRules({ resourceRules, nonResourceRules, ...status }: Json): Json {
+  const sort = (rules: Json[]) => rules.map(sortedJson).sort();
+  return { ...status, resourceRules: sort(resourceRules), nonResourceRules: sort(nonResourceRules) };
+}
+
 function refusalOf({ status, body, warnings }: Response): Answer {
   const causes: Json[] = body.details?.causes ?? [];
   const conflicts = causes
@@ -58,6 +65,7 @@ export function answerOf(response: Response, previousVersion: string | undefined
   const { resourceVersion, managedFields = [], ...metadata } = body.metadata ?? {};
   const object = { ...body, metadata };
   if (metadata.generateName && metadata.name?.length === metadata.generateName.length + 5) metadata.name = 'GENERATED';
+  if (body.kind === 'SelfSubjectRulesReview') object.status = withSortedRules(body.status);
   if (!WRITTEN_IN_BACKGROUND.includes(body.kind)) {
     const isWritten = Boolean(resourceVersion) && resourceVersion !== previousVersion;
     return mask({ status, warnings, object, managedFields: managedFields.flatMap(linesOf).sort(), isWritten });

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Answer } from './answer.js';
 import type { Json } from './api-client.js';
 import { type DeliberateDifference, deliberateDifferences } from './deliberate-differences.js';
-import type { Sequence, Step } from './sequence.js';
+import { LAST_APPLIED, type Sequence, type Step } from './sequence.js';
 
 interface Mismatch {
   readonly aspect: 'decision' | 'conflict' | 'warning' | 'object' | 'managedFields' | 'write';
@@ -72,6 +72,7 @@ function causeOf({ aspect, subject, kubernetes, troupe, sequence, step }: Differ
     .replaceAll(/\S+ "[^"]*" is (invalid|forbidden): \[?|(spec\.jobTemplate\.)?(spec\.)?template\./g, '')
     .replace(/^\S+ (Update|Apply) \S+/, '$1')
     .replaceAll(/k:\{[^}]*\}|"[^"]*"|\d+/g, '_')
+    .replaceAll('\n', ' ')
     .slice(0, 90);
   const show = (value: Json) => (aspect === 'object' && value ? typeof value : JSON.stringify(value));
   const where = aspect === 'write' ? `${sequence.kind}, ${step.name}` : general;
@@ -116,7 +117,8 @@ export function compare(
   return comparison;
 }
 
-const shorten = (value: Json): string => JSON.stringify(value)?.slice(0, 400) ?? 'nothing';
+const shorten = (value: Json): string =>
+  JSON.stringify(value, (name, inner) => (name === LAST_APPLIED ? '…' : inner))?.slice(0, 400) ?? 'nothing';
 
 /** Describes each cause with the example that needs the fewest steps. */
 export function describeUnlisted({ unlisted }: Comparison): string[] {
@@ -128,7 +130,7 @@ export function describeUnlisted({ unlisted }: Comparison): string[] {
     return [
       `${all.length} x ${cause}`,
       `  --only '${sequence.title}', step ${position(example)}: ${step.name} ${step.query ?? ''} ${shorten(step.body ?? step.edits)}`,
-      `  ${subject}${aspect === 'object' ? `: Kubernetes ${shorten(kubernetes)}, Troupe ${shorten(troupe)}` : ''}`,
+      `  ${subject.slice(0, 400)}${aspect === 'object' ? `: Kubernetes ${shorten(kubernetes)}, Troupe ${shorten(troupe)}` : ''}`,
     ].join('\n');
   });
 }

@@ -84,7 +84,7 @@ export function generateEdit(type: string, object: Json, pick: Pick): Edit {
   const [name, field] = oneOf(pick, nested.length > 0 && pick(3) > 0 ? nested : fields);
   const present = object?.[name];
   const isList = field.shape === 'list';
-  if (field.ref && (isList ? present?.length > 0 : !field.shape && (present || field.always)) && pick(12) > 0) {
+  if (field.ref && (isList ? present?.length > 0 : !field.shape && (present || field.unset)) && pick(12) > 0) {
     const inner = generateEdit(field.ref, isList ? present[0] : present, pick);
     return { ...inner, path: [name, ...(isList ? [0] : []), ...inner.path] };
   }

@@ -21,7 +21,7 @@ import { subjects } from './subjects.js';
 
 const { values: options } = parseArgs({
   options: {
-    steps: { type: 'string', default: '20500' },
+    steps: { type: 'string', default: '21000' },
     seed: { type: 'string', default: '1' },
     kinds: { type: 'string' },
     only: { type: 'string' },

@@ -48,7 +48,6 @@ function factsOf(field: ExtractedField, go: GoField, aliases: ReadonlyMap<string
   const name = (aliases.get(written ?? '') ?? written)?.split('.').slice(-2).join('.');
   const isWhole = field.shape !== undefined && !/^\*?(\[\]|map\[)/.test(go.type);
   return {
-    always: (!field.shape && field.ref && !isPointer && !field.required) || undefined,
     goType: name && (isWhole ? `=${name}` : isPlain ? name : undefined),
     dropZero: ((isPlain || field.shape) && go.omitsEmpty && !isPointer) || undefined,
     unset: unsetValueOf(field, go),
