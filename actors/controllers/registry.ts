@@ -71,7 +71,11 @@ import { ServiceCidrController } from './networking/service-cidr-controller.js';
 import { SiteReservationController } from './nodes/sites/site-reservation-controller.js';
 import { SiteEvictionController, type SiteEvictionDependencies } from './nodes/sites/site-eviction-controller.js';
 import { SilentNodes } from './nodes/silent-nodes.js';
-import { ClaimProtectionController, VolumeProtectionController } from './storage/storage-protection-controller.js';
+import {
+  ClaimProtectionController,
+  VolumeProtectionController,
+  AttributesClassProtectionController,
+} from './storage/storage-protection-controller.js';
 import { UnusedClaimsController } from './storage/unused-claims-controller.js';
 import { statefulSetWorkload } from './workloads/stateful-set/stateful-set-workload.js';
 import { TaintEvictionController } from './nodes/taint-eviction-controller.js';
@@ -192,7 +196,8 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     ]),
     new ControllerShard(() => [new ReservationController(namespaceGuards)]),
     byNamespace(() => [new ClaimProtectionController(), local(new UnusedClaimsController(), 'persistentvolumeclaims')]),
-    new ControllerShard(() => [new VolumeProtectionController()]),
+    // Hosts of earlier releases know no shard of the second controller, so this one must not be split.
+    ControllerShard.sharingState(() => [new VolumeProtectionController(), new AttributesClassProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
     new ControllerShard(() => [local(balancerController(balancerPool))]),
     new ControllerShard(() => [local(new IngressController(records))]),

@@ -11,7 +11,7 @@ import { scaleSchema } from '../../schemas/kinds/scale.js';
 import type { Patch, Replace, WriteTarget } from '../../schemas/messages/resource.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { validateObjectMetaUpdate } from '../../schemas/meta/metadata-validation.js';
+import { validateObjectMetaUpdate, GROUPS_WITH_ANY_FINALIZER } from '../../schemas/meta/metadata-validation.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import { type NormalizedObject, normalizeObject } from '../../schemas/openapi/structural.js';
 import { applyPatch, touchesManagedFields, type PatchType } from '../../schemas/patch/apply-patch.js';
@@ -244,7 +244,7 @@ function allViolations(
   context: RuleContext,
 ): FieldError[] {
   const errors = validateObjectMetaUpdate(next.metadata, previous.metadata, {
-    anyFinalizer: definition.custom !== undefined || definition.group === 'apiextensions.k8s.io',
+    anyFinalizer: definition.custom !== undefined || GROUPS_WITH_ANY_FINALIZER.includes(definition.group),
   });
   const rules = definition.targetRules?.[target];
   if (target === 'status') return errors.concat(definition.validateStatusUpdate?.(next, previous, context) ?? []);

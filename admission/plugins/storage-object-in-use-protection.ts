@@ -1,14 +1,20 @@
 /**
- * StorageObjectInUseProtection: adds the finalizers that protect a claim while pods use it, and a volume while it is
- * bound.
+ * StorageObjectInUseProtection: adds the finalizers that protect a claim while pods use it, a volume while it is
+ * bound, and a VolumeAttributesClass while either names it.
  */
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../schemas/kinds/storage/storage-admission.js';
+import {
+  CLAIM_PROTECTION,
+  VOLUME_PROTECTION,
+  ATTRIBUTES_CLASS_PROTECTION,
+  ATTRIBUTES_CLASSES,
+} from '../../schemas/kinds/storage/storage-admission.js';
 import type { AdmissionPlugin } from '../../runtime/writes/admission-plugin.js';
 
 const FINALIZERS: Readonly<Record<string, string>> = {
   persistentvolumeclaims: CLAIM_PROTECTION,
   persistentvolumes: VOLUME_PROTECTION,
+  [ATTRIBUTES_CLASSES]: ATTRIBUTES_CLASS_PROTECTION,
 };
 
 export const storageObjectInUseProtection: AdmissionPlugin = {

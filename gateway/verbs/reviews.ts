@@ -27,7 +27,7 @@ const userInfo = ({ name, uid, groups, extra }: User) => ({
 });
 
 function selfSubjectReview({ user, deps }: ResourceCall, review: Review): Review {
-  const metadata = { ...review['metadata'], creationTimestamp: formatTime(deps.clock.now()) };
+  const metadata = { creationTimestamp: formatTime(deps.clock.now()) };
   return { ...review, metadata, status: { userInfo: userInfo(user) } };
 }
 

@@ -315,22 +315,39 @@ export function validateLabelSelector(selector: SelectorInput | undefined | null
   return errors;
 }
 
-function validateExpression(
+interface ExpressionInput {
+  readonly key?: string;
+  readonly operator?: string;
+  readonly values?: readonly string[];
+}
+
+/** Checks that the expression has values if its operator needs them, and only then. Returns false for an unknown operator. */
+export function validateOperands(
   errors: FieldError[],
-  { key = '', operator = '', values = [] }: { key?: string; operator?: string; values?: readonly string[] },
+  { operator, values = [] }: ExpressionInput,
+  path: string,
+): boolean {
+  const needsValues = operator === 'In' || operator === 'NotIn';
+  const forbidsValues = operator === 'Exists' || operator === 'DoesNotExist';
+  if (needsValues && values.length === 0)
+    errors.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+  if (forbidsValues && values.length > 0)
+    errors.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+  return needsValues || forbidsValues;
+}
+
+function validateExpression(errors: FieldError[], expression: ExpressionInput, path: string): void {
+  if (!validateOperands(errors, expression, path))
+    errors.push(invalid(`${path}.operator`, expression.operator ?? '', 'not a valid selector operator'));
+  validateLabelTerms(errors, expression, path);
+}
+
+/** Checks that the expression's key and values are those of a label. */
+export function validateLabelTerms(
+  errors: FieldError[],
+  { key = '', values = [] }: ExpressionInput,
   path: string,
 ): void {
-  if (operator === 'In' || operator === 'NotIn') {
-    if (values.length === 0) {
-      errors.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
-    }
-  } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-    if (values.length > 0) {
-      errors.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-    }
-  } else {
-    errors.push(invalid(`${path}.operator`, operator, 'not a valid selector operator'));
-  }
   for (const message of qualifiedName(key)) errors.push(invalid(`${path}.key`, key, message));
   for (const [index, value] of values.entries()) {
     for (const message of labelValue(value)) errors.push(invalid(`${path}.values[${index}]`, value, message));

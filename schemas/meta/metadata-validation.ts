@@ -15,6 +15,15 @@ export interface MetadataRules {
 }
 
 const UPPER = /[A-Z]/;
+/** The built-in API groups whose kinds have `anyFinalizer`. */
+export const GROUPS_WITH_ANY_FINALIZER: readonly string[] = [
+  'admissionregistration.k8s.io',
+  'apiextensions.k8s.io',
+  'apiregistration.k8s.io',
+  'coordination.k8s.io',
+  'node.k8s.io',
+];
+
 /** The finalizers that built-in types accept without a domain prefix. */
 const STANDARD_FINALIZERS: readonly string[] = ['kubernetes', 'orphan', 'foregroundDeletion'];
 

@@ -81,7 +81,8 @@ class FieldValues implements ValueSchema {
 
   get keys(): ValueSchema['keys'] {
     return (this.#keys ??= this.field.listMapKeys?.map((name) => {
-      const { default: value } = typeNamed(this.field.ref!)?.fields[name] ?? {};
+      const key = typeNamed(this.field.ref!)?.fields[name];
+      const value = key?.default ?? key?.unset ?? undefined;
       return value === undefined ? { name } : { name, default: value };
     }));
   }

@@ -1,9 +1,14 @@
 /**
- * Delays the deletion of claims that pods use, and of bound volumes, until they are no longer in use:
+ * Delays the deletion of claims that pods use, of bound volumes and of their attributes classes while they are in use:
  * https://kubernetes.io/docs/concepts/storage/persistent-volumes/#storage-object-in-use-protection.
  */
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
-import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../../schemas/kinds/storage/storage-admission.js';
+import {
+  CLAIM_PROTECTION,
+  VOLUME_PROTECTION,
+  ATTRIBUTES_CLASS_PROTECTION,
+  ATTRIBUTES_CLASSES,
+} from '../../../schemas/kinds/storage/storage-admission.js';
 import { keyOf, type KubeObject, type ObjectKey, type Pod, type OwnershipInfo } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
@@ -151,5 +156,39 @@ export class VolumeProtectionController extends ProtectionController {
   protected async isUsed(key: ObjectKey): Promise<boolean> {
     await this.#bound.fresh();
     return this.#bound.get(key) !== undefined;
+  }
+}
+
+/** The VolumeAttributesClasses that a claim or a volume has, or is changing to. */
+function classUsersView(type: string): ViewSpec<readonly string[]> {
+  return {
+    type,
+    project({ spec, status }: KubeObject) {
+      const target = status?.modifyVolumeStatus?.targetVolumeAttributesClassName;
+      const names = [spec?.volumeAttributesClassName, status?.currentVolumeAttributesClassName, target].filter(Boolean);
+      return names.length > 0 ? names : undefined;
+    },
+    indexes: { class: (names) => [...new Set(names)] },
+  };
+}
+
+const classUsersViews = [CLAIMS, VOLUMES].map(classUsersView);
+
+export class AttributesClassProtectionController extends ProtectionController {
+  readonly name = 'volumeattributesclass-protection-controller';
+  #users: readonly View<readonly string[]>[] = [];
+
+  constructor() {
+    super(ATTRIBUTES_CLASSES, ATTRIBUTES_CLASS_PROTECTION);
+  }
+
+  protected async follow(context: ControllerContext): Promise<void> {
+    this.#users = await Promise.all(classUsersViews.map((view) => context.views.of(view)));
+    for (const users of this.#users) context.watch(users, (names) => names);
+  }
+
+  protected async isUsed(name: ObjectKey): Promise<boolean> {
+    await Promise.all(this.#users.map((users) => users.fresh()));
+    return this.#users.some((users) => !users.by('class', name).next().done);
   }
 }

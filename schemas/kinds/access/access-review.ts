@@ -13,6 +13,7 @@ import { invalid, required } from '../../meta/field-errors.js';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { METADATA, type Path, SPEC } from '../pod/pod-path.js';
+import { validateLabelTerms, validateOperands } from '../../meta/label-selector.js';
 
 interface Review<Spec> {
   readonly metadata?: Readonly<Record<string, unknown>>;
@@ -48,6 +49,17 @@ function checkAttributes(errors: Errors, spec: Partial<ISelfSubjectAccessReviewS
 function checkSelectors(errors: Errors, { resourceAttributes }: Partial<ISelfSubjectAccessReviewSpec>): void {
   checkSelector(errors, RESOURCE.child('fieldSelector'), resourceAttributes?.fieldSelector);
   checkSelector(errors, RESOURCE.child('labelSelector'), resourceAttributes?.labelSelector as never);
+  // An unknown operator is allowed, because a newer client may send one.
+  resourceAttributes?.fieldSelector?.requirements?.forEach((requirement, i) => {
+    const path = `${RESOURCE}.fieldSelector.requirements[${i}]`;
+    if (!requirement.key) errors.push(required(`${path}.key`, 'must be specified'));
+    validateOperands(errors, requirement, path);
+  });
+  resourceAttributes?.labelSelector?.requirements?.forEach((requirement, i) => {
+    const path = `${RESOURCE}.labelSelector.requirements[${i}]`;
+    validateOperands(errors, requirement, path);
+    validateLabelTerms(errors, requirement, path);
+  });
 }
 
 /** A review must not have a name or other metadata. */

@@ -15,7 +15,7 @@ import { rejectStaticName } from './static-names.js';
 
 type Binding = KubeObject & { spec?: Partial<IValidatingAdmissionPolicyBindingSpec> };
 
-const RULES = { namespaced: false, nameRule: dns1123Subdomain };
+const RULES = { namespaced: false, nameRule: dns1123Subdomain, anyFinalizer: true };
 const NOT_FOUND_ACTIONS: readonly string[] = ['Deny', 'Allow'];
 const ACTIONS: readonly string[] = ['Audit', 'Deny', 'Warn'];
 const EXCLUSIVE = 'name and selector are mutually exclusive';

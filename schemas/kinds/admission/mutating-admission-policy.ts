@@ -23,7 +23,7 @@ import { rejectStaticName } from './static-names.js';
 
 type Policy = KubeObject & { spec?: IMutatingAdmissionPolicySpec };
 
-const RULES = { namespaced: false, nameRule: dns1123Subdomain };
+const RULES = { namespaced: false, nameRule: dns1123Subdomain, anyFinalizer: true };
 const PATCH_TYPES: readonly string[] = ['ApplyConfiguration', 'JSONPatch'];
 
 function checkMutation(errors: Errors, path: Path, mutation: IMutation, variables: PolicyVariables): void {

@@ -29,7 +29,7 @@ import { rejectStaticName } from './static-names.js';
 
 type Policy = KubeObject & { spec?: IValidatingAdmissionPolicySpec; status?: IValidatingAdmissionPolicyStatus };
 
-const RULES = { namespaced: false, nameRule: dns1123Subdomain };
+const RULES = { namespaced: false, nameRule: dns1123Subdomain, anyFinalizer: true };
 const REASONS: readonly string[] = ['Forbidden', 'Invalid', 'RequestEntityTooLarge'];
 const ANNOTATIONS_MAX = 20;
 const EXPRESSION_BYTES_MAX = 5 * 1024;

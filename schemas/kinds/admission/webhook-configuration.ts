@@ -25,7 +25,7 @@ export const ADMISSION_GROUP = 'admissionregistration.k8s.io';
 type Webhook = IValidatingWebhook & Pick<IMutatingWebhook, 'reinvocationPolicy'>;
 type Configuration = KubeObject & { webhooks?: Webhook[] };
 
-const RULES = { namespaced: false, nameRule: dns1123Subdomain };
+const RULES = { namespaced: false, nameRule: dns1123Subdomain, anyFinalizer: true };
 const WEBHOOKS = Path.of('webhooks');
 const SIDE_EFFECTS: readonly string[] = ['None', 'NoneOnDryRun'];
 const REVIEW_VERSIONS: readonly string[] = ['v1', 'v1beta1'];

@@ -6,7 +6,7 @@ import { dns1123Subdomain } from '../../meta/names.js';
 import type { Lease } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 
-const RULES = { namespaced: true, nameRule: dns1123Subdomain };
+const RULES = { namespaced: true, nameRule: dns1123Subdomain, anyFinalizer: true };
 
 function validate({ metadata, spec }: Lease): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);

@@ -124,7 +124,15 @@ function cells(node: Node, nowMs: number): Cell[] {
   ];
 }
 
-function keepStatus(next: Node, previous: Node): void {
+/** The feature is removed. Only a node that already has the field may keep it. */
+function dropConfigSource(next: Node, previous?: Node): void {
+  if (!next.spec?.configSource || previous?.spec?.configSource) return;
+  const { configSource: _, ...spec } = next.spec;
+  next.spec = spec;
+}
+
+function prepareForUpdate(next: Node, previous: Node): void {
+  dropConfigSource(next, previous);
   if (previous.status === undefined) delete next.status;
   else next.status = previous.status;
 }
@@ -151,7 +159,8 @@ export const node = defineKind<Node>({
   ],
   selectableFields: { 'spec.unschedulable': (object: Node) => String(object.spec?.unschedulable ?? false) },
   applyDefaults,
-  prepareForUpdate: keepStatus,
+  prepareForCreate: (object: Node) => dropConfigSource(object),
+  prepareForUpdate,
   prepareForStatusUpdate: (next: Node, previous: Node) => {
     next.spec = previous.spec;
   },

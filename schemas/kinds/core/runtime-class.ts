@@ -13,7 +13,7 @@ import { checkTolerations } from '../pod/pod-scheduling.js';
 
 export type RuntimeClass = Omit<IRuntimeClass, 'metadata'> & KubeObject;
 
-const RULES = { namespaced: false, nameRule: dns1123Subdomain };
+const RULES = { namespaced: false, nameRule: dns1123Subdomain, anyFinalizer: true };
 const TOLERATIONS = Path.of('scheduling').child('tolerations');
 /** Deprecated node labels. */
 const FORMER_LABELS: Readonly<Record<string, string>> = {

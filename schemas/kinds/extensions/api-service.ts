@@ -76,7 +76,7 @@ function checkService(errors: Errors, spec: Partial<IAPIServiceSpec>): void {
 }
 
 function validate({ metadata, spec = {} as IAPIServiceSpec }: ApiService): FieldError[] {
-  const errors = validateObjectMeta(metadata, { namespaced: false, nameRule: nameRule(spec) });
+  const errors = validateObjectMeta(metadata, { namespaced: false, nameRule: nameRule(spec), anyFinalizer: true });
   checkGroupVersion(errors, spec);
   checkPriority(errors, 'groupPriorityMinimum', spec.groupPriorityMinimum ?? 0, GROUP_PRIORITY_MAX);
   checkPriority(errors, 'versionPriority', spec.versionPriority ?? 0, VERSION_PRIORITY_MAX);

@@ -12,6 +12,7 @@ import { checkAddress } from './pod-dns.js';
 import { checkId, checkIds, type Errors } from './pod-field-rules.js';
 import { METADATA, type Path, STATUS } from './pod-path.js';
 import { qosClassOf } from './pod-qos.js';
+import { checkClaimStatuses } from './pod-claim-statuses.js';
 
 const GATED_MESSAGE = 'Scheduling is blocked due to non-empty scheduling gates';
 
@@ -178,6 +179,7 @@ export function validatePodStatusUpdate(next: PodInput, previous: PodInput): Fie
   if (status.qosClass !== before.qosClass)
     errors.push(invalid(STATUS.child('qosClass'), status.qosClass ?? '', IMMUTABLE));
   checkStatusLists(errors, status, before, previous.spec);
+  checkClaimStatuses(errors, status, previous.spec);
   if (status.podIPs) checkAddresses(errors, STATUS.child('podIPs'), status.podIPs);
   if (status.hostIPs?.length) {
     const first = status.hostIPs[0]!.ip;

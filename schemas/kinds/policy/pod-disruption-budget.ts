@@ -10,6 +10,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } fr
 import { checkNotNegative, type Errors, NOT_NEGATIVE } from '../pod/pod-field-rules.js';
 import { SPEC, STATUS } from '../pod/pod-path.js';
 import { printableSelector } from '../pod/workload-template.js';
+import { validateConditions } from '../../meta/condition-validation.js';
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const BUDGET: GoStruct = { MinAvailable: null, Selector: null, MaxUnavailable: null, UnhealthyPodEvictionPolicy: null };
@@ -47,7 +48,7 @@ function validate({ metadata, spec = {} }: PodDisruptionBudget): FieldError[] {
 }
 
 function validateStatusUpdate({ status }: PodDisruptionBudget): FieldError[] {
-  const errors: Errors = [];
+  const errors: Errors = validateConditions(status?.conditions, 'status.conditions');
   for (const field of COUNTS) checkNotNegative(errors, STATUS, field, status?.[field]);
   return errors;
 }

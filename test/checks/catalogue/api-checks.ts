@@ -8,6 +8,16 @@ const KUBERNETES_SPECS = {
 
 export const apiChecks: readonly Check[] = [
   {
+    name: 'api-server',
+    about:
+      "Sends the same [sequences of requests](../../test/oracle/api-server/README.md) for every kind to Troupe and to kube-apiserver 1.37, and compares the answers. `--manifests DIR` adds public manifests, which the Python client then lists",
+    run: ['test/oracle/api-server/main.ts'],
+    needs: ['Debian', 'Go'],
+    covers: ['actors/resources', 'admission', 'gateway/verbs', 'gateway/versions', 'schemas'],
+    minutes: 6,
+    short: { minutes: 1, args: ['--steps', '3000'] },
+  },
+  {
     name: 'conformance',
     about:
       "Kubernetes' 462 conformance specs on two machines with Docker from Debian sid. `--focus REGEX` selects specs, and `--titles` lists them",

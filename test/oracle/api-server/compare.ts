@@ -1,6 +1,6 @@
 /** Finds the differences between two servers' answers, and groups those that the list lacks by their likely cause. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Answer } from './answer.js';
+import { type Answer, WRITTEN_IN_BACKGROUND } from './answer.js';
 import type { Json } from './api-client.js';
 import { type DeliberateDifference, deliberateDifferences } from './deliberate-differences.js';
 import { LAST_APPLIED, type Sequence, type Step } from './sequence.js';
@@ -79,30 +79,28 @@ function causeOf({ aspect, subject, kubernetes, troupe, sequence, step }: Differ
   return `${aspect}: ${where} (Kubernetes ${show(kubernetes)}, Troupe ${show(troupe)})`;
 }
 
-/** Counts the listed differences, and returns the others. */
-function dropListed({ listed }: Comparison, differences: readonly Difference[]): Difference[] {
-  return differences.filter((difference) => {
-    const entry = deliberateDifferences.find(({ matches }) => matches(difference));
-    if (entry) listed.set(entry, (listed.get(entry) ?? 0) + 1);
-    return !entry;
-  });
+/** Records a step's listed differences and the first other one. Returns whether the servers' objects may now differ. */
+function compareStep({ listed, unlisted }: Comparison, context: Omit<Difference, keyof Mismatch>): boolean {
+  const { kubernetes, troupe } = context.answers;
+  const differences = compareAnswers(kubernetes, troupe).map((mismatch) => ({ ...mismatch, ...context }));
+  const entries = differences.map((difference) => deliberateDifferences.find(({ matches }) => matches(difference)));
+  for (const entry of new Set(entries)) if (entry) listed.set(entry, (listed.get(entry) ?? 0) + 1);
+  const first = differences.find((_, i) => !entries[i]);
+  if (first) unlisted.set(causeOf(first), [...(unlisted.get(causeOf(first)) ?? []), first]);
+  if (kubernetes.status >= 300 || troupe.status >= 300) return Math.min(kubernetes.status, troupe.status) < 300;
+  return (first !== undefined && first.aspect !== 'warning') || entries.some((entry) => entry?.endsSequence);
 }
 
-/** Stops where the servers' objects may have come to differ, because all later differences could follow from that. */
 function compareSequence(comparison: Comparison, sequence: Sequence, theirs: Answer[], ours: Answer[]): void {
   for (const [i, step] of sequence.steps.entries()) {
+    // Whether such a write is valid depends on what the server's controller has written so far.
+    if (step.subresource === 'status' && WRITTEN_IN_BACKGROUND.includes(sequence.kind) && step.method !== 'PATCH')
+      continue;
     const answers = { kubernetes: theirs[i]!, troupe: ours[i]! };
-    const [isAccepted, isAcceptedHere] = [answers.kubernetes.status < 300, answers.troupe.status < 300];
     comparison.steps++;
-    if (isAccepted) comparison.accepted++;
-    const mismatches = compareAnswers(answers.kubernetes, answers.troupe);
-    const [first] = dropListed(
-      comparison,
-      mismatches.map((mismatch) => ({ ...mismatch, sequence, step, answers })),
-    );
-    if (first) comparison.unlisted.set(causeOf(first), [...(comparison.unlisted.get(causeOf(first)) ?? []), first]);
-    const hasDiverged = isAccepted !== isAcceptedHere || (isAccepted && first && first.aspect !== 'warning');
-    if (hasDiverged && !step.query?.includes('dryRun')) return;
+    if (answers.kubernetes.status < 300) comparison.accepted++;
+    // All later differences could follow from this one.
+    if (compareStep(comparison, { sequence, step, answers }) && !step.query?.includes('dryRun')) return;
   }
 }
 

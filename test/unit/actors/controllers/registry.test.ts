@@ -79,6 +79,7 @@ test('controllers that share state share a shard, and every other controller has
       ],
       // The later ones were added to existing shards, so that hosts of earlier releases agree on the list of shards.
       ['pvc-protection-controller', 'pvc-protection-controller'],
+      ['pv-protection-controller', 'volumeattributesclass-protection-controller'],
       ['ephemeral-volume-controller', 'resource-claim-controller'],
       ['certificate-controller', 'podcertificaterequestcleaner', 'kube-apiserver-serving-clustertrustbundle-publisher'],
       ['validatingadmissionpolicy-status-controller', 'site-placement-controller'],

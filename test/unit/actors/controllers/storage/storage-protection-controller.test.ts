@@ -1,5 +1,6 @@
 import test from 'ava';
 import {
+  AttributesClassProtectionController,
   ClaimProtectionController,
   VolumeProtectionController,
 } from '../../../../../actors/controllers/storage/storage-protection-controller.js';
@@ -69,4 +70,23 @@ test('a deleted PersistentVolume is kept while it is bound', async (t) => {
   stage.store.put(VOLUMES, { ...volume, status: { phase: 'Released' } });
   await stage.run(controller);
   t.deepEqual(stage.get(VOLUMES, undefined, 'v1').metadata.finalizers, ['example.com/other']);
+});
+
+test('a deleted VolumeAttributesClass is kept while a claim or a volume names it', async (t) => {
+  const [stage, controller] = [new Stage(), new AttributesClassProtectionController()];
+  const type = 'volumeattributesclasses.storage.k8s.io';
+  await stage.start(controller);
+  const status = { currentVolumeAttributesClassName: 'fast' };
+  const metadata = { name: 'data', namespace: 'default' };
+  stage.store.put(CLAIMS, { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, status });
+  const spec = { volumeAttributesClassName: 'fast' };
+  stage.store.put(VOLUMES, { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'v1' }, spec });
+  const deleted = { name: 'fast', finalizers: ['kubernetes.io/vac-protection'], deletionTimestamp };
+  stage.store.put(type, { apiVersion: 'storage.k8s.io/v1', kind: 'VolumeAttributesClass', metadata: deleted });
+  stage.store.remove(VOLUMES, 'v1');
+  await stage.run(controller);
+  t.is(stage.list(type).length, 1);
+  stage.store.remove(CLAIMS, 'default/data');
+  await stage.run(controller);
+  t.deepEqual(stage.list(type), []);
 });
