@@ -4,13 +4,12 @@ import { cloneJson } from '../../schemas/meta/clone.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { shareEqualParts } from '../../schemas/meta/structural-sharing.js';
 
-/** The rules of custom types modify only the top level and the metadata, so the rest of their objects stays shared. */
-export function ownCopy(object: KubeObject, { custom }: KindDefinition): KubeObject {
-  return custom ? { ...object, metadata: { ...object.metadata } } : cloneJson(object);
-}
+/** Copies the top level and the metadata. */
+export const shallowCopy = (object: KubeObject): KubeObject => ({ ...object, metadata: { ...object.metadata } });
 
 export function defaultedCopy(object: KubeObject, definition: KindDefinition): KubeObject {
-  const copy = ownCopy(object, definition);
+  // The rules of custom types modify no nested values.
+  const copy = definition.custom ? shallowCopy(object) : cloneJson(object);
   definition.applyDefaults(copy);
   return copy;
 }

@@ -3,7 +3,7 @@ import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import type { Patch, Replace, WriteTarget } from '../../schemas/messages/resource.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
-import { defaultedCopy, ownCopy, shareParts } from './own-copy.js';
+import { defaultedCopy, shallowCopy, shareParts } from './own-copy.js';
 
 export interface PreparedUpdate {
   /** The object to store. Its top level and metadata may be modified. */
@@ -21,14 +21,15 @@ export function prepareUpdate(
 ): PreparedUpdate {
   const draft: KubeObject = { ...sent, metadata: carriedOver(sent.metadata, previous.metadata) };
   if (target === 'status' && !isTakeover) return prepareStatusUpdate(draft, previous, definition, context);
-  const requested = shareParts(defaultedCopy(draft, definition), previous);
-  const prepared = ownCopy(requested, definition);
+  const own = defaultedCopy(draft, definition);
+  // A preparation that changes nested values does so within atomic lists, which leaves their ownership as it is.
+  const prepared = shallowCopy(own);
   prepare(prepared, previous, target, definition, context);
   // Defaulting fills an empty list with the new storage version.
   if (isTakeover) prepared['status'] = { ...prepared['status'], storedVersions: [] };
-  const next = deepEqual(prepared, requested)
-    ? { ...requested, metadata: { ...requested.metadata } }
-    : shareParts(defaultedCopy(prepared, definition), previous);
+  const isAsRequested = deepEqual(prepared, own);
+  const requested = shareParts(own, previous);
+  const next = isAsRequested ? shallowCopy(requested) : shareParts(defaultedCopy(prepared, definition), previous);
   // The other subresources discard most of the request, and their writers must not own that.
   return { next, requested: target === '' ? requested : next };
 }
@@ -42,9 +43,16 @@ function prepareStatusUpdate(
 ): PreparedUpdate {
   const status: unknown = draft['status'];
   definition.prepareForStatusUpdate?.(draft, previous, context);
-  const complete = (object: KubeObject): KubeObject => shareParts(defaultedCopy(object, definition), previous);
+  const complete = (object: KubeObject): KubeObject => shareParts(withStatusDefaults(object, definition), previous);
   const next = complete(draft);
   return { next, requested: deepEqual(draft['status'], status) ? next : complete({ ...draft, status }) };
+}
+
+function withStatusDefaults(object: KubeObject, definition: KindDefinition): KubeObject {
+  if (!definition.applyStatusDefaults) return defaultedCopy(object, definition);
+  const copy = shallowCopy(object);
+  definition.applyStatusDefaults(copy);
+  return copy;
 }
 
 function prepare(

@@ -127,5 +127,3 @@ function junctionsOf({ anyOf = [], oneOf = [], allOf = [], not }: JsonSchema): J
   const nodes = (schemas: readonly JsonSchema[]) => schemas.map((schema) => new SchemaNode(schema));
   return { anyOf: nodes(anyOf), oneOf: nodes(oneOf), allOf: nodes(allOf), not: not && new SchemaNode(not) };
 }
-
-/** Deep-freezes a default, because all objects share it. */

@@ -146,6 +146,8 @@ export interface KindDefinition<T = KubeObject> {
 
   /** Sets Kubernetes' defaults in place. Idempotent. Called for creates and updates, before validation. */
   applyDefaults(object: T): void;
+  /** Replaces `applyDefaults` for writes to /status, and saves a copy of the object. Modifies no nested value. */
+  applyStatusDefaults?(object: T): void;
   /** Called once per create. Drops in place what clients may not set (such as status) and sets initial values. */
   prepareForCreate?(object: T, context: RuleContext): void;
   /** Called for an update of the main resource. Resets in place on `next` the fields that only /status may change. */

@@ -123,6 +123,7 @@ export const daemonSet = defineKind<DaemonSetInput>({
   },
   prepareForUpdate(next, previous) {
     STATUS_SUBRESOURCE_RULES.prepareForUpdate(next, previous);
+    applyDefaults(next); // A template that only lacks its defaults has not changed.
     const isSame = deepEqual(next.spec.template, previous.spec.template);
     setTemplateGeneration(next, templateGenerationOf(previous) + (isSame ? 0 : 1));
   },

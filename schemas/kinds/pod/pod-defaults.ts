@@ -97,8 +97,8 @@ function defaultHostPorts(containers: readonly Input<IContainer>[] | undefined):
 }
 
 /** Keeps `podIP` equal to the first of `podIPs`. If they differ, `podIP` wins. */
-function mirrorAddresses(pod: { status?: Input<IPodStatus> }): void {
-  const { podIP, podIPs } = pod.status!;
+export function mirrorAddresses(pod: { status?: Input<IPodStatus> }): void {
+  const { podIP, podIPs } = pod.status ?? {};
   const first = podIPs?.[0]?.ip;
   if (podIP && first !== podIP) pod.status = { ...pod.status, podIPs: [{ ip: podIP }] };
   else if (first && !podIP) pod.status = { ...pod.status, podIP: first };
@@ -117,7 +117,7 @@ export function defaultPod(pod: { spec?: Input<IPodSpec>; status?: Input<IPodSta
   }
   spec.enableServiceLinks ??= true;
   if (spec.terminationGracePeriodSeconds! < 0) spec.terminationGracePeriodSeconds = 1;
-  if (pod.status) mirrorAddresses(pod);
+  mirrorAddresses(pod);
   if (spec.hostNetwork) {
     defaultHostPorts(spec.containers);
     defaultHostPorts(spec.initContainers);

@@ -4,7 +4,7 @@ import { defineKind, STATUS_VERBS } from '../define-kind.js';
 import type { PodInput } from '../input.js';
 import type { Subresource } from '../kind.js';
 import { podCells, podColumns } from './pod-columns.js';
-import { defaultPod } from './pod-defaults.js';
+import { defaultPod, mirrorAddresses } from './pod-defaults.js';
 import { ephemeralContainersRules } from './pod-ephemeral-containers.js';
 import { applyMatchLabelKeys } from './pod-match-label-keys.js';
 import { resizeRules } from './pod-resize.js';
@@ -62,6 +62,7 @@ export const pod = defineKind<PodInput>({
   },
 
   applyDefaults: defaultPod,
+  applyStatusDefaults: mirrorAddresses,
   prepareForCreate(object) {
     object.spec ??= {};
     // Pod-level resources are completed only here, so that they include what admission gave the containers.
