@@ -3,6 +3,7 @@ import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import type { Patch, Replace, WriteTarget } from '../../schemas/messages/resource.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
+import { inFormOf } from '../../schemas/openapi/zero-values.js';
 import { defaultedCopy, shallowCopy, shareParts } from './own-copy.js';
 
 export interface PreparedUpdate {
@@ -15,11 +16,13 @@ export interface PreparedUpdate {
 export function prepareUpdate(
   sent: KubeObject,
   previous: KubeObject,
-  { target, isTakeover }: Replace | Patch,
+  message: Replace | Patch,
   definition: KindDefinition,
   context: RuleContext,
 ): PreparedUpdate {
-  const draft: KubeObject = { ...sent, metadata: carriedOver(sent.metadata, previous.metadata) };
+  const { target, isTakeover } = message;
+  const object = inStoredForm(sent, previous, message, definition);
+  const draft: KubeObject = { ...object, metadata: carriedOver(sent.metadata, previous.metadata) };
   if (target === 'status' && !isTakeover) return prepareStatusUpdate(draft, previous, definition, context);
   const own = defaultedCopy(draft, definition);
   // A preparation that changes nested values does so within atomic lists, which leaves their ownership as it is.
@@ -32,6 +35,15 @@ export function prepareUpdate(
   const next = isAsRequested ? shallowCopy(requested) : shareParts(defaultedCopy(prepared, definition), previous);
   // The other subresources discard most of the request, and their writers must not own that.
   return { next, requested: target === '' ? requested : next };
+}
+
+/** Keeps zero values, which clients read and send back, from counting as changes. */
+function inStoredForm(sent: KubeObject, previous: KubeObject, message: Replace | Patch, { schema }: KindDefinition) {
+  if (message.target !== 'status') return inFormOf(sent, previous, schema);
+  if ('isStatusAlone' in message && message.isStatusAlone) return sent;
+  // A status that does change is stored as sent, because its controller may compare it with what it wrote.
+  const isSame = deepEqual(inFormOf(sent, previous, schema)['status'], previous['status']);
+  return isSame ? { ...sent, status: previous['status'] } : sent;
 }
 
 /** The most frequent update. Its preparation replaces only top-level fields, so one copy is enough. */
