@@ -49,8 +49,7 @@ function later(
     next.deletionTimestamp = formatTime(nowMs + graceSeconds * 1000);
     if (!PLAIN.has(definition.type)) next.deletionGracePeriodSeconds = graceSeconds;
   }
-  if (isFirst && definition.hasGeneration && !PLAIN.has(definition.type))
-    next.generation = (metadata.generation ?? 0) + 1;
+  if (isFirst && metadata.generation && !PLAIN.has(definition.type)) next.generation = metadata.generation + 1;
   const status = definition.type === 'namespaces' ? { status: { ...object['status'], phase: 'Terminating' } } : {};
   return { kind: 'later', object: { ...object, metadata: next, ...status } };
 }

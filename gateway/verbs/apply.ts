@@ -22,7 +22,9 @@ export async function applyTo(call: ResourceCall, target: WriteTarget): Promise<
   checkApplied(applied, definition);
   // Many operators omit the name, so it defaults to the one in the URL.
   applied.metadata = { ...applied.metadata, name: applied.metadata?.name || call.path.name! };
-  checkReplacement(call, applied);
+  // The namespace is checked on a copy, because the last-applied annotation records the configuration as it was sent.
+  checkReplacement(call, { ...applied, metadata: { ...applied.metadata } });
+  if (!call.definition.namespaced || applied.metadata.namespace === '') delete applied.metadata.namespace;
   const message = {
     ...options,
     patchType: 'apply',

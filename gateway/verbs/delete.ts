@@ -19,6 +19,9 @@ function successStatus({ definition, path }: ResourceCall, { stored }: Written):
   return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details };
 }
 
+const isDelayed = ({ result, stored }: Written): boolean =>
+  result === 'dry-run' ? stored.object.metadata.deletionTimestamp !== undefined : result !== 'deleted';
+
 /**
  * Responds with the object if a grace period or finalizers delay its removal. Otherwise most types respond with a
  * Status that has the object's UID.
@@ -28,7 +31,7 @@ export async function deleteOne(call: ResourceCall): Promise<ApiResponse> {
   const options = deleteOptionsOf(call);
   const written = await call.client.delete(call.definition.type, keyOfCall(call), deleteMessageOf(call, options));
   // 202 means accepted, but not done yet. Only clients that use the old option `orphanDependents` get it.
-  if (written.result === 'terminating' || written.result === 'unchanged')
+  if (isDelayed(written))
     return writtenResponse(call, options.orphanDependents === false ? 202 : 200, written, negotiated);
   if (RETURNS_DELETED_OBJECT.has(call.definition.type)) return writtenResponse(call, 200, written, negotiated);
   const status = Buffer.from(`${JSON.stringify(successStatus(call, withWriteWarnings(call, written)))}\n`);

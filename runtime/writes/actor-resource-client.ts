@@ -12,7 +12,7 @@ import { cloneJson } from '../../schemas/meta/clone.js';
 import { HELM_ATTEMPT } from '../../schemas/helm/helm-attempt.js';
 import type { QuotaAccounting } from '../../schemas/messages/quota-accounting.js';
 import type { Bind, Create, Delete, Evict, Patch, Replace, Written } from '../../schemas/messages/resource.js';
-import { type KubeObject, keyOfObject, type ObjectKey } from '../../schemas/meta/object.js';
+import { type KubeObject, keyOfObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import type { StoredObject } from '../../schemas/meta/stored-object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { UnservedTypeError } from '../kinds/unserved-type-error.js';
@@ -228,6 +228,7 @@ export class ActorResourceClient extends ResourceClient {
         if (isPresent) return await this.#change(definition, key, { method: 'patch', message }, options);
         if (options.creationError) throw options.creationError;
         const { object, ...write } = buildCreateFromApply(message, definition, this.originator.warnings);
+        if (definition.namespaced) object.metadata.namespace = splitKey(key).namespace;
         return await this.create(definition.type, object, { budgetMs: options.budgetMs, ...write });
       } catch (error) {
         const isOther = isPresent ? isObjectNotFound(error, definition, key) : error instanceof AlreadyExistsError;

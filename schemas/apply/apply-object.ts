@@ -1,7 +1,7 @@
 /** Server-side apply: merges an applied configuration into an object and updates its managed fields. */
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
-import { updateOwnership, UNOWNED, type Writer } from './update-ownership.js';
+import { inGroupOf, updateOwnership, UNOWNED, type Writer } from './update-ownership.js';
 import { isBundledEntry } from './bundled-definitions.js';
 import { type Changes, changesBetween, withoutReset } from './changes.js';
 import { ApplyConflictError, type Conflict, conflictsExcept, conflictsInScale } from './conflicts.js';
@@ -86,7 +86,7 @@ function ownersOf(
   const entry: ManagedEntry = { manager, operation: 'Apply', apiVersion, time, subresource, fields };
   const id = idOf(entry);
   const last = entries.find((other) => idOf(other) === id);
-  return { entry, last, others: entries.filter((other) => other !== last) };
+  return { entry, last, others: inGroupOf(writer, entries).filter((other) => other !== last) };
 }
 
 /** Gives the applier its fields. `elsewhere` has the changes in the other managers' API versions. */

@@ -3,13 +3,13 @@
  * hands such fields to the applier, whose next apply would remove them. So writes take them out of managedFields.
  */
 import type { KubeObject } from '../meta/object.js';
-import { difference, EMPTY, type FieldSet, intersection, isEmpty, setOfPath, union } from './field-set.js';
+import { difference, EMPTY, type FieldSet, isEmpty, setOfPath, union } from './field-set.js';
 import { lastApplied } from './last-applied.js';
 import type { ManagedEntry } from './managed-fields.js';
 import { fieldElement } from './path-element.js';
 
 interface GeneratedFields {
-  /** An entry that has this field was recorded after the server had generated it. */
+  /** An entry that has all of these fields was recorded after the server had generated them. */
   readonly telltale: FieldSet;
   /** Returns the generated fields of the object. */
   fieldsOf(object: KubeObject): FieldSet;
@@ -20,6 +20,7 @@ const pathOf = (...names: readonly string[]): FieldSet => setOfPath(...names.map
 const CONTROLLER_UID = 'batch.kubernetes.io/controller-uid';
 const JOB_LABELS = [CONTROLLER_UID, 'batch.kubernetes.io/job-name', 'controller-uid', 'job-name'];
 const TEMPLATE_LABELS = ['spec', 'template', 'metadata', 'labels'];
+const NAME_LABEL = pathOf('metadata', 'labels', 'kubernetes.io/metadata.name');
 const FINALIZERS = pathOf('spec', 'finalizers');
 
 function generatedLabels(path: readonly string[], labels: object = {}): FieldSet[] {
@@ -43,7 +44,7 @@ function generatedInNamespace(namespace: KubeObject): FieldSet {
 
 const BY_TYPE: ReadonlyMap<string, GeneratedFields> = new Map([
   ['jobs.batch', { telltale: pathOf(...TEMPLATE_LABELS, CONTROLLER_UID), fieldsOf: generatedInJob }],
-  ['namespaces', { telltale: FINALIZERS, fieldsOf: generatedInNamespace }],
+  ['namespaces', { telltale: union(FINALIZERS, NAME_LABEL), fieldsOf: generatedInNamespace }],
 ]);
 
 /**
@@ -61,7 +62,7 @@ export function withoutGeneratedFields(
   const isAffected = ({ manager, operation, subresource, fields }: ManagedEntry): boolean =>
     subresource === '' &&
     (operation === 'Update' || manager === applier) &&
-    !isEmpty(intersection(fields, generated.telltale));
+    isEmpty(difference(generated.telltale, fields));
   const unowned = entries.some(isAffected) ? generated.fieldsOf(object) : EMPTY;
   if (isEmpty(unowned)) return entries;
   return entries

@@ -5,22 +5,29 @@ import type { ValueSchema } from '../meta/value-schema.js';
 import { valueSchemaOf } from '../openapi/value-schema.js';
 import { UNOWNED } from './update-ownership.js';
 import { changesBetween } from './changes.js';
-import { difference, recursiveDifference, type FieldSet, setOfPath } from './field-set.js';
+import { difference, recursiveDifference, type FieldSet, setOfPath, union } from './field-set.js';
 import { ownFieldsOf } from './own-fields.js';
 
-type Kind = Pick<KindDefinition, 'schema' | 'custom' | 'subresources'>;
+type Kind = Pick<KindDefinition, 'schema' | 'custom' | 'subresources'> & { readonly type?: string };
 
 export const valuesOf = ({ custom, schema }: Pick<Kind, 'schema' | 'custom'>): ValueSchema =>
   custom?.values ?? valueSchemaOf(schema);
 
 const SPEC = setOfPath('f:spec');
 const STATUS = setOfPath('f:status');
+/** By subresource. A request's spec is fixed, and its approver and its signer each write a part of the status. */
+const RESET_IN_SIGNING_REQUEST: Readonly<Record<string, FieldSet>> = {
+  '': union(SPEC, STATUS),
+  status: union(SPEC, setOfPath('f:status', 'f:conditions')),
+  approval: union(SPEC, setOfPath('f:status', 'f:certificate')),
+};
 
 /**
  * The fields that a write to this subresource ('' for the main resource) cannot change. The server resets them, so the
  * writer does not own them.
  */
-export function resetFieldsOf({ subresources }: Kind, subresource: string): FieldSet | undefined {
+export function resetFieldsOf({ type, subresources }: Kind, subresource: string): FieldSet | undefined {
+  if (type === 'certificatesigningrequests.certificates.k8s.io') return RESET_IN_SIGNING_REQUEST[subresource];
   if (subresource === 'status') return SPEC;
   return subresource === '' && subresources.some(({ name }) => name === 'status') ? STATUS : undefined;
 }

@@ -1,7 +1,7 @@
 /** Computes an object's `metadata.managedFields` after a write, as the JSON in its canonical bytes ('' for none). */
-import { updateOwnership, type Writer } from './update-ownership.js';
+import { inGroupOf, updateOwnership, type Writer } from './update-ownership.js';
 import { type Changes, changesBetween, withoutReset } from './changes.js';
-import { EMPTY } from './field-set.js';
+import { EMPTY, intersection, isEmpty } from './field-set.js';
 import { NO_FIELDS, setOfText } from './field-set-text.js';
 import { createdFieldsText } from './created-fields.js';
 import { withoutGeneratedFields } from './generated-fields.js';
@@ -35,7 +35,8 @@ function listOfNew(
 ): string {
   const writer = writerOf(definition, fieldManager);
   const fields = ownFields ?? createdFieldsText(object, definition);
-  if (isApplied) return serializeSingleManager({ ...writer, operation: 'Apply', time }, fields);
+  if (isApplied)
+    return fields === NO_FIELDS ? '' : serializeSingleManager({ ...writer, operation: 'Apply', time }, fields);
   const before = Array.isArray(sent) && !isReset(sent) ? readClientManagedFields(sent) : undefined;
   if (!before?.length)
     return fields === NO_FIELDS ? '' : serializeSingleManager({ ...writer, operation: 'Update', time }, fields);
@@ -61,8 +62,10 @@ function listAfter(
   const entries = isScale ? toWriterReplicasPath(listed, definition) : listed;
   if (entries.length === 0) return '';
   const changes = changesBetween(previous, next, valuesOf(definition));
+  // Kubernetes shows a Scale only the managers of the replicas, and tracks no update of an object without managers.
+  if (isScale && entries.every(({ fields }) => isEmpty(intersection(fields, changes.changed)))) return before;
   const after = updateOwnership(
-    entries,
+    inGroupOf(writer, entries),
     withoutReset(changes, resetFieldsOf(definition, writer.subresource)),
     writer,
     time,

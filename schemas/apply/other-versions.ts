@@ -29,10 +29,10 @@ const builtIn = new Map(kinds.flatMap((kind) => (kind.conversion ? [[kind.type, 
 /** Returns undefined for a custom type, and for a kind with one version. */
 export const builtInVersions = ({ type }: KindDefinition): TypeVersions | undefined => builtIn.get(type);
 
-function versionsOf({ type, kind }: KindDefinition): TypeVersions {
+function versionsOf({ type, group, kind }: KindDefinition): TypeVersions {
   const kindIn = (apiVersion: string): KindDefinition | undefined => {
     const found = kindOfObject({ apiVersion, kind });
-    return found?.type === type ? found : undefined;
+    return found?.type === type && found.group === group ? found : undefined;
   };
   const convert = (object: KubeObject, apiVersion: string): KubeObject => {
     const stored = kindIn(object.apiVersion)?.conversion?.toStored(object) ?? object;

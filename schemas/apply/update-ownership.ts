@@ -40,6 +40,15 @@ export const UNOWNED: FieldSet = {
   ]),
 };
 
+const groupOf = (apiVersion: string): string => apiVersion.slice(0, apiVersion.indexOf('/') + 1);
+
+/** As in Kubernetes, a write forgets the managers of another API group, as Events have. May return `entries` itself. */
+export function inGroupOf({ apiVersion }: Writer, entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
+  const isInGroup = (entry: ManagedEntry): boolean =>
+    entry.apiVersion === apiVersion || groupOf(entry.apiVersion) === groupOf(apiVersion);
+  return entries.every(isInGroup) ? entries : entries.filter(isInGroup);
+}
+
 /**
  * Gives the changed fields to the writer and takes removed fields from all managers. Returns the same `entries` array
  * if ownership is unchanged. `elsewhere` has the changes in API versions whose fields differ from the writer's.

@@ -6,6 +6,7 @@ import type { IHorizontalPodAutoscaler as IHorizontalPodAutoscalerV1 } from '../
 import type { IHorizontalPodAutoscaler, IMetricSpec } from '../../api/autoscaling-v2.js';
 import type { KubeObject } from '../../meta/object.js';
 import { normalizeObject } from '../../openapi/structural.js';
+import { withZeroValues } from '../../openapi/zero-values.js';
 import type { Input, InputObject } from '../input.js';
 import { cpuMetric, horizontalPodAutoscaler } from './horizontal-pod-autoscaler.js';
 import { type Metric, specFromV1, specToV1, statusFromV1, statusToV1 } from './hpa-v1-metrics.js';
@@ -122,7 +123,13 @@ function fromStored(object: InputObject<IHorizontalPodAutoscaler>): KubeObject {
   const annotations = {
     ...withoutConversionAnnotations(metadata.annotations),
     ...(others.length > 0 ? { [METRICS]: JSON.stringify(others.map(specToV1)) } : {}),
-    ...(currentMetrics?.length ? { [CURRENT_METRICS]: JSON.stringify(currentMetrics.map(statusToV1)) } : {}),
+    ...(currentMetrics?.length
+      ? {
+          [CURRENT_METRICS]: JSON.stringify(
+            currentMetrics.map((metric) => statusToV1(withZeroValues(metric, `${V2}MetricStatus`))),
+          ),
+        }
+      : {}),
     ...(behavior ? { [BEHAVIOR]: JSON.stringify(recaseKeys(behavior, upper)) } : {}),
     ...(conditions?.length ? { [CONDITIONS]: JSON.stringify(conditions) } : {}),
   };
@@ -140,19 +147,23 @@ function fromStored(object: InputObject<IHorizontalPodAutoscaler>): KubeObject {
   };
 }
 
+/** The rules of v2 apply only to the stored form. They modify only the parts that the conversion has created. */
+function toDefaultedStored(object: AutoscalerV1): KubeObject {
+  const stored = toStored(object);
+  horizontalPodAutoscaler.applyDefaults(stored);
+  return stored;
+}
+
 export const horizontalPodAutoscalerV1: KindDefinition = {
   ...horizontalPodAutoscaler,
   version: 'v1',
   schema: 'io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler',
   conversion: { toStored, fromStored },
-  // The other defaults are fields of v2, which the stored form gets.
   applyDefaults(object: AutoscalerV1) {
-    (object.spec ??= {}).minReplicas ??= 1;
+    const defaulted = fromStored(toDefaultedStored(object))['spec'];
+    const hasMetrics = toStored(object)['spec'].metrics !== undefined;
+    object.spec = hasMetrics ? { ...object.spec, minReplicas: defaulted.minReplicas } : defaulted;
   },
-  validate(object) {
-    const stored = toStored(object);
-    horizontalPodAutoscaler.applyDefaults(stored);
-    return horizontalPodAutoscaler.validate(stored);
-  },
+  validate: (object) => horizontalPodAutoscaler.validate(toDefaultedStored(object)),
   cells: (object, nowMs) => horizontalPodAutoscaler.cells(toStored(object), nowMs),
 };

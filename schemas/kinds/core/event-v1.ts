@@ -72,7 +72,7 @@ const FIXED = {
 function validateUpdate(next: NewEvent, previous: NewEvent): FieldError[] {
   const errors = deepEqual(next.series, previous.series) ? [] : seriesErrors(next);
   for (const [path, field] of Object.entries(FIXED)) {
-    if (!deepEqual(next[field] ?? undefined, previous[field] ?? undefined))
+    if (!deepEqual(next[field] || undefined, previous[field] || undefined))
       errors.push(invalid(path, next[field], IMMUTABLE));
   }
   return errors;

@@ -66,13 +66,16 @@ test("an autoscaler's target that was applied in v1 returns to its default when 
   t.deepEqual((await apply(api, 'one', 'v2', {})).body.spec.metrics, cpu(80));
 });
 
-test('managers of an Event conflict across its two groups', async (t) => {
+test('a write to an Event forgets the managers of its other group', async (t) => {
   const api = await ApiStage.start(t);
   const write = (prefix: string, manager: string, fields: object) => {
     const object = { kind: 'Event', metadata: { name: 'e' }, ...fields };
     return api.request('PATCH', `${prefix}/namespaces/default/events/e?fieldManager=${manager}`, object, APPLY);
   };
   await write('/api/v1', 'old', { apiVersion: 'v1', involvedObject: { namespace: 'default' }, message: 'a' });
-  const { body } = await write('/apis/events.k8s.io/v1', 'new', { apiVersion: 'events.k8s.io/v1', note: 'b' });
-  t.regex(body.message, /conflict with "old": \.message$/);
+  const { body } = await write('/apis/events.k8s.io/v1', 'new', { apiVersion: 'events.k8s.io/v1', note: 'a' });
+  t.deepEqual(
+    body.metadata.managedFields.map(({ manager }: any) => manager),
+    ['new'],
+  );
 });

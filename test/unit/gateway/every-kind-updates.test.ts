@@ -118,6 +118,20 @@ test('an empty patch stores the defaults that an object lacks, without a new gen
   t.like(await api.ok('GET', path), { spec: created.spec, metadata: { generation: 1 } });
 });
 
+test('the dry run of a deletion that a finalizer would delay returns the object', async (t) => {
+  const api = await start(t);
+  const { path } = await create(api, kindByType('configmaps')!, { metadata: { name: 'x', finalizers: ['a.io/b'] } });
+  t.like(await api.ok('DELETE', `${path}?dryRun=All`), { kind: 'ConfigMap' });
+});
+
+test('nobody owns the spec of a signing request, or an object that was applied without fields', async (t) => {
+  const api = await start(t);
+  const { created } = await create(api, kindByType('certificatesigningrequests.certificates.k8s.io')!);
+  const empty = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'x' } };
+  const applied = await api.ok('PATCH', '/api/v1/namespaces/default/configmaps/x?fieldManager=a', empty, APPLY);
+  t.deepEqual([created.metadata.managedFields, applied.metadata.managedFields], [undefined, undefined]);
+});
+
 test('an update sets and removes generateName', async (t) => {
   const api = await start(t);
   const { manifest, path } = await create(api, kindByType('configmaps')!);
