@@ -4,7 +4,7 @@ import type { PodIdentity } from '../../node-agent/containers/container-runtime.
 import { SimulatedRuntime } from '../../node-agent/containers/simulated-runtime.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { ManualClock } from '../harness/manual-clock.js';
-import { type RuntimeStage, runtimeContract } from './container-runtime.js';
+import { aContainer, aSandbox, type RuntimeStage, runtimeContract } from './container-runtime.js';
 
 function newStage(): RuntimeStage {
   const clock = new ManualClock();
@@ -39,3 +39,18 @@ for (const [promise, check] of Object.entries(runtimeContract)) {
     await t.notThrowsAsync(check(newStage()));
   });
 }
+
+test("simulated: a Job's container that is stopped before its work is done fails, and a server's does not", async (t) => {
+  const { runtime, image, newPod } = newStage();
+  const exitCodeWith = async (labels: Record<string, string>) => {
+    const pod = newPod();
+    const sandbox = await runtime.createSandbox(aSandbox(pod));
+    const id = await runtime.createContainer(sandbox.id, aContainer(pod, image, { labels }));
+    await runtime.startContainer(id);
+    await runtime.stopContainer(id, 30);
+    return (await runtime.container(id))?.exitCode;
+  };
+  t.is(await exitCodeWith({ 'io.troupe.job': 'true', 'simulated.troupe.dev/exit-after': '1h' }), 143);
+  t.is(await exitCodeWith({ 'io.troupe.job': 'true', 'simulated.troupe.dev/exit-after': 'never' }), 143);
+  t.is(await exitCodeWith({}), 0);
+});

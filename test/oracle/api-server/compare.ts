@@ -13,10 +13,17 @@ interface Mismatch {
   readonly troupe: Json;
 }
 
+interface Answers {
+  readonly kubernetes: Answer;
+  readonly troupe: Answer;
+}
+
 export interface Difference extends Mismatch {
   readonly sequence: Sequence;
   readonly step: Step;
-  readonly answers: { readonly kubernetes: Answer; readonly troupe: Answer };
+  readonly answers: Answers;
+  /** The last answers before this step that showed the stored object. */
+  readonly before: Answers | undefined;
 }
 
 export interface Comparison {
@@ -92,6 +99,7 @@ function compareStep({ listed, unlisted }: Comparison, context: Omit<Difference,
 }
 
 function compareSequence(comparison: Comparison, sequence: Sequence, theirs: Answer[], ours: Answer[]): void {
+  let before: Answers | undefined;
   for (const [i, step] of sequence.steps.entries()) {
     // Whether such a write is valid depends on what the server's controller has written so far.
     if (step.subresource === 'status' && WRITTEN_IN_BACKGROUND.includes(sequence.kind) && step.method !== 'PATCH')
@@ -99,8 +107,10 @@ function compareSequence(comparison: Comparison, sequence: Sequence, theirs: Ans
     const answers = { kubernetes: theirs[i]!, troupe: ours[i]! };
     comparison.steps++;
     if (answers.kubernetes.status < 300) comparison.accepted++;
-    // All later differences could follow from this one.
-    if (compareStep(comparison, { sequence, step, answers }) && !step.query?.includes('dryRun')) return;
+    const hasDiverged = compareStep(comparison, { sequence, step, answers, before });
+    if (step.query?.includes('dryRun')) continue;
+    if (hasDiverged) return; // All later differences could follow from this one.
+    if (answers.kubernetes.object?.kind === sequence.kind) before = answers;
   }
 }
 

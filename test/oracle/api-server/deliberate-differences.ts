@@ -1,4 +1,5 @@
 /** The one list of answers in which Troupe differs from kube-apiserver on purpose. Any other difference is a fault. */
+import { isDeepStrictEqual } from 'node:util';
 import { alphaFields } from '../../../tools/openapi/alpha-fields.js';
 import type { Json } from './api-client.js';
 import type { Difference } from './compare.js';
@@ -82,6 +83,18 @@ function isAboutUnsupportedField({ aspect, troupe, subject, answers }: Differenc
   return unsupportedFieldWarnings(pod).some((warning) => subject.endsWith(warning));
 }
 
+/** Kubernetes' lead in generations is the same as before, or has grown by one with a change of only the annotations. */
+function isAboutAnnotatedDeployment({ subject, sequence, answers, before }: Difference): boolean {
+  if (sequence.kind !== 'Deployment' || subject !== '.metadata.generation' || !before) return false;
+  const [now, earlier] = [answers, before].map(({ kubernetes, troupe }) => ({
+    lead: kubernetes.object.metadata.generation - troupe.object.metadata.generation,
+    annotations: kubernetes.object.metadata.annotations,
+    spec: { ...kubernetes.object.spec, replicas: undefined }, // A write to `scale` may lie between them.
+  }));
+  const isAnnotated = !isDeepStrictEqual(now!.annotations, earlier!.annotations) && isDeepStrictEqual(now!.spec, earlier!.spec);
+  return now!.lead === earlier!.lead || (isAnnotated && now!.lead === earlier!.lead + 1);
+}
+
 export const deliberateDifferences: readonly DeliberateDifference[] = [
   {
     difference:
@@ -140,5 +153,10 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     reason: 'An apply can correct the mistake',
     matches: isAboutNamelessSecret,
     endsSequence: true,
+  },
+  {
+    difference: "A change of only a Deployment's annotations does not raise its `generation`",
+    reason: 'It is no change of the spec, as for every other kind. The controller still copies annotations to the ReplicaSet',
+    matches: isAboutAnnotatedDeployment,
   },
 ];
