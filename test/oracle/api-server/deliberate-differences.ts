@@ -159,4 +159,20 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     reason: 'It is no change of the spec, as for every other kind. The controller still copies annotations to the ReplicaSet',
     matches: isAboutAnnotatedDeployment,
   },
+  {
+    difference: "A DeviceTaintRule's generated `timeAdded` has no owner, and neither has a Namespace's finalizer `kubernetes` unless it is applied",
+    reason: 'The server sets them, so they cause no conflict',
+    matches: (one) =>
+      (one.sequence.kind === 'DeviceTaintRule' && isAboutOwnersOf(one, (names) => names.at(-1) === 'timeAdded')) ||
+      (one.sequence.kind === 'Namespace' && isAboutOwnersOf(one, (names) => names.slice(1).join('.') === 'spec.finalizers')),
+  },
+  {
+    difference: "The deletion of a CRD honors `Foreground` and `Orphan`, with their finalizers. Kubernetes ignores both",
+    reason: 'Objects that you asked to keep are not deleted',
+    matches: ({ sequence, step, subject, troupe }) =>
+      sequence.kind === 'CustomResourceDefinition' &&
+      step.method === 'DELETE' &&
+      /^\.metadata\.finalizers\.\d$/.test(subject) &&
+      ['foregroundDeletion', 'orphan'].includes(troupe),
+  },
 ];
