@@ -12,7 +12,7 @@ import {
   ownershipInfoOf,
 } from '../../schemas/meta/object.js';
 import { resourceVersionOf } from '../views/cache-entry.js';
-import { freezeInTests } from '../views/frozen-objects.js';
+import { freezeInTests } from '../process/frozen-objects.js';
 import type { ParsedRing } from '../views/parsed-ring.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import { fieldsOf } from '../views/type-cache.js';

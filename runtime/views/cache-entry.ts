@@ -16,7 +16,7 @@ import {
 } from '../../schemas/meta/object.js';
 import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { Clock } from '../process/clock.js';
-import { freezeInTests } from './frozen-objects.js';
+import { freezeInTests } from '../process/frozen-objects.js';
 import { type Parsed, ParsedRing } from './parsed-ring.js';
 import type { CacheEntry } from './resource-cache.js';
 import type { Slab, SlabArena } from './slab-arena.js';

@@ -11,7 +11,7 @@ import {
   ownershipInfoOf,
 } from '../../schemas/meta/object.js';
 import type { EntryFields } from './cache-entry.js';
-import { freezeInTests } from './frozen-objects.js';
+import { freezeInTests } from '../process/frozen-objects.js';
 import type { CacheEntry } from './resource-cache.js';
 
 export class DetachedEntry implements CacheEntry {
