@@ -43,7 +43,7 @@ async function start(t: ExecutionContext, options: Partial<Parameters<typeof Api
     define: (change: Parameters<typeof queueDefinition>[0]) =>
       api.request('PATCH', CRD, queueDefinition({ clientConfig, ...change }), MERGE),
     /** Skips admission, as release 0.2.0 had no guard. */
-    async defineUnguarded(change: Parameters<typeof queueDefinition>[0]) {
+    defineUnguarded: async (change: Parameters<typeof queueDefinition>[0]) => {
       const message = { patchType: 'merge', patch: queueDefinition(change), target: '', isTakeover: true } as const;
       await system.patch(CRD_TYPE, TYPE, message);
     },

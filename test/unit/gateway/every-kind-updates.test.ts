@@ -25,10 +25,10 @@ async function create(api: ApiStage, kind: KindDefinition, more: object = {}) {
 }
 
 const start = async (t: ExecutionContext) => (await WebhookStage.start(t)).api;
-const withoutBookkeeping = ({ metadata: { managedFields: _, resourceVersion: __, ...metadata }, ...rest }: any) => ({
-  metadata,
-  ...rest,
-});
+function withoutBookkeeping(object: any) {
+  const { managedFields: _managedFields, resourceVersion: _resourceVersion, ...metadata } = object.metadata;
+  return { ...object, metadata };
+}
 const ownedBy = ({ metadata }: any, manager: string): string =>
   JSON.stringify(metadata.managedFields.find((entry: any) => entry.manager === manager)?.fieldsV1 ?? {});
 
