@@ -65,8 +65,9 @@ function graceOf(object: KubeObject, { gracePeriodSeconds }: Delete, definition:
 function finalizersAfter(
   finalizers: readonly string[],
   { propagationPolicy }: Delete,
-  { orphansByDefault }: KindDefinition,
+  { orphansByDefault, type }: KindDefinition,
 ): readonly string[] {
+  if (type === 'events') return finalizers; // The garbage collector would never remove its finalizer from an Event.
   if (propagationPolicy === undefined) {
     const isDecided = finalizers.includes(orphanFinalizer) || finalizers.includes(foregroundFinalizer);
     return orphansByDefault && !isDecided ? [...finalizers, orphanFinalizer] : finalizers;

@@ -3,7 +3,7 @@
  * previous object itself if nothing changes.
  */
 import { type ErrorSubject, BadRequestError, type FieldError, InvalidError } from '../../schemas/errors.js';
-import { applyScaleOfKind, scaleOfKind } from '../../schemas/kinds/custom-scale.js';
+import { applyScaleOfKind, scaleOfKind, INVALID_REPLICAS } from '../../schemas/kinds/custom-scale.js';
 import type { CustomStructure, KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import { dropStoredErrors } from '../../schemas/kinds/ratcheting.js';
 import { droppedFieldWarnings } from '../../schemas/kinds/pod/pod-unsupported-fields.js';
@@ -21,7 +21,7 @@ import { checkOwnMetadata } from '../../schemas/own-metadata.js';
 import { isAllocated } from './allocation.js';
 import { defaultedCopy, shareParts } from './own-copy.js';
 import { prepareUpdate } from './prepared-update.js';
-import { withZeroValues } from '../../schemas/openapi/zero-values.js';
+import { withZeroValues, inFormOf } from '../../schemas/openapi/zero-values.js';
 
 export interface Change {
   readonly object: KubeObject;
@@ -80,7 +80,7 @@ export function patchedObject(
   const schema = isScale ? scaleSchema : definition.schema;
   const isAboutManagers = message.target === '' && touchesManagedFields(message);
   const base = isScale
-    ? scaleOfKind(previous, definition)
+    ? scaleOfKind(previous, definition, INVALID_REPLICAS)
     : isAboutManagers
       ? withManagers(previous, managers)
       : previous;
@@ -211,7 +211,9 @@ export function finished(
   if (errors.length > 0)
     throw new InvalidError({ group: definition.group, kind: definition.kind, name: previous.metadata.name }, errors);
   const warnings = [...decodeWarnings, ...warningsOf(next, base, target, definition), ...own.warnings];
-  return { object: deepEqual(next, previous) ? previous : next, base, requested, warnings };
+  // A kind's preparation may have added zero values again.
+  const isSame = deepEqual(target === '' ? inFormOf(next, previous, definition.schema) : next, previous);
+  return { object: isSame ? previous : next, base, requested, warnings };
 }
 
 function warningsOf(

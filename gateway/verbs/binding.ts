@@ -27,6 +27,7 @@ function readBinding(call: ResourceCall): { binding: Binding; isDryRun: boolean 
 /** `call` names the pod. */
 async function award(call: ResourceCall, binding: Binding, isDryRun: boolean): Promise<ApiResponse> {
   const { target = {} } = binding;
+  if (!binding.metadata.name) throw new BadRequestError('Name parameter required.');
   if (target.kind && target.kind !== 'Node' && target.kind !== 'Minion') {
     throw new BadRequestError(
       `target.kind: Unsupported value: ${JSON.stringify(target.kind)}: supported values: "Node", "<empty>"`,

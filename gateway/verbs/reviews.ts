@@ -76,7 +76,7 @@ function subjectAccessReview(call: ResourceCall, review: Review): Promise<Review
 async function selfSubjectRulesReview({ user, deps }: ResourceCall, review: Review): Promise<Review> {
   const namespace = review['spec']?.namespace;
   if (!namespace) throw new BadRequestError('no namespace on request');
-  return { ...review, spec: {}, status: await deps.authorizer.rulesFor(user, namespace) };
+  return { ...review, metadata: {}, spec: {}, status: await deps.authorizer.rulesFor(user, namespace) };
 }
 
 const ANSWERS: Readonly<Record<string, (call: ResourceCall, review: Review) => Review | Promise<Review>>> = {

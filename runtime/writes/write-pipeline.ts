@@ -241,7 +241,7 @@ function objectForPlugins(
   { object, managers }: Pick<Outcome, 'object'> & Partial<Outcome>,
   stored: ObjectVersion | undefined,
 ): KubeObject {
-  if (write.subresource === 'scale') return scaleOfKind(object, write.definition);
+  if (write.subresource === 'scale') return scaleOfKind(object, write.definition, 0);
   if (!showsManagers(write, matchingPlugins)) return object;
   return withManagers(object, managers ?? (stored ? readManagedFields(stored.bytes) : ''));
 }

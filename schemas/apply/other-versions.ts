@@ -24,15 +24,18 @@ export interface TypeVersions {
   convert(objects: readonly KubeObject[], apiVersion: string): Promise<readonly KubeObject[]>;
 }
 
-const builtIn = new Map(kinds.flatMap((kind) => (kind.conversion ? [[kind.type, versionsOf(kind)] as const] : [])));
+/** The two APIs of Events are in different groups, so Kubernetes does not convert between them for ownership. */
+const isOtherVersion = ({ conversion, type, group }: KindDefinition): boolean =>
+  conversion !== undefined && type.endsWith(group);
+const builtIn = new Map(kinds.filter(isOtherVersion).map((kind) => [kind.type, versionsOf(kind)]));
 
 /** Returns undefined for a custom type, and for a kind with one version. */
 export const builtInVersions = ({ type }: KindDefinition): TypeVersions | undefined => builtIn.get(type);
 
-function versionsOf({ type, group, kind }: KindDefinition): TypeVersions {
+function versionsOf({ type, kind }: KindDefinition): TypeVersions {
   const kindIn = (apiVersion: string): KindDefinition | undefined => {
     const found = kindOfObject({ apiVersion, kind });
-    return found?.type === type && found.group === group ? found : undefined;
+    return found?.type === type ? found : undefined;
   };
   const convert = (object: KubeObject, apiVersion: string): KubeObject => {
     const stored = kindIn(object.apiVersion)?.conversion?.toStored(object) ?? object;

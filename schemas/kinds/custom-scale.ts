@@ -9,12 +9,15 @@ import { applyScale, type Scale, scaleMetadata, scaleOf } from './scale.js';
 export const scalePathsOf = ({ subresources }: KindDefinition): ScalePaths | undefined =>
   subresources.find(({ name }) => name === 'scale')?.paths;
 
-/** Throws InternalError if the object has no replicas field. */
-export function scaleOfKind(object: KubeObject, definition: KindDefinition): KubeObject {
+/** For a patch of an object without replicas: validation refuses the result unless the patch sets them. */
+export const INVALID_REPLICAS = -1;
+
+/** Throws InternalError if the object has no replicas field and there is no `fallback`. */
+export function scaleOfKind(object: KubeObject, definition: KindDefinition, fallback?: number): KubeObject {
   const paths = scalePathsOf(definition);
   if (!paths) return scaleOf(object);
   const { specReplicasPath, statusReplicasPath, labelSelectorPath } = paths;
-  const replicas = valueAtPath(object, specReplicasPath);
+  const replicas = valueAtPath(object, specReplicasPath) ?? fallback;
   if (replicas === undefined)
     throw new InternalError(`the spec replicas field ${JSON.stringify(specReplicasPath)} does not exist`);
   const selector = labelSelectorPath && valueAtPath(object, labelSelectorPath);

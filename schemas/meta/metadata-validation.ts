@@ -4,7 +4,7 @@ import { api } from '../limits.js';
 import { quoted } from '../go/quote.js';
 import { IMMUTABLE, forbidden, invalid, pushInvalid, required, tooLong } from './field-errors.js';
 import { validateLabels } from './label-selector.js';
-import { dns1123Label, forPrefix, type NameRule, qualifiedName } from './names.js';
+import { dns1123Label, forPrefix, type NameRule, qualifiedName, pathSegment } from './names.js';
 import type { ObjectMeta, OwnerReference } from './object.js';
 
 export interface MetadataRules {
@@ -22,6 +22,7 @@ export const GROUPS_WITH_ANY_FINALIZER: readonly string[] = [
   'apiregistration.k8s.io',
   'coordination.k8s.io',
   'node.k8s.io',
+  'policy',
 ];
 
 /** The finalizers that built-in types accept without a domain prefix. */
@@ -183,6 +184,9 @@ export function validateObjectMetaUpdate(
   const path = 'metadata';
   const errors: FieldError[] = [];
   if (next === previous) return errors;
+  const { generateName } = next;
+  if (generateName && generateName !== previous.generateName)
+    pushInvalid(errors, `${path}.generateName`, generateName, pathSegment(generateName));
   if (previous.deletionTimestamp) validateNoNewFinalizers(errors, next, previous, path);
   if ((next.generation ?? 0) < (previous.generation ?? 0)) {
     errors.push(invalid(`${path}.generation`, next.generation ?? 0, 'must not be decremented'));

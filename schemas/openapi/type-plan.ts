@@ -2,6 +2,9 @@
 import { goTypes, type ScalarCheck, scalarChecks, zeroValues } from './scalars.js';
 import { type FieldShape, type ScalarType, typeNamed } from './table.js';
 
+/** The OpenAPI document shows this struct without fields as arbitrary JSON. */
+const EMPTY_STRUCT = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresourceStatus';
+
 export class TypePlan {
   readonly #fields = new Map<string, FieldPlan>();
   #first: FieldPlan | undefined;
@@ -57,8 +60,10 @@ export class FieldPlan {
 
   constructor(
     readonly name: string,
-    { shape, ref, type = 'any', goType, dropZero, alpha }: FieldShape,
+    field: FieldShape,
   ) {
+    const { shape, type = 'any', goType, dropZero, alpha } = field;
+    const ref = field.definition === EMPTY_STRUCT ? EMPTY_STRUCT : field.ref;
     this.shape = shape ?? 'plain';
     this.type = ref ? 'object' : type;
     this.isAlpha = alpha === true;
@@ -92,7 +97,7 @@ const plans = new Map<string, TypePlan>();
 export function planOf(schema: string): TypePlan {
   const known = plans.get(schema);
   if (known) return known;
-  const shape = typeNamed(schema);
+  const shape = schema === EMPTY_STRUCT ? { fields: {} } : typeNamed(schema);
   if (!shape) throw new Error(`type ${schema} is not in the OpenAPI type table`);
   const plan = new TypePlan(schema);
   for (const [name, field] of Object.entries(shape.fields)) plan.add(new FieldPlan(name, field));

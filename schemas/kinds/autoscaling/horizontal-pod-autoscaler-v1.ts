@@ -102,14 +102,20 @@ function toStored(object: AutoscalerV1): KubeObject {
 }
 
 function statusToStored(
-  { currentCPUUtilizationPercentage: share, ...status }: NonNullable<AutoscalerV1['status']>,
+  { currentCPUUtilizationPercentage: share, currentReplicas, ...status }: NonNullable<AutoscalerV1['status']>,
   annotations: Annotations,
 ): object {
   const cpu = { type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: share } } };
   const carried = listFrom(annotations, CURRENT_METRICS, 'MetricStatus', statusFromV1);
   const currentMetrics = carried ?? (share === undefined ? undefined : [cpu]);
   const conditions = listFrom(annotations, CONDITIONS, 'HorizontalPodAutoscalerCondition', (item) => item);
-  return { ...status, ...(currentMetrics ? { currentMetrics } : {}), ...(conditions ? { conditions } : {}) };
+  // Only v1 writes a zero for `currentReplicas`.
+  return {
+    ...status,
+    ...(currentReplicas ? { currentReplicas } : {}),
+    ...(currentMetrics ? { currentMetrics } : {}),
+    ...(conditions ? { conditions } : {}),
+  };
 }
 
 function fromStored(object: InputObject<IHorizontalPodAutoscaler>): KubeObject {

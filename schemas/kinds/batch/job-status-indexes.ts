@@ -33,7 +33,7 @@ export function checkStatusIndexes(errors: Errors, change: JobStatusChange): voi
   const { completedIndexes = '', failedIndexes } = change.now.status;
   if (change.touches('completedIndexes')) checkCompleted(errors, change);
   if (failedIndexes === undefined) return;
-  if (change.touches('failedIndexes')) checkFailed(errors, change);
+  if (failedIndexes !== change.before.status.failedIndexes) checkFailed(errors, change);
   const { completions } = change.now.spec;
   if (completions === undefined || !change.touches('completedIndexes', 'failedIndexes')) return;
   const shared = sharedIndex(completedIndexes, failedIndexes, completions);

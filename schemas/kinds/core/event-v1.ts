@@ -24,7 +24,9 @@ const NEWER_NAMES = Object.fromEntries(Object.entries(NAMES).map(([newer, stored
 function renameFields(object: KubeObject, apiVersion: string, names: Readonly<Record<string, string>>): KubeObject {
   const { kind, apiVersion: _, metadata, ...fields } = object;
   const next: KubeObject = { kind, apiVersion, metadata };
-  for (const name in fields) next[Object.hasOwn(names, name) ? names[name]! : name] = fields[name];
+  // Each API omits other empty strings. Responses get those that theirs always has.
+  for (const name in fields)
+    if (fields[name] !== '') next[Object.hasOwn(names, name) ? names[name]! : name] = fields[name];
   return next;
 }
 

@@ -163,6 +163,9 @@ export const node = defineKind<Node>({
   prepareForUpdate,
   prepareForStatusUpdate: (next: Node, previous: Node) => {
     next.spec = previous.spec;
+    if (!next.status?.config || previous.status?.config) return;
+    const { config: _, ...status } = next.status;
+    next.status = status;
   },
   validate,
   validateUpdate,

@@ -57,7 +57,10 @@ export const priorityClass = defineKind<PriorityClass>({
   shortNames: ['pc'],
   namespaced: false,
   schema: 'io.k8s.api.scheduling.v1.PriorityClass',
-  hasGeneration: true,
+  // As in Kubernetes, no update raises the generation.
+  prepareForCreate(object: PriorityClass) {
+    object.metadata.generation = 1;
+  },
   applyDefaults(object: PriorityClass) {
     object.value ??= 0;
     object.preemptionPolicy ??= 'PreemptLowerPriority';

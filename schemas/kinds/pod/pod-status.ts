@@ -13,15 +13,16 @@ import { checkId, checkIds, type Errors } from './pod-field-rules.js';
 import { METADATA, type Path, STATUS } from './pod-path.js';
 import { qosClassOf } from './pod-qos.js';
 import { checkClaimStatuses } from './pod-claim-statuses.js';
+import { formatTime } from '../../meta/time.js';
 
 const GATED_MESSAGE = 'Scheduling is blocked due to non-empty scheduling gates';
 
 /** The status of a pod that is being created. */
-export function initialPodStatus(pod: PodInput): object {
+export function initialPodStatus(pod: PodInput, nowMs: number): object {
   const status = { phase: 'Pending', qosClass: qosClassOf(pod) };
   if (!pod.spec.schedulingGates?.length) return status;
   const gated = { type: 'PodScheduled', status: 'False', reason: 'SchedulingGated', message: GATED_MESSAGE };
-  return { ...status, conditions: [gated] };
+  return { ...status, conditions: [{ ...gated, lastTransitionTime: formatTime(nowMs) }] };
 }
 
 /** A condition written without observedGeneration keeps its previous one. */
@@ -64,11 +65,16 @@ export function preparePodStatusUpdate(next: PodInput, previous: PodInput): void
   if (observedGeneration) next.status.observedGeneration = observedGeneration;
 }
 
+const NO_GENERATION = 'must be a non-negative integer';
 const SYSTEM_CONDITIONS: readonly string[] = ['PodScheduled', 'Ready', 'Initialized'];
 
 function checkConditions(errors: Errors, conditions: readonly Input<IPodCondition>[]): void {
   for (let i = 0; i < conditions.length; i++) {
-    const { type = '' } = conditions[i]!;
+    const { type = '', observedGeneration = 0 } = conditions[i]!;
+    if (observedGeneration < 0)
+      errors.push(
+        invalid(STATUS.child('conditions').index(i).child('observedGeneration'), observedGeneration, NO_GENERATION),
+      );
     if (SYSTEM_CONDITIONS.includes(type)) continue;
     const messages = qualifiedName(type);
     if (messages.length > 0) pushInvalid(errors, METADATA.child('conditions').index(i).child('Type'), type, messages);
@@ -172,6 +178,8 @@ export function validatePodStatusUpdate(next: PodInput, previous: PodInput): Fie
   const before = previous.status ?? {};
   if (status === before || deepEqual(status, before)) return errors;
   if (status.conditions) checkConditions(errors, status.conditions);
+  if ((status.observedGeneration ?? 0) < 0)
+    errors.push(invalid(STATUS.child('observedGeneration'), status.observedGeneration, NO_GENERATION));
   const nominated = status.nominatedNodeName;
   if (nominated && nominated !== before.nominatedNodeName) {
     pushInvalid(errors, STATUS.child('nominatedNodeName'), nominated, dns1123Subdomain(nominated));

@@ -63,14 +63,14 @@ export const pod = defineKind<PodInput>({
 
   applyDefaults: defaultPod,
   applyStatusDefaults: mirrorAddresses,
-  prepareForCreate(object) {
+  prepareForCreate(object, { nowMs }) {
     object.spec ??= {};
     // Pod-level resources are completed only here, so that they include what admission gave the containers.
     if (object.spec.resources) {
       defaultPod(object);
       object.spec.resources = completePodLevelResources(object.spec);
     }
-    object.status = initialPodStatus(object);
+    object.status = initialPodStatus(object, nowMs);
     applyMatchLabelKeys(object);
     copyAppArmorAnnotations(object);
   },

@@ -4,7 +4,7 @@ import { invalid, notSupported, pushInvalid } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
 import { validateLabelSelector } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
-import { dns1123Subdomain, percent } from '../../meta/names.js';
+import { pathSegment, percent } from '../../meta/names.js';
 import type { PodDisruptionBudget } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkNotNegative, type Errors, NOT_NEGATIVE } from '../pod/pod-field-rules.js';
@@ -12,7 +12,7 @@ import { SPEC, STATUS } from '../pod/pod-path.js';
 import { printableSelector } from '../pod/workload-template.js';
 import { validateConditions } from '../../meta/condition-validation.js';
 
-const RULES = { namespaced: true, nameRule: dns1123Subdomain };
+const RULES = { namespaced: true, nameRule: pathSegment, anyFinalizer: true };
 const BUDGET: GoStruct = { MinAvailable: null, Selector: null, MaxUnavailable: null, UnhealthyPodEvictionPolicy: null };
 const UNHEALTHY_POLICIES: readonly string[] = ['AlwaysAllow', 'IfHealthyBudget'];
 const COUNTS = ['disruptionsAllowed', 'currentHealthy', 'desiredHealthy', 'expectedPods'] as const;

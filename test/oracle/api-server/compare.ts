@@ -55,12 +55,22 @@ function compareSets(
     .filter((mismatch) => mismatch.kubernetes !== mismatch.troupe);
 }
 
+/** A Job's labels repeat its generated name, and Kubernetes shuffles the finalizers of a Namespace that it deletes. */
+function withoutRandomParts(object: Json): Json {
+  const { name, generateName, finalizers, deletionTimestamp } = object?.metadata ?? {};
+  if (object?.kind === 'Namespace' && deletionTimestamp)
+    return { ...object, metadata: { ...object.metadata, finalizers: finalizers?.toSorted() } };
+  if (name !== 'GENERATED') return object;
+  const isGenerated = (key: string, value: Json) => key.endsWith('job-name') && value.startsWith(generateName);
+  return JSON.parse(JSON.stringify(object), (key, value) => (isGenerated(key, value) ? name : value));
+}
+
 function compareAnswers(kubernetes: Answer, troupe: Answer): Mismatch[] {
   if (kubernetes.status !== troupe.status || troupe.status >= 500) {
     const subject = [kubernetes.message, troupe.message].filter(Boolean).join(' | ');
     return [{ aspect: 'decision', subject, kubernetes: kubernetes.status, troupe: troupe.status }];
   }
-  const objects = compareValues(kubernetes.object, troupe.object);
+  const objects = compareValues(withoutRandomParts(kubernetes.object), withoutRandomParts(troupe.object));
   const owners = compareSets('managedFields', kubernetes.managedFields, troupe.managedFields);
   const isWriteDifferent = objects.length + owners.length === 0 && kubernetes.isWritten !== troupe.isWritten;
   const write = { aspect: 'write', subject: '', kubernetes: kubernetes.isWritten, troupe: troupe.isWritten } as const;
@@ -95,6 +105,8 @@ function compareStep({ listed, unlisted }: Comparison, context: Omit<Difference,
   const first = differences.find((_, i) => !entries[i]);
   if (first) unlisted.set(causeOf(first), [...(unlisted.get(causeOf(first)) ?? []), first]);
   if (kubernetes.status >= 300 || troupe.status >= 300) return Math.min(kubernetes.status, troupe.status) < 300;
+  // Neither server tracks the updates of an object without managers.
+  if (Boolean(kubernetes.managedFields?.length) !== Boolean(troupe.managedFields?.length)) return true;
   return (first !== undefined && first.aspect !== 'warning') || entries.some((entry) => entry?.endsSequence);
 }
 
@@ -102,8 +114,7 @@ function compareSequence(comparison: Comparison, sequence: Sequence, theirs: Ans
   let before: Answers | undefined;
   for (const [i, step] of sequence.steps.entries()) {
     // Whether such a write is valid depends on what the server's controller has written so far.
-    if (step.subresource === 'status' && WRITTEN_IN_BACKGROUND.includes(sequence.kind) && step.method !== 'PATCH')
-      continue;
+    if (step.subresource === 'status' && WRITTEN_IN_BACKGROUND.includes(sequence.kind)) continue;
     const answers = { kubernetes: theirs[i]!, troupe: ours[i]! };
     comparison.steps++;
     if (answers.kubernetes.status < 300) comparison.accepted++;

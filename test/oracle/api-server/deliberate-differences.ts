@@ -1,9 +1,20 @@
 /** The one list of answers in which Troupe differs from kube-apiserver on purpose. Any other difference is a fault. */
-import { isDeepStrictEqual } from 'node:util';
-import { alphaFields } from '../../../tools/openapi/alpha-fields.js';
-import type { Json } from './api-client.js';
 import type { Difference } from './compare.js';
-import { unsupportedFieldWarnings } from '../../../schemas/kinds/pod/pod-unsupported-fields.js';
+import {
+  isAboutAlphaField,
+  isAboutAnnotatedDeployment,
+  isAboutAutoscalerAnnotation,
+  isAboutEmptyValue,
+  isAboutGeneratedField,
+  isAboutNamelessApply,
+  isAboutNamelessSecret,
+  isAboutPodDeletedAtOnce,
+  isAboutScaledReplicas,
+  isAboutUnsupportedField,
+  isDecision,
+  isOwnWarning,
+  wasSent,
+} from './recognize-differences.js';
 
 export interface DeliberateDifference {
   /** The two cells of its row in docs/reference/differences-from-kubernetes.md. */
@@ -14,86 +25,8 @@ export interface DeliberateDifference {
   readonly endsSequence?: true;
 }
 
-const ALPHA_FIELDS = new Set([...Object.values(alphaFields).flat(), 'stopSignal']);
-
-const isDecision = ({ aspect, kubernetes, troupe }: Difference, theirs: readonly number[], ours: readonly number[]) =>
-  aspect === 'decision' && theirs.includes(kubernetes) && ours.includes(troupe);
-
-const isOwnWarning = ({ aspect, troupe, subject }: Difference, pattern: RegExp): boolean =>
-  aspect === 'warning' && troupe && pattern.test(subject);
-
-/** The names in the path of a field, without the keys of list items. */
-const namesIn = (path: string): string[] => path.replaceAll(/\.k:\{[^}]*\}|\[[^\]]*\]/g, '').split('.');
-
-/** Whether the difference is about who owns some fields, or about a conflict that follows from that, and all pass. */
-function isAboutOwnersOf(difference: Difference, passes: (names: readonly string[]) => boolean): boolean {
-  const { aspect, subject, answers } = difference;
-  if (aspect === 'managedFields' || aspect === 'conflict') return passes(namesIn(subject));
-  if (aspect !== 'decision') return false;
-  const conflicts = [answers.kubernetes, answers.troupe].flatMap((answer) => answer.conflicts ?? []);
-  return conflicts.length > 0 && conflicts.every((field) => passes(namesIn(field)));
-}
-
-/** The bodies and edits of the sequence up to the difference. An edit is an object with only its field. */
-function sentSoFar({ sequence: { steps }, step }: Difference): Json[] {
-  const nest = (path: readonly unknown[], value: Json) =>
-    path.reduceRight((inner, key) => ({ [String(key)]: inner }), value);
-  return steps.slice(0, steps.indexOf(step) + 1).flatMap(({ body, edits = [] }) => {
-    if (Array.isArray(body)) return body.map(({ path, value }) => nest(path.split('/').slice(1), value));
-    return [body, ...edits.map(({ path, value }) => nest(path, value))];
-  });
-}
-
-/** Whether `value` has a field `name` for which `passes` is true. */
-function hasField(value: Json, name: string | undefined, passes: (inner: Json) => boolean): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  return Object.entries(value).some(
-    ([key, inner]) => (key === (name ?? key) && passes(inner)) || hasField(inner, name, passes),
-  );
-}
-
-const isEmpty = (value: Json): boolean =>
-  typeof value === 'object' && value !== null && Object.keys(value).length === 0;
-const containsEmpty = (value: Json): boolean => isEmpty(value) || hasField(value, undefined, isEmpty);
-
-const wasSent = (difference: Difference, name: string | undefined, passes: (value: Json) => boolean): boolean =>
-  name !== undefined && sentSoFar(difference).some((sent) => hasField(sent, name, passes));
-
-function isAboutEmptyValue(difference: Difference): boolean {
-  const { aspect, subject, kubernetes, troupe } = difference;
-  if (aspect === 'object') return kubernetes === null && Array.isArray(troupe) && troupe.length === 0;
-  const immutable = /: (\w+): Forbidden: field is immutable when `immutable` is set$/.exec(subject)?.[1];
-  if (isDecision(difference, [422], [200])) return wasSent(difference, immutable, isEmpty);
-  return isAboutOwnersOf(difference, (names) => wasSent(difference, names.at(-1), containsEmpty));
-}
-
-function isAboutNamelessSecret(difference: Difference): boolean {
-  const { aspect, sequence, kubernetes } = difference;
-  const hasNameless = (secrets: Json) =>
-    Object.values(secrets ?? {}).some((secret: Json) => secret?.name === undefined || secret.name === '');
-  const isAboutOwners = aspect === 'managedFields' || (aspect === 'decision' && kubernetes === 500);
-  return sequence.kind === 'ServiceAccount' && isAboutOwners && wasSent(difference, 'secrets', hasNameless);
-}
-
-/** The warning is one that the table behind pod-fields.md gives for the object's pod spec. */
-function isAboutUnsupportedField({ aspect, troupe, subject, answers }: Difference): boolean {
-  const { object } = answers.troupe;
-  if (aspect !== 'warning' || !troupe || !object) return false;
-  const pod = object.template ?? (object.spec?.jobTemplate ?? object).spec?.template ?? object;
-  return unsupportedFieldWarnings(pod).some((warning) => subject.endsWith(warning));
-}
-
-/** Kubernetes' lead in generations is the same as before, or has grown by one with a change of only the annotations. */
-function isAboutAnnotatedDeployment({ subject, sequence, answers, before }: Difference): boolean {
-  if (sequence.kind !== 'Deployment' || subject !== '.metadata.generation' || !before) return false;
-  const [now, earlier] = [answers, before].map(({ kubernetes, troupe }) => ({
-    lead: kubernetes.object.metadata.generation - troupe.object.metadata.generation,
-    annotations: kubernetes.object.metadata.annotations,
-    spec: { ...kubernetes.object.spec, replicas: undefined }, // A write to `scale` may lie between them.
-  }));
-  const isAnnotated = !isDeepStrictEqual(now!.annotations, earlier!.annotations) && isDeepStrictEqual(now!.spec, earlier!.spec);
-  return now!.lead === earlier!.lead || (isAnnotated && now!.lead === earlier!.lead + 1);
-}
+const OWN_WARNINGS =
+  /^(spec\.dataSource(Ref)? is ignored|no controller serves this Ingress|network policies are not enforced on|CNI plug-ins are never called|this binding has no effect on anonymous clients|the CRD \S+ comes with Troupe)/;
 
 export const deliberateDifferences: readonly DeliberateDifference[] = [
   {
@@ -102,19 +35,20 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     reason: 'The mistake is in the request, and clients retry a 500',
     matches: (one) =>
       isDecision(one, [500], [400]) &&
-      /^(failed to create typed patch object|map: .* does not contain declared merge key|target\.\w+: |resourceVersion should not be set)/.test(
+      /^(failed to create typed patch object|map: .* does not contain declared merge key|\[?target\.\w+: |resourceVersion should not be set)/.test(
         one.subject,
       ),
   },
   {
     difference:
-      'An update that changes nothing keeps the `resourceVersion` of a built-in object. Kubernetes sometimes raises it',
+      'An update that changes nothing keeps the `resourceVersion` of an object that needs no migration. Kubernetes sometimes raises it',
     reason: 'Watchers are not woken for nothing',
-    matches: ({ aspect, kubernetes, sequence }) => aspect === 'write' && kubernetes && sequence.kind !== 'Widget',
+    matches: ({ aspect, kubernetes, sequence, step }) =>
+      aspect === 'write' && kubernetes && (sequence.kind !== 'Widget' || step.subresource === 'scale'),
   },
   {
     difference:
-      'An empty list or map is never a change from an absent one, so it changes no owner. `rules: []` is returned as sent, not as `null`',
+      'An empty list or map is never a change from an absent one, so it changes no owner and no `generation`. `rules: []` is returned as sent, not as `null`',
     reason: 'They mean the same, and applying a manifest again causes no conflict',
     matches: isAboutEmptyValue,
   },
@@ -122,17 +56,13 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     difference:
       'An alpha field is dropped with a warning, and gets no owner unless it is applied. Kubernetes drops it silently',
     reason: 'No setting is ignored silently',
-    matches: (one) =>
-      isOwnWarning(one, /: this alpha field is not stored, so /) ||
-      isAboutOwnersOf(one, (names) => names.some((name) => ALPHA_FIELDS.has(name))),
+    matches: isAboutAlphaField,
   },
   {
     difference:
-      'A [pod field](pod-fields.md) that nodes do not support, an Ingress without a controller and a NetworkPolicy that is not enforced get a warning',
+      'These get a warning: an unsupported [pod field](pod-fields.md), an ignored `dataSource`, an Ingress without a controller, a NetworkPolicy that is not enforced, a CNI plugin that is not called, a binding that anonymous clients cannot use, and a write to a [bundled CRD](bundled-crds.md)',
     reason: 'No setting is ignored silently',
-    matches: (one) =>
-      isOwnWarning(one, /^no controller serves this Ingress|^network policies are not enforced on/) ||
-      isAboutUnsupportedField(one),
+    matches: (one) => isOwnWarning(one, OWN_WARNINGS) || isAboutUnsupportedField(one),
   },
   {
     difference: 'The response to a review, such as a TokenReview, has no `managedFields`',
@@ -155,24 +85,96 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
     endsSequence: true,
   },
   {
-    difference: "A change of only a Deployment's annotations does not raise its `generation`",
-    reason: 'It is no change of the spec, as for every other kind. The controller still copies annotations to the ReplicaSet',
+    difference:
+      "A change of only a Deployment's annotations neither raises its `generation` nor repeats the warnings about its template",
+    reason:
+      'It is no change of the spec, as for every other kind. The controller still copies annotations to the ReplicaSet',
     matches: isAboutAnnotatedDeployment,
   },
   {
-    difference: "A DeviceTaintRule's generated `timeAdded` has no owner, and neither has a Namespace's finalizer `kubernetes` unless it is applied",
+    difference:
+      "A DeviceTaintRule's generated `timeAdded` has no owner, and neither has a Namespace's finalizer `kubernetes` unless it is applied",
     reason: 'The server sets them, so they cause no conflict',
-    matches: (one) =>
-      (one.sequence.kind === 'DeviceTaintRule' && isAboutOwnersOf(one, (names) => names.at(-1) === 'timeAdded')) ||
-      (one.sequence.kind === 'Namespace' && isAboutOwnersOf(one, (names) => names.slice(1).join('.') === 'spec.finalizers')),
+    matches: isAboutGeneratedField,
   },
   {
-    difference: "The deletion of a CRD honors `Foreground` and `Orphan`, with their finalizers. Kubernetes ignores both",
+    difference:
+      'The deletion of a CRD honors `Foreground` and `Orphan`, with their finalizers. Kubernetes ignores both',
     reason: 'Objects that you asked to keep are not deleted',
     matches: ({ sequence, step, subject, troupe }) =>
       sequence.kind === 'CustomResourceDefinition' &&
       step.method === 'DELETE' &&
       /^\.metadata\.finalizers\.\d$/.test(subject) &&
       ['foregroundDeletion', 'orphan'].includes(troupe),
+  },
+  {
+    difference:
+      '`replicas` keeps its owner after a write to `scale`. Kubernetes forgets the owner when you scale to zero or to the same number',
+    reason: 'An apply reports the conflict instead of undoing the scaling',
+    matches: isAboutScaledReplicas,
+  },
+  {
+    difference:
+      'A pod that is deleted at once, such as one without a node, is returned as it was. Kubernetes first sets its `deletionTimestamp`',
+    reason: 'The deletion takes one write instead of two',
+    matches: isAboutPodDeletedAtOnce,
+  },
+  {
+    difference:
+      'The JSON in the annotations of an autoscaling/v1 HorizontalPodAutoscaler omits unset fields, and has another order',
+    reason: 'Clients decode it to the same values',
+    matches: isAboutAutoscalerAnnotation,
+  },
+  {
+    difference: 'An apply without a name takes it from the URL also when it creates the object',
+    reason: 'Kubernetes accepts the same request once the object exists',
+    matches: isAboutNamelessApply,
+  },
+  {
+    difference:
+      "A pod's `schedulingGroup` is stored, with a warning, and is as immutable as other fields. Kubernetes drops it by default",
+    reason: 'Earlier versions stored it, and dropping it would roll workloads out',
+    matches: (one) =>
+      /\.schedulingGroup\b|SchedulingGroup: /.test(one.subject) ||
+      (isDecision(one, [200], [422]) &&
+        one.subject.includes('spec.template: Invalid value') &&
+        wasSent(one, 'schedulingGroup', Boolean)),
+    endsSequence: true,
+  },
+  {
+    difference: 'A CRD whose schema has `items: true` is refused. Kubernetes drops the value',
+    reason: 'No setting is ignored silently',
+    matches: (one) =>
+      isDecision(one, [200, 201], [422]) &&
+      one.subject.includes('.items.') &&
+      wasSent(one, 'items', (items) => items === true),
+  },
+  {
+    difference:
+      'An update of a ReplicationController gets the warnings about its new template. Kubernetes gives those about the old one',
+    reason: 'The warnings are about what you sent',
+    matches: ({ aspect, sequence, before, subject }) =>
+      aspect === 'warning' &&
+      sequence.kind === 'ReplicationController' &&
+      before !== undefined &&
+      /^(spec\.template\.|volume ")/.test(subject),
+  },
+  {
+    difference:
+      'A Job without labels gets only the labels that you gave its template if a mutating webhook matches it. Kubernetes adds the generated ones unless the webhook patches the Job',
+    reason:
+      "The Job's labels do not depend on the webhook's answer. Its pods and its selector always have the generated ones",
+    matches: ({ sequence, subject, troupe }) =>
+      sequence.kind === 'Job' &&
+      sequence.hasWebhook &&
+      troupe === undefined &&
+      sequence.steps.some(({ body }) => !body?.metadata?.labels && body?.spec?.template?.metadata?.labels) &&
+      /^\.metadata\.labels\.(batch\.kubernetes\.io\/)?(controller-uid|job-name)$/.test(subject),
+  },
+  {
+    difference: 'A pod that is refused gets no warning about its AppArmor annotations',
+    reason: 'You get it once the pod is valid',
+    matches: ({ aspect, kubernetes, answers, subject }) =>
+      aspect === 'warning' && kubernetes && answers.troupe.status === 422 && subject.includes('"appArmorProfile"'),
   },
 ];
