@@ -3,6 +3,8 @@
  * request.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { kindOfObject } from '../../schemas/kind-registry.js';
+import { withZeroValues } from '../../schemas/openapi/zero-values.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { Auditor } from './auditor.js';
@@ -35,7 +37,7 @@ export class ReadCheck {
       this.world.broken('nothing acknowledged is lost', `${where} is not in the log`);
       return undefined;
     }
-    if (!isDeepStrictEqual(committed.object, object)) {
+    if (!isResponseFor(committed.object, object)) {
       this.world.broken(
         'nothing acknowledged is lost',
         `${where}: answered ${JSON.stringify(object)}, committed ${JSON.stringify(committed.object)}`,
@@ -54,7 +56,7 @@ export class ReadCheck {
   /** Checks a GET that found the object. */
   found(type: string, key: string, object: KubeObject, floor: number): void {
     const committed = this.#at(type, object.metadata.resourceVersion);
-    if (!committed || !isDeepStrictEqual(committed.object, object)) {
+    if (!committed || !isResponseFor(committed.object, object)) {
       this.world.broken('reads show what was committed', `${type}/${key} at ${object.metadata.resourceVersion}`);
       return;
     }
@@ -118,4 +120,10 @@ function difference(found: readonly string[], expected: readonly string[]): stri
   const surplus = found.filter((line) => !expected.includes(line));
   const missing = expected.filter((line) => !found.includes(line));
   return `surplus ${surplus.join(', ') || 'none'}; missing ${missing.join(', ') || 'none'}`;
+}
+
+/** A response also has the zero values that Kubernetes always returns, which are not stored. */
+function isResponseFor(committed: KubeObject, response: KubeObject): boolean {
+  const schema = kindOfObject(committed)?.schema;
+  return isDeepStrictEqual(schema ? withZeroValues(committed, schema) : committed, response);
 }
