@@ -24,7 +24,8 @@ export function prepareUpdate(
   const object = inStoredForm(sent, previous, message, definition);
   const draft: KubeObject = { ...object, metadata: carriedOver(sent.metadata, previous.metadata) };
   if (target === 'status' && !isTakeover) return prepareStatusUpdate(draft, previous, definition, context);
-  const own = defaultedCopy(draft, definition);
+  const keepsSpec = target === '' && draft['spec'] === previous['spec'];
+  const own = keepsSpec ? withStatusDefaults(draft, definition) : defaultedCopy(draft, definition);
   // A preparation that changes nested values does so within atomic lists, which leaves their ownership as it is.
   const prepared = shallowCopy(own);
   prepare(prepared, previous, target, definition, context);

@@ -146,7 +146,7 @@ export interface KindDefinition<T = KubeObject> {
 
   /** Sets Kubernetes' defaults in place. Idempotent. Called for creates and updates, before validation. */
   applyDefaults(object: T): void;
-  /** Replaces `applyDefaults` for writes to /status, and saves a copy of the object. Modifies no nested value. */
+  /** Replaces `applyDefaults` for writes that leave the spec alone, and saves a copy. Modifies no nested value. */
   applyStatusDefaults?(object: T): void;
   /** Called once per create. Drops in place what clients may not set (such as status) and sets initial values. */
   prepareForCreate?(object: T, context: RuleContext): void;

@@ -123,7 +123,7 @@ function difference(found: readonly string[], expected: readonly string[]): stri
 }
 
 /** A response also has the zero values that Kubernetes always returns, which are not stored. */
-function isResponseFor(committed: KubeObject, response: KubeObject): boolean {
-  const schema = kindOfObject(committed)?.schema;
+function isResponseFor(committed: KubeObject | undefined, response: KubeObject): boolean {
+  const schema = committed && kindOfObject(committed)?.schema;
   return isDeepStrictEqual(schema ? withZeroValues(committed, schema) : committed, response);
 }
