@@ -43,7 +43,7 @@ export interface FieldShape {
   /** As in Kubernetes, the field is omitted if it has Go's zero value ("", 0, false, an empty list or map). */
   dropZero?: true;
   /** What Go writes if the field is unset; absent if Go omits it. For a struct, `{}` stands for its own such fields. */
-  unset?: null | '' | '0' | 0 | false | Record<string, never>;
+  unset?: null | '' | '0' | 0 | false | readonly never[] | Record<string, never>;
   /** The field's feature gate is disabled, so its value is decoded and then dropped. */
   alpha?: true;
   /** The named Go type of a scalar (`v1.PullPolicy`), for error messages. */

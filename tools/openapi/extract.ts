@@ -35,13 +35,16 @@ export function shortNameOf(type: string): string {
 export const isAlpha = (type: string, field: string): boolean =>
   alphaFields[shortNameOf(type)]?.includes(field) ?? false;
 
+function adjustField(field: FieldShape, type: string, name: string): FieldShape {
+  if (isAlpha(type, name)) return { ...field, alpha: true };
+  // Older Python clients refuse a whole list of EndpointSlices if one has Go's `endpoints: null`.
+  return `${shortNameOf(type)}.${name}` === 'discovery.EndpointSlice.endpoints' ? { ...field, unset: [] } : field;
+}
+
 export function tableOf(types: ExtractedTypes): Record<string, TypeShape> {
   return mapValues(types, (shape, type) => ({
     ...shape,
-    fields: mapValues(
-      shape.fields,
-      ({ number: _number, ...field }, name): FieldShape => (isAlpha(type, name) ? { ...field, alpha: true } : field),
-    ),
+    fields: mapValues(shape.fields, ({ number: _number, ...field }, name) => adjustField(field, type, name)),
   }));
 }
 

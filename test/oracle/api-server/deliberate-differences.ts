@@ -48,13 +48,14 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   },
   {
     difference:
-      'An empty list or map is never a change from an absent one, so it changes no owner and no `generation`. `rules: []` is returned as sent, not as `null`',
-    reason: 'They mean the same, and applying a manifest again causes no conflict',
+      'An empty list or map is never a change from an absent one, so it changes no owner and no `generation`. `rules: []` is returned as sent, and an EndpointSlice without endpoints has `[]`, instead of `null`',
+    reason:
+      'They mean the same. Applying a manifest again causes no conflict, and older Python clients can list EndpointSlices',
     matches: isAboutEmptyValue,
   },
   {
     difference:
-      'An alpha field is dropped with a warning, and gets no owner unless it is applied. Kubernetes drops it silently',
+      'An alpha field is dropped with a warning, raises no `generation`, and gets no owner unless it is applied. Kubernetes drops it silently',
     reason: 'No setting is ignored silently',
     matches: isAboutAlphaField,
   },
@@ -121,8 +122,8 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   },
   {
     difference:
-      'The JSON in the annotations of an autoscaling/v1 HorizontalPodAutoscaler omits unset fields, and has another order',
-    reason: 'Clients decode it to the same values',
+      'The JSON in the annotations of an autoscaling/v1 HorizontalPodAutoscaler omits unset fields and has another order, and a status write does not own them',
+    reason: 'They only carry fields of v2, and decode to the same values',
     matches: isAboutAutoscalerAnnotation,
   },
   {
@@ -172,9 +173,21 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
       /^\.metadata\.labels\.(batch\.kubernetes\.io\/)?(controller-uid|job-name)$/.test(subject),
   },
   {
-    difference: 'A pod that is refused gets no warning about its AppArmor annotations',
-    reason: 'You get it once the pod is valid',
+    difference:
+      'An invalid object gets no warning about AppArmor annotations, and an invalid patch none about unknown fields',
+    reason: 'You get them once the object is valid',
     matches: ({ aspect, kubernetes, answers, subject }) =>
-      aspect === 'warning' && kubernetes && answers.troupe.status === 422 && subject.includes('"appArmorProfile"'),
+      aspect === 'warning' &&
+      kubernetes &&
+      answers.troupe.status === 422 &&
+      /"appArmorProfile"|^unknown field /.test(subject),
+  },
+  {
+    difference:
+      'Creating a [bundled CRD](bundled-crds.md) that is already installed takes it over, so its `generation` continues',
+    reason: 'Its objects are kept',
+    matches: ({ subject, answers }) =>
+      subject === '.metadata.generation' &&
+      answers.troupe.warnings.some((warning) => warning.includes(' comes with Troupe')),
   },
 ];

@@ -18,7 +18,12 @@ export const isOwnWarning = ({ aspect, troupe, subject }: Difference, pattern: R
   aspect === 'warning' && troupe && pattern.test(subject);
 
 /** The names in the path of a field, without the keys of list items. */
-const namesIn = (path: string): string[] => path.replaceAll(/\.k:\{[^}]*\}|\[[^\]]*\]/g, '').split('.');
+const namesIn = (path: string): string[] =>
+  path
+    .replaceAll(/\.k:\{[^}]*\}|\.v:"[^"]*"|\[[^\]]*\]/g, '')
+    .split(' ')
+    .at(-1)!
+    .split('.');
 
 /** Whether the difference is about who owns some fields, or about a conflict that follows from that, and all pass. */
 function isAboutOwnersOf(difference: Difference, passes: (names: readonly string[]) => boolean): boolean {
@@ -58,7 +63,11 @@ export function isAboutEmptyValue(difference: Difference): boolean {
   const { aspect, subject, kubernetes, troupe } = difference;
   if (subject === '.metadata.generation')
     return (
-      difference.sequence.kind !== 'Deployment' && isGenerationAhead(difference, containsEmpty(sentSoFar(difference)))
+      difference.sequence.kind !== 'Deployment' &&
+      isGenerationAhead(
+        difference,
+        containsEmpty(sentSoFar(difference)) || wasSent(difference, 'caBundle', (bytes) => bytes === ''),
+      )
     );
   if (aspect === 'write') return kubernetes && wasSent(difference, 'ownerReferences', isEmpty);
   if (aspect === 'object') return kubernetes === null && Array.isArray(troupe) && troupe.length === 0;
@@ -132,7 +141,9 @@ export function isAboutPodDeletedAtOnce({ sequence, step, subject, answers }: Di
   return deletionGracePeriodSeconds === 0 && !finalizers && !answers.troupe.object.metadata.deletionTimestamp;
 }
 
-export function isAboutAutoscalerAnnotation({ subject, kubernetes, troupe }: Difference): boolean {
+export function isAboutAutoscalerAnnotation({ aspect, subject, kubernetes, troupe }: Difference): boolean {
+  if (aspect === 'managedFields')
+    return kubernetes && subject.includes(' /status .metadata.annotations.autoscaling.alpha.');
   if (!subject.startsWith('.metadata.annotations.autoscaling.alpha.kubernetes.io/') || !kubernetes || !troupe)
     return false;
   const parse = (text: string) =>
@@ -150,6 +161,13 @@ export function isAboutNamelessApply(difference: Difference): boolean {
 }
 
 export function isAboutAlphaField(difference: Difference): boolean {
+  if (
+    isGenerationAhead(
+      difference,
+      [...ALPHA_FIELDS].some((name) => wasSent(difference, name, Boolean)),
+    )
+  )
+    return true;
   const isAlpha = (names: readonly string[]) =>
     names.some((name) => ALPHA_FIELDS.has(name)) ||
     (names.at(-1) === 'lifecycle' && wasSent(difference, 'stopSignal', Boolean));
