@@ -3,6 +3,7 @@ import { closeSync, existsSync, openSync, readSync, rmSync, statSync } from 'nod
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
+import type { StoreMap } from '../../runtime/snapshots/servers/store-map.js';
 import { nodesOf } from '../../schemas/fleet/machine-record.js';
 import { readLocalClaims } from '../maintenance/local-claims.js';
 import { withCluster } from '../state/cluster-access.js';
@@ -46,14 +47,13 @@ export const copyFleet =
     const lostAddress = describeLostAddress(fleet);
     if (lostAddress !== undefined) warn(lostAddress);
     const made = new Date().toISOString();
-    await copyStore(directory, options, file);
+    const format = await copyStore(directory, options, file, warn);
     const secrets = {
       ca: directory.secret('ca'),
       caKey: directory.secret('caKey'),
       redisAdmin: directory.secret('redisAdmin'),
       redisReplica: directory.secret('redisReplica'),
     };
-    const format = await withFormat(storeAccess(options), (store) => store.inUse());
     const facts = { made, version: troupeVersion, format, fleet, machines: directory.readMachines(), secrets };
     const controlPlaneClaims = await readControlPlaneClaims(directory, options);
     return { ...facts, controlPlaneClaims, audit: directory.readAudit(), settings: directory.readSettings() };
@@ -71,9 +71,25 @@ async function readControlPlaneClaims(directory: FleetDirectory, options: Backup
   ).catch(() => undefined);
 }
 
-/** Writes an RDB file that includes every write acknowledged so far. */
-async function copyStore(directory: FleetDirectory, options: BackupOptions, file: string): Promise<void> {
-  const before = await readStoreMap(directory);
+/** Writes an RDB file, and resolves with its storage format. */
+async function copyStore(
+  directory: FleetDirectory,
+  options: BackupOptions,
+  file: string,
+  warn: (line: string) => void,
+): Promise<number> {
+  const map = await readStoreMap(directory).catch((error: Error) => error);
+  if (map instanceof Error) {
+    const { format, warning } = await (await import('./copy-replica.js')).copyReplica(directory, options, file, map);
+    warn(warning);
+    return format;
+  }
+  await copyPrimary(directory, options, file, map);
+  return withFormat(storeAccess(options), (store) => store.inUse());
+}
+
+/** The file includes every write acknowledged so far. */
+async function copyPrimary(directory: FleetDirectory, options: BackupOptions, file: string, before: StoreMap): Promise<void> {
   if (before.servers.length === 0) {
     await runOnPrimary(directory, adminStoreEndpoint(directory.read()), ['--rdb', file]);
     // Otherwise a type may have left the server before the snapshot began.

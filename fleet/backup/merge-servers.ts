@@ -8,6 +8,7 @@ import { chmodSync, renameSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { type Clock, sleep } from '../../runtime/process/clock.js';
+import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import { RedisServer } from '../../runtime/snapshots/redis/redis-server.js';
 import { RedisTypeCopy } from '../../runtime/snapshots/redis/redis-type-copy.js';
@@ -16,7 +17,7 @@ import { HOME, readMap, serverOf } from '../../runtime/snapshots/servers/store-m
 import type { Newest } from '../../runtime/snapshots/snapshot-store.js';
 import { programPath } from '../../server/dependencies/inspect-dependency.js';
 import { dependencyProblem } from '../../server/dependencies/plan-dependencies.js';
-import type { StoreOptions } from '../store/store-access.js';
+import { storeAccess, type StoreOptions } from '../store/store-access.js';
 import { type StoreSession, withStoreSession } from '../store/store-session.js';
 import { withTemporaryRedis } from '../store/temporary-redis.js';
 
@@ -31,7 +32,7 @@ const INCOMING = { move: 1, state: 'incoming' } as const;
 type Holders = ReadonlyMap<RedisServer, readonly string[]>;
 
 /** `file` must be in a private directory. Needs as much memory as all servers use for the cluster. */
-export function mergeServers(flags: StoreOptions, file: string): Promise<void> {
+export function mergeServers(flags: StoreOptions, file: string, home?: RedisStore): Promise<void> {
   const merge = async (session: StoreSession): Promise<void> => {
     const { map, options } = session;
     if (map.move) throw new Error(`${map.move.type} is being moved to ${map.move.to}: try again when that has ended`);
@@ -49,7 +50,14 @@ export function mergeServers(flags: StoreOptions, file: string): Promise<void> {
     chmodSync(path.join(directory, 'dump.rdb'), 0o600);
     renameSync(path.join(directory, 'dump.rdb'), file);
   };
-  return withStoreSession(flags, merge, { readOnly: true });
+  return withStoreSession(flags, merge, { readOnly: true, home });
+}
+
+/** Like `mergeServers`, but takes the types of the home server from the file `dump.rdb` in `directory`. */
+export async function mergeWithSavedHome(flags: StoreOptions, directory: string, file: string): Promise<void> {
+  const { cluster } = storeAccess(flags);
+  const redis = { executable: programPath('redis'), directory, port: await findFreePort(), cluster };
+  await withTemporaryRedis({ ...redis, durability: 'memory' }, (home) => mergeServers(flags, file, home));
 }
 
 async function listHolders({ home, map, server }: StoreSession): Promise<Holders> {

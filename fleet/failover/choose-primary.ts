@@ -2,10 +2,12 @@
  * Chooses the next Redis primary: one of the nodes that have responded to the election and has every acknowledged
  * write.
  */
+import { compareCopies, newestOf, type PositionedCopy } from './data-position.js';
 import type { ElectionVote, Election } from './view.js';
 
 /** A write is acknowledged by the primary and one replica, so any two of the three nodes include one that has it. */
 const ANSWERS_MIN = 2;
+const ALL_ANSWERS = 3;
 
 export interface ChosenPrimary {
   readonly name: string;
@@ -22,7 +24,8 @@ type Answers = readonly (readonly [string, ElectionVote])[];
 export function choosePrimary(election: Election, isPatient: boolean): ChosenPrimary | undefined {
   const all = Object.entries(election.answers).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const others = all.filter(([name]) => name !== election.deposed);
-  return mostUpToDate(others) ?? (isPatient ? (mostUpToDate(all) ?? previousPrimary(election)) : undefined);
+  if (!isPatient) return mostUpToDate(others);
+  return mostUpToDate(others) ?? mostUpToDate(all) ?? previousPrimary(election) ?? newestOfAll(election);
 }
 
 /**
@@ -43,7 +46,31 @@ function mostUpToDate(answers: Answers): ChosenPrimary | undefined {
  * After restarts, offsets are meaningless, but the previous primary has every acknowledged write. Its data must be from
  * its own term, or from the term that it started with if it wrote nothing.
  */
-function previousPrimary({ answers, deposed, last, basis }: Election): ChosenPrimary | undefined {
+function previousPrimary(election: Election): ChosenPrimary | undefined {
+  const { answers, deposed, last, basis } = election;
   const own = answers[deposed];
-  return own && (own.term === last || own.term === basis) ? { name: deposed, term: own.term } : undefined;
+  if (!own || isPrimaryOutdated(election)) return undefined;
+  return own.term === last || own.term === basis ? { name: deposed, term: own.term } : undefined;
 }
+
+/** A replica has nothing of a term that the primary of that term lacks, unless the primary's disk was set back. */
+export function isPrimaryOutdated({ answers, deposed, last }: Election): boolean {
+  const own = answers[deposed];
+  if (!own) return false;
+  if (own.term < last) return Object.values(answers).some(({ term }) => term === last);
+  const copies = positionedCopies(answers);
+  const ownCopy = copies.find(({ name }) => name === deposed);
+  return ownCopy !== undefined && copies.some((copy) => compareCopies(copy, ownCopy) > 0);
+}
+
+/** Each acknowledged write reached two disks, so the newest of all three has it even if one was emptied or set back. */
+function newestOfAll({ answers, basis }: Election): ChosenPrimary | undefined {
+  const copies = positionedCopies(answers);
+  if (copies.length < ALL_ANSWERS) return undefined;
+  if (copies.filter(({ term }) => term > 0).length < ANSWERS_MIN) return undefined;
+  const { name, term } = newestOf(copies);
+  return term >= basis ? { name, term } : undefined;
+}
+
+const positionedCopies = (answers: Election['answers']): (PositionedCopy & ChosenPrimary)[] =>
+  Object.entries(answers).flatMap(([name, { term, position }]) => (position ? [{ name, term, position }] : []));

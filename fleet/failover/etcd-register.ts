@@ -34,6 +34,8 @@ interface EtcdMember {
   readonly peerURLs?: readonly string[];
 }
 
+const isAt = (member: EtcdMember, url: string): boolean => member.peerURLs?.includes(url) === true;
+
 const viewIn = (found: KeyValue | undefined): FleetView | undefined =>
   found && (JSON.parse(Buffer.from(found.value, 'base64').toString()) as FleetView);
 
@@ -83,10 +85,7 @@ export class EtcdRegister implements ViewRegister {
    * Idempotent; retry it if it throws.
    */
   async addMember(newMember: string, voters: readonly string[]): Promise<void> {
-    const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as {
-      members?: readonly EtcdMember[];
-    };
-    const isAt = (voter: EtcdMember, url: string) => voter.peerURLs?.includes(url) === true;
+    const members = await this.#listMembers();
     // A member with a name at the new member's URL has run before, and its disk is gone.
     const gone = members.find(
       (voter) => !voters.some((url) => isAt(voter, url)) || (isAt(voter, newMember) && voter.name),
@@ -99,15 +98,25 @@ export class EtcdRegister implements ViewRegister {
       await this.#request('/v3/cluster/member/add', { peerURLs: [newMember] });
   }
 
+  /** Like `addMember` for a member that has lost its files, but removes no other. Idempotent; retry it if it throws. */
+  async renewMember(peerUrl: string, voters: readonly string[]): Promise<void> {
+    const stranger = (await this.#listMembers()).find((member) => !voters.some((url) => isAt(member, url)));
+    if (stranger) throw new Error(`etcd has a member at ${stranger.peerURLs?.join()}, which this node does not know`);
+    return this.addMember(peerUrl, voters);
+  }
+
   /** Changes the peer URL of the named member. Idempotent; retry it if it throws. */
   async moveMember(name: string, peerUrl: string): Promise<void> {
-    const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as {
-      members?: readonly EtcdMember[];
-    };
+    const members = await this.#listMembers();
     const member = members.find((voter) => voter.name === name);
     if (!member) throw new Error(`etcd has no member ${name}`);
     if (member.peerURLs?.includes(peerUrl) !== true)
       await this.#request('/v3/cluster/member/update', { ID: member.ID, peerURLs: [peerUrl] });
+  }
+
+  async #listMembers(): Promise<readonly EtcdMember[]> {
+    const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as { members?: readonly EtcdMember[] };
+    return members;
   }
 
   async #request(path: string, body: object): Promise<unknown> {

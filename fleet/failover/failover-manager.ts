@@ -7,6 +7,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { AddressName, VirtualIps } from './virtual-ips.js';
+import { describeElectionWait } from './election-wait.js';
 import { failoverTimings } from './failover-timings.js';
 import { type RedisAction, nextStep, type Observation, type Step } from './next-step.js';
 import { AgeTracker } from './age-tracker.js';
@@ -31,12 +32,15 @@ export interface FailoverDependencies {
 }
 
 const NAMES: readonly AddressName[] = ['store', 'api'];
+/** An election that lasts this long is logged, with what it waits for. */
+const SLOW_ELECTION_MS = 5_000;
 
 export class FailoverManager {
   readonly #ages: AgeTracker;
   /** Initially all addresses, because a previous run may have left any of them behind. */
   readonly #held = new Set<AddressName>(NAMES);
   #isStopping = false;
+  #loggedWait: string | undefined;
 
   constructor(private readonly deps: FailoverDependencies) {
     this.#ages = new AgeTracker(deps.clock);
@@ -66,13 +70,22 @@ export class FailoverManager {
   async #iterate(): Promise<number> {
     const server = await this.#observeServer();
     const read = await this.deps.register.read();
-    const step = nextStep(read.view, this.#observe(read.view, server));
+    const observation = this.#observe(read.view, server);
+    const step = nextStep(read.view, observation);
+    if (read.view) this.#logWait(read.view, observation);
     for (const name of this.#held) if (!step.holds.includes(name)) await this.#release(name);
     if (read.view) await this.#directClients(read.view);
     if (step.action) await this.#act(step.action);
     if (step.view) await this.#commit(read, step.view, step);
     const isSteady = read.view?.store.kind === 'reign' && read.view.store.isOpen && !step.action;
     return isSteady ? failoverTimings.beatEveryMs / 4 : failoverTimings.hurryMs;
+  }
+
+  #logWait({ store, members }: FleetView, { viewAgeMs }: Observation): void {
+    const isSlow = store.kind === 'election' && viewAgeMs >= SLOW_ELECTION_MS;
+    const wait = isSlow ? describeElectionWait(store, members) : undefined;
+    if (wait !== undefined && wait !== this.#loggedWait) this.deps.logger.warn({}, wait);
+    this.#loggedWait = wait;
   }
 
   async #observeServer(): Promise<StoreServerState | undefined> {

@@ -35,6 +35,8 @@ export const failoverTimings = {
   voterBackMs: 600,
   /** How long an election prefers other nodes to the previous primary, from which replicas would need a full resync. */
   patienceMs: 1_500,
+  /** How long the previous primary waits for a second vote, which could show that its disk is outdated. */
+  lonePatienceMs: 15_000,
 } as const;
 
 /** An owner whose heartbeat has not changed for this long has lost its address. */

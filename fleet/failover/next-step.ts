@@ -3,9 +3,9 @@
  * observes again after each step.
  */
 import type { ElectionVote, Election, FleetView, OwnerLease, TermMarker, PrimaryTerm } from './view.js';
-import { choosePrimary } from './choose-primary.js';
+import { type ChosenPrimary, choosePrimary } from './choose-primary.js';
 import { failoverTimings, ownerExpiryMs } from './failover-timings.js';
-import type { StoreServerState } from './store-server.js';
+import { isDetached, type StoreServerState } from './store-server.js';
 
 const MEMBERS_MAX = 3;
 
@@ -139,10 +139,26 @@ function follow(view: FleetView, store: PrimaryTerm, observation: Observation): 
   // Enable the guard in advance: this replica may become the primary, and that would delay the failover.
   if (server?.follows === store.owner && !server.isGuarded && view.members.length === MEMBERS_MAX)
     return { action: { kind: 'guard', isOn: true } };
-  if (!server || server.follows === store.owner) return {};
-  if (store.isOpen) return { action: { kind: 'follow', master: store.owner } };
+  if (!server) return {};
+  if (server.follows === store.owner) return finishCopying(view, store, observation);
+  if (store.isOpen) return startCopying(store, observation);
   return isDetached(server) ? {} : { action: { kind: 'detach' } };
 }
+
+/** Redis confirms writes before a full resync is on its disk. A recovery from that disk must know of this. */
+function startCopying(store: PrimaryTerm, { me }: Observation): StoreStep {
+  const { copying = [] } = store;
+  if (!copying.includes(me)) return { store: { ...store, copying: [...copying, me] } };
+  return { action: { kind: 'follow', master: store.owner } };
+}
+
+function finishCopying({ number }: FleetView, store: PrimaryTerm, { me, server }: Observation): StoreStep {
+  const isCopied = server?.mark?.term === number && server.offset !== undefined && server.isOnDisk;
+  return isCopied && store.copying?.includes(me) ? { store: { ...store, copying: without(store.copying, me) } } : {};
+}
+
+const without = (names: readonly string[] | undefined, name: string): readonly string[] | undefined =>
+  names?.filter((other) => other !== name);
 
 function elect(view: FleetView, store: Election, observation: Observation): StoreStep {
   const { me, server } = observation;
@@ -151,30 +167,38 @@ function elect(view: FleetView, store: Election, observation: Observation): Stor
   // Replicated data that is not yet on disk, and may have been acknowledged, would be lost in a crash.
   const mayAnswer = server && (server.isOnDisk || isPatient) && view.members.includes(me);
   const answers = mayAnswer && !store.answers[me] ? { ...store.answers, [me]: answerOf(server) } : store.answers;
-  const isComplete = Object.keys(answers).length === view.members.length;
-  const chosen = choosePrimary({ ...store, answers }, isComplete || isPatient);
-  if (chosen) {
-    const { name: owner, term: basis } = chosen;
-    return { store: { kind: 'reign', owner, beat: 0, basis, isOpen: false, fenceMs: store.fenceMs } };
-  }
+  const votes = Object.keys(answers).length;
+  const hasWaited = votes > 1 ? isPatient : observation.viewAgeMs >= failoverTimings.lonePatienceMs;
+  const chosen = choosePrimary({ ...store, answers }, votes === view.members.length || hasWaited);
+  if (chosen) return { store: termAfter(store, chosen) };
   return answers === store.answers ? {} : { store: { ...store, answers } };
 }
 
-const answerOf = ({ mark, offset }: StoreServerState): ElectionVote => ({
-  term: mark?.term ?? 0,
-  ...(offset === undefined ? {} : { offset }),
+export const termAfter = ({ fenceMs, copying }: Election, { name, term }: ChosenPrimary): PrimaryTerm => ({
+  kind: 'reign',
+  owner: name,
+  beat: 0,
+  basis: term,
+  isOpen: false,
+  fenceMs,
+  ...(copying && { copying: without(copying, name) }),
 });
 
-const isDetached = ({ role, follows }: StoreServerState): boolean => role === 'follower' && follows === undefined;
+const answerOf = ({ mark, offset, position }: StoreServerState): ElectionVote => ({
+  term: mark?.term ?? 0,
+  ...(offset === undefined ? {} : { offset }),
+  ...(position && { position }),
+});
 
 /** An owner that steps down has already released its address. */
-const electionAfter = ({ number }: FleetView, { basis, owner, fenceMs }: PrimaryTerm, endsMs = fenceMs): Election => ({
+const electionAfter = ({ number }: FleetView, term: PrimaryTerm, endsMs = term.fenceMs): Election => ({
   kind: 'election',
   last: number,
-  basis,
-  deposed: owner,
+  basis: term.basis,
+  deposed: term.owner,
   fenceMs: endsMs,
   answers: {},
+  ...(term.copying && { copying: term.copying }),
 });
 
 /** Any node with a responding gateway may take the API's virtual IP once no other node holds it. */

@@ -1,12 +1,14 @@
 /** Controls the local Redis over a single connection, so that commands run in order even when they run late. */
 import { Redis } from 'ioredis';
-import type { TermMarker } from './view.js';
+import type { DataPosition, TermMarker } from './view.js';
 import type { Clock } from '../../runtime/process/clock.js';
+import { positionCommand } from './data-position.js';
 import { NOWHERE } from './nowhere.js';
 import { MARK_KEY, parseRedisState } from './redis-state.js';
-import { ServerGoneError, type StoreServer, type StoreServerState } from './store-server.js';
+import { isDetached, ServerGoneError, type StoreServer, type StoreServerState } from './store-server.js';
 
 export interface RedisStoreServerOptions {
+  readonly cluster: string;
   readonly host: string;
   readonly port: number;
   readonly username?: string | undefined;
@@ -81,7 +83,10 @@ export class RedisStoreServer implements StoreServer {
       this.#redis.call('INFO', 'replication', 'persistence') as Promise<string>,
       this.#redis.call('GET', MARK_KEY) as Promise<string | null>,
     ]);
-    return parseRedisState(info, mark, this.options.machines());
+    const state = parseRedisState(info, mark, this.options.machines());
+    if (!isDetached(state)) return state;
+    const position = (await this.#redis.call(...positionCommand(this.options.cluster))) as string;
+    return { ...state, position: JSON.parse(position) as DataPosition };
   }
 
   detach(): Promise<void> {

@@ -117,7 +117,8 @@ function byName(
 function redisOf(file: FleetFile, { address }: ControlPlaneNode) {
   const password = file.secret('redisAdmin');
   const username = password === undefined ? undefined : 'troupe.admin';
-  return { host: address, port: file.fleet.ports.redis, username, password, ca: file.secret('ca') };
+  const { cluster, ports } = file.fleet;
+  return { cluster, host: address, port: ports.redis, username, password, ca: file.secret('ca') };
 }
 
 function redisEndpoints({ fleet }: FleetFile) {

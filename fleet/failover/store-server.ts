@@ -1,5 +1,5 @@
 /** The port through which the failover manager observes and controls the local Redis. */
-import type { TermMarker } from './view.js';
+import type { DataPosition, TermMarker } from './view.js';
 
 export interface StoreServerState {
   readonly role: 'master' | 'follower';
@@ -17,6 +17,8 @@ export interface StoreServerState {
   readonly mark?: TermMarker | undefined;
   /** Its replication offset in the stream that its mark names. Absent if it has restarted since. */
   readonly offset?: number | undefined;
+  /** Present while it is detached, when its data cannot change. */
+  readonly position?: DataPosition | undefined;
 }
 
 export interface StoreServer {
@@ -33,3 +35,6 @@ export interface StoreServer {
 export class ServerGoneError extends Error {
   override readonly name = 'ServerGoneError';
 }
+
+export const isDetached = ({ role, follows }: StoreServerState): boolean =>
+  role === 'follower' && follows === undefined;

@@ -22,6 +22,8 @@ export interface PrimaryTerm extends OwnerLease {
   readonly isOpen: boolean;
   /** Copied from the preceding election. Reset to 0 once the primary serves requests. */
   readonly fenceMs: number;
+  /** The replicas that may have confirmed writes which are only in their memory, as during a full resync. */
+  readonly copying?: readonly string[] | undefined;
 }
 
 /**
@@ -43,6 +45,8 @@ export interface Election {
   readonly fenceMs: number;
   /** Votes by machine name. Each machine stops replicating from the old primary before it votes. */
   readonly answers: Readonly<Record<string, ElectionVote>>;
+  /** Copied from the last term. */
+  readonly copying?: readonly string[] | undefined;
 }
 
 /** Describes how current the data in a machine's Redis is. */
@@ -51,6 +55,15 @@ export interface ElectionVote {
   readonly term: number;
   /** The replication offset within that term. Absent if Redis has restarted since and the offset is unknown. */
   readonly offset?: number;
+  /** Absent in the votes of version 0.2.0 and earlier. */
+  readonly position?: DataPosition;
+}
+
+/** Orders the copies of one term. Unlike a replication offset, it is read from the data, and so survives a restart. */
+export interface DataPosition {
+  /** Counts the steps by which types moved between Redis servers. Only those can lower `writes`. */
+  readonly moves: number;
+  readonly writes: number;
 }
 
 export interface FleetView {

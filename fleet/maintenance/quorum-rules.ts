@@ -63,11 +63,10 @@ export function findRecoveryBlocker(fleet: Fleet, answers: ReadonlyMap<string, F
     return `${machine} is already the only control-plane node: there is nothing to recover`;
   const ahead = findExcludingPeer(fleet, answers);
   if (ahead !== undefined)
-    return `${ahead} reports that ${machine} is no longer part of the cluster: run \`${commandLine('reset')}\` here and join again`;
+    return `${ahead} reports that ${machine} is no longer part of the cluster: run \`${commandLine('join')}\` here again, which keeps the persistent volumes`;
   const [responding] = answers.keys();
-  if (responding === undefined) return undefined;
-  if (controlPlane.hasFailover)
-    return `recovery is not needed: ${responding} is responding, and two of three control-plane nodes form a quorum. Replace the failed node with \`${commandLine('machines', ['replace', 'NAME'])}\``;
+  // With failover managers, the state of Redis and etcd decides.
+  if (responding === undefined || controlPlane.hasFailover) return undefined;
   const primary = [machine, ...answers.keys()].find((name) => isFixedPrimary(name, controlPlane));
   return (
     primary &&

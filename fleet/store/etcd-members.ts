@@ -1,7 +1,7 @@
-/** Updates etcd membership when a control-plane node is replaced or changes its address. */
+/** Updates etcd membership when a control-plane node is replaced, is repaired or changes its address. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '../../runtime/process/clock.js';
-import type { Fleet } from '../../schemas/fleet/machines.js';
+import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { type FleetSource, createEtcdRegister } from '../failover/create-etcd-register.js';
 import { etcdPeerUrl } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -36,6 +36,14 @@ export async function addEtcdMember(
   const urlOf = ({ address }: Fleet['controlMachines'][0]) => etcdPeerUrl(address, ports);
   const newMember = urlOf(controlMachines.find(({ name }) => name === machine)!);
   return retry(clock, () => register.addMember(newMember, controlMachines.map(urlOf)));
+}
+
+/** Replaces this node's etcd member with a new one, which can start without files. Rejects if etcd has no quorum. */
+export function renewEtcdMember({ directory, fleet, clock }: EtcdMemberDependencies): Promise<void> {
+  const register = createEtcdRegister(toFleetSource(directory, fleet), clock);
+  const { controlMachines, ports } = fleet();
+  const voters = controlMachines.map(({ address }) => etcdPeerUrl(address, ports));
+  return retry(clock, () => register.renewMember(etcdPeerUrl(localControlPlaneNode(fleet())!.address, ports), voters));
 }
 
 /** Changes the address of this node's etcd member. Idempotent. Rejects if etcd has no quorum. */

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { dialFirst } from '../../bus/dial/dial-first.js';
 import type { StoreEndpoint } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { redisTool, serverProgram } from '../state/server-programs.js';
 
@@ -11,6 +12,7 @@ const run = promisify(execFile);
 /** Longer than a failover. */
 const FIND_PRIMARY_MS = 10_000;
 const REDIAL_MS = 100;
+const QUERY_MAX_MS = 3_000;
 
 /** Like `runRedisCommand`, on whichever of the endpoint's addresses has the primary. */
 export async function runOnPrimary(
@@ -32,11 +34,16 @@ async function findPrimary({ hosts, port }: StoreEndpoint): Promise<string> {
     } catch (error) {
       if (signal.aborted)
         throw new Error(
-          `no control-plane node serves the store on port ${port} (${hosts.join(', ')}): check that two of them are running`,
+          `no control-plane node serves the store on port ${port} (${hosts.join(', ')}): \`${commandLine('status')}\` shows what the cluster is waiting for`,
           { cause: error },
         );
     }
   }
+}
+
+/** Like `runRedisCommand`, for a short reply from a server that may hang. The reply is trimmed. */
+export async function queryRedis(directory: FleetDirectory, host: string, args: readonly string[]): Promise<string> {
+  return (await runRedisCommand(directory, host, args, undefined, QUERY_MAX_MS)).trim();
 }
 
 /** Returns redis-cli's output. Rejects with a one-line message. */
@@ -45,16 +52,18 @@ export async function runRedisCommand(
   host: string,
   args: readonly string[],
   port: number = directory.read().ports.redis,
+  timeoutMs = 0,
 ): Promise<string> {
   const connection = ['-h', host, '-p', String(port), '--tls', '--cacert', directory.path('ca')];
-  const options = { env: { ...process.env, REDISCLI_AUTH: directory.secret('redisAdmin') } };
+  const options = { timeout: timeoutMs, env: { ...process.env, REDISCLI_AUTH: directory.secret('redisAdmin') } };
   try {
     // Without -e, redis-cli exits with 0 after an error reply.
     const flags = ['-e', '--no-auth-warning', '--user', 'troupe.admin'];
     const cli = redisTool(serverProgram(directory.directory, 'redis'), 'cli');
     return (await run(cli, [...connection, ...flags, ...args], options)).stdout;
   } catch (error) {
-    const { stdout, stderr, message } = error as Error & { stdout?: string; stderr?: string };
+    const { stdout, stderr, message, killed } = error as Error & { stdout?: string; stderr?: string; killed?: boolean };
+    if (killed) throw new Error(`Redis at ${host}:${port} did not respond within ${timeoutMs / 1000} s`);
     const reason = `${stderr ?? ''}${stdout ?? ''}`.trim().split('\n').at(-1) || message;
     throw new Error(`Redis command failed at ${host}:${port}: ${reason}`);
   }

@@ -1,5 +1,6 @@
 /** `troupe store add`, `sync` and `remove`. Each returns the text to print. */
 import { readFileSync } from 'node:fs';
+import { warnOfIoThreads } from '../../runtime/snapshots/redis/io-threads.js';
 import { clusterTag } from '../../runtime/snapshots/redis/redis-keys.js';
 import { RedisLink } from '../../runtime/snapshots/redis/redis-link.js';
 import { assertSameTransport, openAddedServer } from '../../runtime/snapshots/redis/redis-server.js';
@@ -34,8 +35,10 @@ export async function addServer(
     const server = { name, url, ca, id: await enrol(session, url, ca) };
     const { store } = await openAddedServer(home.store, options, server); // Checks its settings.
     let held: string | undefined;
+    let warning: string | undefined;
     try {
       [held] = await store.types();
+      warning = await warnOfIoThreads(await store.reader());
     } finally {
       await store.close();
     }
@@ -43,7 +46,8 @@ export async function addServer(
     if (held !== undefined && !session.map.servers.some(({ id }) => id === server.id))
       throw new Error(`${url} holds ${held} of another copy of this cluster: empty it, or specify another server`);
     await updateMap(home, (map) => withServer(map, server));
-    return `Store server ${name} is at ${url}. Move a type to it with \`${commandLine('store', ['move', 'events', '--to', name])}\`.\n`;
+    const note = warning === undefined ? '' : `Warning: ${warning}.\n`;
+    return `${note}Store server ${name} is at ${url}. Move a type to it with \`${commandLine('store', ['move', 'events', '--to', name])}\`.\n`;
   });
 }
 

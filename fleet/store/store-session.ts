@@ -22,14 +22,20 @@ export interface StoreSession {
   readonly server: (name: string) => RedisServer;
 }
 
+interface SessionOptions {
+  readonly readOnly?: boolean;
+  /** Stands in for the home server. The caller closes it. */
+  readonly home?: RedisStore | undefined;
+}
+
 /** Opens every server that responds, and closes them after `work`. A session that only reads accepts any durability. */
 export async function withStoreSession<T>(
   flags: StoreOptions,
   work: (session: StoreSession) => Promise<T>,
-  { readOnly = false } = {},
+  { readOnly = false, home: given }: SessionOptions = {},
 ): Promise<T> {
   const options = await resolveOptions(flags, readOnly);
-  const home = new RedisServer(await RedisStore.open(options), options.cluster);
+  const home = new RedisServer(given ?? (await RedisStore.open(options)), options.cluster);
   const opened = new Map<string, RedisServer | Error>([[HOME, home]]);
   const server = (name: string): RedisServer => {
     const found = opened.get(name) ?? new Error(`there is no store server ${name}: \`troupe store list\` shows them`);
@@ -44,7 +50,7 @@ export async function withStoreSession<T>(
     await Promise.all(open);
     return await work({ home, options, map, server });
   } finally {
-    for (const each of opened.values()) if (!(each instanceof Error)) await each.store.close();
+    for (const each of opened.values()) if (!(each instanceof Error) && each.store !== given) await each.store.close();
   }
 }
 

@@ -84,12 +84,24 @@ export class Supervisor {
     this.#processes.get(name)?.kill();
   }
 
+  /** Kills a process, and leaves it stopped until the next `run`. */
+  async halt(name: string): Promise<void> {
+    await this.#processes.get(name)?.halt();
+  }
+
+  /** How often the process has exited by itself. */
+  exitsOf(name: string): number {
+    return this.#processes.get(name)?.exits ?? 0;
+  }
+
   stop(): Promise<void> {
     return this.run([]);
   }
 }
 
 class SupervisedProcess {
+  exits = 0;
+  #isHalted = false;
   #running: RunningProcess | undefined;
   readonly #backOff = new BackOff(firstPauseMs, pauseMaxMs);
   #restartTimer: Timer | undefined;
@@ -104,6 +116,7 @@ class SupervisedProcess {
   async change(spec: ProcessSpec): Promise<void> {
     const before = this.spec;
     this.spec = spec;
+    if (this.#isHalted) return this.#start();
     if (isSame(before, spec)) return;
     const { launcher, print } = this.ports;
     if (this.#running && spec.reload && isSame({ ...before, files: spec.files }, spec)) {
@@ -122,13 +135,19 @@ class SupervisedProcess {
     this.#running?.kill('SIGKILL');
   }
 
-  async stop(): Promise<void> {
+  async halt(): Promise<void> {
+    this.#isHalted = true;
+    this.#backOff.reset();
+    await this.stop('SIGKILL');
+  }
+
+  async stop(signal = this.spec.stopSignal ?? 'SIGTERM'): Promise<void> {
     this.#restartTimer?.cancel();
     const running = this.#running;
     this.#running = undefined;
     if (!running) return;
     const finishStop = running.prepareStop && (await running.prepareStop());
-    running.kill(this.spec.stopSignal ?? 'SIGTERM');
+    running.kill(signal);
     const killTimer = this.ports.clock.after(stopDeadlineMs, () => running.kill('SIGKILL'));
     await running.exited;
     killTimer.cancel();
@@ -140,9 +159,11 @@ class SupervisedProcess {
     const running = launcher.start(this.spec);
     const startedMs = clock.monotonic();
     this.#running = running;
+    this.#isHalted = false;
     void running.exited.then((exit) => {
       if (this.#running !== running) return; // It was stopped deliberately.
       this.#running = undefined;
+      this.exits++;
       if (clock.monotonic() - startedMs >= stableRunMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();
       print(`${this.spec.name} exited (${exit}); restarting in ${delayMs / 1000} s`);

@@ -14,6 +14,7 @@ import { typeTag } from './redis-keys.js';
 import type { RedisScript } from './redis-script.js';
 import { FailoverProbe } from './failover-probe.js';
 import { primaryConnector } from './primary-connector.js';
+import { isMatched, isReplyError } from './reply-match.js';
 import { ReplyTimeout } from './reply-timeout.js';
 import { parseServerInfo, type ServerInfo, checkPrimary, checkInitialAof } from './server-info.js';
 import { alternatesOf, alternatesQuery, storeHostsOf } from './store-url.js';
@@ -80,6 +81,8 @@ const DISCONNECT_MS = 20;
 const NO_EFFECT_ERRORS =
   /^(READONLY|LOADING|MASTERDOWN|NOREPLICAS|MISCONF|NOPERM|NOAUTH|WRONGPASS|BUSY|CLUSTERDOWN|MOVED|ASK|TRYAGAIN|OOM|NOSCRIPT)\b/;
 
+const MISMATCH = 'a reply did not match its request';
+
 export class RedisLink {
   readonly #redis: Redis;
   readonly #options: LinkOptions;
@@ -90,6 +93,7 @@ export class RedisLink {
   #ready = false;
   #closed = false;
   #failures = 0;
+  #commands = 0;
   /** When the connection was lost. */
   #lostMs: number | undefined;
   /** When the latest connection attempt started. */
@@ -180,7 +184,7 @@ export class RedisLink {
   call(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
     this.#beforeCommand();
-    return this.#redis.call(command, ...args).catch((error: Error) => this.#translateError(error));
+    return this.#matched(this.#redis.call(command, ...args));
   }
 
   /**
@@ -198,7 +202,18 @@ export class RedisLink {
   callBuffer(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
     this.#beforeCommand();
-    return this.#redis.callBuffer(command, ...args).catch((error: Error) => this.#translateError(error));
+    return this.#matched(this.#redis.callBuffer(command, ...args));
+  }
+
+  /** Call right after sending the command. See reply-match.ts. */
+  async #matched(reply: Promise<unknown>): Promise<unknown> {
+    const number = `after ${++this.#commands}`;
+    const [answer, echo] = await Promise.allSettled([reply, this.#redis.call('PING', number)]);
+    if (isMatched(answer, echo, number))
+      return answer.status === 'fulfilled' ? answer.value : this.#translateError(answer.reason as Error);
+    if (echo.status === 'rejected' && !isReplyError(echo.reason)) return this.#translateError(echo.reason as Error);
+    this.drop(MISMATCH);
+    return this.#translateError(new Error(MISMATCH));
   }
 
   /**
@@ -416,7 +431,7 @@ export class RedisLink {
   }
 
   #translateError(error: Error): never {
-    if (error.name !== 'ReplyError') {
+    if (!isReplyError(error)) {
       // ioredis reports this before sending. Any other error means that the connection closed after the command was
       // sent.
       if (error.message.startsWith("Stream isn't writeable")) throw this.#unavailableError();

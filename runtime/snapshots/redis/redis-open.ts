@@ -6,6 +6,7 @@ import type { Random } from '../../process/random.js';
 import { slotsOf } from '../slots.js';
 import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
 import type { StoreLimits } from '../store-limits.js';
+import { warnOfIoThreads } from './io-threads.js';
 import {
   assertSameCluster,
   type ClusterRecord,
@@ -101,6 +102,8 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
         'the Redis user cannot read these settings; verify them manually',
       );
     }
+    const warning = await warnOfIoThreads(reads);
+    if (warning !== undefined) logger.warn({}, warning);
     const writes = readOnly ? undefined : await open(WRITE_SCRIPTS, 'writes');
     if (options.added) {
       await assertSameCluster(reads, cluster, options.added.id);

@@ -22,6 +22,9 @@ export interface ServerInfo {
   readonly isAofPending: boolean;
   /** Present only where min-replicas-to-write is set. */
   readonly goodReplicas: number | undefined;
+  readonly isValkey: boolean;
+  /** Valkey starts its I/O threads only under load. */
+  readonly hasActiveIoThreads: boolean;
 }
 
 export function parseServerInfo(info: string): ServerInfo {
@@ -48,6 +51,8 @@ export function parseServerInfo(info: string): ServerInfo {
     isAofPending:
       promoted !== '' && (fields.get('aof_rewrite_in_progress') === '1' || fields.get('aof_rewrite_scheduled') === '1'),
     goodReplicas: goodReplicas === undefined ? undefined : Number(goodReplicas),
+    isValkey: fields.has('valkey_version'),
+    hasActiveIoThreads: number('io_threads_active') > 0,
   };
 }
 

@@ -1,0 +1,101 @@
+/** Watches the parts of this voting node, and applies the repairs that next-repair.ts decides on. */
+import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { type MemberHealth, partTitle } from '../../schemas/fleet/member-health.js';
+import { isDiskFull } from '../health/member-faults.js';
+import { type Breakdown, nextRepair, type Repair, type Surroundings } from './next-repair.js';
+
+const HEALTHY_INTERVAL_MS = 10_000;
+const BROKEN_INTERVAL_MS = 2_000;
+/** A longer gap between two observations means that the whole machine was paused, which is no part's fault. */
+const GAP_MAX_MS = 10_000;
+
+export type PeerState = Pick<Surroundings, 'areOthersHealthy' | 'isStoreElsewhere'>;
+
+export interface RepairPorts {
+  readonly measure: () => Promise<MemberHealth>;
+  readonly askPeers: () => Promise<PeerState>;
+  /** How often the process has exited by itself since the supervisor started it first. */
+  readonly exitsOf: (name: string) => number;
+  /** Mends what a power failure leaves in the files of a process, which is always safe. Resolves with whether it did. */
+  readonly mend: (name: string) => Promise<boolean>;
+  readonly repair: (name: string, repair: Repair) => Promise<void>;
+  readonly clock: Clock;
+  readonly print: (line: string) => void;
+}
+
+const WORKING: Breakdown = { failingMs: 0, crashes: 0, restarts: 0, isRecopied: false };
+
+export class MemberRepairer {
+  readonly #breakdowns = new Map<string, Breakdown>();
+  readonly #exits = new Map<string, number>();
+  #observedMs: number;
+
+  constructor(private readonly ports: RepairPorts) {
+    this.#observedMs = ports.clock.monotonic();
+  }
+
+  /** Resolves when the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, print } = this.ports;
+    for (let intervalMs = BROKEN_INTERVAL_MS; ; intervalMs = this.#breakdowns.size > 0 ? BROKEN_INTERVAL_MS : HEALTHY_INTERVAL_MS) {
+      await sleep(clock, intervalMs, signal).catch(() => {});
+      if (signal.aborted) return;
+      await this.#iterate().catch((error: Error) => print(`troupe: failed to repair this node: ${error.message}`));
+    }
+  }
+
+  async #iterate(): Promise<void> {
+    const { measure, askPeers, mend } = this.ports;
+    const health = await measure();
+    for (const name of this.#observe(health)) if (await mend(name)) this.#forgetCrashes(name);
+    if (this.#breakdowns.size === 0) return;
+    const around = { parts: health.parts, isDiskFull: isDiskFull(health), ...(await askPeers()) };
+    for (const [name, breakdown] of this.#breakdowns) {
+      const repair = nextRepair(name, breakdown, around);
+      // One at a time, because the next must be judged by what this one has changed.
+      if (repair) return this.#apply(name, repair, breakdown, health);
+    }
+  }
+
+  /** Returns the broken parts that have exited since the last observation. */
+  #observe(health: MemberHealth): string[] {
+    const nowMs = this.ports.clock.monotonic();
+    const passedMs = Math.min(GAP_MAX_MS, nowMs - this.#observedMs);
+    this.#observedMs = nowMs;
+    const exited: string[] = [];
+    for (const name of this.#breakdowns.keys()) if (health.parts[name]?.isWorking !== false) this.#breakdowns.delete(name);
+    for (const [name, { isWorking, isCatchingUp, isAnswering }] of Object.entries(health.parts)) {
+      const exits = this.#takeExits(name);
+      if (isWorking) continue;
+      const before = this.#breakdowns.get(name);
+      const isStillFailing = before !== undefined && exits === 0 && !isCatchingUp && isAnswering !== undefined;
+      this.#breakdowns.set(name, {
+        ...(before ?? WORKING),
+        failingMs: isStillFailing ? before.failingMs + passedMs : 0,
+        crashes: isDiskFull(health) ? 0 : (before?.crashes ?? 0) + exits,
+      });
+      if (exits > 0 && isAnswering === false) exited.push(name);
+    }
+    return exited;
+  }
+
+  #forgetCrashes(name: string): void {
+    this.#takeExits(name);
+    this.#breakdowns.set(name, { ...this.#breakdowns.get(name)!, crashes: 0 });
+  }
+
+  #takeExits(name: string): number {
+    const [before, now] = [this.#exits.get(name) ?? 0, this.ports.exitsOf(name)];
+    this.#exits.set(name, now);
+    return Math.max(0, now - before);
+  }
+
+  async #apply(name: string, repair: Repair, breakdown: Breakdown, { parts }: MemberHealth): Promise<void> {
+    const action = repair === 'restart' ? 'restarting it' : 'copying its data again from the other nodes';
+    this.ports.print(`Repairing ${partTitle(name)}, which ${parts[name]!.reason}: ${action}.`);
+    const reset = { ...breakdown, failingMs: 0, crashes: 0 };
+    this.#breakdowns.set(name, reset);
+    await this.ports.repair(name, repair);
+    this.#breakdowns.set(name, repair === 'restart' ? { ...reset, restarts: reset.restarts + 1 } : { ...reset, isRecopied: true });
+  }
+}
