@@ -6,6 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import type { OwnHealth } from '../health/own-health.js';
 import { admitMachine, JoinConflictError, JoinRejectedError } from './admit-machine.js';
 import { FactsFeed } from './facts-feed.js';
 import { JoinListener } from './join-listener.js';
@@ -21,7 +22,7 @@ import { isPluginExternal } from '../settings/plugin-change.js';
 import { snapshotFormatOf } from '../state/snapshot-format.js';
 import type { FleetFacts, JoinResult, JoinRequest, StandingRequest, WorkerUpdate } from './join-messages.js';
 import { workerSettings } from '../settings/join-settings.js';
-import { handleSettingsRequest } from '../settings/settings-endpoint.js';
+import { handleSettingsRequest, isFromControlPlane } from '../settings/settings-endpoint.js';
 import type { SettingsFollower } from '../settings/settings-follower.js';
 import { addEtcdMember } from '../store/etcd-members.js';
 import { receiptOf, reviewStanding } from './former-machines.js';
@@ -33,6 +34,7 @@ export interface JoinServerDependencies extends CheckDependencies {
   readonly joined: () => Promise<void>;
   readonly settings: Pick<SettingsFollower, 'status' | 'accept'>;
   readonly rollouts?: Pick<RolloutWatch, 'server'>;
+  readonly health?: Pick<OwnHealth, 'measure'>;
   /** Whether this non-voting node has stopped its hosts and its gateway. */
   readonly isDrained?: () => boolean;
   /** The address to listen on. By default, all. */
@@ -107,7 +109,11 @@ export class JoinServer {
         if (machine) return this.#updates.serve(machine.name, response);
         return void respond(403, { message: 'the machine is not in the cluster, or has another key' });
       }
-      const { directory, settings } = this.deps;
+      const { directory, settings, health } = this.deps;
+      if (health && !isPublic && method === 'GET' && url === '/health') {
+        if (isFromControlPlane(request, directory)) return void respond(200, await health.measure());
+        return void respond(403, { message: 'only control-plane nodes of this cluster may read its health' });
+      }
       const rollout = this.deps.rollouts?.server;
       if (rollout && url?.startsWith('/rollout/')) {
         const machine = this.#authenticate(request, url.split('/')[2]!);

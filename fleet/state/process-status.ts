@@ -12,6 +12,8 @@ export interface ProcessStatus {
   readonly last: Readonly<Record<string, string>>;
   /** The error of each process that has exited and has not been restarted yet. */
   readonly failed?: Readonly<Record<string, string>>;
+  /** When each process last exited by itself, oldest first. */
+  readonly exits?: Readonly<Record<string, readonly number[]>>;
 }
 
 /** The launcher's line before each start of a process, which is then no longer ready. */
@@ -20,6 +22,10 @@ export const STARTING = 'starting';
 /** Matches the output lines of the processes that report readiness. */
 const statusLinePattern = /^(host(?:-\d+)?|gateway|node): (.*\S)/;
 
+/** The supervisor's line after a process has exited by itself. */
+const exitLinePattern = /^([a-z\d-]+) exited \(/;
+const EXITS_MAX = 10;
+
 /** Version 0.1.0 sends no readiness notification, only this line. */
 const releasedReadyLine = / ready after /;
 
@@ -27,6 +33,7 @@ const fileIn = (data: string): string => path.join(data, 'machine', 'told.json')
 
 export class ProcessStatusFile {
   #status: ProcessStatus = { ready: [], last: {} };
+  readonly #exits: Record<string, readonly number[]> = {};
 
   constructor(private readonly data: string) {
     this.#write();
@@ -34,6 +41,8 @@ export class ProcessStatusFile {
 
   /** Records one line of a process's output. */
   recordLine(line: string): void {
+    const [, exited] = exitLinePattern.exec(line) ?? [];
+    if (exited !== undefined) return this.#recordExit(exited);
     const [, program = '', message = ''] = statusLinePattern.exec(line) ?? [];
     if (program === '') return;
     const { ready, last, failed = {} } = this.#status;
@@ -55,9 +64,14 @@ export class ProcessStatusFile {
     this.#write();
   }
 
+  #recordExit(name: string): void {
+    this.#exits[name] = [...(this.#exits[name] ?? []), Date.now()].slice(-EXITS_MAX);
+    this.#write();
+  }
+
   #write(): void {
     try {
-      writeFileAtomicSync(fileIn(this.data), JSON.stringify(this.#status), 0o600);
+      writeFileAtomicSync(fileIn(this.data), JSON.stringify({ ...this.#status, exits: this.#exits }), 0o600);
     } catch {
       // A full disk must not stop any process.
     }

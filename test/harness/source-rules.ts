@@ -50,7 +50,7 @@ const strangers = ['controllers', 'scheduler', 'resources', 'node-links'];
 /** Packages that only specific directories may import. */
 const keptPackages: readonly { readonly name: RegExp; readonly where: RegExp }[] = [
   { name: /^(msgpackr|@nats-io\/.*)$/, where: /^bus\// },
-  { name: /^ioredis$/, where: /^(runtime\/(snapshots|shards)|fleet\/failover)\// },
+  { name: /^ioredis$/, where: /^(runtime\/(snapshots|shards)|fleet\/(failover|health))\// },
   { name: /^lmdb$/, where: /^runtime\/snapshots\// },
   { name: /^dockerode$/, where: /^node-agent\/containers\/docker[/-]/ },
   { name: /^tsyringe$/, where: /^server\// },

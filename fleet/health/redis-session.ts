@@ -1,0 +1,44 @@
+/** A short connection to a Redis server as the admin user. */
+import { Redis } from 'ioredis';
+import { clientTlsOptions } from '../../bus/dial/client-tls.js';
+import type { Endpoint } from '../../bus/dial/proxy.js';
+import { closeOnAbort, type ProbeTarget, withDeadline } from './probe.js';
+
+export type RedisCall = (command: string, ...args: string[]) => Promise<string | null>;
+
+/** Rejects if the server does not respond, or if `work` has not finished by the deadline. */
+export function withRedis<T>(
+  { directory, clock }: ProbeTarget,
+  server: Endpoint & { readonly ca?: string | undefined },
+  work: (call: RedisCall, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  return withDeadline(clock, async (signal) => {
+    const redis = new Redis({
+      host: server.hostname,
+      port: server.port,
+      username: 'troupe.admin',
+      password: directory.secret('redisAdmin'),
+      tls: clientTlsOptions(server.hostname, { ca: server.ca ?? directory.secret('ca') }),
+      lazyConnect: true,
+      retryStrategy: () => null,
+      disconnectTimeout: 0,
+      enableReadyCheck: false,
+      disableClientInfo: true,
+      protocol: 2,
+    });
+    closeOnAbort(signal, () => redis.disconnect());
+    // The rejection of `connect` does not have the cause.
+    await new Promise((resolve, reject) => void redis.on('error', reject).connect().then(resolve, reject));
+    return work((command, ...args) => redis.call(command, ...args) as Promise<string | null>, signal);
+  });
+}
+
+export const infoField = (info: string, name: string): string | undefined =>
+  info
+    .split('\r\n')
+    .find((line) => line.startsWith(`${name}:`))
+    ?.slice(name.length + 1);
+
+/** The addresses of the replicas that count for `min-replicas-to-write`. */
+export const acknowledgingReplicas = (info: string): string[] =>
+  [...info.matchAll(/^slave\d+:ip=([^,]+),port=\d+,state=online,offset=[1-9]\d*,lag=[012]\b/gm)].map(([, ip]) => ip!);
