@@ -13,13 +13,16 @@ type Answer = readonly [status: number, body: unknown];
 const rejection = (status: number, message: string): Answer => [status, { message }];
 const digest = (text: string) => hash('sha256', text, 'buffer');
 
+export const isFromControlPlane = ({ headers }: IncomingMessage, directory: FleetDirectory): boolean =>
+  timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(directory)));
+
 export async function handleSettingsRequest(
   request: IncomingMessage,
   directory: FleetDirectory,
   follower: Pick<SettingsFollower, 'status' | 'accept'>,
   rollout?: Pick<RolloutServer, 'offerFor'>,
 ): Promise<Answer> {
-  const { method, url = '', headers } = request;
+  const { method, url = '' } = request;
   const [, name] = /^\/settings\/nodes\/(.+)$/.exec(url) ?? [];
   if (method === 'GET' && name !== undefined) {
     const machine = directory.readMachines().find((candidate) => candidate.name === name);
@@ -27,7 +30,7 @@ export async function handleSettingsRequest(
     const settings = workerSettings(directory.readSettings(), directory.read(), machine.settings);
     return [200, { ...settings, upgrade: rollout?.offerFor(name) }];
   }
-  if (!timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(directory))))
+  if (!isFromControlPlane(request, directory))
     return rejection(403, 'only control-plane nodes of this cluster may read or change its settings');
   if (method === 'GET') return [200, follower.status()];
   const settings = method === 'PUT' ? await readJson(request) : undefined;

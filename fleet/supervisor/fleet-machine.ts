@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { MARK_KEY } from '../failover/redis-state.js';
+import { OwnHealth } from '../health/own-health.js';
 import { HostFirewall } from '../../node-agent/network/firewall/host-firewall.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
@@ -78,6 +79,7 @@ export class FleetMachine {
   /** A machine that is testing this node's ports before it joins. */
   #applicant: ControlPlaneNode | undefined;
   readonly #storeUsers: StoreUserSync;
+  readonly #health: OwnHealth;
   /** Unused on a worker, whose agent opens all the ports that it needs. */
   readonly #firewall: HostFirewall;
 
@@ -90,6 +92,7 @@ export class FleetMachine {
   ) {
     this.#storeUsers = new StoreUserSync(directory, context);
     this.#fleet = directory.read();
+    this.#health = new OwnHealth(directory, () => this.#fleet, context.clock);
     this.#firewall = ports.firewall ?? new HostFirewall(controlPlaneOwner(this.#fleet), context);
     this.#machines = runsControlPlane(this.#fleet) ? directory.readMachines() : [];
   }
@@ -140,6 +143,7 @@ export class FleetMachine {
       joined,
       settings,
       rollouts,
+      health: this.#health,
       isDrained: () => this.#isDrained,
       admitToFirewall: (applicant) => {
         this.#applicant = applicant;
