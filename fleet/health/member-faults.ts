@@ -33,6 +33,9 @@ export function findMemberFaults(machine: string, fleet: Fleet, records: MemberR
   ];
 }
 
+export const isDiskFull = ({ freeDiskBytes }: Pick<MemberHealth, 'freeDiskBytes'>): boolean =>
+  freeDiskBytes !== undefined && freeDiskBytes < FREE_DISK_BYTES_MIN;
+
 /** The faults that a node's own record shows. A full disk comes first, because it explains the others. */
 export function findLocalFaults({ machine, parts, freeDiskBytes }: MemberHealth): Fault[] {
   const broken = Object.entries(parts).filter(([, { isWorking }]) => !isWorking);
@@ -42,7 +45,7 @@ export function findLocalFaults({ machine, parts, freeDiskBytes }: MemberHealth)
     message: `${partTitle(part)} on ${machine} ${reason}`,
     fix: isCatchingUp ? `wait until ${machine} has caught up` : waitOrReadLog(machine),
   }));
-  if (freeDiskBytes === undefined || freeDiskBytes >= FREE_DISK_BYTES_MIN) return faults;
+  if (freeDiskBytes === undefined || !isDiskFull({ freeDiskBytes })) return faults;
   const message = `the disk of ${machine} has only ${Math.floor(freeDiskBytes / MiB)} MiB free`;
   return [{ machine, part: 'disk', message, fix: `free disk space on ${machine}` }, ...faults];
 }

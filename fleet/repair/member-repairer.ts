@@ -37,14 +37,20 @@ export class MemberRepairer {
   /** Resolves when the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, print } = this.ports;
-    for (let intervalMs = BROKEN_INTERVAL_MS; ; intervalMs = this.#breakdowns.size > 0 ? BROKEN_INTERVAL_MS : HEALTHY_INTERVAL_MS) {
+    for (
+      let intervalMs = BROKEN_INTERVAL_MS;
+      ;
+      intervalMs = this.#breakdowns.size > 0 ? BROKEN_INTERVAL_MS : HEALTHY_INTERVAL_MS
+    ) {
       await sleep(clock, intervalMs, signal).catch(() => {});
       if (signal.aborted) return;
-      await this.#iterate().catch((error: Error) => print(`troupe: failed to repair this node: ${error.message}`));
+      await this.#iterate(signal).catch((error: Error) =>
+        print(`troupe: failed to repair this node: ${error.message}`),
+      );
     }
   }
 
-  async #iterate(): Promise<void> {
+  async #iterate(signal: AbortSignal): Promise<void> {
     const { measure, askPeers, mend } = this.ports;
     const health = await measure();
     for (const name of this.#observe(health)) if (await mend(name)) this.#forgetCrashes(name);
@@ -53,7 +59,7 @@ export class MemberRepairer {
     for (const [name, breakdown] of this.#breakdowns) {
       const repair = nextRepair(name, breakdown, around);
       // One at a time, because the next must be judged by what this one has changed.
-      if (repair) return this.#apply(name, repair, breakdown, health);
+      if (repair && !signal.aborted) return this.#apply(name, repair, breakdown, health);
     }
   }
 
@@ -63,7 +69,8 @@ export class MemberRepairer {
     const passedMs = Math.min(GAP_MAX_MS, nowMs - this.#observedMs);
     this.#observedMs = nowMs;
     const exited: string[] = [];
-    for (const name of this.#breakdowns.keys()) if (health.parts[name]?.isWorking !== false) this.#breakdowns.delete(name);
+    for (const name of this.#breakdowns.keys())
+      if (health.parts[name]?.isWorking !== false) this.#breakdowns.delete(name);
     for (const [name, { isWorking, isCatchingUp, isAnswering }] of Object.entries(health.parts)) {
       const exits = this.#takeExits(name);
       if (isWorking) continue;
@@ -96,6 +103,9 @@ export class MemberRepairer {
     const reset = { ...breakdown, failingMs: 0, crashes: 0 };
     this.#breakdowns.set(name, reset);
     await this.ports.repair(name, repair);
-    this.#breakdowns.set(name, repair === 'restart' ? { ...reset, restarts: reset.restarts + 1 } : { ...reset, isRecopied: true });
+    this.#breakdowns.set(
+      name,
+      repair === 'restart' ? { ...reset, restarts: reset.restarts + 1 } : { ...reset, isRecopied: true },
+    );
   }
 }

@@ -80,6 +80,7 @@ export class FleetMachine {
   #applicant: ControlPlaneNode | undefined;
   readonly #storeUsers: StoreUserSync;
   readonly #health: OwnHealth;
+  readonly #repairs = new AbortController();
   /** Unused on a worker, whose agent opens all the ports that it needs. */
   readonly #firewall: HostFirewall;
 
@@ -103,6 +104,7 @@ export class FleetMachine {
     context.cleanups.push(async () => {
       this.#isStopping = true;
       this.#standing?.abort();
+      this.#repairs.abort();
       this.#storeUsers.stop();
       await this.#queue;
       await this.supervisor.stop();
@@ -158,7 +160,22 @@ export class FleetMachine {
     void this.#watchKubeconfig();
     const stop = new AbortController();
     context.cleanups.push(() => stop.abort());
-    if (!this.#fleet.nonVoting) void rollouts.run(stop.signal);
+    if (this.#fleet.nonVoting) return;
+    void rollouts.run(stop.signal);
+    void this.#repair(this.#repairs.signal);
+  }
+
+  async #repair(signal: AbortSignal): Promise<void> {
+    const { directory, supervisor, context } = this;
+    const { runRepairer } = await import('../repair/run-repairer.js');
+    const whileHalted = (name: string, work: () => Promise<void> | void): Promise<void> =>
+      this.#enqueue(async () => {
+        await supervisor.halt(name);
+        await work();
+      }).finally(() => this.#reconcile());
+    const joinVoters = (): void => directory.write((this.#fleet = { ...this.#fleet, joinsVoters: true }));
+    const machine = { directory, supervisor, context, whileHalted, joinVoters };
+    await runRepairer({ ...machine, fleet: () => this.#fleet, health: this.#health }, signal);
   }
 
   /** The part of `start` that reconciles now and then daily, which renews the certificates. */
@@ -245,6 +262,7 @@ export class FleetMachine {
       const by = findExcludingPeer(this.#fleet, answers);
       if (by === undefined || this.#isExcluded) return;
       this.#isExcluded = true;
+      this.#repairs.abort();
       const fix = 'no processes will run here until you run `troupe reset` and `troupe join`';
       this.context.progress.print(`${by} reports that this node is no longer part of the cluster: ${fix}`);
       this.#reconcile().catch(() => {}); // Already logged.

@@ -23,7 +23,7 @@ export const recovery: Scenario = async (lab, progress) => {
   await write(m1, 'before');
   assert.match(
     (await runOn(m3, 'store', 'recover', '--yes')).stderr,
-    /m\d is responding, and two of three .* form a quorum/,
+    /recovery is not needed: m\d runs the Redis primary, and a replica confirms its writes/,
   );
   await pause(2_000);
   for (const machine of [m1, m2]) cutPower(machine);

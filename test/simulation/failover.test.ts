@@ -19,6 +19,10 @@ declareSimulationTests(test, {
     'machine frozen at a vote',
     'machine not heard',
     'machine paused',
+    'disk set back',
+    'Redis files set aside',
+    'recovery by one command',
+    'two nodes resume by themselves',
   ],
   timesMin: 20,
 });

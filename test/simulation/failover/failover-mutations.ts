@@ -95,4 +95,58 @@ export const failoverMutations: readonly Mutation[] = [
     find: 'peer !== primary',
     replace: 'false',
   },
+  {
+    name: 'the last primary is elected although its disk was set back',
+    module: 'fleet/failover/choose-primary.js',
+    find: '!own || isPrimaryOutdated(election)',
+    replace: '!own',
+  },
+  {
+    name: 'the last primary does not wait for a second vote',
+    module: 'fleet/failover/failover-timings.js',
+    find: 'lonePatienceMs: 15_000',
+    replace: 'lonePatienceMs: 1_500',
+  },
+  {
+    name: 'two restarted servers elect the newer without an operator',
+    module: 'fleet/failover/choose-primary.js',
+    find: 'const ALL_ANSWERS = 3;',
+    replace: 'const ALL_ANSWERS = 2;',
+  },
+  {
+    name: 'three restarted servers do not compare their copies',
+    module: 'fleet/failover/choose-primary.js',
+    find: ' ?? newestOfAll(election)',
+    replace: '',
+  },
+  {
+    name: 'the older of two copies counts as the newest',
+    module: 'fleet/failover/data-position.js',
+    find: 'a.position.writes - b.position.writes',
+    replace: 'b.position.writes - a.position.writes',
+  },
+  {
+    name: 'a recovery needs all three copies',
+    module: 'fleet/recovery/compare-copies.js',
+    find: 'compared.length < 2',
+    replace: 'compared.length < 3',
+  },
+  {
+    name: 'a recovery trusts a replica that was still copying',
+    module: 'fleet/failover/next-step.js',
+    find: 'if (!copying.includes(me))',
+    replace: 'if (false)',
+  },
+  {
+    name: 'a node sets its Redis files aside without a primary elsewhere',
+    module: 'fleet/repair/next-repair.js',
+    find: 'primary !== undefined && primary.name !== me',
+    replace: 'true',
+  },
+  {
+    name: 'a node never copies the store again',
+    module: 'fleet/repair/next-repair.js',
+    find: 'const CRASHES_MIN = 3;',
+    replace: 'const CRASHES_MIN = Infinity;',
+  },
 ];

@@ -7,6 +7,7 @@ import type { SeedReport } from '../simulation-kinds.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import { World } from '../../../simulator/world/world.js';
 import { type Fleet, SimControlPlaneNode } from './sim-control-plane-node.js';
+import { Outages } from './outages.js';
 import { SimNet } from './sim-net.js';
 import { SimVoter } from './sim-voter.js';
 import { Acknowledged, StoreClient } from './store-client.js';
@@ -19,6 +20,8 @@ const COMMITS_MIN = 150;
 const FAULTS_MIN = 5;
 /** Longer than a failover. */
 const TAKEOVER_MS = 8_000;
+/** Longer than a replica needs to write a full resync to its disk. */
+const ON_DISK_MS = 1_000;
 const STEADY_WRITES = 10;
 
 export async function runFailoverSimulation(seed: number): Promise<SeedReport> {
@@ -79,7 +82,38 @@ class KeeperLifeRun {
     await this.#settled();
     if (this.world.seed % 3 === 0) await this.#loseNodeBesideDrainedOne();
     if (this.#leasesPort) await this.#pausePrimary();
+    await this.#outages();
     this.#judge();
+  }
+
+  async #outages(): Promise<void> {
+    const { world } = this;
+    const outages = new Outages({
+      world,
+      machines: [...this.#machines.values()],
+      voter: this.#voter,
+      client: this.#clients[0]!,
+      die: (machine) => this.#die(machine),
+      cut: ({ name }) => this.#cut(name, true, true),
+      count: (fault) => this.#count(fault),
+      sleep: (ms) => this.#sleep(ms),
+      heal: () => this.#heal(),
+    });
+    await this.#sleep(TAKEOVER_MS); // Faults of the storm may still be scheduled to end.
+    await this.#heal();
+    await outages.losePowerAndOneNode();
+    if (this.#chance.chance(0.6)) await outages.losePowerWithBadDisk();
+    else await outages.failToStartRedis();
+  }
+
+  async #heal(): Promise<void> {
+    this.#restore();
+    await this.#settled();
+    await this.#sleep(ON_DISK_MS);
+  }
+
+  #count(fault: string): void {
+    this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + 1);
   }
 
   /** It resumes with its port open, before or after the next primary has opened its own. */
@@ -191,7 +225,7 @@ class KeeperLifeRun {
       'machine deaf': () => this.#cut(master, false, true),
     };
     const fault = chance.pick(Object.keys(faults));
-    this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + 1);
+    this.#count(fault);
     this.world.trace.add(`FAULT ${fault}: ${master} for ${Math.round(ms)} ms`);
     const mend = faults[fault]!();
     if (chance.chance(0.3)) this.#voter.loseLeader();

@@ -4,7 +4,7 @@
  */
 import { NOWHERE } from '../../../fleet/failover/nowhere.js';
 import type { StoreServerState } from '../../../fleet/failover/store-server.js';
-import type { TermMarker } from '../../../fleet/failover/view.js';
+import type { DataPosition, TermMarker } from '../../../fleet/failover/view.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { SimNet } from './sim-net.js';
@@ -68,6 +68,10 @@ export class SimRedis {
     return this.#entries;
   }
 
+  get position(): DataPosition {
+    return { moves: 0, writes: this.#entries.length };
+  }
+
   get isMaster(): boolean {
     return this.#role === 'master';
   }
@@ -89,6 +93,7 @@ export class SimRedis {
       isOnDisk: this.#isOnDisk,
       mark: this.#mark,
       offset: isInStream ? this.#offset : undefined,
+      position: this.#role === 'follower' && this.#master === undefined ? this.position : undefined,
     };
   }
 

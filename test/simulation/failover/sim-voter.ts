@@ -31,6 +31,13 @@ export class SimVoter {
     return this.#view;
   }
 
+  /** What `troupe store recover` does. */
+  overwrite(view: FleetView): void {
+    this.#tell(view, 'the operator');
+    this.#view = view;
+    this.#version++;
+  }
+
   loseLeader(): void {
     const ms = this.world.random(`leader ${this.world.steps}`).next() * LEADERLESS_MAX_MS;
     this.#leaderlessUntilMs = this.world.elapsedMs + ms;

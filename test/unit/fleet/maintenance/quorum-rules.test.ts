@@ -74,10 +74,7 @@ test('a node cannot recover the store after another node already has', (t) => {
   );
 });
 
-test('with automatic failover, recovery is allowed only if both other nodes are lost', (t) => {
+test('with automatic failover, a node that merely responds does not rule a recovery out', (t) => {
   t.is(findRecoveryBlocker(aFleet('m2', shared), saidBy()), undefined);
-  t.regex(
-    findRecoveryBlocker(aFleet('m2', shared), saidBy(aFleet('m3', shared)))!,
-    /^recovery is not needed: m3 is responding, and two of three/,
-  );
+  t.is(findRecoveryBlocker(aFleet('m2', shared), saidBy(aFleet('m3', shared))), undefined);
 });
