@@ -146,10 +146,12 @@ function follow(view: FleetView, store: PrimaryTerm, observation: Observation): 
 }
 
 /** Redis confirms writes before a full resync is on its disk. A recovery from that disk must know of this. */
-function startCopying(store: PrimaryTerm, { me }: Observation): StoreStep {
+function startCopying(store: PrimaryTerm, { me, storeStaleMs, voterBackMs }: Observation): StoreStep {
   const { copying = [] } = store;
-  if (!copying.includes(me)) return { store: { ...store, copying: [...copying, me] } };
-  return { action: { kind: 'follow', master: store.owner } };
+  if (copying.includes(me)) return { action: { kind: 'follow', master: store.owner } };
+  // After a power failure, the view names a primary that may never return.
+  const hasSeenHeartbeat = voterBackMs - storeStaleMs >= failoverTimings.hurryMs / 2;
+  return hasSeenHeartbeat ? { store: { ...store, copying: [...copying, me] } } : {};
 }
 
 function finishCopying({ number }: FleetView, store: PrimaryTerm, { me, server }: Observation): StoreStep {

@@ -24,6 +24,7 @@ import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { nonVoting } from './non-voting.js';
 import { parallelJoins } from './parallel-joins.js';
+import { powerFailures } from './power-failures.js';
 import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
@@ -36,6 +37,7 @@ import { storeServers } from './store-servers.js';
 import { threeMachines } from './three-machines.js';
 import type { Scenario } from './scenario.js';
 import { upgrades } from './upgrades.js';
+import { verdicts } from './verdicts.js';
 import { wrongClock } from './wrong-clock.js';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -58,6 +60,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'new-address-of-three-virtual-ips': newAddressOfThree,
   'non-voting': nonVoting,
   'parallel-joins': parallelJoins,
+  'power-failures': powerFailures,
   'public-address': publicAddress,
   recovery,
   'recovery-virtual-ips': recovery,
@@ -73,6 +76,12 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'undelivered-virtual-ips': undeliveredVirtualIps,
   upgrades,
   'upgrades-virtual-ips': upgrades,
+  'verdict-cut-off': verdicts('cut-off'),
+  'verdict-damaged': verdicts('damaged'),
+  'verdict-hung': verdicts('hung'),
+  'verdict-killed': verdicts('killed'),
+  'verdict-out-of-disk': verdicts('out-of-disk'),
+  'verdict-reverted': verdicts('reverted'),
   'wrong-clock': wrongClock,
 };
 /** The scenarios that run real containers, and how many machines each needs. */

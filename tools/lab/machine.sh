@@ -130,6 +130,8 @@ run_bare() {
   [ -e "$disk" ] || { mkdir -p "$disk/var/lib" && cp -a /etc "$disk/etc"; }
   mount --bind "$disk/etc" /etc
   mount --bind "$disk/var/lib" /var/lib
+  # A scenario that fills the disk gives the machine a small one.
+  if [ -e "$LAB_FOLDER/disk.img" ]; then mount -o loop "$LAB_FOLDER/disk.img" /var/lib; fi
   # A node with containerd writes there.
   if [ "${LAB_OWN_LOGS:-}" = yes ]; then mount -t tmpfs tmpfs /var/log; fi
   # All machines share the kernel's boot ID, so a scenario may give one another for its next boot.

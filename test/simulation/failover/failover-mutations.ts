@@ -134,8 +134,8 @@ export const failoverMutations: readonly Mutation[] = [
   {
     name: 'a recovery trusts a replica that was still copying',
     module: 'fleet/failover/next-step.js',
-    find: 'if (!copying.includes(me))',
-    replace: 'if (false)',
+    find: 'if (copying.includes(me))',
+    replace: 'if (true)',
   },
   {
     name: 'a node sets its Redis files aside without a primary elsewhere',

@@ -117,7 +117,10 @@ test('the winner is promoted, opens replication and marks its data before it tak
 });
 
 test('an old primary that returns becomes a replica of the new one', (t) => {
-  const step = nextStep({ ...view, number: 9 }, aSight({ me: 'm3', server: master }));
+  const sight = aSight({ me: 'm3', server: master });
+  const announced = nextStep({ ...view, number: 9 }, sight);
+  t.deepEqual([announced.action, announced.view?.store.copying], [undefined, ['m3']]);
+  const step = nextStep(announced.view, sight);
   t.deepEqual([step.action, step.holds], [{ kind: 'follow', master: 'm1' }, []]);
 });
 
@@ -170,4 +173,19 @@ test('a draining node hands over once both replicas have caught up, and does not
   const silent = { ...leaving, server: master, apiSilentMs: failoverTimings.apiLeavesMs };
   t.is(nextStep({ ...view, api }, aSight(silent)).view?.api, undefined);
   t.is(nextStep(view, aSight({ ...leaving, me: 'm2' })).view, undefined);
+});
+
+test('a replica counts as copying until the data of this term is on its disk', (t) => {
+  const copying = { ...view, store: { ...reign, copying: ['m2'] } };
+  const after = (more: Partial<StoreServerState>) =>
+    nextStep(copying, aSight({ server: aServer({ follows: 'm1', ...more }) })).view?.store.copying;
+  t.deepEqual(after({}), []);
+  t.is(after({ isOnDisk: false }), undefined);
+  t.is(after({ offset: undefined }), undefined);
+  t.is(after({ mark: { term: 5, stream: 'x' } }), undefined);
+});
+
+test('a node that has just started does not follow a primary before it has seen a heartbeat', (t) => {
+  const step = nextStep(view, aSight({ server: aServer(), storeStaleMs: 400, voterBackMs: 400 }));
+  t.deepEqual([step.action, step.view], [undefined, undefined]);
 });
