@@ -40,6 +40,7 @@ export function findLocalFaults({ machine, parts, freeDiskBytes }: MemberHealth)
     machine,
     part,
     message: `${partTitle(part)} on ${machine} ${reason}`,
+    isCatchingUp,
     fix: isCatchingUp ? `wait until ${machine} has caught up` : waitOrReadLog(machine),
   }));
   if (freeDiskBytes === undefined || freeDiskBytes >= FREE_DISK_BYTES_MIN) return faults;

@@ -15,16 +15,17 @@ import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
 import { getMachine, type MachinesOptions, withCluster } from '../state/cluster-access.js';
-import { assertCanDrain, handOver, waitForReplication, waitUntilInService, setLeaving } from './handover.js';
+import { assertNoOtherDrained, handOver, waitForReplication, waitUntilInService, setLeaving } from './handover.js';
 import { type ControlPlaneMembers, isFixedPrimary } from './quorum-rules.js';
 import { setNonVotingLeaving, waitUntilDrained } from './drain-non-voting.js';
 import { warnOfLocalClaims } from './local-claims.js';
+import { assertMayLose, type GuardOptions } from './loss-guard.js';
 import { readControlPlane } from './control-plane-members.js';
 
 const pollIntervalMs = 500;
 const reportIntervalMs = 10_000;
 
-export interface DrainOptions extends MachinesOptions {
+export interface DrainOptions extends GuardOptions {
   readonly force: boolean;
   readonly dryRun?: boolean;
   /** In a dry run, prints what the evictions would do to workloads. */
@@ -45,7 +46,9 @@ export async function drainMachine(name: string, options: DrainOptions, planMove
         `cannot drain the control-plane node ${name} from outside the cluster: run this on one of its machines`,
       );
     const around = await getControlPlaneOf(machine, records, options);
-    if (around?.hasFailover) await assertCanDrain(name, options);
+    if (around?.hasFailover) await assertNoOtherDrained(name, options);
+    // The only control-plane node can be drained for maintenance, and the last line says what that means.
+    if (!around || !isFixedPrimary(name, around)) await assertMayLose(name, client, options);
     const nodes = nodesOf(machine);
     const effect = 'Their pods stay Pending until it is uncordoned';
     const moveVolumes = await planMoves?.(nodes, client);
@@ -82,7 +85,7 @@ export async function drainMachine(name: string, options: DrainOptions, planMove
   const verdict =
     controlPlane && isFixedPrimary(name, controlPlane)
       ? `${name} is drained, but it runs the only Redis primary: while it is off, writes fail and pods are not replaced`
-      : `${name} is drained and can be shut down`;
+      : `${name} is drained${options.allowUnsafe ? '' : ' and can be shut down'}`;
   const volumes = hasClaims
     ? ` ${planMoves ? 'Some' : 'Its'} volumes were not moved: do not reset it while you need their data.`
     : '';

@@ -14,35 +14,27 @@ import { queryPeers } from '../supervisor/peer-reports.js';
 import type { FleetRecords } from '../state/fleet-records.js';
 import { toFleetSource } from '../store/etcd-members.js';
 import { type MachinesOptions, withCluster } from '../state/cluster-access.js';
-import { controlPlaneOf, findDrainBlocker } from './quorum-rules.js';
+import { assertOthersSuffice, type GuardOptions } from './loss-guard.js';
 import { retryRequests } from './retry-requests.js';
 
 const pollIntervalMs = 500;
 const handOverMs = 60_000;
 const catchUpMs = 120_000;
 
-/**
- * Throws if either of the other two nodes is unavailable or drained: three control-plane nodes tolerate the loss of
- * only one.
- */
-export async function assertCanDrain(name: string, options: MachinesOptions): Promise<void> {
-  const directory = new FleetDirectory(options.fleet);
-  const fleet = directory.read();
+/** Throws if another node is drained: three control-plane nodes tolerate the loss of only one. */
+export async function assertNoOtherDrained(name: string, options: MachinesOptions): Promise<void> {
   const { value: machines } = await retryRequests(() => withCluster(options, (records) => records.machines()));
   const other = machines.find((member) => member.isLeaving && member.name !== name);
   if (other)
     throw new Error(
       `${other.name} is already drained, and only one control-plane node can be drained at a time: run \`${followUpLine('machines', ['uncordon', other.name])}\` when it is back`,
     );
-  // Queries as if from the leaving node, so that this node's own processes must respond too.
-  const responding = await queryPeers({ ...fleet, machine: name }, directory.secret('ca'));
-  const problem = findDrainBlocker(name, controlPlaneOf(fleet), [...responding.keys()]);
-  if (problem !== undefined) throw new Error(problem);
 }
 
 /** Resolves when the cluster no longer depends on the node. Idempotent. */
-export async function handOver(name: string, options: MachinesOptions): Promise<void> {
-  await assertCanDrain(name, options);
+export async function handOver(name: string, options: GuardOptions): Promise<void> {
+  await assertNoOtherDrained(name, options);
+  await assertOthersSuffice(name, options);
   await leaveOrRevert(name, {
     setLeaving: (isLeaving) => withCluster(options, (records) => setLeaving(name, isLeaving, records)),
     waitForTakeover: () => waitForTakeover(name, new FleetDirectory(options.fleet)),

@@ -1,5 +1,5 @@
 /**
- * Decides whether a control-plane node can be drained, replaced, removed or used for recovery. Each rule returns a
+ * Decides whether a control-plane node can be replaced, removed or used for recovery. Each rule returns a
  * message for the user if not. Pure.
  */
 import {
@@ -25,17 +25,6 @@ export const controlPlaneOf = (fleet: Fleet): ControlPlaneMembers => ({
 /** Without failover managers, the first node is always the primary, regardless of how many replicas it has. */
 export const isFixedPrimary = (name: string, controlPlane: ControlPlaneMembers): boolean =>
   !controlPlane.hasFailover && controlPlane.names[0] === name;
-
-/** `responding` lists the control-plane nodes that respond. A quorum needs both of the other two. */
-export function findDrainBlocker(
-  name: string,
-  controlPlane: ControlPlaneMembers,
-  responding: readonly string[],
-): string | undefined {
-  const lost = controlPlane.names.find((other) => other !== name && !responding.includes(other));
-  if (!controlPlane.hasFailover || lost === undefined) return undefined;
-  return `cannot take ${name} out of service: ${lost} is not responding, so the control plane would lose its quorum`;
-}
 
 export function findReplaceBlocker(name: string, controlPlane: ControlPlaneMembers): string | undefined {
   if (!isFixedPrimary(name, controlPlane)) return undefined;

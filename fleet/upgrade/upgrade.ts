@@ -2,6 +2,7 @@
  * `troupe upgrade`: switches this machine's processes to the installed version, or back to the previous one. Pods keep
  * running.
  */
+import { ForegroundClock } from '../../runtime/process/clock.js';
 import {
   type Fleet,
   hasFailoverManagers,
@@ -11,6 +12,7 @@ import {
 import { type Release, findFormatMismatch } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
+import { queryNode } from '../health/query-member-health.js';
 import { waitUntilReady, restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { handOver, waitForReplication, waitUntilInService, setLeaving } from '../maintenance/handover.js';
@@ -22,6 +24,7 @@ import { assertSupportsSettings } from '../supervisor/settings-support.js';
 export interface UpgradeOptions {
   readonly fleet: string;
   readonly store?: string;
+  readonly allowUnsafe?: boolean;
 }
 
 /** Idempotent. Rolls back automatically if the new version does not become ready. */
@@ -43,9 +46,19 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   const unknown = assertSupportsSettings(directory, to, versions);
   if (unknown.length > 0) progress.print(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
   if (runsControlPlane(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
-  if (localControlPlaneNode(fleet) && hasFailoverManagers(fleet)) await handOver(fleet.machine, options);
+  const isVoter = localControlPlaneNode(fleet) !== undefined && hasFailoverManagers(fleet);
+  const hadCopy = isVoter && (await hasWorkingRedis(fleet, directory));
+  if (isVoter) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {
     await restartMachine(directory, progress, choose);
+    if (!isVoter) return;
+    await progress
+      .step('Catching up with the store', () => waitForReplication(fleet.machine, directory))
+      .catch((error: Error) => {
+        // A Redis that was broken before says nothing about the version.
+        if (hadCopy) throw error;
+        progress.print(`Warning: ${error.message}. Repair ${fleet.machine} before you continue with another machine.`);
+      });
     await returnToService(fleet, directory, options);
   };
   try {
@@ -75,10 +88,14 @@ async function assertSupportsFormat(name: string, release: Release, options: Upg
   if (reason !== undefined) throw new Error(`no changes were made: the cluster ${reason}`);
 }
 
-/** Waits until this node has caught up and serves the API again, so that the next one can be upgraded. */
+async function hasWorkingRedis(fleet: Fleet, directory: FleetDirectory): Promise<boolean> {
+  const own = await queryNode(localControlPlaneNode(fleet)!, fleet, directory, new ForegroundClock());
+  const { isWorking = false, isCatchingUp = false } = own?.parts['redis'] ?? {};
+  return isWorking || isCatchingUp;
+}
+
+/** Waits until this node serves the API again, so that the next one can be upgraded. */
 async function returnToService(fleet: Fleet, directory: FleetDirectory, options: UpgradeOptions): Promise<void> {
-  if (!localControlPlaneNode(fleet) || !hasFailoverManagers(fleet)) return;
-  await waitForReplication(fleet.machine, directory);
   await withCluster(options, (records) => setLeaving(fleet.machine, false, records));
   await waitUntilInService(fleet.machine, directory);
   await waitUntilReady(fleet.data, ['gateway']);

@@ -1,4 +1,5 @@
 /** The answer to "which machine may I lose?", which commands, problems and the dashboard share. */
+import type { MachineSummary } from './machine-summary.js';
 
 /** `unknown` must be treated like `unsafe`. */
 export type LossVerdict = 'safe' | 'unsafe' | 'unknown';
@@ -19,6 +20,8 @@ export interface Fault {
   readonly part: string;
   readonly message: string;
   readonly fix: string;
+  /** It is expected to end by itself. */
+  readonly isCatchingUp?: boolean | undefined;
 }
 
 export interface FleetHealth {
@@ -28,19 +31,6 @@ export interface FleetHealth {
   /** The name of an added store server by each IP address that it needs. Absent if the servers are not known. */
   readonly storeAddresses?: Readonly<Record<string, string>> | undefined;
 }
-
-/** The record that one supervisor keeps up to date for the gateways. */
-export interface PublishedHealth extends FleetHealth {
-  readonly publisher: string;
-  readonly timeMs: number;
-  /** Since when there have been faults without interruption. */
-  readonly faultsSinceMs?: number | undefined;
-}
-
-export const HEALTH_SECRET = 'fleet-health';
-export const PUBLISH_HEALTH_EVERY_MS = 15_000;
-/** Another node takes over the publication after two intervals, so this allows for one failover. */
-export const HEALTH_STALE_MS = 4 * PUBLISH_HEALTH_EVERY_MS;
 
 export const SAFE: Loss = { verdict: 'safe', reasons: [] };
 
@@ -56,10 +46,14 @@ export const storeServerLoss = (server: string): Loss => ({
   fix: 'move its types to another server with `troupe store move`, then run `troupe store remove`',
 });
 
+/** Makes a reason of a machine's verdict readable without that machine's name beside it. */
+export const aboutMachine = (name: string, reason: string): string =>
+  reason.startsWith('it ') ? `${name} ${reason.slice('it '.length)}` : reason;
+
 /** The verdict for any machine of the cluster. Only a store server makes the API depend on one that does not vote. */
-export function lossOf(health: FleetHealth, machine: { name: string; address: string; isVoter: boolean }): Loss {
+export function lossOf(health: FleetHealth, machine: Pick<MachineSummary, 'name' | 'address' | 'role'>): Loss {
   const { voters, storeAddresses } = health;
-  if (machine.isVoter)
+  if (machine.role === 'control')
     return Object.hasOwn(voters, machine.name) ? voters[machine.name]! : unknownLoss('it has not been checked yet');
   if (!storeAddresses) return unknownLoss('the list of store servers cannot be read');
   const server = storeAddresses[machine.address];

@@ -1,4 +1,5 @@
 /** The response of `GET /troupe/v1/machines`, and the rows of `troupe machines`. It contains no keys or settings. */
+import type { Loss } from './fleet-health.js';
 import type { PublicEndpoint } from './public-endpoint.js';
 
 export interface MachineSummary {
@@ -15,6 +16,8 @@ export interface MachineSummary {
   readonly publicEndpoint?: PublicEndpoint | undefined;
   /** The number of host processes of a non-voting control-plane node. */
   readonly hosts?: number | undefined;
+  /** What switching the machine off would do to the API. Absent if the cluster publishes no verdict. */
+  readonly loss?: Loss | undefined;
 }
 
 /** Empty unless the cluster was created by `troupe init`. */

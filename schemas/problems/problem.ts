@@ -6,6 +6,10 @@ export type Severity = 'critical' | 'warning';
 export const problemReasons = {
   ControllersOff: ['ControllersOff', 'critical'],
   SetAside: ['SetAside', 'critical'],
+  ControlPlaneDegraded: ['ControlPlaneDegraded', 'critical'],
+  ControlPlaneHealthUnknown: ['ControlPlaneHealthUnknown', 'warning'],
+  StoreServerDown: ['StoreServerDown', 'critical'],
+  DuplicateMachine: ['DuplicateMachine', 'critical'],
   NodeNotReady: ['KubeNodeNotReady', 'critical'],
   NodePressure: ['KubeNodePressure', 'critical'],
   NodeNetworkUnavailable: ['KubeNodeNetworkUnavailable', 'critical'],

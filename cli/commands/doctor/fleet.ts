@@ -1,7 +1,13 @@
 /** The checks of `troupe doctor` for a machine of a fleet. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { type Fleet, localControlPlaneNode, usesUpdateStream } from '../../../schemas/fleet/machines.js';
+import type { FleetHealth } from '../../../schemas/fleet/fleet-health.js';
+import {
+  type Fleet,
+  hasFailoverManagers,
+  localControlPlaneNode,
+  usesUpdateStream,
+} from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { fetchFleetFacts } from '../../../fleet/join/join-client.js';
 import type { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
@@ -14,6 +20,8 @@ import { nodeStates } from '../../../fleet/settings/node-states.js';
 import { SLOW_LINK_TIMEOUT_MS } from '../../../fleet/state/open-request.js';
 import { searchedServers } from '../../../fleet/state/server-programs.js';
 import { joinAddresses } from '../../../fleet/state/join-addresses.js';
+import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fleet.js';
+import { faultFinding, toleranceFinding } from './availability.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { dependencyFindings, runtimeProgramsOf } from './dependencies.js';
@@ -33,11 +41,27 @@ const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the d
 export async function fleetFindings(directory: FleetDirectory): Promise<Finding[]> {
   const fleet = directory.read();
   assertInspectable(fleet);
-  const problems = machineProblems(fleet).map((problem) => bad('processes', problem, readLog));
-  const reachability = await reachabilityFinding(directory, fleet);
+  const [health, ofNonVoting, reachability] = await Promise.all([
+    measureFleet(directory),
+    measureNonVoting(directory),
+    reachabilityFinding(directory, fleet),
+  ]);
+  // The finding on reachability names the nodes that do not respond.
+  const faults = (health?.faults ?? ofNonVoting).filter(
+    ({ part }) => part !== 'machine' || reachability.verdict === 'ok',
+  );
+  const [own, others] = [
+    faults.filter(({ machine }) => machine === fleet.machine),
+    faults.filter(({ machine }) => machine !== fleet.machine),
+  ];
+  const problems = [
+    ...machineProblems(fleet).map((problem) => bad('processes', problem, readLog)),
+    ...own.map((fault) => faultFinding('processes', fault)),
+  ];
   const local = [
     ...(problems.length > 0 ? problems : [ok('processes', `all processes of ${fleet.machine} are ready`)]),
     reachability,
+    ...others.map((fault) => faultFinding('control plane', fault)),
     ...fileFindings(directory),
     ...dependencyFindings([
       ...searchedServers(directory.directory, fleet),
@@ -46,7 +70,7 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     // A failure of the API is reported below.
     ...(await fleetDataPathFindings(directory).catch(() => ownDataPathFindings(fleet))),
   ];
-  if (!localControlPlaneNode(fleet)) return local;
+  if (!health) return local;
   const encryption = encryptionConfigOf(directory);
   const audit = directory.readSettings().flags['--audit-policy']?.at(-1);
   const flags = {
@@ -58,7 +82,7 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     ...flagFindings(flags, setCommand),
     ...local,
     await settingsFinding(directory),
-    availabilityFinding(fleet, reachability),
+    ...availabilityFindings(fleet, health),
   ];
 }
 
@@ -123,12 +147,12 @@ async function settingsFinding(directory: FleetDirectory): Promise<Finding> {
   return warn('settings', 'the control-plane nodes have different settings', `see \`${commandLine('settings')}\``);
 }
 
-function availabilityFinding(fleet: Fleet, reachability: Finding): Finding {
-  const about = 'high availability';
+function availabilityFindings(fleet: Fleet, { voters }: FleetHealth): Finding[] {
   const warning = availabilityWarning(fleet, fleet.controlMachines.length);
-  if (warning !== undefined) return warn(about, warning, 'see docs/install/high-availability.md');
-  if (reachability.verdict === 'ok') return ok(about, 'the cluster tolerates the loss of any one control-plane node');
-  return warn(about, 'the cluster cannot tolerate another failure', 'start or replace the unreachable node');
+  const tolerance = hasFailoverManagers(fleet) ? [toleranceFinding(voters)] : [];
+  if (warning === undefined) return tolerance;
+  const ofSetup = warn('high availability', warning, 'see docs/install/high-availability.md');
+  return [ofSetup, ...tolerance.filter(({ verdict }) => verdict !== 'ok')];
 }
 
 function fileFindings(directory: FleetDirectory): Finding[] {

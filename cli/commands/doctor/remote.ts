@@ -2,6 +2,9 @@
 import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
 import { type Finding, ok, warn } from '../../../schemas/findings/finding.js';
 import type { FindingList } from '../../../schemas/findings/finding-list.js';
+import type { MachineList } from '../../../schemas/fleet/machine-summary.js';
+import { CONTROL_PLANE_NODES_MAX } from '../../../schemas/fleet/machines.js';
+import { toleranceFinding } from './availability.js';
 import { dataPathFindings } from './data-path.js';
 import { backupFindings } from './backups.js';
 
@@ -13,8 +16,13 @@ export async function remoteFindings(
   const client = await ClusterClient.connect(options, { retry: 'throttled' });
   try {
     const settings = isDataPathOnly ? [] : [...(await securityFindings(client)), ...(await backupFindings(client))];
+    const availability = isDataPathOnly ? [] : await availabilityFindings(client);
     const dataPath = await dataPathFindings(client, options.node);
-    return [...settings, ...(dataPath.length > 0 ? dataPath : [ok('data path', 'simulated nodes carry no traffic')])];
+    return [
+      ...settings,
+      ...availability,
+      ...(dataPath.length > 0 ? dataPath : [ok('data path', 'simulated nodes carry no traffic')]),
+    ];
   } finally {
     client.close();
   }
@@ -26,5 +34,19 @@ async function securityFindings(client: ClusterClient): Promise<readonly Finding
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     return [warn('security settings', `not checked: ${error.message}`, 'run this on a control-plane node')];
+  }
+}
+
+/** Empty unless the cluster has three voting nodes, publishes their verdicts, and lets the user list machines. */
+async function availabilityFindings(client: ClusterClient): Promise<readonly Finding[]> {
+  try {
+    const { machines } = await client.get<MachineList>('/troupe/v1/machines');
+    const voters = machines.flatMap(({ name, role, loss }) =>
+      role === 'control' && loss ? [[name, loss] as const] : [],
+    );
+    return voters.length === CONTROL_PLANE_NODES_MAX ? [toleranceFinding(Object.fromEntries(voters))] : [];
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    return [];
   }
 }

@@ -131,12 +131,16 @@ function addSettings(program: Command): void {
     );
 }
 
+const allowUnsafeOption = (): Option =>
+  new Option('--allow-unsafe', 'Continue even if the API may stop without this machine');
+
 function addUpgrade(program: Command): void {
   const steps =
     'back: roll back to the previous version; status: show the versions of all hosts and gateways; finish: switch to the new storage format once all are upgraded, which rules out a rollback';
   const upgrade = withStoreFlags(program.command('upgrade'))
     .description("Restart this machine's processes on the installed version, without stopping pods")
     .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
+    .addOption(allowUnsafeOption())
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
     .action(async (step, options) => {
       if (step === 'status') return (await import('./upgrade-status.js')).upgradeStatus(options);
@@ -226,6 +230,7 @@ function addMachines(program: Command): void {
     .argument('<name>', 'Machine name')
     .option('--abandon-volumes', 'Do not ask for confirmation if the machine has the only copy of a volume')
     .option('--dry-run', 'Name the data that would be affected, without changing anything')
+    .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['remove m4']))
     .action(async (name, options) => (await import('./machines.js')).removeMachine(name, options));
   withPublicFlags(withAdminFlags(machines.command('replace')))
@@ -235,6 +240,7 @@ function addMachines(program: Command): void {
     .argument('<name>', 'Name of the machine to replace')
     .option('--abandon-volumes', 'Do not ask for confirmation if the machine has the only copy of a volume')
     .option('--dry-run', 'Name the data that would be affected, without changing anything')
+    .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['replace m2']))
     .action(async (name, options) => (await import('./machines.js')).replaceMachine(name, options));
   withAdminFlags(machines.command('drain'))
@@ -244,6 +250,7 @@ function addMachines(program: Command): void {
     .option('--dry-run', 'Name the data and workloads that would be affected, without changing anything')
     .option('--move-volumes', 'First move its built-in volumes to other nodes; needs backups to be enabled')
     .option('--to <node>', 'Where to move the volumes (default: suitable nodes in the same site)')
+    .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['drain m2', 'drain m2 --move-volumes']))
     .action(async (name, options) => (await import('../volume/drain.js')).drain(name, options));
   withAdminFlags(machines.command('uncordon'))

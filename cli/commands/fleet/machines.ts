@@ -1,11 +1,10 @@
 /** `troupe machines`: lists, replaces and removes machines, and creates join tokens. */
-import { summarizeMachine } from '../../../schemas/fleet/machine-listing.js';
-import type { MachineList, MachineSummary } from '../../../schemas/fleet/machine-summary.js';
-import type { Node } from '../../../schemas/meta/object.js';
 import { CONTROL_PLANE_NODES_MAX } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
-import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { describeLoss } from '../../../fleet/health/describe-health.js';
+import { assertMayLose, isAlreadyLost, type GuardOptions } from '../../../fleet/maintenance/loss-guard.js';
+import { readMachineSummaries } from '../../../fleet/maintenance/machine-summaries.js';
 import { columnsOf } from '../../output/table.js';
 import { joinArgumentsOf } from '../../../fleet/settings/plugin-change.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
@@ -25,29 +24,26 @@ import { readControlPlane } from '../../../fleet/maintenance/control-plane-membe
 import { stderr, stdout } from '../../../server/process/terminal.js';
 
 export async function listMachines(options: MachinesOptions): Promise<void> {
-  const rows = await withCluster(options, readMachines);
+  const rows = await withCluster(options, (_, client) => readMachineSummaries(client, options));
   if (options.output === 'json') return stdout.json(rows);
-  const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'];
   const hasSites = rows.some(({ site }) => site !== undefined);
-  const withSite = (cells: string[], site = '<none>') => (hasSites ? [...cells, site] : cells);
+  const hasLoss = rows.filter(({ role }) => role === 'control').length > 1;
+  const withOptional = (cells: string[], site = '<none>', loss = 'unknown'): string[] => [
+    ...cells,
+    ...(hasSites ? [site] : []),
+    ...(hasLoss ? [loss] : []),
+  ];
   const lines = columnsOf([
-    withSite(head, 'SITE'),
-    ...rows.map((row) => withSite([row.name, row.role, row.address, row.node, row.version, row.since], row.site)),
+    withOptional(['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'], 'SITE', 'LOSS'),
+    ...rows.map(({ name, role, address, node, version, since, site, loss }) =>
+      withOptional([name, role, address, node, version, since], site, loss?.verdict),
+    ),
   ]);
   stdout.lines(lines);
-}
-
-/** Older servers lack the path, and older roles allow only the Secrets that hold the records. */
-async function readMachines(records: FleetRecords, client: ClusterClient): Promise<readonly MachineSummary[]> {
-  try {
-    return (await client.get<MachineList>('/troupe/v1/machines')).machines;
-  } catch (error) {
-    if (!(error instanceof ServerError && [403, 404].includes(error.status.code ?? 0))) throw error;
-    const { value: machines } = await records.machines();
-    const { items } = await client.get<{ items: readonly Node[] }>('/api/v1/nodes');
-    const nodes = new Map(items.map((node) => [node.metadata.name, node]));
-    return machines.map((machine) => summarizeMachine(machine, (name) => nodes.get(name)));
-  }
+  // An unknown verdict of a worker has the same cause as those of the control-plane nodes.
+  for (const { name, role, loss } of rows)
+    if (role === 'control' ? hasLoss && loss && loss.verdict !== 'safe' : loss?.verdict === 'unsafe')
+      stderr.line(describeLoss(name, loss!));
 }
 
 export async function printJoinToken(
@@ -78,7 +74,7 @@ function createJoinCommand(records: FleetRecords, options: MachinesOptions, want
 /** Prints a join command. Nothing changes until the new machine runs it. */
 export async function replaceMachine(
   name: string,
-  options: MachinesOptions & Pick<TokenOptions, 'public'> & AbandonOptions,
+  options: GuardOptions & Pick<TokenOptions, 'public'> & AbandonOptions,
 ): Promise<void> {
   await assertOwnCluster(options);
   const line = await withCluster(options, async (records, client) => {
@@ -87,6 +83,7 @@ export async function replaceMachine(
     const reason =
       address === undefined ? undefined : findReplaceBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
+    if (!(await isAlreadyLost(machine, options))) await assertMayLose(name, client, options);
     if (!(await confirmAbandon(machine, client, options))) return undefined;
     return createJoinCommand(records, options, {
       isControl: address !== undefined,
@@ -105,13 +102,14 @@ export async function replaceMachine(
 }
 
 /** Revokes the machine's credentials. Its pods are replaced on other nodes. */
-export async function removeMachine(name: string, options: MachinesOptions & AbandonOptions): Promise<void> {
+export async function removeMachine(name: string, options: GuardOptions & AbandonOptions): Promise<void> {
   const isRemoved = await withCluster(options, async (records, client) => {
     const machine = await getMachine(name, records);
     const { address, nonVoting } = machine;
     const reason =
       address === undefined ? undefined : findRemoveBlocker(name, await readControlPlane(records, options));
     if (reason !== undefined) throw new Error(reason);
+    if (!(await isAlreadyLost(machine, options))) await assertMayLose(name, client, options);
     if (!(await confirmAbandon(machine, client, options))) return false;
     const directory = new FleetDirectory(options.fleet);
     // A gateway without credentials still accepts connections, and so would stay an endpoint of the API.

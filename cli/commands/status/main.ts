@@ -2,9 +2,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { FleetHealth } from '../../../schemas/fleet/fleet-health.js';
 import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { describeFault, describeVoters } from '../../../fleet/health/describe-health.js';
+import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fleet.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
@@ -30,6 +33,8 @@ interface ClusterStatus {
     /** As `troupe machines` prints it. */
     readonly role: 'control' | 'non-voting' | 'pods';
     readonly problems: readonly string[];
+    /** Measured now, without the API. Only root on a voting control-plane node gets it. */
+    readonly health?: FleetHealth | undefined;
   };
 }
 
@@ -70,6 +75,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
       '',
       `${fleet.machine} is ${role} in cluster ${fleet.cluster}.`,
       ...fleet.problems.map((problem) => `  - ${problem}`),
+      ...(fleet.health ? describeVoters(fleet.health) : []),
     ];
   });
   return [...columnsOf([['DIRECTORY', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
@@ -89,7 +95,12 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
   const own = fleet.nonVoting ?? localControlPlaneNode(fleet);
   const role = fleet.nonVoting ? 'non-voting' : own ? 'control' : 'pods';
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
-  const nodes = own && (await countNodesWithTimeout({ kubeconfig: directory.kubeconfig }));
+  const [nodes, health, ofNonVoting] = await Promise.all([
+    own && countNodesWithTimeout({ kubeconfig: directory.kubeconfig }),
+    measureFleet(directory),
+    isRoot() ? measureNonVoting(directory) : [],
+  ]);
+  const faults = (health?.faults ?? ofNonVoting).map(describeFault);
   return {
     folder: data,
     api: `https://${hostIn(address)}:${ports.api}`,
@@ -97,7 +108,7 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     runtime,
     since: since.toISOString(),
     process: pid,
-    fleet: { cluster, machine, role, problems: isRoot() ? machineProblems(fleet) : [] },
+    fleet: { cluster, machine, role, problems: isRoot() ? [...machineProblems(fleet), ...faults] : [], health },
   };
 }
 

@@ -7,6 +7,10 @@ import { resources } from '../../data/resource.js';
 import { useWindow } from '../../data/use-window.js';
 
 const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
+  ControlPlaneDegraded: 'Control plane degraded',
+  ControlPlaneHealthUnknown: 'Health unknown',
+  StoreServerDown: 'Store server down',
+  DuplicateMachine: 'Duplicate machine',
   NodeNotReady: 'Node not ready',
   NodePressure: 'Node under pressure',
   NodeNetworkUnavailable: 'Network unavailable',

@@ -15,7 +15,7 @@ export interface ContainmentSources extends Contained {
 
 const REPORT_IT = 'This is a defect of Troupe: please report it with the stack that the process printed.';
 
-const ofControlPlane = (name: string, finding: Finding, command: string, namespace?: string): Report => {
+export const ofControlPlane = (name: string, finding: Finding, command: string, namespace?: string): Report => {
   const object: ProblemObject = { kind: CONTROL_PLANE_KIND, namespace, name };
   return { finding, object, owner: object, event: undefined, command };
 };

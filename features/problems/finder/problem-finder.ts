@@ -11,6 +11,7 @@ import { ClaimSurvey } from './claim-survey.js';
 import { ClaimUsages } from './claim-usages.js';
 import { findUncoveredData } from './coverage-findings.js';
 import { argumentsOf, type Finding, sentence, timeOr } from './finding.js';
+import { findFleetFaults } from './fleet-health-reports.js';
 import { type FoundProblem, groupFindings, ownerKeyOf, type Report } from './group-findings.js';
 import { findFailingOperators } from './operator-findings.js';
 import { type ProblemQuery, ProblemScope } from './problem-scope.js';
@@ -90,6 +91,7 @@ export class ProblemFinder {
     for (const [node, finding] of (await this.#unknownVolumes?.find(scope, readyNodes)) ?? [])
       reports.push(...(await reportsOf(scope, node, [finding], clock.now())));
     reports.push(...(await findSetAside(this.deps, scope)), ...(await findControllersOff(this.deps, nowMs)));
+    reports.push(...(await findFleetFaults(scope, nowMs)));
     const lasting = reports.filter(
       ({ finding, owner }) => !finding.mayAwaitTermination || !terminating.has(ownerKeyOf(owner)),
     );

@@ -5,7 +5,6 @@ import {
   findRecoveryBlocker,
   findRemoveBlocker,
   findReplaceBlocker,
-  findDrainBlocker,
 } from '../../../../fleet/maintenance/quorum-rules.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
@@ -24,15 +23,6 @@ const shared = { storeAddress: { address: '10.0.0.100', interface: 'eth0' } };
 const kept = controlPlaneOf(aFleet('m1', shared));
 const unkept = controlPlaneOf(aFleet('m1'));
 const saidBy = (...fleets: readonly Fleet[]) => new Map(fleets.map((fleet) => [fleet.machine, fleet]));
-
-test('with automatic failover, a node can be drained if the other two respond, even if it is down', (t) => {
-  t.is(findDrainBlocker('m1', kept, ['m2', 'm3']), undefined);
-  t.is(
-    findDrainBlocker('m1', kept, ['m1', 'm2']),
-    'cannot take m1 out of service: m3 is not responding, so the control plane would lose its quorum',
-  );
-  t.is(findDrainBlocker('m3', kept, ['m1', 'm2']), undefined);
-});
 
 test('without a shared address, the first node runs the only primary and cannot be replaced or removed', (t) => {
   t.deepEqual(
