@@ -14,6 +14,7 @@ import { Progress } from '../../server/process/progress.js';
 import { confirm, isInteractive } from '../../server/process/prompt.js';
 import { FLEET_FILE, type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import { removeGateRules } from '../failover/nftables-port-gate.js';
+import { describeOwnLoss } from '../health/measure-fleet.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { controlPlaneOwner } from '../supervisor/control-plane-ports.js';
@@ -59,6 +60,8 @@ export async function reset({ fleet: file, yes, dryRun }: ResetOptions): Promise
     progress.print(
       `Warning: a reset deletes the data of these PersistentVolumeClaims for good: ${claims.join(', ')}. While the machine is in the cluster, \`${commandLine('machines', ['drain', fleet?.machine ?? 'NAME', '--move-volumes'])}\` moves them.`,
     );
+  const risk = await describeOwnLoss(directory);
+  if (risk !== undefined) progress.print(risk);
   const plan = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}.`;
   if (dryRun) return progress.print(`${plan}\nNo changes were made (--dry-run).`);
   if (!yes) {

@@ -23,7 +23,7 @@ interface SecretList {
   readonly metadata: { readonly resourceVersion: string };
 }
 
-type RecordKind = 'machine' | 'token' | 'rollout' | 'former';
+type RecordKind = 'machine' | 'token' | 'rollout' | 'former' | 'health';
 
 /** A machine whose revocation has been dropped is unknown, and still needs an approval or a token. */
 const REVOCATIONS_MAX = 1_000;

@@ -158,7 +158,10 @@ export class FleetMachine {
     void this.#watchKubeconfig();
     const stop = new AbortController();
     context.cleanups.push(() => stop.abort());
-    if (!this.#fleet.nonVoting) void rollouts.run(stop.signal);
+    if (this.#fleet.nonVoting) return;
+    void rollouts.run(stop.signal);
+    const { keepHealthPublished } = await import('../health/publish-health.js');
+    void keepHealthPublished({ directory, fleet: () => this.#fleet, records, clock, logger }, stop.signal);
   }
 
   /** The part of `start` that reconciles now and then daily, which renews the certificates. */
