@@ -162,6 +162,8 @@ export class FleetMachine {
     context.cleanups.push(() => stop.abort());
     if (this.#fleet.nonVoting) return;
     void rollouts.run(stop.signal);
+    const { keepHealthPublished } = await import('../health/publish-health.js');
+    void keepHealthPublished({ directory, fleet: () => this.#fleet, records, clock, logger }, stop.signal);
     void this.#repair(this.#repairs.signal);
   }
 
