@@ -254,7 +254,6 @@ export class FleetMachine {
     }
   }
 
-  /** The node agent is restarted whenever the list of servers changes. Its pods keep running. */
   async #watchControlPlane(): Promise<void> {
     const stop = new AbortController();
     this.context.cleanups.push(() => stop.abort());

@@ -22,6 +22,8 @@ export interface ProcessSpec {
   readonly files: Readonly<Record<string, string>>;
   /** How to make the running process reload changed files. Without it, the process is restarted. */
   readonly reload?: readonly string[] | 'SIGHUP';
+  /** Further arguments and files whose change restarts nothing, because the process follows the files by itself. */
+  readonly followed?: Pick<ProcessSpec, 'args' | 'files'>;
 }
 
 export interface RunningProcess {
@@ -106,11 +108,22 @@ class SupervisedProcess {
     this.spec = spec;
     if (isSame(before, spec)) return;
     const { launcher, print } = this.ports;
+    if (isSame({ ...before, followed: undefined }, { ...spec, followed: undefined }) && this.#updateFiles()) return;
     if (this.#running && spec.reload && isSame({ ...before, files: spec.files }, spec)) {
       launcher.writeFiles(spec);
       return this.#running.reload(spec).catch((error: Error) => print(`${spec.name}: ${error.message}`));
     }
     await this.restart();
+  }
+
+  /** Returns false on a full disk. Each start writes the files again. */
+  #updateFiles(): boolean {
+    try {
+      this.ports.launcher.writeFiles(this.spec);
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   async restart(): Promise<void> {
