@@ -11,13 +11,19 @@ export interface DialFirstOptions {
   readonly signal: AbortSignal;
   /** Resolves when an address that has refused may be tried again. */
   readonly pause: () => Promise<void>;
+  /**
+   * Resolves when silent addresses get a further attempt. The kernel repeats a lost SYN only after a second, which is
+   * long for an address that is moving to another machine.
+   */
+  readonly overlap?: (() => Promise<void>) | undefined;
 }
 
 /**
  * Tries all addresses at once. While one is silent, as a dead machine is, those that refuse are tried again, because one
  * of them may be about to take over. Rejects with each address's error once all have failed, or `signal` aborts.
  */
-export function dialFirst(hosts: readonly string[], { port, signal, pause }: DialFirstOptions): Promise<Dialed> {
+export function dialFirst(hosts: readonly string[], options: DialFirstOptions): Promise<Dialed> {
+  const { port, signal, pause, overlap } = options;
   const { promise, resolve, reject } = Promise.withResolvers<Dialed>();
   const pending = new Set<Socket>();
   const errors = new Map<string, string>();
@@ -42,7 +48,7 @@ export function dialFirst(hosts: readonly string[], { port, signal, pause }: Dia
       pending.delete(socket);
       errors.set(host, error.code ?? error.message);
       if (pending.size === 0) fail();
-      else void pause().then(() => attempt(host));
+      else if (!overlap) void pause().then(() => attempt(host));
     });
     socket.once('connect', () => {
       pending.delete(socket);
@@ -50,8 +56,12 @@ export function dialFirst(hosts: readonly string[], { port, signal, pause }: Dia
       resolve({ host, socket });
     });
   };
+  const attemptAll = (): void => {
+    for (const host of hosts) attempt(host);
+    if (!isSettled) void overlap?.().then(attemptAll);
+  };
   signal.addEventListener('abort', fail);
   if (signal.aborted) fail();
-  for (const host of hosts) attempt(host);
+  attemptAll();
   return promise;
 }

@@ -26,9 +26,18 @@ export interface BusTls {
   readonly key?: string;
 }
 
+/** NATS URLs that change while the process runs. */
+interface FollowedServers {
+  readonly current: readonly string[];
+  /** Calls `listener` after each change. Returns a function that removes it. */
+  listen(listener: () => void): () => void;
+}
+
 export interface ConnectOptions {
   /** URLs such as `nats://host:4222`, `tls://…` or `wss://…`. Credentials in a URL apply if `credentials` is not set. */
   readonly servers: readonly string[];
+  /** Replaces `servers`. */
+  readonly followedServers?: FollowedServers | undefined;
   readonly credentials?: BusCredentials | undefined;
   readonly tls?: BusTls | undefined;
   /** Applies to `wss://` URLs only. */
@@ -68,7 +77,8 @@ interface Server {
 
 /** Connects, waiting at most the connect timeout for each server. Rejects with BusUnusableError. */
 export async function connectNats(options: ConnectOptions, random: BusRandom): Promise<NatsConnection> {
-  const servers = options.servers.map(parseServer);
+  const { followedServers } = options;
+  const servers = (followedServers?.current ?? options.servers).map(parseServer);
   const credentials = options.credentials ?? servers.find((server) => server.credentials)?.credentials;
   const where = servers.map(({ address }) => address).join(', ');
   const secure = options.tls !== undefined || servers.some(({ isTls }) => isTls);
@@ -98,7 +108,20 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
   });
   // The client forgets the servers that it failed to reach before its first connection, and could never move to them.
   if (nats.getServers().length < servers.length) nats.setServers(servers.map(({ address }) => address));
+  if (followedServers) followServers(nats, followedServers);
   return checkServerLimits(nats, where);
+}
+
+/** Keeps the connection, unless its server has left the list. */
+function followServers(nats: NatsConnection, followed: FollowedServers): void {
+  const update = (): void => {
+    const addresses = followed.current.map((url) => parseServer(url).address);
+    const connected = nats.getServer();
+    nats.setServers(addresses);
+    if (connected !== '' && !addresses.includes(connected)) nats.reconnect().catch(() => {}); // It may be closing.
+  };
+  update();
+  void nats.closed().then(followed.listen(update));
 }
 
 interface TlsConnection {

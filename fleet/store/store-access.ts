@@ -16,7 +16,7 @@ import { assertClusterName, storeSettings } from '../../server/cluster/settings.
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { storeLocation } from '../state/store-location.js';
+import { storeLocation } from '../../runtime/snapshots/redis/store-url.js';
 
 export interface StoreOptions {
   readonly fleet: string;

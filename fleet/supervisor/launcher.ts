@@ -4,18 +4,20 @@ import { once } from 'node:events';
 import {
   chownSync,
   closeSync,
-  fchownSync,
+  constants,
+  fstatSync,
   mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
   rmSync,
-  writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
+import { type FileOwner, writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { BUS_URLS_FILE } from '../../server/process/machine-directories.js';
 import { isReadyNotification, READY_FD_VARIABLE } from '../../server/process/readiness.js';
 import { holdConnections, releaseConnections } from '../failover/hold-connections.js';
 import type { Launcher, ProcessSpec, RunningProcess } from './supervisor.js';
@@ -32,22 +34,18 @@ export class ProcessLauncher implements Launcher {
     private readonly onReady: (name: string) => void,
   ) {}
 
-  writeFiles({ name, user, files }: ProcessSpec): void {
+  writeFiles({ name, user, files: fixed, followed }: ProcessSpec): void {
+    const files = { ...fixed, ...followed?.files };
     const own = path.join(this.directory, name);
     mkdirSync(own, { recursive: true, mode: 0o700 });
     const owner = user === undefined ? undefined : lookupUser(user);
-    // The file of a setting that was removed may hold a key.
+    // The file of a setting that was removed may hold a key, and outdated URLs would override the flag.
     for (const file of readdirSync(own))
-      if (file.startsWith('setting-') && !(file in files)) rmSync(path.join(own, file), { force: true });
-    for (const [file, text] of Object.entries(files)) {
-      const whole = path.join(own, file);
-      // The directory's owner could have placed a symlink here, which root would follow.
-      rmSync(whole, { force: true });
-      const fd = openSync(whole, 'wx', 0o600);
-      writeFileSync(fd, text);
-      if (owner) fchownSync(fd, owner.uid, owner.gid);
-      closeSync(fd);
-    }
+      if ((file.startsWith('setting-') || file === BUS_URLS_FILE) && !(file in files))
+        rmSync(path.join(own, file), { force: true });
+    // A running process may read them at any time. This follows no symlink that the directory's owner has placed.
+    for (const [file, text] of Object.entries(files))
+      if (!isWritten(path.join(own, file), text, owner)) writeFileAtomicSync(path.join(own, file), text, 0o600, owner);
     if (owner) chownSync(own, owner.uid, owner.gid);
   }
 
@@ -86,8 +84,23 @@ export class ProcessLauncher implements Launcher {
   }
 }
 
+/** Unchanged files are left alone, so that a process can restart on a full disk. */
+function isWritten(file: string, text: string, owner: FileOwner | undefined): boolean {
+  let fd: number | undefined;
+  try {
+    fd = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+    const { size, uid } = fstatSync(fd);
+    return size === Buffer.byteLength(text) && uid === (owner?.uid ?? uid) && readFileSync(fd, 'utf8') === text;
+  } catch {
+    return false;
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
+}
+
 /** setpriv execs the command, so signals reach the process directly. */
-function withUser({ user, command, args }: ProcessSpec): readonly string[] {
+function withUser({ user, command, args: fixed, followed }: ProcessSpec): readonly string[] {
+  const args = [...fixed, ...(followed?.args ?? [])];
   if (process.getuid?.() !== 0) return [command, ...args];
   const fewer = ['--clear-groups', '--no-new-privs', '--inh-caps=-all', '--bounding-set=-all'];
   const asUser = user === undefined ? [] : ['--reuid', user, '--regid', user, ...fewer];

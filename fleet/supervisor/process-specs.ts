@@ -11,7 +11,6 @@ import {
   localControlPlaneNode,
   runsControlPlane,
   servesApi,
-  storeEndpoint,
 } from '../../schemas/fleet/machines.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { CONTROL_PLANE_LABEL } from '../../schemas/kinds/core/node-labels.js';
@@ -21,11 +20,9 @@ import { FLEET_POINTER_FILE } from '../../server/process/machine-directories.js'
 import { redisTool, serverProgram } from '../state/server-programs.js';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import { joinAddresses } from '../state/join-addresses.js';
 import { keyFilesOf } from '../state/own-keys.js';
 import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
-import { storeLocation } from '../state/store-location.js';
-import { hostIn } from '../state/url-host.js';
+import { busAddresses, storeAddresses } from './process-addresses.js';
 import { natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { ProcessSpec } from './supervisor.js';
 
@@ -57,13 +54,12 @@ export function buildProcessSpecs(
   if (!runsControlPlane(fleet)) return [troupe('agent', agentFlags)];
   const api = ['--api', `0.0.0.0:${fleet.ports.api}`];
   const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
-  const durability = hasFailoverManagers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
   const { nonVoting, apiAddress, ports } = fleet;
-  const mayHoldApi = !nonVoting && hasFailoverManagers(fleet);
-  const virtualIp = mayHoldApi && apiAddress ? { address: apiAddress.address, port: ports.api } : undefined;
+  // Also before failover is on, because a change would restart the gateway.
+  const virtualIp = !nonVoting && apiAddress ? { address: apiAddress.address, port: ports.api } : undefined;
   // Hosts that stop together do not hand their shards over to each other.
   const hostSpec = (name: string): ProcessSpec => ({
-    ...troupeSpec(directory, fleet, 'host', [...durability, ...years], settings, name),
+    ...troupeSpec(directory, fleet, 'host', years, settings, name),
     group: 'host',
   });
   return [
@@ -212,21 +208,6 @@ function proxyEnvironment(directory: FleetDirectory): Readonly<Record<string, st
   return { HTTPS_PROXY: httpsProxy, https_proxy: httpsProxy, NO_PROXY: noProxy, no_proxy: noProxy };
 }
 
-/** The agent reserves the same ports on the other control-plane nodes, which it knows as the API's endpoints. */
-function controlPlaneEndpoints(
-  { ports, storeAddress, storePort, apiAddress, nonVoting }: Fleet,
-  servers: Fleet['controlMachines'],
-): string {
-  const all = [ports.api, ports.join, ports.nats, ports.natsRoutes, ports.redis, ports.keeper, ports.keeper + 1];
-  if (storePort !== undefined) all.push(storePort, storePort + 1);
-  return [
-    ...servers.flatMap(({ address }) => all.map((port) => `${hostIn(address)}:${port}`)),
-    ...(nonVoting ? [ports.api, ports.join].map((port) => `${hostIn(nonVoting.address)}:${port}`) : []),
-    ...(storeAddress ? [`${hostIn(storeAddress.address)}:${ports.redis}`] : []),
-    ...(apiAddress ? [`${hostIn(apiAddress.address)}:${ports.api}`] : []),
-  ].join(',');
-}
-
 type TroupeRole = Exclude<MachineRole, 'operator'>;
 
 const commandOf = (role: TroupeRole) => (role === 'agent' ? 'node' : role);
@@ -240,22 +221,13 @@ function troupeSpec(
   all: SettingValues,
   name: string = commandOf(role),
 ): ProcessSpec {
-  const { cluster, machine, ports, controlMachines, data } = fleet;
+  const { cluster, machine, data } = fleet;
   const command = commandOf(role);
   const location = path.join(data, name);
   const keys = keyFilesOf(directory.directory, role);
-  // A control-plane process connects to its local NATS server and discovers the others from it, so it needs no restart
-  // when nodes are added.
-  const own = localControlPlaneNode(fleet);
-  const servers = own ? [own] : controlMachines;
-  const urls = fleet.tunnel
-    ? joinAddresses(fleet).map((address) => `wss://${address}`)
-    : servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`);
-  const bus = urls.join(',');
   const isAgent = role === 'agent';
   const file = (short: string) => path.join(location, short);
   const toStore = {
-    store: `rediss://${cluster}.${role}.${machine}@${storeLocation(storeEndpoint(fleet))}`,
     'store-password-file': file('store.password'),
     'store-ca-file': file(tlsFiles.ca),
   };
@@ -264,13 +236,14 @@ function troupeSpec(
     // The process host-2 on m4 is the host m4.2. No machine has a dot in its name.
     name: machine + name.slice(command.length).replace('-', '.'),
     data: location,
-    bus,
     'bus-nkey-file': file('bus.nkey'),
     'ca-file': file(tlsFiles.ca),
-    ...(isAgent ? { 'control-plane-endpoints': controlPlaneEndpoints(fleet, servers) } : toStore),
+    ...(!isAgent && toStore),
   };
   const settings = processSettings(withApiAddress(all, fleet), command, location);
   const flagArgs = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
+  const bus = busAddresses(fleet, role);
+  const store = storeAddresses(fleet, role);
   return {
     name,
     command: process.execPath,
@@ -280,16 +253,20 @@ function troupeSpec(
       process.argv[1]!,
       command,
       ...flagArgs,
+      // The agent reserves the addresses of a tunnel only at its start.
+      ...(fleet.tunnel ? bus.args : []),
       ...more,
       ...settings.args,
     ],
-    ...(fleet.tunnel && { environment: proxyEnvironment(directory) }),
+    ...(fleet.tunnel
+      ? { environment: proxyEnvironment(directory) }
+      : { followed: { args: [...bus.args, ...store.args], files: { ...bus.files, ...store.files } } }),
     ...(isAgent ? {} : { user: serviceUsers[role] }),
     files: {
       [tlsFiles.ca]: `${directory.secret('ca')}\n`,
       'bus.nkey': readFileSync(keys.bus, 'utf8'),
       ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
-      ...(isAgent && own && { [FLEET_POINTER_FILE]: path.resolve(directory.file) }),
+      ...(isAgent && localControlPlaneNode(fleet) && { [FLEET_POINTER_FILE]: path.resolve(directory.file) }),
       // A restore or recovery restarts the processes, as it does on the voting nodes.
       ...(fleet.nonVoting && !isAgent && { era: `${fleet.era ?? 0}\n` }),
       ...settings.files,

@@ -2,8 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { SystemClock, sleep } from '../process/clock.js';
+import { FollowedFile } from '../process/followed-file.js';
 import { silentLogger } from '../process/logger.js';
 import { SystemRandom } from '../process/random.js';
+import type { StoreRoute } from '../snapshots/redis/store-route.js';
 import { RedisHostLeases } from './redis-host-leases.js';
 import { renewWhileBusy, SharedLease } from './shared-lease.js';
 import type { LeaseWorkerData, LeaseWorkerMessage } from './worker-lease-thread.js';
@@ -16,7 +18,8 @@ const clock = new SystemClock();
 
 /** Logs nothing, because the main thread has the same settings and reports the same outages. */
 async function connect(): Promise<RedisHostLeases> {
-  const options = { ...store, clock, random: new SystemRandom(), logger: silentLogger };
+  const route = store.routeFile ? new FollowedFile<StoreRoute>(store.routeFile, clock) : undefined;
+  const options = { ...store, route, clock, random: new SystemRandom(), logger: silentLogger };
   for (; ; await sleep(clock, CONNECT_RETRY_MS)) {
     const leases = await RedisHostLeases.open(options).catch(() => undefined);
     if (leases) return leases;

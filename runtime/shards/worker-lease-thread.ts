@@ -11,6 +11,8 @@ import type { LeaseThread, SharedLease } from './shared-lease.js';
 
 export interface LeaseWorkerData extends RedisAccess {
   readonly cluster: string;
+  /** The path of a file with a StoreRoute. */
+  readonly routeFile?: string | undefined;
 }
 
 export type LeaseWorkerMessage = Pick<SharedLease, 'incarnation' | 'memory'>;

@@ -96,7 +96,7 @@ export class RedisStore implements SnapshotStore {
     this.#askRetention = new AskRetention(options.clock, this.#limits.asksAgeMaxMs);
     this.#links = new RedisLinks(opened, options.cluster);
     this.#owners = new OwnerReads(options.cluster, () => this.#links.reader(), options.added?.home);
-    this.#replicas = new Replicas(options.durability, this.#links.main, options.clock, options.logger);
+    this.#replicas = new Replicas(options.durability, this.#links.main, options.clock, options.logger, options.route);
     this.#shares = new LogShares(this.#limits.logBytesMax);
     this.#memory = new MemoryWatch(options.clock, options.logger);
   }

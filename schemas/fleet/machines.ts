@@ -186,7 +186,7 @@ export function storeEndpoint(fleet: Fleet): StoreEndpoint {
   const { controlMachines, storeAddress, storePort, ports } = fleet;
   if (!hasFailoverManagers(fleet)) return { hosts: [controlMachines[0]!.address], port: ports.redis };
   if (storeAddress) return { hosts: [storeAddress.address], port: ports.redis };
-  // Sorted, so that replacing a node at the same address changes no process's arguments.
+  // Sorted, so that replacing a node at the same address leaves the store's route unchanged.
   return { hosts: controlMachines.map(({ address }) => address).toSorted(), port: storePort! };
 }
 

@@ -3,14 +3,18 @@ import { ReconnectPolicy } from '../../bus/nats/reconnect-policy.js';
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
+import { FollowedFile } from '../../runtime/process/followed-file.js';
 import { StoreUnavailableError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
+import { BUS_URLS_FILE } from '../process/machine-directories.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 import { createBusErrorReporter } from './bus-error-reporter.js';
-import { type ClusterOptions, busSettings, storeSettings } from './settings.js';
+import { type ClusterOptions, busSettings, findFollowedFile, storeSettings } from './settings.js';
 import { BusUnusableError, CredentialsRefusedError } from '../../bus/nats/connect.js';
 
 const retryEveryMs = 1_000;
 const reportEveryMs = 15_000;
+/** The list of NATS servers matters only at the next reconnection. */
+const URLS_POLL_MS = 2_000;
 
 /** Refused credentials are retried while `toleratesRefusal` returns true. Throws BusUnusableError or SettingsError. */
 export function openBus(
@@ -24,11 +28,15 @@ export function openBus(
   const { clock, random, turn } = ports;
   const onProblem = createBusErrorReporter(options.cluster, identity, ports);
   const reconnectPolicy = identity.role === 'agent' ? new ReconnectPolicy(clock, random) : undefined;
+  const file = findFollowedFile(options, BUS_URLS_FILE);
+  const followedServers =
+    file === undefined ? undefined : new FollowedFile<readonly string[]>(file, clock, URLS_POLL_MS);
   return retryUntilAvailable(
     ports,
     () =>
       connectNatsBus({
         ...settings,
+        followedServers,
         cluster: options.cluster,
         identity,
         clock,

@@ -2,7 +2,8 @@
  * Which cluster a process belongs to and how it connects to NATS and Redis, from flags, environment variables and
  * files.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
 import type { BusCredentials } from '../../bus/nats/connect.js';
 import { type ProxyVariables, proxyVariablesOf } from '../../bus/dial/proxy.js';
 import { parseUserSeed } from '../../bus/user-keys.js';
@@ -19,6 +20,8 @@ export interface ClusterOptions extends EncryptionOptions {
   readonly store?: string;
   readonly cluster: string;
   readonly name?: string;
+  /** The process's data directory. */
+  readonly data?: string;
   readonly durability?: 'memory' | 'fsync' | 'replicated';
   readonly replicas?: number;
   /** The validity of the certificates that this process issues. Defaults to one year. */
@@ -56,6 +59,12 @@ export class SettingsError extends Error {
 /** The process's name in the cluster: stable across restarts, and unique among processes of its role. */
 export function processName({ name }: Pick<ClusterOptions, 'name'>): string {
   return name ?? machineName();
+}
+
+/** The path of a file that a fleet's supervisor keeps current. Undefined if it has not given this process one. */
+export function findFollowedFile({ data }: Pick<ClusterOptions, 'data'>, name: string): string | undefined {
+  const file = data && path.resolve(data, name);
+  return file && existsSync(file) ? file : undefined;
 }
 
 /** The name becomes part of NATS subjects and Redis keys. Throws SettingsError. */

@@ -1,13 +1,16 @@
 /** Connects a host or a gateway to Redis. Agents do not load this file, and so not the Redis client. */
+import { FollowedFile } from '../../runtime/process/followed-file.js';
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
 import { type LayoutRecord, ShardLayout } from '../../runtime/shards/shard-layout.js';
 import { WorkerLeaseThread } from '../../runtime/shards/worker-lease-thread.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import type { StoreRoute } from '../../runtime/snapshots/redis/store-route.js';
 import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
 import { loadEncryption } from '../control-plane/encryption.js';
+import { STORE_ROUTE_FILE } from '../process/machine-directories.js';
 import type { ProcessContext, ProcessPorts } from '../process/process-ports.js';
 import { retryUntilAvailable } from './connections.js';
-import { type ClusterOptions, storeSettings } from './settings.js';
+import { type ClusterOptions, findFollowedFile, storeSettings } from './settings.js';
 
 /** Throws StoreUnusableError or SettingsError. A read-only store waits until a host has created the cluster. */
 export async function openStore(
@@ -19,7 +22,17 @@ export async function openStore(
   const { clock, random, logger } = ports;
   const encryption = await loadEncryption(options);
   const { limits } = encryption;
-  const opening = { ...settings, ...context, limits, cluster: options.cluster, clock, random, logger };
+  const { cluster } = options;
+  const opening = {
+    ...settings,
+    ...context,
+    route: followRoute(options, ports),
+    limits,
+    cluster,
+    clock,
+    random,
+    logger,
+  };
   const home = await retryUntilAvailable(ports, () => RedisStore.open(opening));
   const route = async () => (await import('../../runtime/snapshots/redis/redis-server.js')).routeRedis(home, opening);
   const { readOnly = false } = context;
@@ -48,12 +61,19 @@ export async function followLayout(store: RedisStore, context: ProcessContext): 
 export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promise<RedisHostLeases> {
   const { url, username, password, ca } = storeSettings(options);
   const { clock, random, logger } = ports;
+  const route = followRoute(options, ports);
   return retryUntilAvailable(ports, () =>
-    RedisHostLeases.open({ url, username, password, ca, cluster: options.cluster, clock, random, logger }),
+    RedisHostLeases.open({ url, route, username, password, ca, cluster: options.cluster, clock, random, logger }),
   );
 }
 
 export function startLeaseThread(options: ClusterOptions, { clock, logger }: ProcessPorts): WorkerLeaseThread {
   const { url, username, password, ca } = storeSettings(options);
-  return new WorkerLeaseThread({ url, username, password, ca, cluster: options.cluster }, clock, logger);
+  const routeFile = findFollowedFile(options, STORE_ROUTE_FILE);
+  return new WorkerLeaseThread({ url, routeFile, username, password, ca, cluster: options.cluster }, clock, logger);
+}
+
+function followRoute(options: ClusterOptions, { clock }: ProcessPorts): FollowedFile<StoreRoute> | undefined {
+  const file = findFollowedFile(options, STORE_ROUTE_FILE);
+  return file === undefined ? undefined : new FollowedFile(file, clock);
 }

@@ -15,6 +15,9 @@ export const BACKUP_STATE_DIRECTORY = 'cluster-backup';
 export const LAST_START_FILE = 'last-start.json';
 /** In the agent's directory on a voting control-plane node: the path of the fleet file. */
 export const FLEET_POINTER_FILE = 'fleet-file';
+/** In the directory of a fleet's process: the store's route and the URLs of NATS, which override its flags. */
+export const STORE_ROUTE_FILE = 'store-route.json';
+export const BUS_URLS_FILE = 'bus-urls.json';
 
 export const dashboardLoginsDirectory = 'dashboard-logins';
 

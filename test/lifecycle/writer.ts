@@ -15,13 +15,17 @@ export class Writer {
   #longestMs = 0;
   readonly #over: Promise<void>;
 
-  constructor(private readonly client: ClusterClient) {
+  /** Several writers need different prefixes. */
+  constructor(
+    private readonly client: ClusterClient,
+    private readonly prefix = 'life',
+  ) {
     this.#over = this.#write();
   }
 
   async #write(): Promise<void> {
     for (let i = 0; !this.#isEnding; i++) {
-      const name = `life-${i}`;
+      const name = `${this.prefix}-${i}`;
       const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } };
       try {
         (await this.client.open('POST', CONFIG_MAPS, { body }, ANSWER_MAX_MS)).resume();

@@ -29,6 +29,7 @@ import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
 import { releasedBackup } from './released-backup.js';
 import { releasedUpgrade } from './released-upgrade.js';
+import { repairs } from './repairs.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
@@ -64,6 +65,8 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'refused-joins': refusedJoins,
   'released-backup': releasedBackup,
   'released-upgrade': releasedUpgrade,
+  repairs,
+  'repairs-virtual-ips': repairs,
   settings,
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,
@@ -85,6 +88,8 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'released-upgrade': 4,
   'three-machines': 4,
 };
+/** The other scenarios that need more or fewer than four machines. */
+const machineCounts: Readonly<Record<string, number>> = { repairs: 6, 'repairs-virtual-ips': 6 };
 /** These run on one Ethernet, which virtual IPs need. All others run on a cloud's network. */
 const onEthernet: readonly string[] = [
   'machines-virtual-ips',
@@ -92,6 +97,7 @@ const onEthernet: readonly string[] = [
   'new-address-of-three-virtual-ips',
   'recovery-virtual-ips',
   'released-upgrade',
+  'repairs-virtual-ips',
   'shared-addresses',
   'undelivered-virtual-ips',
   'upgrades-virtual-ips',
@@ -104,7 +110,7 @@ async function main(names: readonly string[]): Promise<void> {
   if (etcd.kind === 'absent') throw new Error(etcd.reason);
   for (const name of names) {
     const lab = await BareLab.start({
-      machines: machinesWithDocker[name] ?? 4,
+      machines: machinesWithDocker[name] ?? machineCounts[name] ?? 4,
       hasEngine: name in machinesWithDocker,
       isCloud: !onEthernet.includes(name),
       executableDirectories: [path.dirname(etcd.binary)],

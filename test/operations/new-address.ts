@@ -31,7 +31,7 @@ function addAddress(lab: BareLab, machine: LabMachine, number: number): string {
 }
 
 /** Replaces all addresses of the machine, as a new DHCP lease does. Returns the new one. */
-function renumber(lab: BareLab, machine: LabMachine, number: number): string {
+export function renumber(lab: BareLab, machine: LabMachine, number: number): string {
   ipIn(machine, '-4 address flush dev eth0');
   const address = addAddress(lab, machine, number);
   const { subnet } = machine.plan;

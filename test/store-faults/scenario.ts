@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { EtcdRegister } from '../../fleet/failover/etcd-register.js';
 import { SystemClock } from '../../runtime/process/clock.js';
-import { storeLocation } from '../../fleet/state/store-location.js';
+import { storeLocation } from '../../runtime/snapshots/redis/store-url.js';
 import { primaryConnector } from '../../runtime/snapshots/redis/primary-connector.js';
 import { type Fleet, type StoreEndpoint, storeEndpoint } from '../../schemas/fleet/machines.js';
 import { allMutations } from '../simulation/all-mutations.js';

@@ -4,15 +4,22 @@ import { AbstractConnector, type RedisOptions } from 'ioredis';
 import { startTls } from '../../../bus/dial/dial.js';
 import { dialFirst } from '../../../bus/dial/dial-first.js';
 import { type Clock, sleep } from '../../process/clock.js';
+import type { Followed } from '../../process/followed-file.js';
+import type { StoreRoute } from './store-route.js';
 
 /** How soon a new primary is noticed while the old one's machine is silent. */
 const REDIAL_MS = 50;
+/** How soon it is noticed that a virtual IP has moved. */
+const OVERLAP_MS = 100;
+
+/** Fixed hosts, which share the port of the client's URL, or a route that is looked up for each connection. */
+type Destinations = readonly string[] | Followed<StoreRoute>;
 
 /** Returns the `Connector` option. The server's certificate is verified against the address that accepted. */
-export function primaryConnector(hosts: readonly string[], clock: Clock): NonNullable<RedisOptions['Connector']> {
+export function primaryConnector(destinations: Destinations, clock: Clock): NonNullable<RedisOptions['Connector']> {
   return class extends PrimaryConnector {
     constructor(options: unknown) {
-      super(options as RedisOptions, hosts, clock);
+      super(options as RedisOptions, destinations, clock);
     }
   };
 }
@@ -23,7 +30,7 @@ class PrimaryConnector extends AbstractConnector {
   /** `options` is the client's own object, whose `connectTimeout` may change between attempts. */
   constructor(
     private readonly options: RedisOptions,
-    private readonly hosts: readonly string[],
+    private readonly destinations: Destinations,
     private readonly clock: Clock,
   ) {
     super(options.disconnectTimeout!);
@@ -51,9 +58,13 @@ class PrimaryConnector extends AbstractConnector {
   }
 
   async #dial(signal: AbortSignal): Promise<Socket> {
-    const { port, tls } = this.options;
+    const { destinations, options } = this;
+    const { tls } = options;
+    const { hosts, port } =
+      'current' in destinations ? destinations.current : { hosts: destinations, port: options.port! };
     const pause = (): Promise<void> => sleep(this.clock, REDIAL_MS);
-    const { host, socket } = await dialFirst(this.hosts, { port: port!, signal, pause });
+    const overlap = hosts.length === 1 ? (): Promise<void> => sleep(this.clock, OVERLAP_MS) : undefined;
+    const { host, socket } = await dialFirst(hosts, { port, signal, pause, overlap });
     if (!tls) return socket;
     return startTls(socket, host, { ca: tls.ca }, signal).catch((error: Error) => {
       throw signal.aborted ? new Error(`timeout: no TLS handshake with ${host}:${port}`) : error;

@@ -7,6 +7,7 @@ import { clientTlsOptions } from '../../../bus/dial/client-tls.js';
 import { endpointOf } from '../../../bus/dial/proxy.js';
 import { backOffMs, withJitter } from '../../../schemas/back-off.js';
 import { type Clock, sleep } from '../../process/clock.js';
+import type { Followed } from '../../process/followed-file.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
 import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
@@ -16,7 +17,8 @@ import { FailoverProbe } from './failover-probe.js';
 import { primaryConnector } from './primary-connector.js';
 import { ReplyTimeout } from './reply-timeout.js';
 import { parseServerInfo, type ServerInfo, checkPrimary, checkInitialAof } from './server-info.js';
-import { alternatesOf, alternatesQuery, storeHostsOf } from './store-url.js';
+import { isOnRoute, type StoreRoute, waitForRoute } from './store-route.js';
+import { alternatesOf, alternatesQuery, storeHostsOf, storeLocation } from './store-url.js';
 
 export interface RedisAccess {
   /** `redis://[user[:password]@]host[:port][/db]`, or `rediss://` for TLS. See store-url.ts for several hosts. */
@@ -29,6 +31,8 @@ export interface RedisAccess {
 }
 
 export interface LinkOptions extends RedisAccess {
+  /** Replaces the hosts and the port of `url`. */
+  readonly route?: Followed<StoreRoute> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -84,8 +88,10 @@ export class RedisLink {
   readonly #redis: Redis;
   readonly #options: LinkOptions;
   readonly #listeners = new Set<(event: LinkEvent) => void>();
-  /** The URL without credentials, for logs and error messages. */
-  readonly where: string;
+  readonly #url: string;
+  readonly #stopFollowing: (() => void) | undefined;
+  /** Set while the connection is to an address that is no longer on the route. */
+  #leaving: AbortController | undefined;
   #info: ServerInfo | undefined;
   #ready = false;
   #closed = false;
@@ -103,8 +109,7 @@ export class RedisLink {
    * afterwards.
    */
   static async open(options: LinkOptions): Promise<RedisLink> {
-    const where = redactUrl(options.url);
-    const link = new RedisLink(options, where);
+    const link = new RedisLink(options);
     try {
       await link.#connectOnce();
       return link;
@@ -114,14 +119,14 @@ export class RedisLink {
     }
   }
 
-  private constructor(options: LinkOptions, where: string) {
+  private constructor(options: LinkOptions) {
     this.#options = options;
-    this.where = where;
-    const { url, username, password, ca, name, clock } = options;
+    this.#url = redactUrl(options.url);
+    const { url, username, password, ca, name, clock, route } = options;
     const isTls = ca !== undefined || url.startsWith('rediss://');
     const hosts = storeHostsOf(new URL(url));
     const settings: RedisOptions = {
-      ...(hosts.length > 1 && { Connector: primaryConnector(hosts, clock) }),
+      ...((route || hosts.length > 1) && { Connector: primaryConnector(route ?? hosts, clock) }),
       ...(username === undefined ? {} : { username }),
       ...(password === undefined ? {} : { password }),
       ...(isTls && { tls: clientTlsOptions(endpointOf(new URL(url)).hostname, { ca }) }),
@@ -150,6 +155,13 @@ export class RedisLink {
     });
     this.#redis.on('ready', () => void this.#handshake());
     this.#redis.on('close', () => this.#handleClose());
+    this.#stopFollowing = route?.listen(() => void this.#followRoute());
+  }
+
+  /** The URL without credentials, for logs and error messages. */
+  get where(): string {
+    const route = this.#options.route?.current;
+    return route ? `${new URL(this.#url).protocol}//${storeLocation(route)}` : this.#url;
   }
 
   get ready(): boolean {
@@ -274,6 +286,7 @@ export class RedisLink {
 
   /** Closes the connection immediately. Pending commands have unknown outcomes. */
   close(): void {
+    this.#stopFollowing?.();
     this.#closed = true;
     this.#ready = false;
     this.#redis.disconnect();
@@ -281,6 +294,7 @@ export class RedisLink {
 
   /** Closes the connection after pending commands are answered. */
   async quit(): Promise<void> {
+    this.#stopFollowing?.();
     this.#closed = true;
     if (this.#ready) this.#replyTimeout.start();
     const answered = this.#ready ? this.#redis.quit().catch(() => {}) : undefined;
@@ -334,6 +348,7 @@ export class RedisLink {
       this.#lastError = 'the server closed the connection'; // ioredis reports no error for that.
       this.#lostMs = undefined;
       this.#ready = true;
+      void this.#followRoute(); // It may have changed during the handshake.
       this.#emit({ kind: 'connected', runId: info.runId });
       if (previous !== undefined && previous !== info.runId) {
         this.#emit({ kind: 'run-id-changed', runId: info.runId, previous });
@@ -343,6 +358,16 @@ export class RedisLink {
       // If ioredis closed the connection itself, it has already reported the cause.
       this.drop(message.startsWith("Stream isn't writeable") ? this.#lastError : message);
     }
+  }
+
+  /** Leaves an address that is no longer on the route, but only once the route accepts connections. */
+  async #followRoute(): Promise<void> {
+    const route = this.#options.route?.current;
+    this.#leaving?.abort();
+    if (!route || !this.#ready || isOnRoute(this.#redis.stream, route)) return;
+    const { signal } = (this.#leaving = new AbortController());
+    await waitForRoute(route, this.#options.clock, signal);
+    if (!signal.aborted) this.drop("the store's address has changed");
   }
 
   /** Applies the connect timeout to a reply, because a frozen server accepts connections but never responds. */
@@ -366,6 +391,7 @@ export class RedisLink {
   #handleClose(): void {
     const wasReady = this.#ready;
     this.#ready = false;
+    this.#leaving?.abort();
     if (this.#closed) return;
     if (wasReady) {
       this.#options.logger.warn({ server: this.where, reason: this.#lastError }, 'lost the connection to Redis');

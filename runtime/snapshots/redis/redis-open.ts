@@ -1,6 +1,7 @@
 /** Opens a Redis server as a cluster's store, or fails with a one-line reason why it is unsuitable. */
 import { release } from '../../../schemas/release.js';
 import type { Clock } from '../../process/clock.js';
+import type { Followed } from '../../process/followed-file.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
 import { slotsOf } from '../slots.js';
@@ -22,6 +23,7 @@ import { ADD_TYPE, PUT_RECORD_IF_ABSENT, PUT_RECORD } from './record-scripts.js'
 import { clusterTag } from './redis-keys.js';
 import { type RedisAccess, RedisLink } from './redis-link.js';
 import { checkServer, AOF_REPLAY_CHECK, SETTINGS, type ServerSettings } from './server-info.js';
+import type { StoreRoute } from './store-route.js';
 
 export interface RedisStoreOptions extends RedisAccess {
   /** The cluster's name, a DNS label. It separates clusters that share a server. */
@@ -29,6 +31,8 @@ export interface RedisStoreOptions extends RedisAccess {
   /** This process's incarnation, which becomes part of the connection names. */
   readonly incarnation: string;
   readonly durability: Durability;
+  /** Replaces the hosts and the port of `url`, except for an added server, and may raise the number of replicas. */
+  readonly route?: Followed<StoreRoute> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -85,6 +89,7 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
   const open = async (scripts: typeof READ_SCRIPTS, name: 'reads' | 'writes') => {
     const link = await RedisLink.open({
       ...options,
+      route: options.added ? undefined : options.route,
       scripts,
       name: connectionName(cluster, name, options.incarnation, release),
     });

@@ -3,17 +3,19 @@
  * caught up.
  */
 import type { Clock } from '../../process/clock.js';
+import type { Followed } from '../../process/followed-file.js';
 import type { Logger } from '../../process/logger.js';
 import { SystemTurn } from '../../process/turn.js';
 import { StoreUnavailableError, UnknownOutcomeError } from '../snapshot-store.js';
 import type { Durability } from './durability.js';
 import type { RedisLink } from './redis-link.js';
+import type { StoreRoute } from './store-route.js';
 
 const CONFIRM_MAX_MS = 2_000;
 const RECHECK_MS = 500;
 
 export class Replicas {
-  readonly #count: number;
+  readonly #configured: number;
   readonly #waitMs: number;
   #pendingWait: Promise<unknown> | undefined;
   readonly #turn = new SystemTurn();
@@ -25,10 +27,15 @@ export class Replicas {
     private readonly link: RedisLink,
     private readonly clock: Clock,
     private readonly logger: Logger,
+    private readonly route?: Followed<StoreRoute>,
   ) {
     const replicated = durability.level === 'replicated' ? durability : undefined;
-    this.#count = replicated?.replicas ?? 0;
+    this.#configured = replicated?.replicas ?? 0;
     this.#waitMs = replicated?.confirmMaxMs ?? CONFIRM_MAX_MS;
+  }
+
+  get #count(): number {
+    return Math.max(this.#configured, this.route?.current.replicas ?? 0);
   }
 
   close(): void {
@@ -63,9 +70,12 @@ export class Replicas {
       );
   }
 
-  /** Throws UnknownOutcomeError if fewer replicas confirmed than are configured. */
+  /**
+   * Throws UnknownOutcomeError if fewer replicas confirmed than are configured. `confirmed` is the result of
+   * `waitForReplication`, which is undefined for a write that was sent while none was required.
+   */
   assertConfirmed(confirmed: unknown): void {
-    if (this.#count === 0 || Number(confirmed) >= this.#count) return;
+    if (confirmed === undefined || Number(confirmed) >= this.#count) return;
     if (!this.#behind) {
       this.#behind = true;
       this.logger.error(

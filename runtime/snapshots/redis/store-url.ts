@@ -14,3 +14,9 @@ export const alternatesOf = (url: URL): readonly string[] =>
   (url.searchParams.get(PARAMETER) ?? '').split(',').filter((host) => host !== '');
 
 export const storeHostsOf = (url: URL): readonly string[] => [endpointOf(url).hostname, ...alternatesOf(url)];
+
+/** The part of the store's URL after the user name. */
+export function storeLocation({ hosts, port }: { readonly hosts: readonly string[]; readonly port: number }): string {
+  const [first = '', ...others] = hosts;
+  return `${first.includes(':') ? `[${first}]` : first}:${port}${alternatesQuery(others)}`;
+}

@@ -2,7 +2,7 @@ import test from 'ava';
 import { failoverTimings } from '../../../../fleet/failover/failover-timings.js';
 import { portLeaseTimings } from '../../../../fleet/failover/port-lease.js';
 import { fleetPorts } from '../../../../schemas/fleet/fleet-ports.js';
-import { storeLocation } from '../../../../fleet/state/store-location.js';
+import { storeLocation } from '../../../../runtime/snapshots/redis/store-url.js';
 import { storeHostsOf } from '../../../../runtime/snapshots/redis/store-url.js';
 import {
   type Fleet,
