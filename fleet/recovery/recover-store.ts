@@ -13,6 +13,7 @@ import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { Progress } from '../../server/process/progress.js';
 import { confirm, isInteractive } from '../../server/process/prompt.js';
 import { withOwnAddress } from './address-change.js';
+import { measureFleet } from '../health/measure-fleet.js';
 import { readStoreMap } from '../store/read-store-map.js';
 import { queryRedis } from '../store/redis-command.js';
 import { restartMachine } from '../install/machine-lifecycle.js';
@@ -22,7 +23,14 @@ import { queryPeers, eraOf } from '../supervisor/peer-reports.js';
 import { describeLostAddress, interfaceOf, ownAddress } from '../state/own-address.js';
 import { controlPlaneOf, findRecoveryBlocker } from '../maintenance/quorum-rules.js';
 import { compareCopies, newestOf } from '../failover/data-position.js';
-import { describeCopies, findPrimaryCopy, type ManualElection, planManualElection, type StoreCopy, type StoreSurvey } from './compare-copies.js';
+import {
+  describeCopies,
+  findPrimaryCopy,
+  type ManualElection,
+  planManualElection,
+  type StoreCopy,
+  type StoreSurvey,
+} from './compare-copies.js';
 import { describeManualElection, electNewest, observeStore } from './elect-newest.js';
 import { surveyStore } from './store-survey.js';
 import { toFleetSource } from '../store/etcd-members.js';
@@ -56,6 +64,8 @@ export async function recoverStore(options: RecoverOptions): Promise<string> {
   if (plan) return recoverTogether(plan, directory, options, progress);
   assertNewestCopy(fleet.machine, survey.copies);
   if (survey.copies.length > 1) progress.print(`Compared the copies of the store:\n${describeCopies(survey.copies)}`);
+  if (mayElect)
+    for (const { message } of (await measureFleet(directory))?.faults ?? []) progress.print(`  - ${message}`);
   return recoverAlone([...answers.keys()], directory, options, progress);
 }
 
@@ -76,8 +86,12 @@ async function recoverTogether(
   progress: Progress,
 ): Promise<string> {
   if (address !== undefined)
-    throw new Error('--address applies only if this node continues alone, but two nodes work: run the command without it');
-  const absent = controlPlaneOf(directory.read()).names.filter((name) => !plan.compared.some((copy) => copy.name === name));
+    throw new Error(
+      '--address applies only if this node continues alone, but two nodes work: run the command without it',
+    );
+  const absent = controlPlaneOf(directory.read()).names.filter(
+    (name) => !plan.compared.some((copy) => copy.name === name),
+  );
   progress.print(describeManualElection(plan, absent));
   if (!(await isConfirmed(`Continue with the copy on ${plan.newest.name}?`, yes, progress))) return '';
   const primary = await progress.step('Waiting for the store to accept writes', () => electNewest(plan, directory));
@@ -92,7 +106,9 @@ function assertNewestCopy(machine: string, copies: readonly StoreCopy[]): void {
   const own = copies.find(({ name }) => name === machine);
   const newest = newestOf(copies);
   if (own && compareCopies(own, newest) === 0) return;
-  const reason = own ? `has a newer copy of the store than ${machine}` : `has a copy of the store that responds, unlike ${machine}`;
+  const reason = own
+    ? `has a newer copy of the store than ${machine}`
+    : `has a copy of the store that responds, unlike ${machine}`;
   throw new Error(`${newest.name} ${reason}: run this command on ${newest.name}`);
 }
 
@@ -145,8 +161,7 @@ async function recoverAlone(
 }
 
 async function inspectLocalCopy(fleet: Fleet, directory: FleetDirectory, hasView: boolean) {
-  const query = (...args: readonly string[]) =>
-    queryRedis(directory, '127.0.0.1', args);
+  const query = (...args: readonly string[]) => queryRedis(directory, '127.0.0.1', args);
   if (Number(await query('DBSIZE')) === 0)
     throw new Error(
       `the store on ${fleet.machine} is empty: restore a backup with \`${commandLine('restore', ['FILE'])}\``,

@@ -20,6 +20,8 @@ const UNCUT: Required<Cut> = { toServer: Number.POSITIVE_INFINITY, toClient: Num
 export class TcpProxy {
   readonly #pairs = new Set<Pair>();
   #held = false;
+  /** Changes the bytes on their way to the client. */
+  rewrite = (bytes: Buffer): Buffer => bytes;
 
   /** Forwards to a loopback port. */
   static async start(targetPort: number): Promise<TcpProxy> {
@@ -65,7 +67,7 @@ export class TcpProxy {
       else to.write(bytes.subarray(0, most), end);
     };
     client.on('data', pass(server, 'toServer'));
-    server.on('data', pass(client, 'toClient'));
+    server.on('data', (bytes: Buffer) => pass(client, 'toClient')(this.rewrite(bytes)));
     for (const socket of [client, server]) socket.on('close', end).on('error', () => {});
   }
 

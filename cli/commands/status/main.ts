@@ -8,6 +8,7 @@ import { commandLine, dataFlag, displayPath } from '../../../server/process/comm
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeFault, describeVoters } from '../../../fleet/health/describe-health.js';
 import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fleet.js';
+import { findStoreWait } from '../../../fleet/recovery/store-wait.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
@@ -100,7 +101,8 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     measureFleet(directory),
     isRoot() ? measureNonVoting(directory) : [],
   ]);
-  const faults = (health?.faults ?? ofNonVoting).map(describeFault);
+  const wait = health && (await findStoreWait(directory, health));
+  const faults = [...(wait === undefined ? [] : [wait]), ...(health?.faults ?? ofNonVoting).map(describeFault)];
   return {
     folder: data,
     api: `https://${hostIn(address)}:${ports.api}`,

@@ -187,6 +187,13 @@ export const faultChecks: readonly Check[] = [
     short: { minutes: 1, args: ['2', '--only', 'killed'] },
   },
   {
+    name: 'store-valkey',
+    about: 'The contract tests of the store and of the leases, on Valkey instead of Redis',
+    run: ['test/store-faults/on-valkey.ts'],
+    covers: ['runtime/shards', 'runtime/snapshots/redis'],
+    minutes: 1,
+  },
+  {
     name: 'store-virtual-ip',
     about: 'The same failures on one Ethernet, with a virtual IP for the store',
     run: ['test/store-faults/main.ts', '--virtual-ip'],

@@ -84,13 +84,13 @@ export const fleetChecks: readonly Check[] = [
   {
     name: 'operations',
     about:
-      "Operator procedures on lab machines, in a cloud's network unless they need virtual IPs. `backups` runs one; `manual` and `three-machines` run this manual's commands; `released-upgrade` starts from the last release",
+      "Operator procedures on lab machines, in a cloud's network unless they need virtual IPs. `backups` runs one; `manual` and `three-machines` run this manual's commands; `released-upgrade` starts from the last release; `verdict-hung` and its like break each part of a node in one way, and switch each other node off",
     run: ['test/operations/main.ts'],
     programs: CLUSTER_PROGRAMS,
     needs: ['root'],
     partsNeed: ['dockerd'],
     covers: ['cli/commands/fleet', 'docs/install', 'features/manifests', 'fleet'],
-    minutes: 70,
+    minutes: 150,
     short: { minutes: 2, args: ['manifests'] },
   },
 ];

@@ -42,3 +42,22 @@ test('a primary that died before its first write is re-elected only with the dat
   t.deepEqual(later({ m1: { term: 5 } }), { name: 'm1', term: 5 });
   t.is(later({ m1: { term: 3 } }), undefined);
 });
+
+const restarted = (term: number, writes: number, moves = 0): ElectionVote => ({ term, position: { moves, writes } });
+
+test('two restarted replicas elect nobody, because either disk may have been restored from a snapshot', (t) => {
+  t.is(later({ m2: restarted(7, 90), m3: restarted(7, 100) }), undefined);
+});
+
+test('a last primary with less than a replica is not elected, and the newest of all three is', (t) => {
+  const two = { m1: restarted(7, 50), m2: restarted(7, 90) };
+  t.is(later(two), undefined);
+  t.is(later({ m1: restarted(5, 500), m2: restarted(7, 90) }), undefined);
+  t.deepEqual(later({ ...two, m3: restarted(7, 100) }), { name: 'm3', term: 7 });
+  t.deepEqual(later({ ...two, m3: restarted(7, 10, 1) }), { name: 'm3', term: 7 }, 'a type has moved away since');
+});
+
+test('three copies elect nobody if two are empty, or if all have missed a failover', (t) => {
+  t.is(later({ m1: restarted(0, 0), m2: restarted(0, 0), m3: restarted(7, 100) }), undefined);
+  t.is(later({ m1: restarted(3, 1), m2: restarted(3, 2), m3: restarted(3, 3) }), undefined);
+});
