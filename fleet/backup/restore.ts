@@ -171,14 +171,14 @@ function formatNextSteps(
     others.length === 0
       ? []
       : [
-          `${others.join(' and ')} ${others.length > 1 ? 'are' : 'is'} no longer in the cluster. Run \`${commandLine('reset')}\` there, then join with the command printed by:`,
+          `${others.join(' and ')} ${others.length > 1 ? 'are' : 'is'} no longer in the cluster. To bring them back with their volumes, join with the command printed by:`,
           `  ${commandLine('machines', ['token', '--control', '--uses', '2'])}`,
         ];
   const old = before.controlMachines.map(({ address }) => address).join(' and ');
   const warning = isKnown
     ? []
     : [
-        `The old control plane at ${old} cannot discover this node and must never start again: run \`${commandLine('reset')}\` there.`,
+        `The old control plane at ${old} cannot discover this node and must never start again: run \`${commandLine('join', ['TOKEN'])}\` there, which keeps its volumes, or \`${commandLine('reset')}\`.`,
       ];
   const agents = isKnown
     ? 'Worker nodes that are in the backup reconnect automatically.'

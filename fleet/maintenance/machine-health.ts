@@ -6,6 +6,7 @@ import { describeLostAddress } from '../state/own-address.js';
 import { readProcessStatus } from '../state/process-status.js';
 import { agentDirectoryOf, describeStanding } from '../state/own-standing.js';
 import { readStanding } from '../../server/node/standing-file.js';
+import { readExclusion } from '../state/exclusion.js';
 
 export function describeStopped({ machine, cluster }: Fleet): string {
   const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');
@@ -14,6 +15,8 @@ export function describeStopped({ machine, cluster }: Fleet): string {
 
 /** Returns one line for each process that is not ready. Needs root. */
 export function machineProblems(fleet: Fleet): readonly string[] {
+  const exclusion = readExclusion(fleet);
+  if (exclusion !== undefined) return [exclusion];
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) return [lostAddress];
   const refusal = describeStanding(readStanding(agentDirectoryOf(fleet)), fleet);

@@ -48,6 +48,7 @@ import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
 import { features } from '../../server/features.js';
 import { readStanding } from '../../server/node/standing-file.js';
+import { describeExclusion, describeReturn, isFormerMember, recordExclusion } from '../state/exclusion.js';
 
 const checkEveryMs = 10_000;
 const peerCheckIntervalMs = 30_000;
@@ -238,11 +239,13 @@ export class FleetMachine {
    */
   async #checkPeers(): Promise<void> {
     await queryPeers(this.#fleet, this.directory.secret('ca'), (answers) => {
-      const by = findExcludingPeer(this.#fleet, answers);
+      const by =
+        findExcludingPeer(this.#fleet, answers) ??
+        [...answers].find(([, theirs]) => isFormerMember(this.#fleet, theirs))?.[0];
       if (by === undefined || this.#isExcluded) return;
       this.#isExcluded = true;
-      const fix = 'no processes will run here until you run `troupe reset` and `troupe join`';
-      this.context.progress.print(`${by} reports that this node is no longer part of the cluster: ${fix}`);
+      recordExclusion(this.#fleet, by);
+      this.context.progress.print(describeExclusion(by));
       this.#reconcile().catch(() => {}); // Already logged.
     });
   }
@@ -414,7 +417,7 @@ export class FleetMachine {
     const isMoving = record?.address !== undefined && record.since === own?.since;
     if (own && record && isSameMachine(own, record)) await this.#applyRecords(found);
     else if (!isMoving)
-      this.context.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
+      this.context.logger.warn({}, `this machine was removed from its cluster: run ${describeReturn()}`);
     return found;
   }
 

@@ -13,6 +13,8 @@ export interface ProcessSpec {
   readonly environment?: Readonly<Record<string, string>>;
   /** The user to run as. Defaults to root. */
   readonly user?: string;
+  /** Its `oom_score_adj`. Defaults to the supervisor's. */
+  readonly oomScore?: number;
   readonly stopSignal?: NodeJS.Signals;
   /** The virtual IP on which the process serves. New connections to it wait while the process shuts down. */
   readonly virtualIp?: { readonly address: string; readonly port: number };

@@ -12,6 +12,7 @@ import { type RunningCluster, runningClusters } from '../../../server/lifecycle/
 import { hostIn } from '../../../fleet/state/url-host.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { readExclusion } from '../../../fleet/state/exclusion.js';
 
 const answerDeadlineMs = 3_000;
 
@@ -29,6 +30,8 @@ interface ClusterStatus {
     readonly machine: string;
     /** As `troupe machines` prints it. */
     readonly role: 'control' | 'non-voting' | 'pods';
+    /** Set if the machine had that role until the cluster replaced it, or was recovered without it. */
+    readonly isExcluded?: true;
     readonly problems: readonly string[];
   };
 }
@@ -68,7 +71,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
     ];
     return [
       '',
-      `${fleet.machine} is ${role} in cluster ${fleet.cluster}.`,
+      `${fleet.machine} ${fleet.isExcluded ? 'was' : 'is'} ${role} in cluster ${fleet.cluster}.`,
       ...fleet.problems.map((problem) => `  - ${problem}`),
     ];
   });
@@ -97,7 +100,13 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     runtime,
     since: since.toISOString(),
     process: pid,
-    fleet: { cluster, machine, role, problems: isRoot() ? machineProblems(fleet) : [] },
+    fleet: {
+      cluster,
+      machine,
+      role,
+      ...(isRoot() && readExclusion(fleet) !== undefined && { isExcluded: true }),
+      problems: isRoot() ? machineProblems(fleet) : [],
+    },
   };
 }
 
