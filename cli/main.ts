@@ -13,7 +13,7 @@ import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { respectExplicitHeapLimits } from './heap-limit.js';
 import { withHelpGroups, withHelpLayout } from './help-layout.js';
 import { helpAsFlag } from './help-word.js';
-import { ignoreBrokenPipe } from './ignore-broken-pipe.js';
+import { handleOutputErrors } from './handle-output-errors.js';
 import { stderr } from '../server/process/terminal.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
@@ -22,7 +22,7 @@ await main(process.argv);
 
 async function main(argv: readonly string[]): Promise<void> {
   respectExplicitHeapLimits();
-  for (const stream of [process.stdout, process.stderr]) ignoreBrokenPipe(stream);
+  handleOutputErrors(argv[2] ?? 'up');
   useCompileCache(buildDirectory, argv[2] ?? 'up');
   setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));

@@ -18,6 +18,7 @@ StartLimitIntervalSec=0
 
 [Service]
 ExecStart=${command.join(' ')}
+OOMPolicy=continue
 Restart=on-failure
 RestartSec=60
 
@@ -27,7 +28,8 @@ WantedBy=multi-user.target
 
 export function installEnrolmentUnit(): void {
   ensureDirectory(path.dirname(LINK), 0o755);
-  const command = [process.execPath, ...process.execArgv, process.argv[1]!, 'enrolment', 'run'];
+  // SELinux lets systemd execute env, but not a Node.js binary in /usr/local/lib or in a home directory.
+  const command = ['/usr/bin/env', process.execPath, ...process.execArgv, process.argv[1]!, 'enrolment', 'run'];
   writeFileAtomicSync(ENROLMENT_UNIT, unitText(command), 0o644);
   rmSync(LINK, { force: true });
   symlinkSync(ENROLMENT_UNIT, LINK);

@@ -30,6 +30,10 @@ import { assertNoProblems } from '../state/preflight.js';
 import { printDataPathResult } from './data-path-result.js';
 import { prepareMachine, startMachine } from './machine-lifecycle.js';
 import { planFirstNode, formatPlan } from './machine-plan.js';
+import { readExclusion } from '../state/exclusion.js';
+import { findOtherClusterProblem, hasBegunImport, recordImport } from './repeat-init.js';
+import { findRepeatProblems, resumeSetup } from './repeat-join.js';
+import { settingsInEffect } from '../supervisor/process-specs.js';
 import { poolProblems } from '../settings/pool-problems.js';
 
 export interface MachineSetupOptions {
@@ -56,17 +60,22 @@ const passwordBytes = 32;
 
 /** Existing data that a new cluster starts with. */
 export interface InitialData {
+  /** The directory that has it. */
+  readonly from: string;
   /** One line each, including the fix. */
   readonly problems: readonly string[];
   /** Printed after the plan. */
   readonly notice: string;
-  /** Fills the data directory after packages and users have been created. Leaves no data behind if it rejects. */
+  /**
+   * Fills the data directory after packages and users have been created, replacing what an interrupted call has left.
+   * Leaves no data behind if it rejects.
+   */
   write(progress: Progress): Promise<void>;
 }
 
 export const init = (options: InitOptions): Promise<string> => createFleet(buildFleetConfig(options), options);
 
-/** Returns the next steps for the user. */
+/** Returns the next steps for the user. Idempotent, even after an interruption. */
 export async function createFleet(fleet: Fleet, options: InitOptions, contents?: InitialData): Promise<string> {
   const progress = new Progress();
   assertClusterName(options.cluster);
@@ -74,14 +83,18 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   await checkSettings(settings, options.settings);
   const pluginProblem = findSettingsPluginProblem(settings.flags, options.runtime);
   if (pluginProblem !== undefined) throw new Error(pluginProblem);
-  if (!contents) await checkServiceRange(settings);
   const directory = new FleetDirectory(options.fleet);
+  const wantedImport = contents && { from: contents.from, data: fleet.data };
+  const isImportBegun = wantedImport !== undefined && hasBegunImport(directory, wantedImport);
+  if (directory.exists && (!contents || isImportBegun)) return resumeInit(fleet, settings, options);
+  if (!contents) await checkServiceRange(settings);
   const plan = await planFirstNode({
     ...options,
     ...fleet,
     newFleet: fleet,
     directory: directory.directory,
     name: fleet.machine,
+    hasOwnFiles: isImportBegun,
   });
   assertNoProblems([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
   const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
@@ -98,25 +111,50 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
     return '';
   }
   await prepareMachine(plan, directory.directory, progress);
-  await contents?.write(progress);
+  recordImport(directory, wantedImport);
+  await contents?.write(progress).catch((error: unknown) => {
+    recordImport(directory);
+    throw error;
+  });
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   const isPerMachine = (flag: string) => settingCatalog().get(flag)!.isPerMachine;
   const { flags: own } = pickSettings(settings, isPerMachine);
-  // Settings are written first, because the machine would otherwise start with the defaults.
   directory.writeSettings({ ...pickSettings(settings, (flag) => !isPerMachine(flag)), revision: 1 });
-  directory.write(fleet);
   for (const name of ['redisAdmin', 'redisReplica'] as const)
     directory.writeSecret(name, randomBytes(passwordBytes).toString('base64url'));
   ensureFleetCertificates(directory, fleet, ports);
   const since = new Date(ports.clock.now()).toISOString();
   const processes = ensureProcessKeys(directory.directory, true, options.runtime);
   directory.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
+  directory.write(fleet); // From here on, the cluster exists.
   await startMachine({ ...options, progress }, true);
+  return reportCluster(directory, options);
+}
+
+async function resumeInit(wanted: Fleet, settings: SettingValues, options: InitOptions): Promise<string> {
+  const [directory, progress] = [new FleetDirectory(options.fleet), new Progress()];
+  const own = directory.read();
+  const problem = readExclusion(own) ?? findOtherClusterProblem(wanted, own);
+  if (problem !== undefined) assertNoProblems([problem]);
+  assertNoProblems(findRepeatProblems(directory, settings, options.runtime, 'this machine already has a cluster'));
+  progress.print(`${own.machine} has already created cluster ${own.cluster}.`);
+  if (options.dryRun) {
+    progress.print('No changes were made (--dry-run).');
+    return '';
+  }
+  await resumeSetup(directory, options, progress);
+  return reportCluster(directory, options);
+}
+
+/** The steps that follow the start of the processes. */
+async function reportCluster(directory: FleetDirectory, options: InitOptions): Promise<string> {
+  const [fleet, progress] = [directory.read(), new Progress()];
+  const ports = { clock: new SystemClock(), random: new SystemRandom() };
   await printDataPathResult(options.data, progress);
   const token = await createInitialToken(directory, fleet, ports);
   if (options.kubeconfigMerge)
     await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeAndReport(directory.kubeconfig, progress);
-  return `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token, ...joinArgumentsOf(settings.flags)])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`;
+  return `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${directory.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token, ...joinArgumentsOf(settingsInEffect(directory, fleet, directory.readMachines()).flags)])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`;
 }
 
 /** The part of a machine record that holds its per-machine settings. */

@@ -35,11 +35,19 @@ import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
 import { printDataPathResult } from './data-path-result.js';
 import { compareSnapshotFormats } from '../state/snapshot-format.js';
-import { prepareMachine, restartMachine, startMachine } from './machine-lifecycle.js';
+import { prepareMachine, restartMachine, startMachine, stopMachine } from './machine-lifecycle.js';
 import { type MachineSetupOptions, recordSettings } from './init.js';
 import { planMachine, formatPlan } from './machine-plan.js';
 import { natsVersion, natsClusteringWarning } from './nats-version.js';
-import { canResumeJoin, findRepeatProblems, resumeJoin } from './repeat-join.js';
+import { canResumeJoin, completeUsers, findRepeatProblems, lastRuntimeOf, resumeSetup } from './repeat-join.js';
+import {
+  describeFormerState,
+  findFormerNode,
+  findReturnProblems,
+  finishReturn,
+  setFormerStateAside,
+} from './former-node.js';
+import { closePorts } from './reset.js';
 import { retryJoin } from './retry-join.js';
 import { availabilityWarning, sharedAddressProblems } from './shared-addresses.js';
 import { registerAgain } from './register-again.js';
@@ -74,7 +82,6 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
     );
   if (options.hosts !== undefined && !token.isNonVoting)
     throw new Error(`--hosts requires a token from \`${commandLine('machines', ['token', '--non-voting'])}\``);
-  const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
   const directory = new FleetDirectory(options.fleet);
   const given = embedFiles(options.settings ?? {});
   const ownSettings = pickSettings(given, isNodeSetting);
@@ -84,13 +91,15 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
     assertNoProblems([
       `${target.address} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
     ]);
-  if (directory.exists && canResumeJoin(token, directory.read(), target.facts.fleet)) {
+  const former = findFormerNode(token, directory, target.facts.fleet);
+  const machine = options.name ?? former?.fleet.machine ?? hostname().split('.')[0]!.toLowerCase();
+  if (!former && directory.exists && canResumeJoin(token, directory.read(), target.facts.fleet)) {
     assertNoProblems(findRepeatProblems(directory, given, options.runtime));
     const { machine: name, cluster } = directory.read();
     progress.print(`${name} has already joined cluster ${cluster} as a control-plane node.`);
-    return options.dryRun ? progress.print(dryRunNotice) : resumeJoin(directory, options.runtime, progress);
+    return options.dryRun ? progress.print(dryRunNotice) : resumeSetup(directory, options, progress);
   }
-  if (isWorkerOf(token, directory)) {
+  if (!former && isWorkerOf(token, directory)) {
     assertNoProblems(findRepeatProblems(directory, given, options.runtime));
     const { nonVoting } = directory.read();
     if (nonVoting && target.tunnel)
@@ -99,7 +108,7 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
       assertNoProblems([`this machine has already joined: to change --hosts, ${describeRejoin(directory.read())}`]);
     assertNoProblems(findRejoinProblems(token, directory.read(), target.facts.fleet));
     if (token.hasSite) progress.print('This machine has already joined, so the token does not change its site.');
-    if (!options.dryRun) return registerAgain(token, target, directory).then(() => rejoin(target, directory, progress));
+    if (!options.dryRun) return registerAgain(token, target, directory).then(() => rejoin(target, directory, options));
     return progress.print(
       `${directory.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
     );
@@ -107,6 +116,17 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
   const plugin = target.facts.hasExternalNetwork && { [PLUGIN_FLAG]: ['external'], ...ownSettings.flags };
   const pluginProblem = plugin && findSettingsPluginProblem(plugin, options.runtime);
   if (pluginProblem) assertNoProblems([`with the cluster's settings, ${pluginProblem}`]);
+  if (former) {
+    assertNoProblems(findReturnProblems(former, options));
+    progress.print(describeFormerState(former, directory));
+    // The other checks need the ports of its supervisor.
+    if (options.dryRun) return progress.print(dryRunNotice);
+    await stopMachine(options.data);
+    await closePorts(former.fleet);
+  } else if (directory.exists && hashCaKey(directory.secret('ca')) === token.authority)
+    assertNoProblems([
+      `${directory.read().machine} is still a control-plane node of this cluster, and needs no join: \`${commandLine('status')}\` shows its state`,
+    ]);
   const { ports, cluster, storePort } = target.facts.fleet;
   const { isControl, id, secret } = token;
   const own = ownAddress(options.address ?? target.localAddress);
@@ -122,6 +142,7 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
     isNonVoting: token.isNonVoting,
     hasVoter: supportsFailover(target.facts.fleet),
     storePort,
+    hasOwnFiles: former !== undefined,
   });
   const formats = isControl ? compareSnapshotFormats(plan.snapshotFormat, target.facts.snapshotFormat) : {};
   assertNoProblems([
@@ -138,6 +159,7 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
   for (const line of network.warnings) progress.print(`Warning: ${line}.`);
   if (formats.warning) progress.print(formats.warning);
   if (options.dryRun) return progress.print(dryRunNotice);
+  if (former) setFormerStateAside(former, directory);
   await prepareMachine(plan, directory.directory, progress);
   // nft may only just have been installed.
   const gate =
@@ -184,6 +206,7 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) directory.writeSecret(name, secrets[name]);
   }
   directory.write({ ...fleet, format: formatOf(fleet) }); // From here on, the machine counts as joined.
+  finishReturn(directory);
   await startMachine({ ...options, progress }, runsHosts);
   await printDataPathResult(options.data, progress);
   const role = nonVoting
@@ -229,14 +252,19 @@ export function findRejoinProblems(
 async function rejoin(
   { facts, tunnel, proxy }: JoinTarget,
   directory: FleetDirectory,
-  progress: Progress,
+  options: JoinOptions,
 ): Promise<void> {
+  const progress = new Progress();
   const wasRestored = eraOf(facts.fleet) > eraOf(directory.read());
   directory.writeProxy(proxy);
   directory.write({ ...directory.read(), controlMachines: facts.fleet.controlMachines, tunnel });
   applyFleetFacts(directory, facts);
   const { machine, cluster, data } = directory.read();
-  await restartMachine(directory, progress, () => forgetVersions(path.join(data, 'node'), wasRestored));
+  await completeUsers(directory);
+  // After an interrupted join, only this command has the runtime and the address.
+  if (lastRuntimeOf(directory.read()) === undefined)
+    await stopMachine(data).then(() => resumeSetup(directory, options, progress));
+  else await restartMachine(directory, progress, () => forgetVersions(path.join(data, 'node'), wasRestored));
   progress.print(`${machine} reconnected to cluster ${cluster}.`);
 }
 

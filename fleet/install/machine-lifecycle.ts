@@ -1,23 +1,22 @@
 /**
  * Prepares this machine according to its plan, and starts and stops its processes. Shared by init, join and restore.
  */
-import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../../server/process/command-line.js';
-import { installPackages } from '../../server/dependencies/install-dependencies.js';
+import { finishInterruptedInstall, installPackages } from '../../server/dependencies/install-dependencies.js';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { presetMachineAddress } from '../../server/process/machine-address.js';
 import type { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { machineUnit } from './machine-unit.js';
-import { updateInstallManifest } from '../state/install-manifest.js';
-import { hasSystemd, type MachinePlan, unitFile } from './machine-plan.js';
+import { UNIT_NAME, unitFile } from './machine-unit.js';
+import { ensureUser } from './service-users.js';
+import { type FindExit, startSupervisor } from './start-supervisor.js';
+import { readInstallManifest, updateInstallManifest } from '../state/install-manifest.js';
+import { hasSystemd, type MachinePlan } from './machine-plan.js';
 import { programsToRecord } from '../state/server-programs.js';
 import { clearProcessStatus, readProcessStatus } from '../state/process-status.js';
 
@@ -44,11 +43,11 @@ export async function prepareMachine(
 ): Promise<void> {
   // Service users must be able to reach their directories. Secrets are written with explicit modes.
   process.umask(0o022);
+  await finishInterruptedInstall(readInstallManifest(directory)?.packages ?? [], progress);
   updateInstallManifest(directory, manifest);
   await installPackages(manifest.packages, progress);
   updateInstallManifest(directory, { ...manifest, programs: programsToRecord(servers) });
-  for (const user of manifest.users)
-    await runVisibly('useradd', ['--system', '--user-group', '--no-create-home', '--shell', '/usr/sbin/nologin', user]);
+  for (const user of manifest.users) await ensureUser(user);
 }
 
 /** Resolves when all processes are ready. On timeout, rejects with their last output and leaves them running. */
@@ -56,22 +55,17 @@ export async function startMachine(
   { fleet, data, runtime, address, progress }: StartMachineOptions,
   isControlPlane: boolean,
 ): Promise<void> {
-  const line = [...process.execArgv, process.argv[1]!, 'run', '--fleet', fleet];
-  if (runtime !== '') line.push('--runtime', runtime);
   ensureDirectory(data, 0o711);
   if (address !== undefined) presetMachineAddress(data, address);
-  if (hasSystemd()) {
-    writeFileAtomicSync(unitFile, machineUnit([process.execPath, ...line], data), 0o644);
-    await runVisibly('systemctl', ['daemon-reload']);
-    await runVisibly('systemctl', ['enable', '--now', path.basename(unitFile)]);
-  } else {
-    const log = openSync(path.join(data, 'run.log'), 'a', 0o600);
-    spawn(process.execPath, line, { detached: true, stdio: ['ignore', log, log] }).unref();
-    closeSync(log);
-  }
+  const findExit = await startSupervisor(data, [
+    'run',
+    '--fleet',
+    fleet,
+    ...(runtime === '' ? [] : ['--runtime', runtime]),
+  ]);
   const processes = isControlPlane ? troupeProcesses(new FleetDirectory(fleet).read()) : ['node'];
   const kubeconfig = isControlPlane ? [new FleetDirectory(fleet).kubeconfig] : [];
-  await progress.step(`Starting ${processes.join(', ')}`, () => waitUntilReady(data, processes, kubeconfig));
+  await progress.step(`Starting ${processes.join(', ')}`, () => waitUntilReady(data, processes, kubeconfig, findExit));
 }
 
 /** Containers keep running. `meanwhile` runs while all processes are stopped. Resolves when they are ready again. */
@@ -84,11 +78,16 @@ export async function restartMachine(
   const fleet = directory.read();
   const { data } = fleet;
   const runtime = newRuntime ?? runningCluster(path.join(data, 'machine'))?.runtime ?? '';
-  if (hasSystemd()) await runVisibly('systemctl', ['stop', path.basename(unitFile)]);
-  await stopMachineProcesses(data);
-  clearProcessStatus(data);
+  await stopMachine(data);
   await meanwhile();
   await startMachine({ fleet: directory.file, data, runtime, progress }, runsControlPlane(fleet));
+}
+
+/** Also stops the unit, which would start the processes again. Containers keep running. */
+export async function stopMachine(data: string): Promise<void> {
+  if (hasSystemd() && existsSync(unitFile)) await runVisibly('systemctl', ['stop', UNIT_NAME]);
+  await stopMachineProcesses(data);
+  clearProcessStatus(data);
 }
 
 /** Resolves when all of the machine's processes have exited. */
@@ -102,21 +101,23 @@ export async function stopMachineProcesses(data: string): Promise<void> {
       throw new Error(`process ${running.pid} did not exit: run \`kill -9 ${running.pid}\` and try again`);
 }
 
-/** On timeout, rejects with the last output line of each process that is not ready. */
+/** On timeout, rejects with the last output line of each process that is not ready, and at once if the supervisor exits. */
 export async function waitUntilReady(
   data: string,
   processes: readonly string[],
   files: readonly string[] = [],
+  findExit?: FindExit,
 ): Promise<void> {
+  const log = hasSystemd() ? `journalctl -u ${path.basename(UNIT_NAME, '.service')}` : path.join(data, 'run.log');
+  const advice = `See ${log} for details, fix the cause, and repeat the command`;
   for (const endMs = Date.now() + readyDeadlineMs; ; await pause(pollIntervalMs)) {
     const { ready, last } = readProcessStatus(data);
     const pending = processes.filter((name) => !ready.includes(name));
     if (pending.length === 0 && files.every((file) => existsSync(file))) return;
+    const exit = await findExit?.();
+    if (exit !== undefined) throw new Error(`${exit}. ${advice}`);
     if (Date.now() < endMs) continue;
     const details = pending.map((name) => `${name}: ${last[name] ?? 'no output'}`).join('; ');
-    const log = hasSystemd() ? `journalctl -u ${path.basename(unitFile, '.service')}` : path.join(data, 'run.log');
-    throw new Error(
-      `processes not ready after ${readyDeadlineMs / 1000} s: ${details}. See ${log} for details, or run \`${commandLine('reset')}\` to start over`,
-    );
+    throw new Error(`processes not ready after ${readyDeadlineMs / 1000} s: ${details}. ${advice}`);
   }
 }

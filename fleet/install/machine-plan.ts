@@ -18,16 +18,15 @@ import { type DependencyPlan, planDependencies } from '../../server/dependencies
 import { hasUnpackagedEngine } from '../../server/node/runtimes/docker-engine.js';
 import { isCriRuntime, runsContainers, socketOf } from '../../server/flags/runtime-name.js';
 import { Progress } from '../../server/process/progress.js';
-import { userExists } from '../supervisor/launcher.js';
 import { dataDirectoryProblem, entriesIn, mountOf } from '../../server/process/machine-directories.js';
-import { type InstallManifest, readInstallManifest } from '../state/install-manifest.js';
+import { INSTALL_MANIFEST_FILE, type InstallManifest, readInstallManifest } from '../state/install-manifest.js';
 import { findPortConflicts } from '../state/port-conflicts.js';
 import { SERVER_NAMES, type ServerName, serverProblems } from '../state/server-programs.js';
 import { snapshotFormat, snapshotFormatOf } from '../state/snapshot-format.js';
-import { serviceUsers } from '../supervisor/process-specs.js';
+import { unitFile } from './machine-unit.js';
+import { findMissingUsers } from './service-users.js';
 import { sharedAddressProblems } from './shared-addresses.js';
 
-export const unitFile = '/etc/systemd/system/troupe-machine.service';
 export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
 
 export interface PlanOptions {
@@ -47,6 +46,8 @@ export interface PlanOptions {
   readonly storePort?: number | undefined;
   readonly runtime: string;
   readonly name: string;
+  /** The directories already have files that the command expects: of a former node, or of an interrupted import. */
+  readonly hasOwnFiles?: boolean;
 }
 
 const memoryMinBytes = 500_000_000;
@@ -106,8 +107,7 @@ export async function planFirstNode(options: Omit<PlanOptions, 'isControl' | 'ha
 
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
   const { directory, data, isControl, isNonVoting, newFleet } = options;
-  const needed = isControl ? Object.values(serviceUsers) : isNonVoting ? [serviceUsers.host, serviceUsers.gateway] : [];
-  const users = needed.filter((name) => !userExists(name));
+  const users = findMissingUsers(options);
   const dependencies = dependenciesOf(options);
   const { packages, versions, problems } = await planPackages(
     users.length > 0 ? [...dependencies, 'useradd'] : dependencies,
@@ -160,17 +160,19 @@ function findProblems({
   name,
   isControl,
   isNonVoting = false,
+  hasOwnFiles = false,
 }: PlanOptions): readonly string[] {
   const reset = commandLine('reset');
   return [
     isRootOnLinux() ? undefined : 'this command requires root on Linux: run it with sudo',
     // Without the fleet file, an earlier attempt was rejected or interrupted. The next attempt reuses its keys.
-    existsSync(fleet)
+    existsSync(fleet) && !hasOwnFiles
       ? `this machine already belongs to a cluster: run \`${reset}\` to leave it`
-      : !readInstallManifest(directory) && entriesIn(directory).length > 0
+      : !readInstallManifest(directory) &&
+          entriesIn(directory).some((entry) => !entry.startsWith(INSTALL_MANIFEST_FILE))
         ? `${directory} contains files that Troupe did not create: choose another directory with --fleet /etc/NAME/fleet.json`
         : undefined,
-    dataDirectoryProblem(data, isControl || isNonVoting),
+    hasOwnFiles ? undefined : dataDirectoryProblem(data, isControl || isNonVoting),
     isMachineName(name)
       ? undefined
       : `${JSON.stringify(name)} is not a valid machine name: use --name with lowercase letters, digits and dashes, such as m1`,

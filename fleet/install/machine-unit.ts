@@ -2,6 +2,14 @@
  * The systemd unit for `troupe run`. It sets no privilege restrictions, because each child process drops different
  * ones.
  */
+import { existsSync, readFileSync } from 'node:fs';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { runVisibly } from '../../server/process/debian-install.js';
+import { OOM_SCORES } from '../../server/process/oom-scores.js';
+import { installStartScript } from '../versions/start-script.js';
+
+export const UNIT_NAME = 'troupe-machine.service';
+export const unitFile = `/etc/systemd/system/${UNIT_NAME}`;
 
 /** The unit does not run cli/troupe.sh, which sets the same variables and explains them. */
 export const mallocSettings = {
@@ -25,6 +33,9 @@ ExecStart=${command.join(' ')}
 # Containers run on, and so does the HAProxy of Ingresses. All else ends with the main process.
 KillMode=process
 TimeoutStopSec=90
+OOMScoreAdjust=${OOM_SCORES.supervisor}
+# The supervisor restarts a process that the kernel kills for lack of memory.
+OOMPolicy=continue
 Restart=always
 RestartSec=1
 LimitNOFILE=262144
@@ -34,3 +45,16 @@ TasksMax=infinity
 [Install]
 WantedBy=multi-user.target
 `;
+
+/** `args` begin with `run`. Restarts nothing. */
+export async function installMachineUnit(data: string, args: readonly string[]): Promise<void> {
+  writeFileAtomicSync(unitFile, machineUnit([...installStartScript(data), ...args], data), 0o644);
+  await runVisibly('systemctl', ['daemon-reload']);
+}
+
+/** Replaces the unit of an earlier release, which a worker still has after it has upgraded itself. */
+export async function updateMachineUnit(fleetFile: string, data: string): Promise<void> {
+  const unit = existsSync(unitFile) ? readFileSync(unitFile, 'utf8') : '';
+  const args = /^ExecStart=.*main\.js (run --fleet .*)$/m.exec(unit)?.[1]?.split(' ');
+  if (args?.[2] === fleetFile) await installMachineUnit(data, args);
+}

@@ -1,5 +1,5 @@
 /** `troupe reset`: removes exactly what the install manifest of `init` or `join` lists. */
-import { existsSync, lstatSync, readFileSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
+import { existsSync, lstatSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { removeFirewallRules } from '../../node-agent/network/firewall/host-firewall.js';
@@ -17,7 +17,8 @@ import { removeGateRules } from '../failover/nftables-port-gate.js';
 import { stopMachineProcesses } from './machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { controlPlaneOwner } from '../supervisor/control-plane-ports.js';
-import { userExists } from '../supervisor/launcher.js';
+import { FORMER_STATE_DIRECTORY } from './former-node.js';
+import { removeUser } from './service-users.js';
 import { emptyDirectory, entriesIn, isMountPoint } from '../../server/process/machine-directories.js';
 import {
   type InstallManifest,
@@ -36,7 +37,18 @@ export interface ResetOptions {
 type Attempt = (what: string, work: () => Promise<unknown>) => Promise<boolean>;
 
 /** The entries that `troupe run` creates in the data directory. Each may itself be a mount point or a symlink. */
-const dataEntries = ['redis', 'nats', 'voter', 'keeper', 'host', 'gateway', 'node', 'machine', 'programs'];
+const dataEntries = [
+  'redis',
+  'nats',
+  'voter',
+  'keeper',
+  'host',
+  'gateway',
+  'node',
+  'machine',
+  'programs',
+  FORMER_STATE_DIRECTORY,
+];
 const isOwnEntry = (name: string): boolean =>
   dataEntries.includes(name) || name === machineAddressFile || name.startsWith('run.log') || /^host-\d+$/.test(name);
 
@@ -110,24 +122,18 @@ async function removeInstalled(
   );
   for (const unit of units)
     await attempt(`remove ${unit}`, () => rm(unit).then(() => runVisibly('systemctl', ['daemon-reload'])));
-  for (const user of made.users.filter(userExists)) await attempt(`remove the user ${user}`, () => removeUser(user));
+  for (const user of made.users) await attempt(`remove the user ${user}`, () => removeUser(user));
   if (problems.length > 0) return problems;
   rmSync(path.join(manifestDirectory, INSTALL_MANIFEST_FILE));
   if (!made.existing?.includes(manifestDirectory)) removeIfPossible(manifestDirectory);
   return [];
 }
 
-async function closePorts(fleet: Fleet): Promise<void> {
+/** Removes the firewall rules of a stopped control-plane node. */
+export async function closePorts(fleet: Fleet): Promise<void> {
   await removeFirewallRules(controlPlaneOwner(fleet));
   // A failover manager that was killed has left its rules.
   if (fleet.storePort !== undefined && localControlPlaneNode(fleet)) await removeGateRules();
-}
-
-/** userdel leaves the user's group unless /etc/login.defs sets USERGROUPS_ENAB, and the next useradd would fail. */
-async function removeUser(name: string): Promise<void> {
-  await runVisibly('userdel', [name]);
-  const groups = readFileSync('/etc/group', 'utf8').split('\n');
-  if (groups.some((line) => line.startsWith(`${name}:`))) await runVisibly('groupdel', [name]);
 }
 
 async function removeData(

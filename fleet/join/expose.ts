@@ -13,6 +13,7 @@ import { publicAddresses } from '../state/join-addresses.js';
 import { waitForExternalAddress } from '../state/wait-for-external-address.js';
 import { type DerivedAddress, deriveExternalAddress } from './external-address.js';
 import { fetchFleetFacts } from './join-client.js';
+import { describeReturn } from '../state/exclusion.js';
 
 const DEFAULT_PORT = 443;
 const APPLY_DEADLINE_MS = 30_000;
@@ -44,7 +45,7 @@ export async function expose(options: ExposeOptions): Promise<string> {
   const record = await withCluster(options, async (records) => {
     const name = machineSecretName(fleet.machine);
     const stored = await records.read<MachineRecord>(name);
-    if (!stored) throw new Error(`${fleet.machine} was removed from the cluster: run \`${commandLine('reset')}\``);
+    if (!stored) throw new Error(`${fleet.machine} was removed from the cluster: run ${describeReturn()}`);
     if (publicEndpoint && port !== own.publicEndpoint?.port) {
       const flags = { ...directory.readSettings().flags, ...stored.value.settings };
       const [taken] = await findPortConflicts({ 'public endpoint': port });

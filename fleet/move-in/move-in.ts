@@ -49,6 +49,7 @@ export function migrateToFleet(from: string, options: InitOptions): Promise<stri
     const nodes = [options.runtime === 'simulated' ? `${fleet.machine}-1` : fleet.machine];
     const isStarted = from === atBoot.folder && existsSync(atBoot.link);
     return createFleet(fleet, options, {
+      from,
       problems: [
         ...findMigrationProblems(old.info, nodes).map((problem) => `${displayPath(from)}: ${problem}`),
         ...(isStarted
@@ -80,7 +81,10 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
   const redis = { executable, directory: path.join(data, 'redis'), port: ports.redis, cluster };
   ensureDirectory(data, 0o711);
   try {
-    for (const own of [redis.directory, path.dirname(volumesDirectory)]) ensureDirectory(own, 0o700);
+    for (const own of [redis.directory, path.dirname(volumesDirectory)]) {
+      emptyDirectory(own); // An interrupted attempt has left part of a copy.
+      ensureDirectory(own, 0o700);
+    }
     if (volumes.size > 0)
       await progress.step('Copying volumes', () =>
         run('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesDirectory]),

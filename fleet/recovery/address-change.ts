@@ -9,6 +9,7 @@ import {
 import { commandLine } from '../../server/process/command-line.js';
 import { findExcludingPeer } from '../supervisor/peer-reports.js';
 import { controlPlaneOf, isFixedPrimary } from '../maintenance/quorum-rules.js';
+import { describeReturn } from '../state/exclusion.js';
 
 export interface AddressChange {
   readonly address: string;
@@ -63,8 +64,7 @@ export function findMoveProblem(
   if (given.length > 0 && controlMachines.length > 1)
     return 'virtual IPs can be changed only while the cluster has one control-plane node';
   const ahead = findExcludingPeer(fleet, peers);
-  if (ahead !== undefined)
-    return `${ahead} reports that this node was replaced or removed. Run \`${commandLine('reset')}\` here and join again`;
+  if (ahead !== undefined) return `${ahead} reports that this node was replaced or removed. Run ${describeReturn()}`;
   const recover = `\`${commandLine('store', ['recover', '--address', address])}\``;
   const outside = (hasFailoverManagers(fleet) ? shared : given).find((entry) => !isOnSubnet(entry));
   if (outside !== undefined) {

@@ -30,6 +30,7 @@ import { poolProblems } from '../settings/pool-problems.js';
 import { sharedAddressProblems, subnetProblem } from '../install/shared-addresses.js';
 import { controlPlaneOf, isFixedPrimary } from '../maintenance/quorum-rules.js';
 import { moveEtcdMember } from '../store/etcd-members.js';
+import { describeReturn } from '../state/exclusion.js';
 
 const LOOPBACK = '127.0.0.1';
 const KUBECONFIG_WAIT_MS = 10_000;
@@ -136,9 +137,7 @@ async function followOtherNode(
   if (eraOf(theirs) < eraOf(fleet)) throw rejection('the cluster was restored or recovered without that node');
   const isControlPlane = localControlPlaneNode(fleet) !== undefined;
   if (isControlPlane && (eraOf(theirs) > eraOf(fleet) || !controlPlaneOf(fleet).names.includes(node)))
-    throw rejection(
-      `the two nodes no longer share a control plane. Run \`${commandLine('reset')}\` here and join again`,
-    );
+    throw rejection(`the two nodes no longer share a control plane. Run ${describeReturn()}`);
   const write = () =>
     isControlPlane
       ? directory.write(withAddress(directory.read(), node, address))

@@ -9,6 +9,7 @@ import { ClusterClient, MACHINE_CLIENT } from '../../client/cluster-client.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
 import { hostIn } from '../state/url-host.js';
+import { describeReturn } from '../state/exclusion.js';
 
 /** Long enough for a failover, which the loss of this node's address may have caused. */
 const DEADLINE_MS = 30_000;
@@ -31,8 +32,7 @@ export async function publishAddress(
     );
     if (result === true) return;
     const failure = `cannot record the address of ${machine}`;
-    if (result === false)
-      throw new Error(`${failure}: it was replaced or removed. Run \`${commandLine('reset')}\` here and join again`);
+    if (result === false) throw new Error(`${failure}: it was replaced or removed. Run ${describeReturn()}`);
     if (clock.monotonic() > endMs)
       throw new Error(
         `${failure}: ${result.message}. Retry when the cluster accepts writes; if two of three control-plane nodes have moved, run \`${commandLine('store', ['recover'])}\` on the third`,

@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { inspectDependency, isAtLeast } from '../../server/dependencies/inspect-dependency.js';
+import { serverEnvironment } from '../../server/process/server-environment.js';
 
 /** Valkey's own versions start here. Both projects read all versions up to `LAST_COMMON`. */
 const FIRST_OF_VALKEY = 80;
@@ -39,7 +40,13 @@ function probeSnapshotFormat(server: string): number | undefined {
     cwd = mkdtempSync(path.join(tmpdir(), 'troupe-rdb-'));
     writeFileSync(path.join(cwd, 'appendonly.aof'), '*1\r\n$4\r\nSAVE\r\n*1\r\n$4\r\nSTOP\r\n');
     const args = ['--port', '0', '--unixsocket', 'socket', '--appendonly', 'yes'];
-    spawnSync(server, args, { cwd, stdio: 'ignore', timeout: PROBE_MS, killSignal: 'SIGKILL' });
+    spawnSync(server, args, {
+      cwd,
+      env: serverEnvironment(),
+      stdio: 'ignore',
+      timeout: PROBE_MS,
+      killSignal: 'SIGKILL',
+    });
     const header = readFileSync(path.join(cwd, 'dump.rdb')).toString('latin1', 0, 9);
     return Number(/^(?:REDIS|VALKEY)(\d+)$/.exec(header)?.[1]) || undefined;
   } catch {

@@ -7,6 +7,7 @@ import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { StoreLimits } from '../../runtime/snapshots/store-limits.js';
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
+import { serverEnvironment } from '../../server/process/server-environment.js';
 
 export interface TemporaryRedis {
   readonly executable: string;
@@ -36,6 +37,7 @@ export async function withTemporaryRedis<T>(
   const password = Buffer.from(ports.random.bytes(32)).toString('hex');
   const server = spawn('setpriv', ['--pdeathsig', 'TERM', executable, '-'], {
     cwd: directory,
+    env: serverEnvironment(),
     stdio: ['pipe', 'pipe', 'ignore'],
   });
   let lastOutput = '';

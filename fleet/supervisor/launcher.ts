@@ -18,6 +18,8 @@ import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { type FileOwner, writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { BUS_URLS_FILE } from '../../server/process/machine-directories.js';
+import { setOomScore } from '../../server/process/oom-scores.js';
+import { serverEnvironment } from '../../server/process/server-environment.js';
 import { isReadyNotification, READY_FD_VARIABLE } from '../../server/process/readiness.js';
 import { holdConnections, releaseConnections } from '../failover/hold-connections.js';
 import type { Launcher, ProcessSpec, RunningProcess } from './supervisor.js';
@@ -62,8 +64,9 @@ export class ProcessLauncher implements Launcher {
       cwd: path.join(this.directory, spec.name),
       detached: true, // Ctrl-C must reach only this process, which stops the others in order.
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-      env: { ...process.env, ...spec.environment, [READY_FD_VARIABLE]: '3' },
+      env: serverEnvironment({ ...spec.environment, [READY_FD_VARIABLE]: '3' }),
     });
+    if (spec.oomScore !== undefined) setOomScore(child.pid, spec.oomScore);
     for (const stream of [child.stdout!, child.stderr!])
       createInterface(stream).on('line', (line) => this.log(`${spec.name}: ${line}`));
     createInterface(child.stdio[3] as Readable).on('line', (line) => {
@@ -119,7 +122,7 @@ async function waitForExit(child: ChildProcess): Promise<string> {
 async function reload(child: ChildProcess, { reload: method }: ProcessSpec): Promise<void> {
   if (method === 'SIGHUP') return void child.kill(method);
   const [command, ...args] = method ?? [];
-  if (command !== undefined) await run(command, args, { timeout: reloadDeadlineMs });
+  if (command !== undefined) await run(command, args, { env: serverEnvironment(), timeout: reloadDeadlineMs });
 }
 
 /** Throws one line if the user does not exist. */
@@ -129,8 +132,6 @@ function lookupUser(name: string): { uid: number; gid: number } {
     throw new Error(`user ${name} does not exist: it is created by \`troupe init\` and \`troupe join\``);
   return { uid: Number(uid), gid: Number(gid) };
 }
-
-export const userExists = (name: string): boolean => userLine(name) !== undefined;
 
 const userLine = (name: string): string | undefined =>
   readFileSync('/etc/passwd', 'utf8')

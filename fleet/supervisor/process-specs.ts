@@ -17,6 +17,7 @@ import { CONTROL_PLANE_LABEL } from '../../schemas/kinds/core/node-labels.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
 import { etcdEnvironment } from '../../server/dependencies/dependency-table.js';
 import { FLEET_POINTER_FILE } from '../../server/process/machine-directories.js';
+import { OOM_SCORES } from '../../server/process/oom-scores.js';
 import { redisTool, serverProgram } from '../state/server-programs.js';
 import { redisSettings, etcdConfig } from '../failover/server-settings.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
@@ -63,7 +64,10 @@ export function buildProcessSpecs(
     group: 'host',
   });
   return [
-    ...(nonVoting ? [] : serverSpecs(directory, fleet, machines)),
+    ...(nonVoting ? [] : serverSpecs(directory, fleet, machines)).map((spec) => ({
+      ...spec,
+      oomScore: OOM_SCORES.server,
+    })),
     ...hostProcesses(fleet).map(hostSpec),
     ...(servesApi(fleet) ? [{ ...troupe('gateway', [...api, ...years]), virtualIp }] : []),
     troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
@@ -262,6 +266,7 @@ function troupeSpec(
       ? { environment: proxyEnvironment(directory) }
       : { followed: { args: [...bus.args, ...store.args], files: { ...bus.files, ...store.files } } }),
     ...(isAgent ? {} : { user: serviceUsers[role] }),
+    oomScore: isAgent ? OOM_SCORES.agent : OOM_SCORES.controlPlane,
     files: {
       [tlsFiles.ca]: `${directory.secret('ca')}\n`,
       'bus.nkey': readFileSync(keys.bus, 'utf8'),

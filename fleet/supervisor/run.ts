@@ -6,8 +6,11 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { runUntilSignal } from '../../server/cluster/process-lifecycle.js';
 import { keepOutputRotated } from '../../server/process/log-rotation.js';
+import { OOM_SCORES, setOomScore } from '../../server/process/oom-scores.js';
 import { takeReadinessNotifier } from '../../server/process/readiness.js';
 import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
+import { updateMachineUnit } from '../install/machine-unit.js';
+import { clearExclusion } from '../state/exclusion.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetMachine } from './fleet-machine.js';
 import { execSelectedVersion, InstalledVersions } from '../versions/installed-versions.js';
@@ -46,6 +49,8 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
       writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
       context.cleanups.push(() => removeRunFile(own));
     }
+    setOomScore(process.pid, OOM_SCORES.supervisor);
+    clearExclusion(directory.read());
     keepOutputRotated([path.join(data, 'run.log')]);
     const statusFile = new ProcessStatusFile(data);
     const print = (line: string) => {
@@ -59,5 +64,9 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
     const supervisor = new Supervisor({ launcher, clock: context.clock, print, onCrash: trial?.onCrash });
     await new FleetMachine(directory, supervisor, runtime, context).start();
     context.progress.print(`Started the processes of ${machine} in cluster ${cluster}.`);
+    if (!trial)
+      await updateMachineUnit(fleet, data).catch(({ message }: Error) =>
+        context.progress.print(`troupe: failed to update the systemd unit: ${message}`),
+      );
   });
 }

@@ -1,8 +1,8 @@
 /** Installs the packages of a plan, and leaves none of the distribution's servers running or enabled. */
 import { existsSync } from 'node:fs';
-import { runVisibly } from '../process/debian-install.js';
+import { configureDebianPackages, runVisibly } from '../process/debian-install.js';
 import type { Progress } from '../process/progress.js';
-import { DEPENDENCIES } from './dependency-table.js';
+import { DEPENDENCIES, type PackageTool } from './dependency-table.js';
 import { findPackageManager } from './package-manager.js';
 
 const UNIT_DIRECTORIES = ['/usr/lib/systemd/system', '/lib/systemd/system'];
@@ -15,10 +15,7 @@ const hasUnit = (unit: string): boolean => UNIT_DIRECTORIES.some((one) => exists
 export async function installPackages(packages: readonly string[], progress: Progress): Promise<void> {
   const manager = findPackageManager();
   if (packages.length === 0 || !manager) return;
-  const servers = Object.values(DEPENDENCIES).filter(({ hasUnusedService }) => hasUnusedService);
-  const units = packages
-    .filter((name) => servers.some((server) => server.packages[manager.tool].includes(name)))
-    .map((name) => `${UNIT_NAMES[name] ?? name}.service`)
+  const units = unusedUnitsOf(packages, manager.tool)
     // Docker may be using a containerd that is only upgraded.
     .filter((unit) => unit !== 'containerd.service' || !hasUnit(unit));
   try {
@@ -27,6 +24,23 @@ export async function installPackages(packages: readonly string[], progress: Pro
     // Also after a failure, because the next attempt does not install the same packages again.
     await disableUnits(units.filter(hasUnit));
   }
+}
+
+/** Completes what a killed `installPackages` has left. A later plan may not list these packages again. Idempotent. */
+export async function finishInterruptedInstall(packages: readonly string[], progress: Progress): Promise<void> {
+  const manager = packages.length > 0 && findPackageManager();
+  if (!manager) return;
+  if (manager.tool === 'apt-get') await configureDebianPackages(progress);
+  await disableUnits(
+    unusedUnitsOf(packages, manager.tool).filter((unit) => unit !== 'containerd.service' && hasUnit(unit)),
+  );
+}
+
+function unusedUnitsOf(packages: readonly string[], tool: PackageTool): readonly string[] {
+  const servers = Object.values(DEPENDENCIES).filter(({ hasUnusedService }) => hasUnusedService);
+  return packages
+    .filter((name) => servers.some((server) => server.packages[tool].includes(name)))
+    .map((name) => `${UNIT_NAMES[name] ?? name}.service`);
 }
 
 /** They would start next to Troupe's own servers at the next boot. systemctl also works in a disk image. */

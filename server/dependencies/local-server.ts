@@ -9,6 +9,8 @@ import { backOffMs } from '../../schemas/back-off.js';
 import { findExecutable } from './inspect-dependency.js';
 import { terminateOnRestart } from '../process/restart-process.js';
 import { hideStore } from '../../runtime/process/hide-store.js';
+import { OOM_SCORES, setOomScore } from '../process/oom-scores.js';
+import { serverEnvironment } from '../process/server-environment.js';
 
 export interface LocalServerOptions {
   /** Also the name of its Debian package. */
@@ -86,7 +88,9 @@ export class LocalServer {
     const child = spawn('setpriv', [...limits, path, ...args], {
       stdio: hideStore(['ignore', 'ignore', 'pipe']),
       cwd: '/',
+      env: serverEnvironment(),
     });
+    setOomScore(child.pid, OOM_SCORES.addOn);
     const startedMs = clock.monotonic();
     let output = '';
     terminateOnRestart(child);

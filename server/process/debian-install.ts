@@ -1,10 +1,15 @@
 /** Installs Debian packages (as root) without starting the services that they ship. */
 import { spawn } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { entriesIn } from './machine-directories.js';
 import type { Progress } from './progress.js';
 
 /** Debian packages consult this script before starting a service. Exit code 101 forbids the start. */
 const policyFile = '/usr/sbin/policy-rc.d';
+/** The comment tells a policy that a killed process has left from the machine's own. */
+const POLICY = '#!/bin/sh\n# Temporary, while Troupe installs packages.\nexit 101\n';
+/** apt-get refuses to run while this journal has entries. */
+const DPKG_JOURNAL = '/var/lib/dpkg/updates';
 const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
 /** Where a firewall drops packets, apt's defaults wait for minutes. The timeout is for silence, not for a download. */
@@ -36,12 +41,22 @@ export async function installDebianPackages(
   );
 }
 
+/** Continues an interrupted dpkg, and removes the policy that a killed installation has left. Idempotent. */
+export function configureDebianPackages(progress: Progress): Promise<void> {
+  return withoutServices(async () => {
+    if (entriesIn(DPKG_JOURNAL).length === 0) return;
+    await progress.step('Finishing an interrupted installation', () =>
+      runVisibly('dpkg', ['--configure', '--pending'], { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }),
+    );
+  });
+}
+
 /**
  * Runs `work` with a policy that forbids service starts, unless the machine has its own policy. The temporary policy is
  * also removed on a signal, since it would stop all later packages from starting their services.
  */
 export async function withoutServices(work: () => Promise<void>, file = policyFile): Promise<void> {
-  if (existsSync(file)) return work();
+  if (existsSync(file) && readFileSync(file, 'utf8') !== POLICY) return work();
   const end = () => {
     for (const signal of exitSignals) process.off(signal, interrupted);
     rmSync(file, { force: true });
@@ -53,7 +68,7 @@ export async function withoutServices(work: () => Promise<void>, file = policyFi
   // Run before other listeners, which may exit the process or listen only once.
   for (const signal of exitSignals) process.prependListener(signal, interrupted);
   try {
-    writeFileSync(file, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
+    writeFileSync(file, POLICY, { mode: 0o755 });
     await work();
   } finally {
     end();

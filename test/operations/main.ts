@@ -16,6 +16,8 @@ import { dataPath } from './data-path.js';
 import { earlyWorker } from './early-worker.js';
 import { externalIp } from './external-ip.js';
 import { formats } from './formats.js';
+import { interruptedSetup } from './interrupted-setup.js';
+import { machineDefaults } from './machine-defaults.js';
 import { machines } from './machines.js';
 import { manifests } from './manifests.js';
 import { manual } from './manual.js';
@@ -30,6 +32,7 @@ import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
 import { releasedBackup } from './released-backup.js';
 import { releasedUpgrade } from './released-upgrade.js';
 import { repairs } from './repairs.js';
+import { returningNode } from './returning-node.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
@@ -48,6 +51,8 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'early-worker': earlyWorker,
   'external-ip': externalIp,
   formats,
+  'interrupted-setup': interruptedSetup,
+  'machine-defaults': machineDefaults,
   machines,
   'machines-virtual-ips': machines,
   manifests,
@@ -67,6 +72,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'released-upgrade': releasedUpgrade,
   repairs,
   'repairs-virtual-ips': repairs,
+  'returning-node': returningNode,
   settings,
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,
@@ -86,10 +92,11 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'moving-volumes': 3,
   'public-address': 3,
   'released-upgrade': 4,
+  'returning-node': 3,
   'three-machines': 4,
 };
 /** The other scenarios that need more or fewer than four machines. */
-const machineCounts: Readonly<Record<string, number>> = { repairs: 6, 'repairs-virtual-ips': 6 };
+const machineCounts: Readonly<Record<string, number>> = { 'machine-defaults': 1, repairs: 6, 'repairs-virtual-ips': 6 };
 /** These run on one Ethernet, which virtual IPs need. All others run on a cloud's network. */
 const onEthernet: readonly string[] = [
   'machines-virtual-ips',

@@ -1,6 +1,6 @@
 /**
- * Two of three control-plane nodes are lost. The third recovers alone, and the others must be reset before they can
- * rejoin.
+ * Two of three control-plane nodes are lost. The third recovers alone, and the others join again: one after a
+ * reset, and one without.
  */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -36,10 +36,8 @@ export const recovery: Scenario = async (lab, progress) => {
   for (const machine of [m1, m2])
     await waitForLog(machine, /m3 reports that this node is no longer part of the cluster/);
   const token = parseJoinToken(await mustRunOn(m3, 'machines', 'token', '--control', '--uses', '2'));
-  for (const machine of [m1, m2]) {
-    await mustRunOn(machine, 'reset', '--yes');
-    await mustRunOn(machine, 'join', token, ...simulated);
-  }
+  await mustRunOn(m2, 'reset', '--yes');
+  for (const machine of [m1, m2]) await mustRunOn(machine, 'join', token, ...simulated);
   await sees(m3, ['m3 control', 'm1 control', 'm2 control']);
   assert.match(await runClient(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
 };

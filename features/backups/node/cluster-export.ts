@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { JobContext } from './job-context.js';
 import { locateCluster } from './locate-cluster.js';
+import { OOM_SCORES, setOomScore } from '../../../server/process/oom-scores.js';
 
 const ERROR_CHARACTERS_MAX = 4_096;
 
@@ -13,6 +14,7 @@ export async function withExport<T>(context: JobContext, work: (directory: strin
   context.signal.throwIfAborted();
   const args = [process.argv[1]!, 'backup', 'export-for-agent', ...(fleet ? ['--fleet', fleet] : ['--data', data])];
   const child = spawn(process.execPath, [...process.execArgv, ...args], { cwd: '/' });
+  setOomScore(child.pid, OOM_SCORES.task);
   await once(child, 'spawn');
   const closed = once(child, 'close');
   let errors = '';

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
+import { OOM_SCORES, setOomScore } from '../../../server/process/oom-scores.js';
 
 export interface StartedProcess {
   readonly stdin: Writable;
@@ -22,6 +23,7 @@ export type StartProcess = (
 export const startChild: StartProcess = async (command, env) => {
   const [file, ...args] = process.platform === 'linux' ? ['setpriv', '--pdeathsig', 'KILL', ...command] : command;
   const child = spawn(file!, args, { env, cwd: '/' });
+  setOomScore(child.pid, OOM_SCORES.task);
   const exited = new Promise<number>((resolve) =>
     child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal!])),
   );

@@ -1,10 +1,11 @@
 /** Runs Helm without a shell, with nothing of this process's environment, and with limits on time and memory. */
 import { spawn } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { HelmError } from '../helm-runner.js';
 import { UNTRUSTED } from '../../../schemas/helm/record-writers.js';
 import { terminateOnRestart } from '../../../server/process/restart-process.js';
 import { hideStore } from '../../../runtime/process/hide-store.js';
+import { OOM_SCORES, setOomScore } from '../../../server/process/oom-scores.js';
 
 export interface HelmInvocation {
   readonly executable: string;
@@ -66,7 +67,7 @@ export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
         exceed(`used more than ${MEMORY_MIB_MAX} MiB`);
     };
     // If the machine runs out of memory first, the kernel kills Helm and not the control plane.
-    if (child.pid) writeFile(`/proc/${child.pid}/oom_score_adj`, '1000').catch(() => {});
+    setOomScore(child.pid, OOM_SCORES.task);
     const memoryTimer = setInterval(() => void checkMemory(), MEMORY_CHECK_MS);
     const deadline = setTimeout(() => exceed(`ran for more than ${deadlineMs / 1_000} s`), deadlineMs);
     child.stdout.on('data', (chunk: Buffer) => {

@@ -14,6 +14,7 @@ import type { Software } from '../../dependencies/plan-dependencies.js';
 import { runVisibly } from '../../process/debian-install.js';
 import type { Progress } from '../../process/progress.js';
 import { confirm, isInteractive } from '../../process/prompt.js';
+import { serverEnvironment } from '../../process/server-environment.js';
 
 export type Engine =
   | { readonly kind: 'answers'; readonly docker: DockerAddress }
@@ -101,7 +102,7 @@ function startDetached(logPath: string): void {
   // sets.
   const hasLevel = existsSync(DAEMON_FILE) && readFileSync(DAEMON_FILE, 'utf8').includes('"log-level"');
   // Docker 29 runs nft, which on npm's PATH is an unrelated JavaScript tool.
-  const env = { ...process.env, PATH: searchedDirectories().join(':') };
+  const env = serverEnvironment({ PATH: searchedDirectories().join(':') });
   spawn('dockerd', hasLevel ? [] : ['--log-level', 'error'], {
     env,
     detached: true,

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { findRejoinProblems } from '../../../../fleet/install/join.js';
 import { canResumeJoin } from '../../../../fleet/install/repeat-join.js';
+import { isFormerMember } from '../../../../fleet/state/exclusion.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 const all = ['m1', 'm2', 'm3'];
@@ -43,4 +44,19 @@ test('a control-plane node resumes its join only while the same cluster lists it
   t.false(canResumeJoin(control, aFleet('m4'), aFleet('m1')));
   for (const other of [{ era: 1 }, { clusterId: 'b2' }, { controlMachines: [{ name: 'm2', address: '10.0.0.9' }] }])
     t.false(canResumeJoin(control, aFleet('m2'), aFleet('m1', other)));
+});
+
+test('a node is a former member only by a later era, a successor, or a newer list without it', (t) => {
+  const own = aFleet('m3', { revision: 5 });
+  const without = own.controlMachines.slice(0, 2);
+  t.false(isFormerMember(own, aFleet('m1', { revision: 9 })));
+  t.false(isFormerMember(own, aFleet('m1', { revision: 4, controlMachines: without })), 'it has not seen the join');
+  t.true(isFormerMember(own, aFleet('m1', { revision: 9, controlMachines: without })));
+  t.true(isFormerMember(own, aFleet('m1', { era: 1 })));
+  t.false(isFormerMember({ ...own, era: 1 }, aFleet('m1', { revision: 9, controlMachines: without })));
+  t.false(isFormerMember(aFleet('m4'), aFleet('m1', { era: 1 })), 'a worker reconnects instead');
+  const joinedAt = (since: string): Partial<Fleet> => ({
+    controlMachines: [{ name: 'm3', address: '10.0.0.3', since }],
+  });
+  t.true(isFormerMember(aFleet('m3', joinedAt('2020')), aFleet('m1', joinedAt('2021'))));
 });
