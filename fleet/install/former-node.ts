@@ -17,7 +17,7 @@ import {
   FLEET_POINTER_FILE,
   isMountPoint,
 } from '../../server/process/machine-directories.js';
-import { isFormerMember } from '../state/exclusion.js';
+import { isFormerMember } from '../supervisor/former-member.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { INSTALL_MANIFEST_FILE } from '../state/install-manifest.js';
 import { InstalledVersions } from '../versions/installed-versions.js';

@@ -12,7 +12,7 @@ import { presetMachineAddress } from '../../server/process/machine-address.js';
 import type { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { UNIT_NAME, unitFile } from './machine-unit.js';
+import { UNIT_NAME, unitFile } from '../supervisor/machine-unit.js';
 import { ensureUser } from './service-users.js';
 import { type FindExit, startSupervisor } from './start-supervisor.js';
 import { readInstallManifest, updateInstallManifest } from '../state/install-manifest.js';

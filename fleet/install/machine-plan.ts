@@ -23,7 +23,7 @@ import { INSTALL_MANIFEST_FILE, type InstallManifest, readInstallManifest } from
 import { findPortConflicts } from '../state/port-conflicts.js';
 import { SERVER_NAMES, type ServerName, serverProblems } from '../state/server-programs.js';
 import { snapshotFormat, snapshotFormatOf } from '../state/snapshot-format.js';
-import { unitFile } from './machine-unit.js';
+import { unitFile } from '../supervisor/machine-unit.js';
 import { findMissingUsers } from './service-users.js';
 import { sharedAddressProblems } from './shared-addresses.js';
 

@@ -7,7 +7,7 @@ import { runVisibly } from '../../server/process/debian-install.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { installStartScript } from '../versions/start-script.js';
 import { hasSystemd } from './machine-plan.js';
-import { installMachineUnit, UNIT_NAME } from './machine-unit.js';
+import { installMachineUnit, UNIT_NAME } from '../supervisor/machine-unit.js';
 
 /** Resolves with how the supervisor has exited and its last output, or with undefined while it runs. Never rejects. */
 export type FindExit = () => Promise<string | undefined>;

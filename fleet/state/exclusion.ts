@@ -1,20 +1,11 @@
-/** Detects that the cluster has moved on without this control-plane node, and records that for `troupe status`. */
+/** Records for `troupe status` that the cluster has moved on without this control-plane node. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
+import type { Fleet } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { eraOf, findExcludingPeer } from '../supervisor/peer-reports.js';
 
 const fileOf = ({ data }: Fleet): string => path.join(data, 'machine', 'excluded-by');
-
-/** Whether the node with the configuration `theirs` shows that this one is no longer a member. Pure. */
-export function isFormerMember(own: Fleet, theirs: Fleet): boolean {
-  if (!localControlPlaneNode(own)) return false;
-  if (findExcludingPeer(own, new Map([[theirs.machine, theirs]])) !== undefined) return true;
-  const isNewer = eraOf(theirs) === eraOf(own) && (theirs.revision ?? 0) > (own.revision ?? 0);
-  return isNewer && !theirs.controlMachines.some(({ name }) => name === own.machine);
-}
 
 /** What to do on a control-plane node that the cluster no longer lists. */
 export const describeReturn = (): string =>

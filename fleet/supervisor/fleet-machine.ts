@@ -48,7 +48,8 @@ import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
 import { features } from '../../server/features.js';
 import { readStanding } from '../../server/node/standing-file.js';
-import { describeExclusion, describeReturn, isFormerMember, recordExclusion } from '../state/exclusion.js';
+import { describeExclusion, describeReturn, recordExclusion } from '../state/exclusion.js';
+import { isFormerMember } from './former-member.js';
 
 const checkEveryMs = 10_000;
 const peerCheckIntervalMs = 30_000;

@@ -9,7 +9,7 @@ import { keepOutputRotated } from '../../server/process/log-rotation.js';
 import { OOM_SCORES, setOomScore } from '../../server/process/oom-scores.js';
 import { takeReadinessNotifier } from '../../server/process/readiness.js';
 import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
-import { updateMachineUnit } from '../install/machine-unit.js';
+import { updateMachineUnit } from './machine-unit.js';
 import { clearExclusion } from '../state/exclusion.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetMachine } from './fleet-machine.js';

@@ -37,6 +37,7 @@ export const movingIn: Scenario = async (lab, progress) => {
   assert.equal(existsSync(m1.fileIn('etc/troupe')), false);
   await mustRunOn(m1, 'down', ...data);
   const printed = await progress.step('init --from', () => mustRunOn(m1, ...init));
+  assert.match((await runOn(m1, ...init)).stderr, /m1 has already created cluster/);
   await mustRunOn(m2, 'join', parseJoinToken(printed), ...simulated);
   await sees(m1, ['m1 control', 'm2 pods']);
 

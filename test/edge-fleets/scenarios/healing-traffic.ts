@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { mallocSettings } from '../../../fleet/install/machine-unit.js';
+import { mallocSettings } from '../../../fleet/supervisor/machine-unit.js';
 import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
 import { application, openShop, showSite, waitUntilProtected } from '../healing-shop.js';
 import { describeMemory } from '../machine-memory.js';

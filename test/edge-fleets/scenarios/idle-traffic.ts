@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { mallocSettings } from '../../../fleet/install/machine-unit.js';
+import { mallocSettings } from '../../../fleet/supervisor/machine-unit.js';
 import type { SiteReport } from '../../../schemas/sites/site-report.js';
 import { mustRunOn } from '../../harness/machine-commands.js';
 import { eventually } from '../../operations/reboot.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { findRejoinProblems } from '../../../../fleet/install/join.js';
 import { canResumeJoin } from '../../../../fleet/install/repeat-join.js';
-import { isFormerMember } from '../../../../fleet/state/exclusion.js';
+import { isFormerMember } from '../../../../fleet/supervisor/former-member.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 const all = ['m1', 'm2', 'm3'];

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { machineUnit } from '../../../../fleet/install/machine-unit.js';
+import { machineUnit } from '../../../../fleet/supervisor/machine-unit.js';
 import { InstalledVersions } from '../../../../fleet/versions/installed-versions.js';
 import { installStartScript } from '../../../../fleet/versions/start-script.js';
 import { root } from '../../../harness/source-rules.js';
