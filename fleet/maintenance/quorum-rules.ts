@@ -1,5 +1,5 @@
 /**
- * Decides whether a control-plane node can be drained, replaced, removed or used for recovery. Each rule returns a
+ * Decides whether a control-plane node can be replaced, removed or used for recovery. Each rule returns a
  * message for the user if not. Pure.
  */
 import {
@@ -25,17 +25,6 @@ export const controlPlaneOf = (fleet: Fleet): ControlPlaneMembers => ({
 /** Without failover managers, the first node is always the primary, regardless of how many replicas it has. */
 export const isFixedPrimary = (name: string, controlPlane: ControlPlaneMembers): boolean =>
   !controlPlane.hasFailover && controlPlane.names[0] === name;
-
-/** `responding` lists the control-plane nodes that respond. A quorum needs both of the other two. */
-export function findDrainBlocker(
-  name: string,
-  controlPlane: ControlPlaneMembers,
-  responding: readonly string[],
-): string | undefined {
-  const lost = controlPlane.names.find((other) => other !== name && !responding.includes(other));
-  if (!controlPlane.hasFailover || lost === undefined) return undefined;
-  return `cannot take ${name} out of service: ${lost} is not responding, so the control plane would lose its quorum`;
-}
 
 export function findReplaceBlocker(name: string, controlPlane: ControlPlaneMembers): string | undefined {
   if (!isFixedPrimary(name, controlPlane)) return undefined;
@@ -63,11 +52,10 @@ export function findRecoveryBlocker(fleet: Fleet, answers: ReadonlyMap<string, F
     return `${machine} is already the only control-plane node: there is nothing to recover`;
   const ahead = findExcludingPeer(fleet, answers);
   if (ahead !== undefined)
-    return `${ahead} reports that ${machine} is no longer part of the cluster: run \`${commandLine('reset')}\` here and join again`;
+    return `${ahead} reports that ${machine} is no longer part of the cluster: run \`${commandLine('join')}\` here again, which keeps the persistent volumes`;
   const [responding] = answers.keys();
-  if (responding === undefined) return undefined;
-  if (controlPlane.hasFailover)
-    return `recovery is not needed: ${responding} is responding, and two of three control-plane nodes form a quorum. Replace the failed node with \`${commandLine('machines', ['replace', 'NAME'])}\``;
+  // With failover managers, the state of Redis and etcd decides.
+  if (responding === undefined || controlPlane.hasFailover) return undefined;
   const primary = [machine, ...answers.keys()].find((name) => isFixedPrimary(name, controlPlane));
   return (
     primary &&

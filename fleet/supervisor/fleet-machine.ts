@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { MARK_KEY } from '../failover/redis-state.js';
+import { OwnHealth } from '../health/own-health.js';
 import { HostFirewall } from '../../node-agent/network/firewall/host-firewall.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
@@ -80,6 +81,8 @@ export class FleetMachine {
   /** A machine that is testing this node's ports before it joins. */
   #applicant: ControlPlaneNode | undefined;
   readonly #storeUsers: StoreUserSync;
+  readonly #health: OwnHealth;
+  readonly #repairs = new AbortController();
   /** Unused on a worker, whose agent opens all the ports that it needs. */
   readonly #firewall: HostFirewall;
 
@@ -92,6 +95,7 @@ export class FleetMachine {
   ) {
     this.#storeUsers = new StoreUserSync(directory, context);
     this.#fleet = directory.read();
+    this.#health = new OwnHealth(directory, () => this.#fleet, context.clock);
     this.#firewall = ports.firewall ?? new HostFirewall(controlPlaneOwner(this.#fleet), context);
     this.#machines = runsControlPlane(this.#fleet) ? directory.readMachines() : [];
   }
@@ -102,6 +106,7 @@ export class FleetMachine {
     context.cleanups.push(async () => {
       this.#isStopping = true;
       this.#standing?.abort();
+      this.#repairs.abort();
       this.#storeUsers.stop();
       await this.#queue;
       await this.supervisor.stop();
@@ -142,6 +147,7 @@ export class FleetMachine {
       joined,
       settings,
       rollouts,
+      health: this.#health,
       isDrained: () => this.#isDrained,
       admitToFirewall: (applicant) => {
         this.#applicant = applicant;
@@ -156,7 +162,24 @@ export class FleetMachine {
     void this.#watchKubeconfig();
     const stop = new AbortController();
     context.cleanups.push(() => stop.abort());
-    if (!this.#fleet.nonVoting) void rollouts.run(stop.signal);
+    if (this.#fleet.nonVoting) return;
+    void rollouts.run(stop.signal);
+    const { keepHealthPublished } = await import('../health/publish-health.js');
+    void keepHealthPublished({ directory, fleet: () => this.#fleet, records, clock, logger }, stop.signal);
+    void this.#repair(this.#repairs.signal);
+  }
+
+  async #repair(signal: AbortSignal): Promise<void> {
+    const { directory, supervisor, context } = this;
+    const { runRepairer } = await import('../repair/run-repairer.js');
+    const whileHalted = (name: string, work: () => Promise<void> | void): Promise<void> =>
+      this.#enqueue(async () => {
+        await supervisor.halt(name);
+        await work();
+      }).finally(() => this.#reconcile());
+    const joinVoters = (): void => directory.write((this.#fleet = { ...this.#fleet, joinsVoters: true }));
+    const machine = { directory, supervisor, context, whileHalted, joinVoters };
+    await runRepairer({ ...machine, fleet: () => this.#fleet, health: this.#health }, signal);
   }
 
   /** The part of `start` that reconciles now and then daily, which renews the certificates. */
@@ -245,6 +268,7 @@ export class FleetMachine {
         [...answers].find(([, theirs]) => isFormerMember(this.#fleet, theirs))?.[0];
       if (by === undefined || this.#isExcluded) return;
       this.#isExcluded = true;
+      this.#repairs.abort();
       recordExclusion(this.#fleet, by);
       this.context.progress.print(describeExclusion(by));
       this.#reconcile().catch(() => {}); // Already logged.

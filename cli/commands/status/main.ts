@@ -2,9 +2,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { FleetHealth } from '../../../schemas/fleet/fleet-health.js';
 import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { describeFault, describeVoters } from '../../../fleet/health/describe-health.js';
+import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fleet.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
@@ -33,6 +36,8 @@ interface ClusterStatus {
     /** Set if the machine had that role until the cluster replaced it, or was recovered without it. */
     readonly isExcluded?: true;
     readonly problems: readonly string[];
+    /** Measured now, without the API. Only root on a voting control-plane node gets it. */
+    readonly health?: FleetHealth | undefined;
   };
 }
 
@@ -73,6 +78,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
       '',
       `${fleet.machine} ${fleet.isExcluded ? 'was' : 'is'} ${role} in cluster ${fleet.cluster}.`,
       ...fleet.problems.map((problem) => `  - ${problem}`),
+      ...(fleet.health ? describeVoters(fleet.health) : []),
     ];
   });
   return [...columnsOf([['DIRECTORY', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
@@ -92,7 +98,13 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
   const own = fleet.nonVoting ?? localControlPlaneNode(fleet);
   const role = fleet.nonVoting ? 'non-voting' : own ? 'control' : 'pods';
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
-  const nodes = own && (await countNodesWithTimeout({ kubeconfig: directory.kubeconfig }));
+  const isExcluded = isRoot() && readExclusion(fleet) !== undefined;
+  const [nodes, health, ofNonVoting] = await Promise.all([
+    own && countNodesWithTimeout({ kubeconfig: directory.kubeconfig }),
+    isExcluded ? undefined : measureFleet(directory),
+    isRoot() ? measureNonVoting(directory) : [],
+  ]);
+  const faults = (health?.faults ?? ofNonVoting).map(describeFault);
   return {
     folder: data,
     api: `https://${hostIn(address)}:${ports.api}`,
@@ -104,8 +116,9 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
       cluster,
       machine,
       role,
-      ...(isRoot() && readExclusion(fleet) !== undefined && { isExcluded: true }),
-      problems: isRoot() ? machineProblems(fleet) : [],
+      ...(isExcluded && { isExcluded }),
+      problems: isRoot() ? [...machineProblems(fleet), ...faults] : [],
+      health,
     },
   };
 }
