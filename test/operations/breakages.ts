@@ -31,7 +31,8 @@ const PORTS = { Redis: '16379, 16380', etcd: '12379, 12380', NATS: '14222, 14248
 const signal = (name: string, part: Part): string => `pkill -${name} ${PROCESSES[part]}`;
 
 /** The supervisor restarts the server after the script. */
-const whileStopped = (part: Part, script: string): string => `${signal('STOP', part)}; ${script}; ${signal('KILL', part)}`;
+const whileStopped = (part: Part, script: string): string =>
+  `${signal('STOP', part)}; ${script}; ${signal('KILL', part)}`;
 
 const run = (script: string) => (machine: LabMachine) => void shell(machine, script);
 
@@ -41,7 +42,8 @@ const overwrite = (files: string): string =>
 function revert(name: string, parts: readonly (keyof typeof FILES)[]): Breakage {
   const save = (part: keyof typeof FILES) =>
     `${signal('STOP', part)}; rm -rf ${DATA}/${part}.snapshot; cp -a ${FILES[part]} ${DATA}/${part}.snapshot; ${signal('CONT', part)}`;
-  const restore = (part: keyof typeof FILES) => whileStopped(part, `rm -r ${FILES[part]}; cp -a ${DATA}/${part}.snapshot ${FILES[part]}`);
+  const restore = (part: keyof typeof FILES) =>
+    whileStopped(part, `rm -r ${FILES[part]}; cp -a ${DATA}/${part}.snapshot ${FILES[part]}`);
   return { name, prepare: run(parts.map(save).join('; ')), strike: run(parts.map(restore).join('; ')) };
 }
 
@@ -49,7 +51,9 @@ const FILL = `dd if=/dev/zero of=/var/lib/filler bs=1M oflag=append conv=notrunc
 
 const fillDisk = (name: string, after = ':'): Breakage => ({
   name,
-  strike: run(`fallocate -l $(( $(df --output=avail -B1 /var/lib | tail -n 1) - 1048576 )) /var/lib/filler; ${FILL}; ${after}`),
+  strike: run(
+    `fallocate -l $(( $(df --output=avail -B1 /var/lib | tail -n 1) - 1048576 )) /var/lib/filler; ${FILL}; ${after}`,
+  ),
   mend: run('rm /var/lib/filler'),
 });
 
@@ -71,18 +75,30 @@ export const breakages = {
       name: "Redis' log ends in zeros",
       strike: run(whileStopped('Redis', `head -c 4096 /dev/zero >> $(ls -v ${FILES.Redis}/*.incr.aof | tail -n 1)`)),
     },
-    { name: "Redis' files are damaged", strike: run(whileStopped('Redis', overwrite(`${FILES.Redis}/*.rdb ${FILES.Redis}/*.aof`))) },
-    { name: "etcd's files are damaged", strike: run(whileStopped('etcd', overwrite(`${FILES.etcd}/member/wal/*.wal`))) },
+    {
+      name: "Redis' files are damaged",
+      strike: run(whileStopped('Redis', overwrite(`${FILES.Redis}/*.rdb ${FILES.Redis}/*.aof`))),
+    },
+    {
+      name: "etcd's files are damaged",
+      strike: run(whileStopped('etcd', overwrite(`${FILES.etcd}/member/wal/*.wal`))),
+    },
     { name: "etcd's files are deleted", strike: run(whileStopped('etcd', `rm -r ${FILES.etcd}`)) },
     {
       name: "NATS' configuration is damaged",
       strike: run(whileStopped('NATS', overwrite(`${DATA}/nats/nats.conf`))),
     },
   ],
-  reverted: [...STORES.map((part) => revert(`the files of ${part} are reverted`, [part])), revert('both are reverted', STORES)],
+  reverted: [
+    ...STORES.map((part) => revert(`the files of ${part} are reverted`, [part])),
+    revert('both are reverted', STORES),
+  ],
   'out-of-disk': [
     fillDisk('the disk is full'),
-    fillDisk('the servers restart on a full disk', (['Redis', 'etcd', 'NATS'] as const).map((part) => `${signal('KILL', part)} || :`).join('; ')),
+    fillDisk(
+      'the servers restart on a full disk',
+      (['Redis', 'etcd', 'NATS'] as const).map((part) => `${signal('KILL', part)} || :`).join('; '),
+    ),
   ],
   'cut-off': Object.entries(PORTS).map(cutOff),
 } as const satisfies Record<string, readonly Breakage[]>;

@@ -9,7 +9,9 @@ const ANSWER_MAX_MS = 3_000;
 export type LedgerQuestion = { readonly kind: 'count' | 'lost'; readonly machine: number };
 
 const settings = { retry: 'never', keepsServer: true, isDirect: true } as const;
-const clients = await Promise.all(process.argv.slice(2).map((kubeconfig) => ClusterClient.connect({ kubeconfig }, settings)));
+const clients = await Promise.all(
+  process.argv.slice(2).map((kubeconfig) => ClusterClient.connect({ kubeconfig }, settings)),
+);
 const acknowledged = clients.map((): string[] => []);
 
 async function write(client: ClusterClient, machine: number): Promise<void> {

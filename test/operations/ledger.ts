@@ -26,7 +26,11 @@ export class Ledger {
       writeFileSync(file, text.replaceAll(/server: \S+/g, `server: https://${plan.address}:6443`), { mode: 0o600 });
       return file;
     });
-    const line = [`--net=/proc/${network.pid}/ns/net`, process.execPath, path.join(import.meta.dirname, 'ledger-process.js')];
+    const line = [
+      `--net=/proc/${network.pid}/ns/net`,
+      process.execPath,
+      path.join(import.meta.dirname, 'ledger-process.js'),
+    ];
     this.#child = spawn('nsenter', [...line, ...kubeconfigs], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
   }
 

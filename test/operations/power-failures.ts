@@ -13,7 +13,14 @@ import { switchOff, switchOn, waitUntilWhole } from './verdicts.js';
 const RESUMES_MS = 120_000;
 const BOOT_GAP_MS = 8_000;
 /** The first and the second to boot. 0 is the last primary. */
-const ORDERS = [[1, 2], [2, 1], [0, 1], [1, 0], [0, 2], [2, 0]] as const;
+const ORDERS = [
+  [1, 2],
+  [2, 1],
+  [0, 1],
+  [1, 0],
+  [0, 2],
+  [2, 0],
+] as const;
 
 export const powerFailures: Scenario = async (lab, progress) => {
   const machines = lab.machines.slice(0, 3);
@@ -42,7 +49,11 @@ export const powerFailures: Scenario = async (lab, progress) => {
   }
 };
 
-async function bootPair([first, second]: readonly LabMachine[], primary: LabMachine, progress: Progress): Promise<void> {
+async function bootPair(
+  [first, second]: readonly LabMachine[],
+  primary: LabMachine,
+  progress: Progress,
+): Promise<void> {
   await switchOn(first!);
   await pause(BOOT_GAP_MS);
   await assertStatusSays(first!, /etcd needs two of the three control-plane nodes/);

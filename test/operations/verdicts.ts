@@ -44,7 +44,8 @@ export async function waitUntilWhole(observer: LabMachine): Promise<number> {
   for (const startMs = performance.now(); ; await pause(3_000)) {
     const health = await readHealth(observer);
     const tookMs = performance.now() - startMs;
-    if (health && Object.values(health.voters).every(({ verdict }) => verdict === 'safe')) return Math.round(tookMs / 1000);
+    if (health && Object.values(health.voters).every(({ verdict }) => verdict === 'safe'))
+      return Math.round(tookMs / 1000);
     assert.ok(tookMs < WHOLE_MAX_MS, `the cluster is not whole again: ${JSON.stringify(health?.faults)}`);
   }
 }
@@ -68,7 +69,12 @@ class Trial {
     await this.ledger.assertNothingLost(broken);
   }
 
-  async #breakAndLose({ prepare, strike, mend }: Breakage, broken: LabMachine, lost: LabMachine, third: LabMachine): Promise<void> {
+  async #breakAndLose(
+    { prepare, strike, mend }: Breakage,
+    broken: LabMachine,
+    lost: LabMachine,
+    third: LabMachine,
+  ): Promise<void> {
     if (prepare) {
       prepare(broken);
       await pause(SNAPSHOT_AGE_MS);
@@ -87,9 +93,14 @@ class Trial {
     await switchOff(lost);
     if (verdict === 'safe')
       for (const survivor of survivors)
-        assert.ok(await this.ledger.isWritable(survivor, SAFE_RESUMES_MS), `losing ${name} was called safe, but ${survivor.plan.name} accepts no write`);
+        assert.ok(
+          await this.ledger.isWritable(survivor, SAFE_RESUMES_MS),
+          `losing ${name} was called safe, but ${survivor.plan.name} accepts no write`,
+        );
     const goesOn = verdict === 'safe' || (await this.ledger.isWritable(survivors[0]!, UNSAFE_OBSERVED_MS));
-    this.progress.print(`  losing ${name}: ${verdict}${reasons[0] ? ` (${reasons[0]})` : ''}; writes ${goesOn ? 'go on' : 'stop'}`);
+    this.progress.print(
+      `  losing ${name}: ${verdict}${reasons[0] ? ` (${reasons[0]})` : ''}; writes ${goesOn ? 'go on' : 'stop'}`,
+    );
     await switchOn(lost);
   }
 }

@@ -89,7 +89,7 @@ export function addFleet(program: Command): void {
   addStoreServers(store, withStoreFlags);
   withFleetFlag(store.command('recover'))
     .description(
-      'Continue with only this control-plane node after the others are permanently lost; first shows which data may be missing',
+      'Restart a stopped control plane with the newest copy of the store, on two nodes or on this one alone; first shows which data may be missing',
     )
     .option('--yes', 'Do not ask for confirmation', false)
     .option('--address <address>', "This machine's new IP address, if it has changed", parseIpAddress)

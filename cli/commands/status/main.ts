@@ -16,6 +16,7 @@ import { type RunningCluster, runningClusters } from '../../../server/lifecycle/
 import { hostIn } from '../../../fleet/state/url-host.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { readExclusion } from '../../../fleet/state/exclusion.js';
 
 const answerDeadlineMs = 3_000;
 
@@ -33,6 +34,8 @@ interface ClusterStatus {
     readonly machine: string;
     /** As `troupe machines` prints it. */
     readonly role: 'control' | 'non-voting' | 'pods';
+    /** Set if the machine had that role until the cluster replaced it, or was recovered without it. */
+    readonly isExcluded?: true;
     readonly problems: readonly string[];
     /** Measured now, without the API. Only root on a voting control-plane node gets it. */
     readonly health?: FleetHealth | undefined;
@@ -74,7 +77,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
     ];
     return [
       '',
-      `${fleet.machine} is ${role} in cluster ${fleet.cluster}.`,
+      `${fleet.machine} ${fleet.isExcluded ? 'was' : 'is'} ${role} in cluster ${fleet.cluster}.`,
       ...fleet.problems.map((problem) => `  - ${problem}`),
       ...(fleet.health ? describeVoters(fleet.health) : []),
     ];
@@ -96,9 +99,10 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
   const own = fleet.nonVoting ?? localControlPlaneNode(fleet);
   const role = fleet.nonVoting ? 'non-voting' : own ? 'control' : 'pods';
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
+  const isExcluded = isRoot() && readExclusion(fleet) !== undefined;
   const [nodes, health, ofNonVoting] = await Promise.all([
     own && countNodesWithTimeout({ kubeconfig: directory.kubeconfig }),
-    measureFleet(directory),
+    isExcluded ? undefined : measureFleet(directory),
     isRoot() ? measureNonVoting(directory) : [],
   ]);
   const wait = health && (await findStoreWait(directory, health));
@@ -110,7 +114,14 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     runtime,
     since: since.toISOString(),
     process: pid,
-    fleet: { cluster, machine, role, problems: isRoot() ? [...machineProblems(fleet), ...faults] : [], health },
+    fleet: {
+      cluster,
+      machine,
+      role,
+      ...(isExcluded && { isExcluded }),
+      problems: isRoot() ? [...machineProblems(fleet), ...faults] : [],
+      health,
+    },
   };
 }
 
