@@ -5,7 +5,7 @@ import { isDiskFull } from '../health/member-faults.js';
 import { type Breakdown, nextRepair, type Repair, type Surroundings } from './next-repair.js';
 
 const HEALTHY_INTERVAL_MS = 10_000;
-const BROKEN_INTERVAL_MS = 2_000;
+const BROKEN_INTERVAL_MS = 3_000;
 /** A longer gap between two observations means that the whole machine was paused, which is no part's fault. */
 const GAP_MAX_MS = 10_000;
 
@@ -23,6 +23,7 @@ export interface RepairPorts {
   readonly print: (line: string) => void;
 }
 
+const HEALTHY_PEERS: PeerState = { areOthersHealthy: true, isStoreElsewhere: true };
 const WORKING: Breakdown = { failingMs: 0, crashes: 0, restarts: 0, isRecopied: false };
 
 export class MemberRepairer {
@@ -54,8 +55,11 @@ export class MemberRepairer {
     const { measure, askPeers, mend } = this.ports;
     const health = await measure();
     for (const name of this.#observe(health)) if (await mend(name)) this.#forgetCrashes(name);
-    if (this.#breakdowns.size === 0) return;
-    const around = { parts: health.parts, isDiskFull: isDiskFull(health), ...(await askPeers()) };
+    const local = { parts: health.parts, isDiskFull: isDiskFull(health) };
+    // Asking the peers costs them too, and they may be slow only because they are overloaded.
+    const mayBeDue = [...this.#breakdowns].some(([name, breakdown]) => nextRepair(name, breakdown, { ...local, ...HEALTHY_PEERS }));
+    if (!mayBeDue) return;
+    const around = { ...local, ...(await askPeers()) };
     for (const [name, breakdown] of this.#breakdowns) {
       const repair = nextRepair(name, breakdown, around);
       // One at a time, because the next must be judged by what this one has changed.

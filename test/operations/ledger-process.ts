@@ -1,16 +1,18 @@
-/** The process of ledger.ts. Its arguments are one kubeconfig for each machine. */
+/** The process of ledger.ts. Its arguments are a fleet file, and one kubeconfig for each machine. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterClient } from '../../client/cluster-client.js';
+import { measureFleet } from '../../fleet/health/measure-fleet.js';
+import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
-const EVERY_MS = 500;
+const EVERY_MS = 1_000;
 const ANSWER_MAX_MS = 3_000;
 
-export type LedgerQuestion = { readonly kind: 'count' | 'lost'; readonly machine: number };
+export type LedgerQuestion = { readonly kind: 'count' | 'health' | 'lost'; readonly machine: number };
 
 const settings = { retry: 'never', keepsServer: true, isDirect: true } as const;
 const clients = await Promise.all(
-  process.argv.slice(2).map((kubeconfig) => ClusterClient.connect({ kubeconfig }, settings)),
+  process.argv.slice(3).map((kubeconfig) => ClusterClient.connect({ kubeconfig }, settings)),
 );
 const acknowledged = clients.map((): string[] => []);
 
@@ -25,6 +27,7 @@ async function write(client: ClusterClient, machine: number): Promise<void> {
 
 async function answer({ kind, machine }: LedgerQuestion) {
   if (kind === 'count') return acknowledged[machine]!.length;
+  if (kind === 'health') return measureFleet(new FleetDirectory(process.argv[2]!));
   const known = acknowledged.flat();
   const { items } = await clients[machine]!.get<{ items: readonly { metadata: { name: string } }[] }>(CONFIG_MAPS);
   const stored = new Set(items.map(({ metadata }) => metadata.name));

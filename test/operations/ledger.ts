@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { FleetHealth } from '../../schemas/fleet/fleet-health.js';
 import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import type { LedgerQuestion } from './ledger-process.js';
@@ -12,6 +13,8 @@ import { eventually } from './machine-shell.js';
 
 /** One more acknowledgement could belong to a write that was sent earlier. */
 const FRESH_WRITES = 2;
+/** The promise is two minutes, which the scenarios print. No test asserts a time, so this only ends a hopeless wait. */
+const WHOLE_MAX_MS = 400_000;
 
 export class Ledger {
   readonly #child: ChildProcess;
@@ -31,7 +34,7 @@ export class Ledger {
       process.execPath,
       path.join(import.meta.dirname, 'ledger-process.js'),
     ];
-    this.#child = spawn('nsenter', [...line, ...kubeconfigs], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+    this.#child = spawn('nsenter', [...line, machines[0]!.fileIn('etc/troupe/fleet.json'), ...kubeconfigs], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
   }
 
   /** Whether new writes are acknowledged through this machine within the time. */
@@ -41,6 +44,16 @@ export class Ledger {
     for (const endMs = performance.now() + withinMs; performance.now() < endMs; await pause(250))
       if ((await count()) >= before + FRESH_WRITES) return true;
     return false;
+  }
+
+  /** Waits until every node may be lost, and returns how long that took, in seconds. Cheaper than `troupe status`. */
+  async waitUntilWhole(): Promise<number> {
+    for (const startMs = performance.now(); ; await pause(2_000)) {
+      const { voters, faults } = await this.#ask<FleetHealth>('health', this.machines[0]!);
+      const tookMs = performance.now() - startMs;
+      if (Object.values(voters).every(({ verdict }) => verdict === 'safe')) return Math.round(tookMs / 1000);
+      assert.ok(tookMs < WHOLE_MAX_MS, `the cluster is not whole again: ${JSON.stringify(faults)}`);
+    }
   }
 
   async assertNothingLost(machine: LabMachine): Promise<void> {

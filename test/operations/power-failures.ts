@@ -8,7 +8,7 @@ import { wellAgain } from '../lifecycle/machine-faults.js';
 import { Ledger } from './ledger.js';
 import { eventually } from './machine-shell.js';
 import { createThreeControlPlaneNodes, type Scenario } from './scenario.js';
-import { switchOff, switchOn, waitUntilWhole } from './verdicts.js';
+import { switchOff, switchOn } from './verdicts.js';
 
 const RESUMES_MS = 120_000;
 const BOOT_GAP_MS = 8_000;
@@ -28,7 +28,7 @@ export const powerFailures: Scenario = async (lab, progress) => {
   const ledger = new Ledger(lab, machines);
   try {
     for (const order of ORDERS) {
-      await waitUntilWhole(machines[0]!);
+      await ledger.waitUntilWhole();
       const primary = await wellAgain(machines);
       const ranked = [primary, ...machines.filter((machine) => machine !== primary)];
       const pair = order.map((rank) => ranked[rank]!);
@@ -42,7 +42,7 @@ export const powerFailures: Scenario = async (lab, progress) => {
         await switchOn(machines.find((machine) => !pair.includes(machine))!);
       });
     }
-    await waitUntilWhole(machines[0]!);
+    await ledger.waitUntilWhole();
     await ledger.assertNothingLost(machines[0]!);
   } finally {
     ledger.stop();

@@ -19,8 +19,6 @@ import { createThreeControlPlaneNodes, cutPower, type Scenario } from './scenari
 const SAFE_RESUMES_MS = 45_000;
 /** Only for the report: an unsafe loss may have any outcome. */
 const UNSAFE_OBSERVED_MS = 8_000;
-/** The promise is two minutes, which the report shows. No test asserts a time, so this only ends a hopeless wait. */
-const WHOLE_MAX_MS = 400_000;
 const SNAPSHOT_AGE_MS = 10_000;
 
 export async function switchOff(...machines: readonly LabMachine[]): Promise<void> {
@@ -39,17 +37,6 @@ async function readHealth(machine: LabMachine): Promise<FleetHealth | undefined>
   return clusters.find(({ fleet }) => fleet)?.fleet!.health;
 }
 
-/** Waits until every node may be lost, and returns how long that took, in seconds. */
-export async function waitUntilWhole(observer: LabMachine): Promise<number> {
-  for (const startMs = performance.now(); ; await pause(3_000)) {
-    const health = await readHealth(observer);
-    const tookMs = performance.now() - startMs;
-    if (health && Object.values(health.voters).every(({ verdict }) => verdict === 'safe'))
-      return Math.round(tookMs / 1000);
-    assert.ok(tookMs < WHOLE_MAX_MS, `the cluster is not whole again: ${JSON.stringify(health?.faults)}`);
-  }
-}
-
 class Trial {
   constructor(
     private readonly machines: readonly LabMachine[],
@@ -65,7 +52,7 @@ class Trial {
     await this.#breakAndLose(breakage, broken, other, one);
     // The moment at which a repair is first called complete is the likeliest for a wrong "safe".
     await this.#lose(one, [other, broken]);
-    await waitUntilWhole(other);
+    await this.ledger.waitUntilWhole();
     await this.ledger.assertNothingLost(broken);
   }
 
@@ -82,7 +69,7 @@ class Trial {
     strike(broken);
     await this.#lose(lost, [third, broken]);
     mend?.(broken);
-    this.progress.print(`    whole again after ${await waitUntilWhole(third)} s`);
+    this.progress.print(`    whole again after ${await this.ledger.waitUntilWhole()} s`);
     await this.ledger.assertNothingLost(third);
   }
 
@@ -118,9 +105,9 @@ export const verdicts =
     const machines = lab.machines.slice(0, 3);
     if (way === 'out-of-disk') await Promise.all(machines.map(attachDisk));
     await createThreeControlPlaneNodes(lab, progress);
-    await waitUntilWhole(machines[0]!);
     const ledger = new Ledger(lab, machines);
     try {
+      await ledger.waitUntilWhole();
       for (const breakage of breakages[way])
         await progress.step(breakage.name, () => new Trial(machines, ledger, progress).run(breakage));
     } finally {

@@ -27,7 +27,7 @@ export interface Stage {
 const RESUME_MS = 7_000;
 const BOOT_GAP_MAX_MS = 6_000;
 /** Long enough for a repair to be decided. */
-const CANNOT_START_MS = 12_000;
+const CANNOT_START_MS = 14_000;
 
 export class Outages {
   readonly #chance: SeededRandom;
