@@ -29,6 +29,9 @@ export const nodesSubject = (feed: string): string => `nodes.${feed}`;
 /** Host → agent: requests, such as liveness checks. */
 export const nodeAskSubject = (node: string): string => `down.${nodeToken(node)}.ask`;
 
+/** Node link → the agents that hold the Node, which is one unless a machine was copied. */
+export const nodeHolderSubject = (node: string): string => `down.${nodeToken(node)}.holder`;
+
 /** Gateway → agent: exec, attach, port-forward, logs. */
 export const nodeStreamSubject = (node: string): string => `down.${nodeToken(node)}.stream`;
 

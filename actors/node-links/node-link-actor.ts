@@ -33,6 +33,7 @@ import type { SharedFeeds } from './feeds/shared-feeds.js';
 import type { Heartbeats } from './heartbeats.js';
 import { LastHeartbeat } from './last-heartbeat.js';
 import type { NodeLogSinks } from './node-log-sinks.js';
+import { NodeHolders } from './node-holders.js';
 import { NodeObject } from './node-object.js';
 import { NodeUsages } from './node-usages.js';
 import { PodFeed } from './pod-feed.js';
@@ -71,6 +72,7 @@ const frequent: ReadonlySet<string> = new Set(['report', 'events']);
 
 export class NodeLinkActor implements Actor, NodeLinkProtocol {
   readonly #node: NodeObject;
+  readonly #holders: NodeHolders;
   readonly #labels: ProtectedLabels;
   readonly #pods: PodFeed;
   readonly #reports: PodReports;
@@ -88,6 +90,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   ) {
     const order = new ReportOrder();
     this.#node = new NodeObject(self, deps.caches, deps.sites);
+    this.#holders = new NodeHolders(self, deps.caches);
     this.#labels = new ProtectedLabels(self, deps);
     this.#pods = new PodFeed(
       self,
@@ -167,10 +170,12 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     };
   }
 
-  async register({ node, format, site }: Message<'register'>, budgetMs = Infinity): Promise<Reply<'register'>> {
+  async register(message: Message<'register'>, budgetMs = Infinity): Promise<Reply<'register'>> {
+    const { node, format, site } = message;
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'a node agent may register only its own node');
+    await this.#holders.admit(message);
     return this.#admit(format, budgetMs, async (inTurn) => {
       await this.deps.sites.load(); // The Lease's duration depends on the site.
       await this.#labels.admit(node, async (admitted) => this.#node.register(await this.#site.labeled(admitted)));
@@ -183,6 +188,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async resume(message: Message<'resume'>, budgetMs = Infinity): Promise<Reply<'resume'>> {
     const { storeGeneration, podsDigest, podDigests, format, site } = message;
+    if (!this.#holders.mayResume(message.incarnation)) return {};
     return this.#admit(format, budgetMs, async (inTurn) => {
       const cache = await this.deps.pods.cache();
       const [isRegistered] = await Promise.all([this.#node.isRegistered(), cache.fresh()]);
@@ -219,8 +225,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async #handleHeartbeat(heartbeat: Heartbeat): Promise<HeartbeatReply> {
     const { status, feeds, refusedFeeds, site } = heartbeat;
+    this.#holders.assertHolder(heartbeat.incarnation);
     this.deps.heartbeats.record(this.self.name);
-    const wantStatus = await this.#node.recordHeartbeat(status);
+    await this.#node.assertExists();
+    const wasContested = await this.#holders.review();
+    const wantStatus = (await this.#node.recordHeartbeat(status)) || wasContested;
     await this.#labels.review();
     const repair = await this.#repairPods(heartbeat);
     const followed = feeds && (await this.deps.feeds.handleHeartbeat(this.self.name, feeds, refusedFeeds));
@@ -251,6 +260,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   async report(message: Message<'report'>): Promise<{ outcomes: ReportOutcome[] }> {
+    if (message.serial) this.#holders.assertHolder(message.serial.incarnation);
     this.deps.heartbeats.record(this.self.name);
     return this.#reports.report(message);
   }

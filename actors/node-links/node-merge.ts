@@ -8,6 +8,13 @@ import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../schemas/sites/neighbors.js';
+import { STATE_PREFIX } from '../../schemas/meta/state-annotations.js';
+
+/** The address that the Node had before its present one, by which a machine that was displaced by its copy is known. */
+export const PREVIOUS_ADDRESS_ANNOTATION = `${STATE_PREFIX}previous-address`;
+
+export const internalAddressOf = ({ status }: Node): string | undefined =>
+  status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
 
 type Resources = NonNullable<Node['status']>['capacity'];
 
@@ -26,7 +33,13 @@ export function mergeNode(existing: Node, registered: Node): Node | undefined {
   const former = new Set(formerKeys.split(',').filter((key) => !isProtectedFromAgents(key)));
   const otherLabels = Object.entries(existing.metadata.labels ?? {}).filter(([key]) => !former.has(key));
   const labels = { ...Object.fromEntries(otherLabels), ...registered.metadata.labels };
-  const annotations = { ...otherAnnotations, ...registered.metadata.annotations };
+  const previous = internalAddressOf(existing);
+  const hasMoved = previous !== undefined && previous !== internalAddressOf(registered);
+  const annotations = {
+    ...otherAnnotations,
+    ...registered.metadata.annotations,
+    ...(hasMoved && { [PREVIOUS_ADDRESS_ANNOTATION]: previous }),
+  };
   if (areEqual(labels, existing.metadata.labels ?? {}) && areEqual(annotations, existing.metadata.annotations ?? {}))
     return undefined;
   const { annotations: _, ...rest } = existing.metadata;

@@ -1,11 +1,14 @@
 /** Maintains one node's Node object and Lease from its agent's reports. */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { StatusError } from '../../schemas/errors.js';
+import { NotFoundError, StatusError } from '../../schemas/errors.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { leaseRenewMs, renewLease } from './node-lease.js';
 import { needsStatusRefresh, mergeNode, mergeNodeStatus, withRecentHeartbeatTimes } from './node-merge.js';
 import type { NodeSites } from './sites/node-sites.js';
+
+/** `troupe machines remove` deletes the Node too, and its agent's credentials must stop working first. */
+const REGISTER_AGAIN_AFTER_MS = 15_000;
 
 export class NodeObject {
   /** The latest status that the agent reported. */
@@ -13,6 +16,7 @@ export class NodeObject {
   /** The Node's revision when it was last read. */
   #seenRevision = -1;
   #leaseMs = Number.NEGATIVE_INFINITY;
+  #missingSinceMs: number | undefined;
 
   constructor(
     private readonly self: ActorContext,
@@ -23,6 +27,7 @@ export class NodeObject {
   /** Creates the Node or updates it, and renews its Lease. */
   async register(registered: Node): Promise<void> {
     const stored = await this.#reconcile(registered);
+    this.#missingSinceMs = undefined;
     const sinceMs = this.self.clock.now() - leaseRenewMs;
     await this.#commitStatus(stored, withRecentHeartbeatTimes(stored, registered.status, sinceMs));
     await this.#renew(stored);
@@ -45,6 +50,15 @@ export class NodeObject {
   resume(): Promise<boolean> {
     this.#seenRevision = -1;
     return this.recordHeartbeat(undefined);
+  }
+
+  /** Throws once the Node has been deleted for a while. Its agent then registers again. */
+  async assertExists(): Promise<void> {
+    const nowMs = this.self.clock.monotonic();
+    const exists = (await this.caches.of('nodes')).get(this.self.name) !== undefined;
+    this.#missingSinceMs = exists ? undefined : (this.#missingSinceMs ?? nowMs);
+    if (nowMs - (this.#missingSinceMs ?? nowMs) >= REGISTER_AGAIN_AFTER_MS)
+      throw new NotFoundError({ group: '', resource: 'nodes', name: this.self.name });
   }
 
   /** Commits any changes. Returns whether the agent's next heartbeat should include its status. */

@@ -5,6 +5,7 @@ import { hasSystemd } from '../install/machine-plan.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { readProcessStatus } from '../state/process-status.js';
 import { agentDirectoryOf, describeStanding } from '../state/own-standing.js';
+import { readRefusal } from '../../server/node/refusal-file.js';
 import { readStanding } from '../../server/node/standing-file.js';
 
 export function describeStopped({ machine, cluster }: Fleet): string {
@@ -15,8 +16,10 @@ export function describeStopped({ machine, cluster }: Fleet): string {
 /** Returns one line for each process that is not ready. Needs root. */
 export function machineProblems(fleet: Fleet): readonly string[] {
   const lostAddress = describeLostAddress(fleet);
-  if (lostAddress !== undefined) return [lostAddress];
-  const refusal = describeStanding(readStanding(agentDirectoryOf(fleet)), fleet);
+  const ofAgent = readRefusal(agentDirectoryOf(fleet));
+  // A copy of a control-plane node lacks the address too, but must not be told to change it.
+  if (lostAddress !== undefined) return [ofAgent ?? lostAddress];
+  const refusal = describeStanding(readStanding(agentDirectoryOf(fleet)), fleet) ?? ofAgent;
   if (refusal !== undefined) return [refusal];
   const { ready, last } = readProcessStatus(fleet.data);
   const pending = troupeProcesses(fleet).filter((name) => !ready.includes(name));

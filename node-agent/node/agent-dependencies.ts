@@ -36,6 +36,8 @@ export interface NodeAgentOptions extends NodeOptions {
   readonly beforeRegistration?: (node: Node) => Promise<void>;
   /** Called for each further registration failure once `start` has been failing for several seconds. */
   readonly onRegistrationError?: (error: Error) => void;
+  /** Called when the control plane refuses a registration, and with undefined when it accepts one. */
+  readonly onRefusal?: (refusal: Error | undefined) => void;
 }
 
 export interface NodeAgentDependencies extends AgentFeatures {

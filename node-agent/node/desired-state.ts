@@ -104,6 +104,14 @@ export class DesiredState {
     return true;
   }
 
+  /** Removes all pods, and makes the next full list apply. */
+  clear(): Verdict {
+    const removed = [...this.pods.keys()];
+    this.#withheld = [];
+    this.#copy.move(0, [], removed);
+    return { kind: 'obey', pods: [], removed };
+  }
+
   forget(uid: string): void {
     this.#copy.drop(uid);
   }

@@ -40,6 +40,15 @@ export class LazyHealing {
     if (this.#healing) (await this.#healing)?.stop();
   }
 
+  /** A refused copy of a node must not speak to its neighbors, or take the site's address. */
+  async setEnabled(isEnabled: boolean): Promise<void> {
+    this.#isStopped = !isEnabled;
+    if (isEnabled) return this.#check();
+    const healing = this.#healing;
+    this.#healing = undefined;
+    (await healing)?.stop();
+  }
+
   readonly #check = (): void => {
     const { site, feeds, endpoints, logger } = this.agent;
     if (!site.settings || this.#healing || this.#isStopped) return;

@@ -27,6 +27,7 @@ import { LazyHousekeeping } from './lazy-housekeeping.js';
 import { Machine } from './machine.js';
 import { NamespaceUids } from './namespace-uids.js';
 import { handleNodeRequest } from './node-requests.js';
+import { NodeIdentity } from './node-identity.js';
 import { NodePods } from './node-pods.js';
 import type { NodeQueryHandler } from './node-queries.js';
 import { NodeStreams } from './node-streams.js';
@@ -78,6 +79,7 @@ export class NodeAgent {
   readonly #machine: Machine;
   readonly #streams: NodeStreams;
   readonly #registration: Registration;
+  readonly #identity: NodeIdentity;
   readonly #link: UpLink;
   readonly #sync: PodSync;
   readonly #runtime: RuntimeConnection;
@@ -179,7 +181,15 @@ export class NodeAgent {
       waiting: () => [...desired.pods.keys()].filter((uid) => !this.#pods.get(uid)),
       onChange: () => this.#pods.applyLease(),
     }));
+    const identity = (this.#identity = new NodeIdentity({
+      ...deps,
+      incarnation,
+      addresses: () => machine.hostIPs,
+      hasPods: () => this.#pods.size > 0 || this.#pods.hasOrphans,
+      onChange: () => this.#followIdentity(),
+    }));
     const pods = (this.#pods = new NodePods({
+      mayStartPods: () => identity.mayAct,
       lease,
       clock,
       link,
@@ -205,6 +215,9 @@ export class NodeAgent {
         reporter.pause();
         connectivity.set('offline');
       },
+      identity,
+      displaced: () => this.#sync.abandon(),
+      onRefusal: this.#options.onRefusal,
       onConfigSerial: (serial) => config.handleSerial(serial),
       onLogSinks: (digest) => this.#logs?.handleSinks(digest),
       onSent: (status) => events.nodeStatusSent(status),
@@ -298,7 +311,34 @@ export class NodeAgent {
    * state.
    */
   async start(): Promise<void> {
-    const { bus, nodeName, dataStore, clock, random, volumes } = this.#deps;
+    const { dataStore, clock, random, volumes } = this.#deps;
+    this.#logs?.start();
+    this.#runtime.watch();
+    await this.site.load();
+    await this.#lease.start();
+    const saved = await dataStore.load();
+    if (saved) this.#desired.restore(saved, clock.now());
+    this.#identity.start(saved?.pods ?? []);
+    if (this.#identity.mayAct) this.#listen();
+    else await this.#healing?.setEnabled(false);
+    // Earlier releases recorded no owners, and these pods may have been deleted since.
+    if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
+    // Thaws pods before their probes begin.
+    if (volumes.builtIn) await this.#backups?.start();
+    if (this.#faults) await this.#faults.start();
+    await this.#runtime.connect();
+    const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
+    this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
+    this.#housekeeping?.start();
+    this.#history?.start();
+    this.#connectivity.start();
+    await this.#registration.start();
+  }
+
+  /** A copy of a machine would otherwise answer the requests and streams that are meant for the original. */
+  #listen(): void {
+    if (this.#stopped || this.#subscriptions.length > 0) return;
+    const { bus, nodeName, clock, volumes } = this.#deps;
     const metrics = new LazyCustomMetrics(clock, this.#deps.host, () => this.#pods.all());
     this.#subscriptions.push(
       bus.subscribe(nodeDownSubject(nodeName), (message) => this.#onMessage(message)),
@@ -317,24 +357,18 @@ export class NodeAgent {
         void this.#streams.serve(open as StreamOpen, stream);
       }),
     );
-    this.#logs?.start();
-    this.#runtime.watch();
-    await this.site.load();
-    await this.#lease.start();
-    const saved = await dataStore.load();
-    if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
-    // Earlier releases recorded no owners, and these pods may have been deleted since.
-    if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
-    // Thaws pods before their probes begin.
-    if (volumes.builtIn) await this.#backups?.start();
-    if (this.#faults) await this.#faults.start();
-    await this.#runtime.connect();
-    const heartbeats = this.#deps.heartbeats ?? new OwnHeartbeat(clock, random);
-    this.#heartbeat = heartbeats.add(() => void this.#registration.sendHeartbeat({ ifDue: true }));
-    this.#housekeeping?.start();
-    this.#history?.start();
-    this.#connectivity.start();
-    await this.#registration.start();
+  }
+
+  #stopListening(): void {
+    for (const subscription of this.#subscriptions.splice(0)) subscription.unsubscribe();
+  }
+
+  #followIdentity(): void {
+    const { mayAct } = this.#identity;
+    void this.#healing?.setEnabled(mayAct);
+    if (!mayAct) return this.#stopListening();
+    this.#listen();
+    if (this.#machine.connected) this.#pods.applyLease();
   }
 
   /** Stops the agent and leaves containers running. Idempotent. */
@@ -345,7 +379,8 @@ export class NodeAgent {
     this.#registration.stop();
     this.#lease.stop();
     this.#runtime.stop();
-    for (const subscription of this.#subscriptions) subscription.unsubscribe();
+    this.#identity.stop();
+    this.#stopListening();
     this.feeds.stop();
     this.#connectivity.stop();
     this.#endpoints.stop();

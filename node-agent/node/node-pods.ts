@@ -38,6 +38,8 @@ export interface NodePodsDependencies {
   readonly reporter: StatusReporter;
   readonly saver: StateSaver;
   readonly lease: PodLease;
+  /** False while this machine may be a copy of another. Pods that are not running then wait. */
+  readonly mayStartPods: () => boolean;
   readonly isOffline: () => boolean;
   /**
    * The services passed to every pod worker. Their `changed` and `onRemoved` callbacks call the methods of this class.
@@ -225,6 +227,7 @@ export class NodePods {
     const isLeaving = isTerminal || pod.metadata.deletionTimestamp !== undefined;
     const byLease = this.deps.lease.admit(pod, adoption.isRunning(uid));
     if (byLease === 'wait' && !isLeaving) return this.#waiting.add(uid);
+    if (!this.deps.mayStartPods() && !adoption.isRunning(uid)) return this.#waiting.add(uid);
     const found = adoption.take(uid);
     const isNew = !found && !isLeaving && byLease === 'run';
     const refused = isNew ? findRejection(pod, machine, this.deps.isOffline()) : undefined;

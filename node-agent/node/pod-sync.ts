@@ -76,6 +76,12 @@ export class PodSync {
     void this.#reportAll(generation);
   }
 
+  /** Removes all pods from this machine without telling the control plane, for which they run on another. */
+  abandon(): void {
+    this.#apply(this.deps.desired.clear());
+    this.#markSynced();
+  }
+
   change(changed: ChangedPods): void {
     const verdict = this.deps.desired.change(changed);
     if (verdict.kind !== 'gap') return this.#apply(verdict);

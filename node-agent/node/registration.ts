@@ -7,7 +7,8 @@ import type { Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { backOffMs, withJitter } from '../../schemas/back-off.js';
-import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
+import { BadRequestError, StatusError, TooManyRequestsError } from '../../schemas/errors.js';
+import { isDuplicateRefusal, REFUSED_RETRY_MS } from '../../schemas/messages/node-identity.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import { restorePods } from '../../schemas/messages/pod-difference.js';
 import { digestOfPod, digestOfPods } from '../../schemas/messages/session-digests.js';
@@ -15,6 +16,7 @@ import type { Node, Pod } from '../../schemas/meta/object.js';
 import { release } from '../../schemas/release.js';
 import { agentLimits } from '../agent-limits.js';
 import { HeartbeatSender, type HeartbeatSenderDependencies } from './heartbeat-sender.js';
+import type { NodeIdentity } from './node-identity.js';
 import { SessionFailures } from './session-failures.js';
 
 export interface RegistrationDependencies extends HeartbeatSenderDependencies {
@@ -23,6 +25,10 @@ export interface RegistrationDependencies extends HeartbeatSenderDependencies {
   readonly logger: Logger;
   registered(desired: DesiredPods): void;
   lost(): void;
+  readonly identity: NodeIdentity;
+  /** Called once when the control plane has given the Node to another machine. */
+  displaced(): void;
+  onRefusal?: ((refusal: Error | undefined) => void) | undefined;
   beforeRegistration?: ((node: Node) => Promise<void>) | undefined;
   /** Called for each failure once the first registration has been failing for several seconds. */
   onRegistrationError?: ((error: Error) => void) | undefined;
@@ -35,6 +41,10 @@ interface Digests {
 
 /** This many retries take about 6 s: longer than a shard needs to move to another host. */
 const MANY_RETRIES = 5;
+
+/** Whether the control plane has decided against the agent, rather than failed. */
+const isRefusal = (error: Error): boolean =>
+  isDuplicateRefusal(error) || (error instanceof StatusError && [400, 403, 422].includes(error.code));
 
 export class Registration {
   readonly #heartbeats: HeartbeatSender;
@@ -134,7 +144,7 @@ export class Registration {
     const status = await machine.status();
     const message = { node: machine.object(nodeName, status), incarnation, format: release.format, ...site.position };
     await this.deps.beforeRegistration?.(message.node);
-    const { desired, ...update } = await link.ask('register', message);
+    const { desired, ...update } = await link.ask('register', { ...message, claim: this.deps.identity.claim });
     site.receive(update);
     this.deps.onSent(status);
     return desired;
@@ -142,9 +152,15 @@ export class Registration {
 
   /** Returns undefined if the node must register instead. */
   async #resume(): Promise<DesiredPods | undefined> {
-    const { desired, link, machine, site } = this.deps;
+    const { desired, incarnation, link, machine, site } = this.deps;
     const { pods, storeGeneration } = desired.snapshot();
-    const message = { storeGeneration, ...this.#digestsOf(pods), format: release.format, ...site.position };
+    const message = {
+      incarnation,
+      storeGeneration,
+      ...this.#digestsOf(pods),
+      format: release.format,
+      ...site.position,
+    };
     try {
       const { desired: current, difference, wantStatus, ...update } = await link.ask('resume', message);
       site.receive(update);
@@ -173,6 +189,8 @@ export class Registration {
     this.#retries = 0;
     this.#heartbeats.reset();
     this.deps.registered(desired);
+    this.deps.identity.hold();
+    if (!wasResumed) this.deps.onRefusal?.(undefined);
     for (const resolve of this.#whenRegistered.splice(0)) resolve();
     // Pods may be waiting for the feeds that the heartbeat requests, and resuming has sent no node status.
     if (wasResumed || this.deps.feeds.needHeartbeat) void this.sendHeartbeat();
@@ -181,6 +199,9 @@ export class Registration {
   #handleFailure(error: Error): void {
     const { clock, logger, nodeName, onRegistrationError, random } = this.deps;
     logger.debug({ node: nodeName, error: error.message }, 'failed to register with the control plane; will retry');
+    if (this.#stopped) return;
+    if (isRefusal(error)) this.deps.onRefusal?.(error);
+    if (isDuplicateRefusal(error)) return this.#giveUpNode(error);
     if (onRegistrationError && this.#whenRegistered.length > 0 && this.#retries >= MANY_RETRIES)
       onRegistrationError(error);
     else this.#failures.record(error);
@@ -192,6 +213,18 @@ export class Registration {
     this.#retry?.timer.cancel();
     this.#retry = undefined;
     this.#connectAfter(delayMs);
+  }
+
+  #giveUpNode(error: Error): void {
+    const { identity, logger, nodeName, onRegistrationError } = this.deps;
+    if (this.#isRegistered) this.deps.lost();
+    this.#isRegistered = false;
+    if (identity.refuse()) {
+      logger.warn({ node: nodeName, error: error.message }, 'another machine holds this node; stopping all pods');
+      this.deps.displaced();
+    }
+    if (this.#whenRegistered.length > 0) onRegistrationError?.(error);
+    this.#connectAfter(REFUSED_RETRY_MS);
   }
 
   #retryLater(): void {

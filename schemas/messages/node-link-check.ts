@@ -157,6 +157,9 @@ const messages: Readonly<Record<UpMethod, Check>> = {
       status: nodeStatus,
     }),
     incarnation: uid,
+    claim: optional(
+      object({ standing: oneOf('new', 'holding', 'stopping', 'refused'), heldMs: optional(nonNegativeInteger) }),
+    ),
     format: optional(nonNegativeInteger),
     site: optional(uid),
   }),
@@ -173,6 +176,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   }),
   keepalive: object({ digest: uid, traffic: optional(traffic) }),
   resume: object({
+    incarnation: optional(uid),
     storeGeneration: nonNegativeInteger,
     podsDigest: uid,
     podDigests: optional(list(uid, podsMax)),

@@ -13,6 +13,7 @@ import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
 import type { LinkReport } from '../sites/site-report.js';
 import type { PodLeaseReply, PodLeaseRequest } from '../sites/pod-lease.js';
 import type { SiteUpdate } from '../sites/site-update.js';
+import type { IdentityClaim } from './node-identity.js';
 import type { NodeQueryOpen } from './node-queries.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
 import type { CertificateState, ProjectionSource, TrustAnchors } from './pod-certificates.js';
@@ -115,11 +116,12 @@ export interface NodeUpProtocol {
    * Called at startup and if `resume` fails. Creates or updates the Node, with the agent's labels and addresses, and
    * returns the desired pods. `format` is the newest format that the agent supports (schemas/release.ts); the agent is
    * rejected if that is too far from the host's. `site`, here and in heartbeats, is the digest of the agent's site
-   * settings.
+   * settings. Fails with the reason DuplicateMachine if another machine holds the Node.
    */
   register(message: {
     node: Node;
     incarnation: string;
+    claim?: IdentityClaim;
     format?: number;
     site?: string;
   }): Promise<{ desired: DesiredPods } & SiteUpdate>;
@@ -131,6 +133,7 @@ export interface NodeUpProtocol {
    * host is busy with other nodes.
    */
   resume(message: {
+    incarnation?: string;
     storeGeneration: number;
     podsDigest: string;
     podDigests?: string[];

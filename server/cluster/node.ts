@@ -27,6 +27,7 @@ import { stderr } from '../process/terminal.js';
 import { busEndpoints } from './bus-endpoints.js';
 import { features } from '../features.js';
 import { checkFeatureFlags } from '../flags/feature-flags.js';
+import { recordRefusal } from '../node/refusal-file.js';
 import { readStanding } from '../node/standing-file.js';
 
 const waitForBusMs = 2_000;
@@ -79,6 +80,8 @@ export function runNode(options: NodeOptions): Promise<void> {
     // Simulated pods make no connections, so simulated nodes do not wait for the Service CIDR.
     const link = machineOptions.runtime !== 'simulated' ? new UpLink(lazyBus, name, context.random) : undefined;
     const serviceRange = link ? await resolveServiceRange(link, connecting, context) : DEFAULT_SERVICE_RANGE;
+    const onRefusal = (refusal: Error | undefined): void => recordRefusal(context.dataDirectory, refusal);
+    onRefusal(undefined);
     const machine = await startMachine(machineOptions, {
       ...context,
       bus: lazyBus,
@@ -93,7 +96,12 @@ export function runNode(options: NodeOptions): Promise<void> {
         ...(options.controlPlaneEndpoints ?? []),
       ],
       tunnelsApi: /^wss?:/.test(options.bus),
-      registration: { labels: options.nodeLabels, taints: options.nodeTaints, externalAddress: options.nodeExternalIp },
+      registration: {
+        labels: options.nodeLabels,
+        taints: options.nodeTaints,
+        externalAddress: options.nodeExternalIp,
+        onRefusal,
+      },
     });
     context.cleanups.push(() => machine.stop());
     (await connecting)?.openAgent(machine.nodeNames);

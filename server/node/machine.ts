@@ -93,7 +93,10 @@ export interface MachineDependencies extends Contained {
   /** This process also runs the control plane, so its Node gets that role label. */
   readonly isControlPlane?: boolean;
   /** What its nodes register with. */
-  readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints' | 'externalAddress' | 'beforeRegistration'>;
+  readonly registration?: Pick<
+    NodeAgentOptions,
+    'labels' | 'taints' | 'externalAddress' | 'beforeRegistration' | 'onRefusal'
+  >;
   /** Absent if pods use only the runtime's own network. */
   readonly network?: NetworkSwitch | 'undecided';
   /** The IPv6 Service CIDR. Absent in an IPv4-only cluster. */

@@ -4,6 +4,7 @@ import { INGRESS_PROXY_CONDITION } from '../../../networking/proxy/node-conditio
 import { DATA_PATH_CONDITION } from '../../../networking/services/data-path.js';
 import { takenPortsOf } from '../../../networking/services/node-network-condition.js';
 import { hasExternalNetwork } from '../../../schemas/addresses/pod-ranges.js';
+import { DUPLICATE_MACHINE } from '../../../schemas/messages/node-identity.js';
 import type { KubeObject, Node, Secret, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import { LIMITS_CONDITION } from '../../../schemas/problems/limits-condition.js';
@@ -66,7 +67,16 @@ const diskPressureRule = byCondition(
 const findDiskPressure = (node: KubeObject): Finding[] =>
   diskPressureRule(node).map((finding) => ({ ...finding, fullNode: node.metadata.name }));
 
+const findDuplicate = byCondition(
+  DUPLICATE_MACHINE,
+  'True',
+  'DuplicateMachine',
+  'Two machines have this identity, as after a disk was copied',
+  'Switch off the copy, or run `troupe reset` on it and join it under a new name.',
+);
+
 const nodeRules = [
+  findDuplicate,
   findBlockedDataPath,
   byCondition(
     NEIGHBORS_CONDITION,
@@ -139,6 +149,7 @@ export function findInNode(node: KubeObject): Finding[] {
         ? "Check the container runtime and the agent's log on the machine."
         : 'Check that the machine is on, that its agent runs, and that it can reach the control plane.',
     },
+    ...findDuplicate(node),
   ];
 }
 

@@ -122,6 +122,7 @@ export class SiteMachine {
       publish: (subject, message) => void (this.cut !== 'both' && bus.publish(subject, message)),
       subscribe: (subject, handler) =>
         bus.subscribe(subject, (...received) => void (this.cut === 'none' && handler(...received))),
+      serveGather: (subject, handler) => bus.serveGather(subject, (ask) => (this.cut === 'none' ? handler(ask) : lost)),
       serve: (subject, handler) => bus.serve(subject, (ask) => (this.cut === 'none' ? handler(ask) : lost)),
     };
     return { ...bus, ...link };

@@ -1,0 +1,23 @@
+/** Detects a copy of a control-plane node's disk. Its servers and hosts would act in the original's name. */
+import { controlPlaneAddress, type Fleet } from '../../schemas/fleet/machines.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+import { describeLostAddress } from '../state/own-address.js';
+import { hostIn } from '../state/url-host.js';
+import { fetchFleetFacts } from './join-client.js';
+
+const RESPONSE_MS = 3_000;
+
+/**
+ * Returns one line with the cause if this machine lacks its address, and a machine of the same name responds there.
+ * Sends nothing on a machine that has its address. Never rejects.
+ */
+export async function describeRunningOriginal(fleet: Fleet, directory: FleetDirectory): Promise<string | undefined> {
+  if (describeLostAddress(fleet) === undefined) return undefined;
+  const address = controlPlaneAddress(fleet)!;
+  const server = `${hostIn(address)}:${fleet.ports.join}`;
+  const facts = await fetchFleetFacts(server, directory.secret('ca'), { timeoutMs: RESPONSE_MS }).catch(
+    () => undefined,
+  );
+  if (facts?.fleet.machine !== fleet.machine) return undefined;
+  return `this machine is a copy of the control-plane node ${fleet.machine}, which runs at ${address}`;
+}
