@@ -35,6 +35,7 @@ import type { FleetDirectory } from '../state/fleet-directory.js';
 import { watchPodLease } from './lease-watchdog.js';
 import { queryPeers, findExcludingPeer } from './peer-reports.js';
 import type { FleetRecords, Versioned } from '../state/fleet-records.js';
+import { describeRunningOriginal } from '../join/find-original.js';
 import type { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { buildProcessSpecs, externalAddressIn } from './process-specs.js';
@@ -72,6 +73,8 @@ export class FleetMachine {
   #isStopping = false;
   #isExcluded = false;
   #isDrained = false;
+  /** A copy of a running control-plane node starts only its agent, whose refusal reports it. */
+  #isCopy = false;
   /** Set while the machine asks why it is refused. */
   #standing: AbortController | undefined;
   /** The agent's external IP, and whether it was on an interface when the agent learned of it. */
@@ -115,6 +118,7 @@ export class FleetMachine {
       await Promise.race([this.#checkPeers(), sleep(context.clock, peerResponseMs)]);
       void this.#watchPeers();
     }
+    await this.#checkForOriginal();
     const settings = new SettingsFollower(
       directory,
       context,
@@ -237,7 +241,7 @@ export class FleetMachine {
       const specs = (this.ports.buildSpecs ?? buildProcessSpecs)(this.directory, fleet, this.#machines, this.runtime);
       const address = externalAddressIn(specs);
       if (address !== this.#external.address) this.#external = { address, own: furtherOwnAddress(address) };
-      await this.supervisor.run(specs);
+      await this.supervisor.run(specs.filter(({ name }) => !this.#isCopy || name === 'node'));
       this.#isDrained = fleet.nonVoting?.isLeaving === true;
       const users = specs.find(({ name }) => name === 'redis')?.files?.['users.acl'];
       if (users !== undefined) this.#storeUsers.update(users);
@@ -269,6 +273,15 @@ export class FleetMachine {
       this.context.progress.print(`${by} reports that this node is no longer part of the cluster: ${fix}`);
       this.#reconcile().catch(() => {}); // Already logged.
     });
+  }
+
+  /** Returns true when it first finds that this machine is a copy. */
+  async #checkForOriginal(): Promise<boolean> {
+    const original = this.#isCopy ? undefined : await describeRunningOriginal(this.#fleet, this.directory);
+    if (original === undefined) return false;
+    this.context.progress.print(`troupe: ${original}, so its control plane stays off`);
+    this.#repairs.abort(); // Its probes would reach the original.
+    return (this.#isCopy = true);
   }
 
   async #watchPeers(): Promise<void> {
@@ -357,7 +370,8 @@ export class FleetMachine {
     for (; !this.#isStopping; await sleep(clock, checkEveryMs)) {
       try {
         const lostAddress = describeLostAddress(this.#fleet);
-        if (lostAddress !== undefined) progress.print(`troupe: ${lostAddress}`);
+        if (await this.#checkForOriginal()) await this.#reconcile();
+        if (lostAddress !== undefined && !this.#isCopy) progress.print(`troupe: ${lostAddress}`);
         if (runsControlPlane(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
           await this.#reconcile();
         await this.#followExternalAddress();

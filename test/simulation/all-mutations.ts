@@ -21,6 +21,7 @@ import { shareMutations } from './shares/share-mutations.js';
 import { federationMutations } from './federation/federation-mutations.js';
 import { mistakeMutations } from './mistakes/mistake-mutations.js';
 import { reconnectMutations } from './reconnects/reconnect-mutations.js';
+import { cloneMutations } from './clones/clone-mutations.js';
 import { agingMutations } from './aging/aging-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
 import { type TestedMutation, testedMutations } from './tested-mutations.js';
@@ -52,6 +53,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...copyMutations.map((mutation) => ({ ...mutation, by: 'copies' as const })),
   ...mistakeMutations.map((mutation) => ({ ...mutation, by: 'mistakes' as const })),
   ...reconnectMutations.map((mutation) => ({ ...mutation, by: 'reconnects' as const })),
+  ...cloneMutations.map((mutation) => ({ ...mutation, by: 'clones' as const })),
   ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),
   ...stallMutations.map((mutation) => ({ ...mutation, by: 'stalls' as const })),
   ...testedMutations.map((mutation) => ({ ...mutation, by: 'test' as const })),

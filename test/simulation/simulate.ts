@@ -24,6 +24,7 @@ interface Options {
   readonly stores?: true;
   readonly sinks?: true;
   readonly reconnects?: true;
+  readonly clones?: true;
   readonly aging?: true;
   readonly stalls?: true;
   readonly helm?: true;
@@ -55,6 +56,7 @@ const values = new Command('npm run simulate --')
   .option('--stores', 'Like --hosts, with types that move between two store servers')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--reconnects', 'Simulate many agents that reconnect to a slow host')
+  .option('--clones', "Simulate a copy of a node's disk that boots as a second machine")
   .option('--aging', 'Simulate 400 days of expiry and renewal')
   .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
@@ -101,6 +103,7 @@ const kind: SimulationKind =
       'helm',
       'backups',
       'reconnects',
+      'clones',
       'aging',
       'stalls',
       'devices',

@@ -11,6 +11,7 @@ import { runDeviceSimulation } from './devices/run-device-simulation.js';
 import { runShareSimulation } from './shares/run-share-simulation.js';
 import { runFederationSimulation } from './federation/run-federation-simulation.js';
 import { runMistakeSimulation } from './mistakes/run-mistake-simulation.js';
+import { runCloneSimulation } from './clones/run-clone-simulation.js';
 import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js';
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
@@ -46,6 +47,7 @@ export interface SeedReport {
  * - `copies`: a single-process cluster with a Placement for three sites.
  * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
  * - `reconnects`: a single-process cluster that is too slow for its many agents.
+ * - `clones`: a single-process cluster with a node whose disk is copied.
  * - `aging`: a single-process cluster whose clock jumps through 400 days.
  * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
  */
@@ -66,6 +68,7 @@ export type SimulationKind =
   | 'copies'
   | 'mistakes'
   | 'reconnects'
+  | 'clones'
   | 'aging'
   | 'stalls';
 
@@ -86,6 +89,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   copies: runCopiesSimulation,
   mistakes: runMistakeSimulation,
   reconnects: runReconnectSimulation,
+  clones: runCloneSimulation,
   aging: runAgingSimulation,
   stalls: runStallSimulation,
 };
