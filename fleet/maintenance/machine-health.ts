@@ -7,6 +7,7 @@ import { readProcessStatus } from '../state/process-status.js';
 import { agentDirectoryOf, describeStanding } from '../state/own-standing.js';
 import { readRefusal } from '../../server/node/refusal-file.js';
 import { readStanding } from '../../server/node/standing-file.js';
+import { readExclusion } from '../state/exclusion.js';
 
 export function describeStopped({ machine, cluster }: Fleet): string {
   const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');
@@ -15,6 +16,8 @@ export function describeStopped({ machine, cluster }: Fleet): string {
 
 /** Returns one line for each process that is not ready. Needs root. */
 export function machineProblems(fleet: Fleet): readonly string[] {
+  const exclusion = readExclusion(fleet);
+  if (exclusion !== undefined) return [exclusion];
   const lostAddress = describeLostAddress(fleet);
   const ofAgent = readRefusal(agentDirectoryOf(fleet));
   // A copy of a control-plane node lacks the address too, but must not be told to change it.

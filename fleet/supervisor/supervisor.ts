@@ -13,6 +13,8 @@ export interface ProcessSpec {
   readonly environment?: Readonly<Record<string, string>>;
   /** The user to run as. Defaults to root. */
   readonly user?: string;
+  /** Its `oom_score_adj`. Defaults to the supervisor's. */
+  readonly oomScore?: number;
   readonly stopSignal?: NodeJS.Signals;
   /** The virtual IP on which the process serves. New connections to it wait while the process shuts down. */
   readonly virtualIp?: { readonly address: string; readonly port: number };
@@ -22,6 +24,8 @@ export interface ProcessSpec {
   readonly files: Readonly<Record<string, string>>;
   /** How to make the running process reload changed files. Without it, the process is restarted. */
   readonly reload?: readonly string[] | 'SIGHUP';
+  /** Further arguments and files whose change restarts nothing, because the process follows the files by itself. */
+  readonly followed?: Pick<ProcessSpec, 'args' | 'files'>;
 }
 
 export interface RunningProcess {
@@ -119,11 +123,22 @@ class SupervisedProcess {
     if (this.#isHalted) return this.#start();
     if (isSame(before, spec)) return;
     const { launcher, print } = this.ports;
+    if (isSame({ ...before, followed: undefined }, { ...spec, followed: undefined }) && this.#updateFiles()) return;
     if (this.#running && spec.reload && isSame({ ...before, files: spec.files }, spec)) {
       launcher.writeFiles(spec);
       return this.#running.reload(spec).catch((error: Error) => print(`${spec.name}: ${error.message}`));
     }
     await this.restart();
+  }
+
+  /** Returns false on a full disk. Each start writes the files again. */
+  #updateFiles(): boolean {
+    try {
+      this.ports.launcher.writeFiles(this.spec);
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   async restart(): Promise<void> {

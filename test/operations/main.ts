@@ -16,6 +16,8 @@ import { dataPath } from './data-path.js';
 import { earlyWorker } from './early-worker.js';
 import { externalIp } from './external-ip.js';
 import { formats } from './formats.js';
+import { interruptedSetup } from './interrupted-setup.js';
+import { machineDefaults } from './machine-defaults.js';
 import { machines } from './machines.js';
 import { manifests } from './manifests.js';
 import { manual } from './manual.js';
@@ -24,11 +26,14 @@ import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { nonVoting } from './non-voting.js';
 import { parallelJoins } from './parallel-joins.js';
+import { powerFailures } from './power-failures.js';
 import { publicAddress } from './public-address.js';
 import { recovery } from './recovery.js';
 import { refusedJoins, undeliveredVirtualIps } from './refused-joins.js';
 import { releasedBackup } from './released-backup.js';
 import { releasedUpgrade } from './released-upgrade.js';
+import { repairs } from './repairs.js';
+import { returningNode } from './returning-node.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
@@ -36,6 +41,7 @@ import { storeServers } from './store-servers.js';
 import { threeMachines } from './three-machines.js';
 import type { Scenario } from './scenario.js';
 import { upgrades } from './upgrades.js';
+import { verdicts } from './verdicts.js';
 import { wrongClock } from './wrong-clock.js';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -47,6 +53,8 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'early-worker': earlyWorker,
   'external-ip': externalIp,
   formats,
+  'interrupted-setup': interruptedSetup,
+  'machine-defaults': machineDefaults,
   machines,
   'machines-virtual-ips': machines,
   manifests,
@@ -58,12 +66,16 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'new-address-of-three-virtual-ips': newAddressOfThree,
   'non-voting': nonVoting,
   'parallel-joins': parallelJoins,
+  'power-failures': powerFailures,
   'public-address': publicAddress,
   recovery,
   'recovery-virtual-ips': recovery,
   'refused-joins': refusedJoins,
   'released-backup': releasedBackup,
   'released-upgrade': releasedUpgrade,
+  repairs,
+  'repairs-virtual-ips': repairs,
+  'returning-node': returningNode,
   settings,
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,
@@ -73,6 +85,12 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'undelivered-virtual-ips': undeliveredVirtualIps,
   upgrades,
   'upgrades-virtual-ips': upgrades,
+  'verdict-cut-off': verdicts('cut-off'),
+  'verdict-damaged': verdicts('damaged'),
+  'verdict-hung': verdicts('hung'),
+  'verdict-killed': verdicts('killed'),
+  'verdict-out-of-disk': verdicts('out-of-disk'),
+  'verdict-reverted': verdicts('reverted'),
   'wrong-clock': wrongClock,
 };
 /** The scenarios that run real containers, and how many machines each needs. */
@@ -83,8 +101,11 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   'moving-volumes': 3,
   'public-address': 3,
   'released-upgrade': 4,
+  'returning-node': 3,
   'three-machines': 4,
 };
+/** The other scenarios that need more or fewer than four machines. */
+const machineCounts: Readonly<Record<string, number>> = { 'machine-defaults': 1, repairs: 6, 'repairs-virtual-ips': 6 };
 /** These run on one Ethernet, which virtual IPs need. All others run on a cloud's network. */
 const onEthernet: readonly string[] = [
   'machines-virtual-ips',
@@ -92,6 +113,7 @@ const onEthernet: readonly string[] = [
   'new-address-of-three-virtual-ips',
   'recovery-virtual-ips',
   'released-upgrade',
+  'repairs-virtual-ips',
   'shared-addresses',
   'undelivered-virtual-ips',
   'upgrades-virtual-ips',
@@ -104,7 +126,7 @@ async function main(names: readonly string[]): Promise<void> {
   if (etcd.kind === 'absent') throw new Error(etcd.reason);
   for (const name of names) {
     const lab = await BareLab.start({
-      machines: machinesWithDocker[name] ?? 4,
+      machines: machinesWithDocker[name] ?? machineCounts[name] ?? 4,
       hasEngine: name in machinesWithDocker,
       isCloud: !onEthernet.includes(name),
       executableDirectories: [path.dirname(etcd.binary)],
