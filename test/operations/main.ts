@@ -10,6 +10,8 @@ import { selectParts } from '../checks/parts.js';
 import { lastLogLines } from '../harness/machine-commands.js';
 import { caRotation } from './ca-rotation.js';
 import { backups } from './backups.js';
+import { brokenMember } from './broken-member.js';
+import { clones } from './clones.js';
 import { clocks, clocksSetAhead } from './clocks.js';
 import { dataDirectory } from './data-directory.js';
 import { dataPath } from './data-path.js';
@@ -47,7 +49,9 @@ import { wrongClock } from './wrong-clock.js';
 const scenarios: Readonly<Record<string, Scenario>> = {
   authority: caRotation,
   backups,
+  'broken-member': brokenMember,
   clocks,
+  clones,
   'data-directory': dataDirectory,
   'data-path': dataPath,
   'early-worker': earlyWorker,
@@ -95,6 +99,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 };
 /** The scenarios that run real containers, and how many machines each needs. */
 const machinesWithDocker: Readonly<Record<string, number>> = {
+  clones: 3,
   'data-path': 2,
   'external-ip': 2,
   manual: 3,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { mustRunOn } from '../harness/machine-commands.js';
+import { mustRunOn, runOn } from '../harness/machine-commands.js';
 import { eventually, shell } from './machine-shell.js';
 import { cutPower, runClient, type Scenario, sees, simulated, write } from './scenario.js';
 
@@ -26,6 +26,9 @@ export const storeServers: Scenario = async (lab, progress) => {
   await write(m1, 'after');
   await progress.step('backup', () => mustRunOn(m1, 'backup', `/${file}`));
   copyFileSync(m1.fileIn(file), m2.fileIn(file));
+  assert.match(await mustRunOn(m1, 'status'), /Losing m1 is unsafe: it runs the store server second/);
+  shell(m1, 'kill -9 $(cat /var/lib/second/pid)');
+  assert.match((await runOn(m1, 'doctor')).stdout, /^bad .*the store server second does not respond/m);
   cutPower(m1);
 
   await progress.step('restore on another machine', () => mustRunOn(m2, 'restore', `/${file}`, ...simulated));

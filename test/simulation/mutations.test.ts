@@ -37,6 +37,7 @@ for (const kind of sized({
     'federation',
     'copies',
     'mistakes',
+    'clones',
   ],
 })) {
   const candidates = allMutations.filter(({ by }) => by === kind);
