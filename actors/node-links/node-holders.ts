@@ -5,6 +5,7 @@ import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { StatusError } from '../../schemas/errors.js';
 import { DUPLICATE_MACHINE, type IdentityClaim, type NodeHolder } from '../../schemas/messages/node-identity.js';
+import type { Heartbeat } from '../../schemas/messages/node-link.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { DuplicateCondition } from './duplicate-condition.js';
 import { internalAddressOf, PREVIOUS_ADDRESS_ANNOTATION } from './node-merge.js';
@@ -28,8 +29,8 @@ export class NodeHolders {
   /** The incarnation that holds the Node. A new link learns it from the first message. */
   #holder: string | undefined;
   #heardMs: number;
-  /** Agents of earlier releases do not name themselves when they resume. */
-  #hasRejected = false;
+  /** The last incarnation that has lost the Node, and may not know that yet. */
+  #displaced: string | undefined;
   readonly #condition: DuplicateCondition;
 
   constructor(
@@ -49,23 +50,27 @@ export class NodeHolders {
       // Another agent was admitted meanwhile, and has to be asked.
       if (this.#holder !== before && this.#holder !== candidate.incarnation) throw this.#mustRegister();
     }
-    this.#holder = candidate.incarnation;
-    this.#hasRejected = false;
+    if (before !== candidate.incarnation) this.#displaced = before;
+    // An agent of an earlier release cannot give a Node up, so it takes part in no contest.
+    this.#holder = candidate.claim && candidate.incarnation;
     this.#heardMs = this.self.clock.monotonic();
   }
 
   /** Whether this agent may continue its session without registering. */
   mayResume(incarnation: string | undefined): boolean {
-    return incarnation === undefined ? !this.#hasRejected : incarnation === (this.#holder ??= incarnation);
+    return incarnation === undefined || incarnation === (this.#holder ??= incarnation);
   }
 
-  /** Throws unless the message is from the holder. The sender then registers, which decides between the two. */
-  assertHolder(incarnation: string): void {
-    if (incarnation !== (this.#holder ??= incarnation)) {
-      this.#hasRejected = true;
-      throw this.#mustRegister();
-    }
+  /** Throws if a second agent takes itself for the holder. It then registers, which decides between the two. */
+  checkHeartbeat({ incarnation, isHolder }: Heartbeat): void {
+    if (isHolder && !this.mayResume(incarnation)) throw this.#mustRegister();
     this.#heardMs = this.self.clock.monotonic();
+  }
+
+  /** Throws for the reports of an agent that another has displaced. */
+  checkReport(incarnation: string): void {
+    if (incarnation === this.#displaced && this.#holder !== undefined && incarnation !== this.#holder)
+      throw this.#mustRegister();
   }
 
   /** Call it on each heartbeat of the holder. Returns whether the other machine may have overwritten the Node's status. */
@@ -74,7 +79,7 @@ export class NodeHolders {
   }
 
   /** Returns the address of another agent that answers, unless the candidate has held the Node for longer. */
-  async #findOlderHolder({ incarnation, claim }: Candidate): Promise<string | undefined> {
+  async #findOlderHolder({ node, incarnation, claim }: Candidate): Promise<string | undefined> {
     const { bus, clock, name } = this.self;
     const isHolding = claim?.standing === 'holding';
     const budgetMs = isHolding ? CONTEST_REPLY_MS : HOLDER_REPLY_MS;
@@ -82,9 +87,13 @@ export class NodeHolders {
     if (isHolding && this.#holder === undefined) return undefined;
     const ask = { id: '', address: `node/${name}`, method: 'identify', message: {}, budgetMs, from: 'system' as const };
     const replies = await bus.gather(nodeHolderSubject(name), ask, isHolding ? 2 : 1);
-    const holders = replies.flatMap((reply) => (reply.kind === 'answer' && isHolder(reply.answer) ? reply.answer : []));
+    const holders = replies.flatMap((reply) =>
+      reply.kind === 'answer' && isValidAnswer(reply.answer) ? reply.answer : [],
+    );
     const older = holders.find((holder) => holder.incarnation !== incarnation && holder.heldMs >= (claim?.heldMs ?? 0));
     if (!older) return undefined;
+    // An agent of an earlier release would ignore a refusal and keep its pods. It is only kept from moving the Node.
+    if (!claim && (internalAddressOf(node) ?? older.address) === older.address) return undefined;
     this.#holder = older.incarnation;
     this.#heardMs = clock.monotonic();
     return isIP(older.address) ? older.address : UNKNOWN_ADDRESS;
@@ -119,7 +128,7 @@ export class NodeHolders {
 const UNKNOWN_ADDRESS = 'an unknown address';
 
 /** Agents are untrusted. */
-function isHolder(answer: unknown): answer is NodeHolder {
+function isValidAnswer(answer: unknown): answer is NodeHolder {
   const { incarnation, address, heldMs } = (answer ?? {}) as Partial<NodeHolder>;
   return typeof incarnation === 'string' && typeof address === 'string' && Number.isFinite(heldMs);
 }

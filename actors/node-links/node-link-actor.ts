@@ -225,7 +225,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async #handleHeartbeat(heartbeat: Heartbeat): Promise<HeartbeatReply> {
     const { status, feeds, refusedFeeds, site } = heartbeat;
-    this.#holders.assertHolder(heartbeat.incarnation);
+    this.#holders.checkHeartbeat(heartbeat);
     this.deps.heartbeats.record(this.self.name);
     await this.#node.assertExists();
     const wasContested = await this.#holders.review();
@@ -260,7 +260,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
   }
 
   async report(message: Message<'report'>): Promise<{ outcomes: ReportOutcome[] }> {
-    if (message.serial) this.#holders.assertHolder(message.serial.incarnation);
+    if (message.serial) this.#holders.checkReport(message.serial.incarnation);
     this.deps.heartbeats.record(this.self.name);
     return this.#reports.report(message);
   }

@@ -144,6 +144,7 @@ export class HeartbeatSender {
     const { positions, refused } = feeds;
     return {
       incarnation,
+      isHolder: true,
       desiredRevision: desired.revision,
       storeGeneration: desired.storeGeneration,
       ...site.position,

@@ -120,7 +120,8 @@ export class SimulatedFleet {
 
   #agentOf({ name, runtime, volumes, state, shape }: Omit<SimulatedMachine, 'agent'>): NodeAgent {
     const { bus, clock, random, turn, logger, options, loadHousekeeping } = this.deps;
-    const index = this.machines.size + 1;
+    // A restarted agent keeps its machine's address.
+    const index = (this.machines.has(name) ? [...this.machines.keys()].indexOf(name) : this.machines.size) + 1;
     const address = `10.0.${(index >> 8) & 255}.${index & 255}`;
     return new NodeAgent({
       nodeName: name,

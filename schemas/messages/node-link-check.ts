@@ -165,6 +165,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   }),
   heartbeat: object({
     incarnation: uid,
+    isHolder: optional(isSet),
     desiredRevision: nonNegativeInteger,
     storeGeneration: optional(nonNegativeInteger),
     status: optional(nodeStatus),

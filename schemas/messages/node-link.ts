@@ -66,6 +66,8 @@ export interface PodVolume {
 
 export interface Heartbeat {
   incarnation: string;
+  /** The agent answers as the Node's holder (node-identity.ts). Absent in earlier releases. */
+  isHolder?: true;
   desiredRevision: number;
   /** The store generation of `desiredRevision`. An agent that sends it understands `resumeBelow`. */
   storeGeneration?: number;

@@ -13,7 +13,7 @@ export const aFleet = (more: Partial<Fleet> = {}): Fleet => ({
   machine: 'm2',
   data: '/nowhere',
   controlMachines: NAMES.map((name, index) => ({ name, address: `10.0.0.${index + 1}` })),
-  ports: { redis: 1, nats: 2, natsRoutes: 3, api: 4, join: 5, keeper: 6 },
+  ports: { redis: 11, nats: 2, natsRoutes: 3, api: 4, join: 5, keeper: 6 },
   storePort: 8,
   ...more,
 });

@@ -7,7 +7,7 @@ import { aFleet } from './health-records.js';
 const REPLICA = {
   role: 'slave',
   master_host: '10.0.0.1',
-  master_port: '1',
+  master_port: '11',
   master_link_status: 'up',
   master_last_io_seconds_ago: '0',
   master_sync_in_progress: '0',
