@@ -5,6 +5,7 @@ import { hasSystemd } from '../install/machine-plan.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { readProcessStatus } from '../state/process-status.js';
 import { agentDirectoryOf, describeStanding } from '../state/own-standing.js';
+import { readRefusal } from '../../server/node/refusal-file.js';
 import { readStanding } from '../../server/node/standing-file.js';
 import { readExclusion } from '../state/exclusion.js';
 
@@ -18,8 +19,10 @@ export function machineProblems(fleet: Fleet): readonly string[] {
   const exclusion = readExclusion(fleet);
   if (exclusion !== undefined) return [exclusion];
   const lostAddress = describeLostAddress(fleet);
-  if (lostAddress !== undefined) return [lostAddress];
-  const refusal = describeStanding(readStanding(agentDirectoryOf(fleet)), fleet);
+  const ofAgent = readRefusal(agentDirectoryOf(fleet));
+  // A copy of a control-plane node lacks the address too, but must not be told to change it.
+  if (lostAddress !== undefined) return [ofAgent ?? lostAddress];
+  const refusal = describeStanding(readStanding(agentDirectoryOf(fleet)), fleet) ?? ofAgent;
   if (refusal !== undefined) return [refusal];
   const { ready, last } = readProcessStatus(fleet.data);
   const pending = troupeProcesses(fleet).filter((name) => !ready.includes(name));
