@@ -9,7 +9,7 @@ import { loadTestImage } from '../edge-fleets/edge-lab.js';
 import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
 import { runInterrupted } from './interrupted-setup.js';
 import { assertRefused, eventually } from './machine-shell.js';
-import { create, cutPower, runClient, type Scenario, sees } from './scenario.js';
+import { clientOf, create, cutPower, runClient, type Scenario, sees } from './scenario.js';
 
 const DATA = 'var/lib/troupe-machine';
 
@@ -61,8 +61,14 @@ export const returningNode: Scenario = async (lab, progress) => {
   await progress.step('m2 is replaced', async () => {
     cutPower(m2);
     await mustRunOn(m3, 'join', await tokenFor('replace', 'm2', '--abandon-volumes'), '--runtime', 'simulated');
-    const volume = await runClient(m1, 'get', 'pvc', 'moved', '-o', 'jsonpath={.spec.volumeName}');
-    await runClient(m1, 'patch', 'pv', volume, '-p', '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}');
+    const volume: string = JSON.parse(await runClient(m1, 'get', 'pvc', 'moved', '-o', 'json')).spec.volumeName;
+    const client = await clientOf(lab);
+    const body = { spec: { persistentVolumeReclaimPolicy: 'Retain' } };
+    await client.json('PATCH', `/api/v1/persistentvolumes/${volume}`, {
+      body,
+      contentType: 'application/merge-patch+json',
+    });
+    client.close();
     await runClient(m1, 'delete', 'pod', 'kept', 'moved', '--force', '--grace-period=0', '--ignore-not-found');
     await runClient(m1, 'delete', 'pvc', 'moved');
     await runClient(m1, 'delete', 'pv', volume);
