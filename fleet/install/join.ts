@@ -261,10 +261,13 @@ async function rejoin(
   applyFleetFacts(directory, facts);
   const { machine, cluster, data } = directory.read();
   await completeUsers(directory);
-  // After an interrupted join, only this command has the runtime and the address.
-  if (lastRuntimeOf(directory.read()) === undefined)
-    await stopMachine(data).then(() => resumeSetup(directory, options, progress));
-  else await restartMachine(directory, progress, () => forgetVersions(path.join(data, 'node'), wasRestored));
+  const forget = (): Promise<void> => forgetVersions(path.join(data, 'node'), wasRestored);
+  if (lastRuntimeOf(directory.read()) === undefined) {
+    // After an interrupted join, only this command has the runtime and the address.
+    await stopMachine(data);
+    await forget();
+    await resumeSetup(directory, options, progress);
+  } else await restartMachine(directory, progress, forget);
   progress.print(`${machine} reconnected to cluster ${cluster}.`);
 }
 

@@ -2,6 +2,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { runningCluster } from '../../server/process/run-file.js';
@@ -13,6 +14,8 @@ import { installMachineUnit, UNIT_NAME } from '../supervisor/machine-unit.js';
 export type FindExit = () => Promise<string | undefined>;
 
 const QUERY_MAX_MS = 10_000;
+/** On a slow machine, constant queries would delay the start that they wait for. */
+const QUERY_PAUSE_MS = 500;
 
 /** `args` begin with `run`. */
 export function startSupervisor(data: string, args: readonly string[]): Promise<FindExit> {
@@ -24,6 +27,7 @@ async function startUnit(data: string, args: readonly string[]): Promise<FindExi
   await runVisibly('systemctl', ['enable', '--now', UNIT_NAME]);
   const started = await queryUnit();
   return async () => {
+    await pause(QUERY_PAUSE_MS);
     const exit = describeUnitExit(started, await queryUnit());
     if (exit === undefined) return undefined;
     const lines = await query('journalctl', ['--unit', UNIT_NAME, '--lines', '20', '--output', 'cat', '--no-pager']);
