@@ -35,7 +35,7 @@ function runWithUnit(t: ExecutionContext, unit: string, module: string, code: st
     PATH=${data}:$PATH "$0" --input-type=module -e "$2"
     cat /run/calls ${UNIT}`;
   const args = ['--mount', 'sh', '-ec', shell, process.execPath, unit, script];
-  const { stdout, stderr } = spawnSync('unshare', args, { encoding: 'utf8' });
+  const { stdout, stderr } = spawnSync('unshare', args, { encoding: 'utf8', env: { PATH: process.env['PATH'] } });
   return `${stderr}${stdout}`.replaceAll(data, '/data');
 }
 

@@ -84,7 +84,7 @@ export class Replicas {
       );
       this.#scheduleRecheck();
     }
-    throw new UnknownOutcomeError(`only ${String(confirmed)} of ${this.#count} replicas confirmed the write in time`);
+    throw new UnknownOutcomeError(`only ${Number(confirmed)} of ${this.#count} replicas confirmed the write in time`);
   }
 
   /**
