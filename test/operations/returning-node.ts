@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { loadTestImage } from '../edge-fleets/edge-lab.js';
-import { mustRunOn, parseJoinToken } from '../harness/machine-commands.js';
+import { mustRunOn, parseJoinToken, runOn } from '../harness/machine-commands.js';
 import { runInterrupted } from './interrupted-setup.js';
 import { assertRefused, eventually } from './machine-shell.js';
 import { clientOf, create, cutPower, runClient, type Scenario, sees } from './scenario.js';
@@ -100,8 +100,8 @@ export const returningNode: Scenario = async (lab, progress) => {
   await create(m1, aPod('kept', image, 'm2'));
   await eventually(() => assert.deepEqual([countStarts(m2, 'kept'), countStarts(m1, 'moved')], [kept + 1, 1]));
   await eventually(async () => {
-    const problems = await mustRunOn(m1, 'problems', '--kubeconfig', '/etc/troupe/admin.kubeconfig');
-    assert.match(problems, /Their claims were default\/moved\./);
+    const { stdout } = await runOn(m1, 'problems', '--kubeconfig', '/etc/troupe/admin.kubeconfig');
+    assert.match(stdout, /Their claims were default\/moved\./);
   });
   assert.equal(countStarts(m2, 'moved'), moved);
   await mustRunOn(m2, 'reset', '--yes');
