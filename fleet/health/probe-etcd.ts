@@ -29,7 +29,8 @@ export async function probeEtcd({ fleet, address, directory, clock }: ProbeTarge
   let hasAnswered = false;
   const read = async (signal: AbortSignal): Promise<EtcdReport> => {
     const tls = { ca: directory.secret('ca'), cert: directory.secret('certificate'), key: directory.secret('key') };
-    const agent = new Agent({ ...tls, keepAlive: true });
+    // With a second socket, etcd would log each probe's abandoned handshake.
+    const agent = new Agent({ ...tls, keepAlive: true, maxSockets: 1 });
     closeOnAbort(signal, () => agent.destroy());
     const { errors = [], isLearner } = await readStatus(server, agent);
     hasAnswered = true;

@@ -4,7 +4,7 @@ import type { MachineList, MachineSummary } from '../../schemas/fleet/machine-su
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { mustRunOn, runOn } from '../harness/machine-commands.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';
-import { createThreeControlPlaneNodes, runClient, type Scenario } from './scenario.js';
+import { clientOf, createThreeControlPlaneNodes, type Scenario } from './scenario.js';
 import { waitUntilWhole } from './verdicts.js';
 
 const REASON = /etcd on m2 does not respond/;
@@ -14,9 +14,10 @@ const verdictsIn = (rows: readonly MachineSummary[]): string => rows.map(({ loss
 
 export const brokenMember: Scenario = async (lab, progress) => {
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];
-  const published = async (): Promise<string> =>
-    verdictsIn((JSON.parse(await runClient(m1, 'get', '--raw', '/troupe/v1/machines')) as MachineList).machines);
   await createThreeControlPlaneNodes(lab, progress);
+  const client = await clientOf(lab);
+  const published = async (): Promise<string> =>
+    verdictsIn((await client.get<MachineList>('/troupe/v1/machines')).machines);
   await waitUntilWhole(m1);
   await eventually(async () => assert.equal(await published(), 'safe,safe,safe'));
 
@@ -37,6 +38,7 @@ export const brokenMember: Scenario = async (lab, progress) => {
     assert.match(problems.stdout, REASON);
   });
 
+  client.close();
   await mustRunOn(m1, 'machines', 'replace', 'm2');
   await mustRunOn(m1, 'machines', 'drain', 'm2');
   shell(m2, 'nft delete table ip broken');
