@@ -89,7 +89,12 @@ async function copyStore(
 }
 
 /** The file includes every write acknowledged so far. */
-async function copyPrimary(directory: FleetDirectory, options: BackupOptions, file: string, before: StoreMap): Promise<void> {
+async function copyPrimary(
+  directory: FleetDirectory,
+  options: BackupOptions,
+  file: string,
+  before: StoreMap,
+): Promise<void> {
   if (before.servers.length === 0) {
     await runOnPrimary(directory, adminStoreEndpoint(directory.read()), ['--rdb', file]);
     // Otherwise a type may have left the server before the snapshot began.

@@ -115,7 +115,9 @@ export class EtcdRegister implements ViewRegister {
   }
 
   async #listMembers(): Promise<readonly EtcdMember[]> {
-    const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as { members?: readonly EtcdMember[] };
+    const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as {
+      members?: readonly EtcdMember[];
+    };
     return members;
   }
 

@@ -6,8 +6,15 @@ import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { termAfter } from '../failover/next-step.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { toFleetSource } from '../store/etcd-members.js';
-import { describeCopies, findPrimaryCopy, type ManualElection, planManualElection, type StoreCopy, type StoreSurvey } from './compare-copies.js';
-import { surveyStore } from './store-survey.js';
+import {
+  describeCopies,
+  findPrimaryCopy,
+  type ManualElection,
+  planManualElection,
+  type StoreCopy,
+  type StoreSurvey,
+} from '../store/compare-copies.js';
+import { surveyStore } from '../store/store-survey.js';
 
 const POLL_MS = 500;
 /** Longer than the failover managers wait for votes, so that a node that is starting is not taken for broken. */
@@ -30,7 +37,10 @@ export async function observeStore(directory: FleetDirectory): Promise<StoreSurv
   }
 }
 
-export function describeManualElection({ compared, newest, doubts }: ManualElection, absent: readonly string[]): string {
+export function describeManualElection(
+  { compared, newest, doubts }: ManualElection,
+  absent: readonly string[],
+): string {
   const holder = absent.length > 0 ? ` ${absent.join(' and ')} may have them, and loses them when it returns.` : '';
   const verdict =
     doubts.length > 0
@@ -61,6 +71,7 @@ async function endElection({ election, newest }: ManualElection, directory: Flee
     if (Object.keys(view.store.answers).length > Object.keys(election.answers).length) return true;
     return register.swap(version, { ...view, number: view.number + 1, store: termAfter(view.store, newest) });
   };
-  for (let tries = 0; tries < SWAP_TRIES_MAX; tries++, await pause(POLL_MS / 5)) if (await swap().catch(() => false)) return;
+  for (let tries = 0; tries < SWAP_TRIES_MAX; tries++, await pause(POLL_MS / 5))
+    if (await swap().catch(() => false)) return;
   throw new Error('etcd did not accept the new primary: run the command again');
 }

@@ -30,9 +30,9 @@ import {
   planManualElection,
   type StoreCopy,
   type StoreSurvey,
-} from './compare-copies.js';
+} from '../store/compare-copies.js';
 import { describeManualElection, electNewest, observeStore } from './elect-newest.js';
-import { surveyStore } from './store-survey.js';
+import { surveyStore } from '../store/store-survey.js';
 import { toFleetSource } from '../store/etcd-members.js';
 
 export interface RecoverOptions {

@@ -4,8 +4,8 @@ import { hasFailoverManagers } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { describeElectionWait } from '../failover/election-wait.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import { findPrimaryCopy, type StoreSurvey } from './compare-copies.js';
-import { surveyStore } from './store-survey.js';
+import { findPrimaryCopy, type StoreSurvey } from '../store/compare-copies.js';
+import { surveyStore } from '../store/store-survey.js';
 
 /** Undefined if the store works. Run it on a voting node. */
 export async function findStoreWait(directory: FleetDirectory, { voters }: FleetHealth): Promise<string | undefined> {

@@ -57,7 +57,9 @@ export class MemberRepairer {
     for (const name of this.#observe(health)) if (await mend(name)) this.#forgetCrashes(name);
     const local = { parts: health.parts, isDiskFull: isDiskFull(health) };
     // Asking the peers costs them too, and they may be slow only because they are overloaded.
-    const mayBeDue = [...this.#breakdowns].some(([name, breakdown]) => nextRepair(name, breakdown, { ...local, ...HEALTHY_PEERS }));
+    const mayBeDue = [...this.#breakdowns].some(([name, breakdown]) =>
+      nextRepair(name, breakdown, { ...local, ...HEALTHY_PEERS }),
+    );
     if (!mayBeDue) return;
     const around = { ...local, ...(await askPeers()) };
     for (const [name, breakdown] of this.#breakdowns) {

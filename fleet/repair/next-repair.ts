@@ -1,6 +1,6 @@
 /** Decides how a voting node repairs one of its own parts. Pure. */
 import type { PartHealth } from '../../schemas/fleet/member-health.js';
-import { findPrimaryCopy, type StoreSurvey } from '../recovery/compare-copies.js';
+import { findPrimaryCopy, type StoreSurvey } from '../store/compare-copies.js';
 
 /** A process that exits this often in a row, although its disk has room, will not start with its files. */
 const CRASHES_MIN = 3;

@@ -4,10 +4,9 @@ import type { MemberHealth } from '../../schemas/fleet/member-health.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
 import type { OwnHealth } from '../health/own-health.js';
 import { queryNode } from '../health/query-member-health.js';
-import { surveyStore } from '../recovery/store-survey.js';
+import { surveyStore } from '../store/store-survey.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { renewEtcdMember } from '../store/etcd-members.js';
-import type { Supervisor } from '../supervisor/supervisor.js';
 import { MemberRepairer, type PeerState } from './member-repairer.js';
 import { isStoreElsewhere } from './next-repair.js';
 import { endsInZeros, setDataAside, trimZeros } from './server-data.js';
@@ -16,7 +15,7 @@ export interface RepairedMachine {
   readonly directory: FleetDirectory;
   readonly fleet: () => Fleet;
   readonly health: OwnHealth;
-  readonly supervisor: Supervisor;
+  readonly exitsOf: (name: string) => number;
   /** Kills the process, runs `work`, and starts it again. */
   readonly whileHalted: (name: string, work: () => Promise<void> | void) => Promise<void>;
   /** Makes etcd join its cluster at a start without files, instead of creating one. */
@@ -26,11 +25,11 @@ export interface RepairedMachine {
 
 /** Resolves when the signal aborts. */
 export function runRepairer(machine: RepairedMachine, signal: AbortSignal): Promise<void> {
-  const { health, supervisor, whileHalted, context } = machine;
+  const { health, exitsOf, whileHalted, context } = machine;
   return new MemberRepairer({
     measure: () => health.measure(),
     askPeers: () => askPeers(machine),
-    exitsOf: (name) => supervisor.exitsOf(name),
+    exitsOf,
     mend: (name) => mendLog(name, machine),
     repair: (name, repair) => whileHalted(name, () => (repair === 'recopy' ? recopy(name, machine) : undefined)),
     clock: context.clock,
@@ -46,7 +45,10 @@ async function askPeers({ directory, fleet: current, context }: RepairedMachine)
     surveyStore(directory),
     ...others.map((node) => queryNode(node, fleet, directory, context.clock)),
   ]);
-  return { areOthersHealthy: records.every(hasWorkingServers), isStoreElsewhere: isStoreElsewhere(survey, fleet.machine) };
+  return {
+    areOthersHealthy: records.every(hasWorkingServers),
+    isStoreElsewhere: isStoreElsewhere(survey, fleet.machine),
+  };
 }
 
 const hasWorkingServers = (record: MemberHealth | undefined): boolean =>

@@ -1,5 +1,16 @@
 /** Changes the data files of this node's Redis and etcd. The server must be stopped. */
-import { closeSync, constants, existsSync, fstatSync, fsyncSync, ftruncateSync, openSync, readdirSync, readSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  fsyncSync,
+  ftruncateSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+} from 'node:fs';
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
 
@@ -16,7 +27,8 @@ export function setDataAside(data: string, server: string, nowMs: number): strin
   const earlier = readdirSync(own).filter((entry) => entry.startsWith(prefix));
   const aside = path.join(own, prefix + new Date(nowMs).toISOString().replaceAll(':', '-'));
   renameDurablySync(path.join(own, name), aside);
-  for (const old of earlier.toSorted().slice(0, 1 - SET_ASIDE_MAX)) rmSync(path.join(own, old), { recursive: true, force: true });
+  for (const old of earlier.toSorted().slice(0, 1 - SET_ASIDE_MAX))
+    rmSync(path.join(own, old), { recursive: true, force: true });
   return aside;
 }
 
@@ -38,7 +50,9 @@ export const endsInZeros = (data: string): boolean =>
 
 function withLastLog<T>(data: string, work: (fd: number, size: number) => T): T | undefined {
   const directory = path.join(data, 'redis', DATA_DIRECTORIES['redis']!);
-  const logs = existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith('.incr.aof') && !name.startsWith('temp-')) : [];
+  const logs = existsSync(directory)
+    ? readdirSync(directory).filter((name) => name.endsWith('.incr.aof') && !name.startsWith('temp-'))
+    : [];
   const last = logs.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true })).at(-1);
   if (last === undefined) return undefined;
   // The directory's owner could have placed a symlink here, which root would follow.

@@ -17,6 +17,11 @@ export async function readStoreMapAt(directory: FleetDirectory, host: string): P
   return parseMap(await queryRedis(directory, host, mapCommand(directory.read())));
 }
 
-const mapCommand = ({ cluster }: Fleet): string[] => ['--raw', 'HGET', `${clusterTag(cluster)}:records`, STORE_MAP_RECORD];
+const mapCommand = ({ cluster }: Fleet): string[] => [
+  '--raw',
+  'HGET',
+  `${clusterTag(cluster)}:records`,
+  STORE_MAP_RECORD,
+];
 
 const parseMap = (text: string): StoreMap => (text === '' ? EMPTY_MAP : (JSON.parse(text) as StoreMap));

@@ -176,13 +176,13 @@ export class FleetMachine {
   async #repair(signal: AbortSignal): Promise<void> {
     const { directory, supervisor, context } = this;
     const { runRepairer } = await import('../repair/run-repairer.js');
-    const whileHalted = (name: string, work: () => Promise<void> | void): Promise<void> =>
-      this.#enqueue(async () => {
-        await supervisor.halt(name);
-        await work();
-      }).finally(() => this.#reconcile());
+    const whileHalted = async (name: string, work: () => Promise<void> | void): Promise<void> => {
+      const halted = this.#enqueue(() => supervisor.halt(name).then(work));
+      await Promise.all([halted, this.#reconcile()]);
+    };
+    const exitsOf = (name: string): number => supervisor.exitsOf(name);
     const joinVoters = (): void => directory.write((this.#fleet = { ...this.#fleet, joinsVoters: true }));
-    const machine = { directory, supervisor, context, whileHalted, joinVoters };
+    const machine = { directory, context, exitsOf, whileHalted, joinVoters };
     await runRepairer({ ...machine, fleet: () => this.#fleet, health: this.#health }, signal);
   }
 

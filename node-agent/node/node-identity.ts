@@ -52,7 +52,11 @@ export class NodeIdentity {
   hold(): void {
     if (this.#holding) return;
     const { bus, clock, nodeName, incarnation, addresses, onChange } = this.deps;
-    const identify = async (): Promise<NodeHolder> => ({ incarnation, address: addresses()[0] ?? '', heldMs: this.#heldMs() });
+    const identify = async (): Promise<NodeHolder> => ({
+      incarnation,
+      address: addresses()[0] ?? '',
+      heldMs: this.#heldMs(),
+    });
     const couldAct = this.mayAct;
     this.stop();
     this.#isRefused = false;

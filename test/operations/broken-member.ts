@@ -5,12 +5,14 @@ import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { mustRunOn, runOn } from '../harness/machine-commands.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';
 import { clientOf, createThreeControlPlaneNodes, type Scenario } from './scenario.js';
-import { waitUntilWhole } from './verdicts.js';
 
 const REASON = /etcd on m2 does not respond/;
 const BLOCK_ETCD = `nft 'add table ip broken; add chain ip broken in { type filter hook input priority -10; }; add rule ip broken in tcp dport 12379 reject with tcp reset'`;
 
 const verdictsIn = (rows: readonly MachineSummary[]): string => rows.map(({ loss }) => loss?.verdict).join();
+
+const waitUntilWhole = (machine: LabMachine): Promise<void> =>
+  eventually(async () => assert.match(await mustRunOn(machine, 'status'), /tolerates the loss of any one/));
 
 export const brokenMember: Scenario = async (lab, progress) => {
   const [m1, m2] = lab.machines as [LabMachine, LabMachine];

@@ -34,7 +34,9 @@ export class Ledger {
       process.execPath,
       path.join(import.meta.dirname, 'ledger-process.js'),
     ];
-    this.#child = spawn('nsenter', [...line, machines[0]!.fileIn('etc/troupe/fleet.json'), ...kubeconfigs], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+    this.#child = spawn('nsenter', [...line, machines[0]!.fileIn('etc/troupe/fleet.json'), ...kubeconfigs], {
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    });
   }
 
   /** Whether new writes are acknowledged through this machine within the time. */

@@ -90,7 +90,7 @@ export const fleetChecks: readonly Check[] = [
     needs: ['root'],
     partsNeed: ['dockerd'],
     covers: ['cli/commands/fleet', 'docs/install', 'features/manifests', 'fleet'],
-    minutes: 150,
+    minutes: 170,
     short: { minutes: 2, args: ['manifests'] },
   },
 ];

@@ -127,7 +127,7 @@ export const failoverMutations: readonly Mutation[] = [
   },
   {
     name: 'a recovery needs all three copies',
-    module: 'fleet/recovery/compare-copies.js',
+    module: 'fleet/store/compare-copies.js',
     find: 'compared.length < 2',
     replace: 'compared.length < 3',
   },

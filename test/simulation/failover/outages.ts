@@ -1,6 +1,6 @@
 /** The failures that the storm leaves out: all three nodes lose power, a disk lies, or Redis cannot start. */
 import { termAfter } from '../../../fleet/failover/next-step.js';
-import { findPrimaryCopy, planManualElection, type StoreSurvey } from '../../../fleet/recovery/compare-copies.js';
+import { findPrimaryCopy, planManualElection, type StoreSurvey } from '../../../fleet/store/compare-copies.js';
 import { MemberRepairer } from '../../../fleet/repair/member-repairer.js';
 import { isStoreElsewhere } from '../../../fleet/repair/next-repair.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';

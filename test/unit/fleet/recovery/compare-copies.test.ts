@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { Election, FleetView } from '../../../../fleet/failover/view.js';
-import { planManualElection, type StoreCopy } from '../../../../fleet/recovery/compare-copies.js';
+import { planManualElection, type StoreCopy } from '../../../../fleet/store/compare-copies.js';
 import { describeManualElection } from '../../../../fleet/recovery/elect-newest.js';
 import { describeStoreWait } from '../../../../fleet/recovery/store-wait.js';
 

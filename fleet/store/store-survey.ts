@@ -7,8 +7,8 @@ import { MARK_KEY, parseRedisState } from '../failover/redis-state.js';
 import type { DataPosition } from '../failover/view.js';
 import type { ReadView } from '../failover/view-register.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
-import { toFleetSource } from '../store/etcd-members.js';
-import { queryRedis } from '../store/redis-command.js';
+import { toFleetSource } from './etcd-members.js';
+import { queryRedis } from './redis-command.js';
 import type { StoreCopy, StoreSurvey } from './compare-copies.js';
 
 /** Enough for the register to try each of three members. */
