@@ -6,7 +6,7 @@ import { controlPlaneAddress, type Fleet } from '../../schemas/fleet/machines.js
 import type { MemberHealth, PartHealth } from '../../schemas/fleet/member-health.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { readProcessStatus } from '../state/process-status.js';
-import { catchingUp, withDeadline } from './probe.js';
+import { catchingUp, PROBE_DEADLINE_MS, withDeadline } from './probe.js';
 
 /** Requests within this time share a measurement, which bounds the number that run at once. */
 const SHARED_MS = 250;
@@ -38,7 +38,7 @@ export class OwnHealth {
     // The clients of Redis and NATS are loaded on first use.
     const { probeMember } = await import('./probe-member.js');
     const [probed, freeDiskBytes] = await Promise.all([
-      probeMember({ fleet, address: controlPlaneAddress(fleet)!, directory, clock }),
+      probeMember({ fleet, address: controlPlaneAddress(fleet)!, directory, clock, deadlineMs: PROBE_DEADLINE_MS }),
       withDeadline(clock, () => measureFreeDisk(fleet.data)).catch(() => 0),
     ]);
     const { exits = {} } = readProcessStatus(fleet.data);

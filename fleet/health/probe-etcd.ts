@@ -24,7 +24,7 @@ interface MemberStatus {
 }
 
 /** A member responds to a linearizable read only once it has applied all that the quorum has committed. Never rejects. */
-export async function probeEtcd({ fleet, address, directory, clock }: ProbeTarget): Promise<EtcdReport> {
+export async function probeEtcd({ fleet, address, directory, clock, deadlineMs }: ProbeTarget): Promise<EtcdReport> {
   const server = `https://${hostIn(address)}:${fleet.ports.keeper}`;
   let hasAnswered = false;
   const read = async (signal: AbortSignal): Promise<EtcdReport> => {
@@ -42,7 +42,7 @@ export async function probeEtcd({ fleet, address, directory, clock }: ProbeTarge
       if (found) return { part: WORKING, agreement: found.view && agreementIn(found.view) };
     }
   };
-  return withDeadline(clock, read).catch((error: unknown) => ({
+  return withDeadline(clock, read, deadlineMs).catch((error: unknown) => ({
     part: hasAnswered ? failing('is not current, or has no quorum') : silent(error),
   }));
 }

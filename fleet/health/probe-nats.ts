@@ -7,7 +7,7 @@ import type { MachineRole } from '../../schemas/fleet/machine-record.js';
 import type { PartHealth } from '../../schemas/fleet/member-health.js';
 import { keyFilesOf } from '../state/own-keys.js';
 import { hostIn } from '../state/url-host.js';
-import { closeOnAbort, failing, PROBE_DEADLINE_MS, type ProbeTarget, silent, withDeadline, WORKING } from './probe.js';
+import { closeOnAbort, failing, type ProbeTarget, silent, withDeadline, WORKING } from './probe.js';
 
 const RESEND_MS = 50;
 
@@ -19,7 +19,7 @@ export interface NatsReport {
 }
 
 export const natsOptions = (
-  { fleet, directory }: ProbeTarget,
+  { fleet, directory, deadlineMs }: ProbeTarget,
   addresses: readonly string[],
   role: MachineRole,
 ): ConnectOptions => ({
@@ -27,7 +27,7 @@ export const natsOptions = (
   credentials: { kind: 'nkey', seed: readFileSync(keyFilesOf(directory.directory, role).bus, 'utf8') },
   tls: { ca: directory.secret('ca') },
   name: 'troupe.health',
-  connectTimeoutMs: PROBE_DEADLINE_MS,
+  connectTimeoutMs: deadlineMs,
 });
 
 /** A server is not blamed for a missing route to a peer that is down, or for one of two missing routes. Never rejects. */
@@ -47,7 +47,7 @@ export async function probeNats(target: ProbeTarget): Promise<NatsReport> {
     });
     await Promise.allSettled(tests);
   };
-  const error = await withDeadline(clock, testRoutes).catch((cause: unknown) => cause);
+  const error = await withDeadline(clock, testRoutes, target.deadlineMs).catch((cause: unknown) => cause);
   if (!hasAnswered) return { part: silent((error as Error).cause ?? error), routes: [] };
   const isIsolated = answering.length > 0 && routes.length === 0;
   const part = isIsolated ? failing(`has no route to ${answering.toSorted().join(' or ')}`) : WORKING;

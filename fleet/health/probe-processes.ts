@@ -10,12 +10,12 @@ import type { HostReport } from '../../schemas/messages/admin.js';
 import { openRequest } from '../state/open-request.js';
 import { hostIn } from '../state/url-host.js';
 import { natsOptions } from './probe-nats.js';
-import { closeOnAbort, failing, PROBE_DEADLINE_MS, type ProbeTarget, silent, unchecked } from './probe.js';
+import { closeOnAbort, failing, type ProbeTarget, silent, unchecked } from './probe.js';
 import { withDeadline, WORKING } from './probe.js';
 
 /** `process` is `host`, or a name such as `host-2`. Never rejects. */
 export async function probeHost(target: ProbeTarget, process: string): Promise<PartHealth> {
-  const { fleet, address, directory, clock } = target;
+  const { fleet, address, directory, clock, deadlineMs } = target;
   const host = fleet.machine + process.slice('host'.length).replace('-', '.');
   const servers = fleet.nonVoting ? fleet.controlMachines.map((voter) => voter.address) : [address];
   let isConnected = false;
@@ -23,7 +23,7 @@ export async function probeHost(target: ProbeTarget, process: string): Promise<P
     const random = new SystemRandom();
     const bus = await connectNatsBus({
       ...natsOptions(target, servers, 'operator'),
-      connectTimeoutMs: PROBE_DEADLINE_MS / servers.length,
+      connectTimeoutMs: deadlineMs / servers.length,
       cluster: fleet.cluster,
       identity: { role: 'operator', name: directory.read().machine },
       clock,
@@ -33,15 +33,17 @@ export async function probeHost(target: ProbeTarget, process: string): Promise<P
     closeOnAbort(signal, () => void bus.close());
     isConnected = true;
     const requests = new AdminRequests(bus, random);
-    const report = await requests.ask<HostReport>(adminHostSubject(host), 'report', {}, PROBE_DEADLINE_MS);
+    const report = await requests.ask<HostReport>(adminHostSubject(host), 'report', {}, deadlineMs);
     if (report.isLeaving) return failing('is stopping');
     return report.mayAct ? WORKING : failing('holds no lease in the store');
   };
-  return withDeadline(clock, ask).catch(() => (isConnected ? silent(new Error('asked over NATS')) : unchecked('NATS')));
+  return withDeadline(clock, ask, deadlineMs).catch(() =>
+    isConnected ? silent(new Error('asked over NATS')) : unchecked('NATS'),
+  );
 }
 
 /** The certificate is not verified, because the probe sends nothing secret. Never rejects. */
-export async function probeGateway({ fleet, address, clock }: ProbeTarget): Promise<PartHealth> {
+export async function probeGateway({ fleet, address, clock, deadlineMs }: ProbeTarget): Promise<PartHealth> {
   let hasAnswered = false;
   const ask = async (signal: AbortSignal): Promise<PartHealth> => {
     const get = (path: string) => openRequest(`${hostIn(address)}:${fleet.ports.api}`, path, { trust: 'none', signal });
@@ -54,5 +56,7 @@ export async function probeGateway({ fleet, address, clock }: ProbeTarget): Prom
     const isReady = [200, 401, 403].includes(response.statusCode ?? 0);
     return isReady ? WORKING : failing(`is not ready (${failed.join(', ') || `status ${response.statusCode}`})`);
   };
-  return withDeadline(clock, ask).catch((error: unknown) => (hasAnswered ? failing('is not ready') : silent(error)));
+  return withDeadline(clock, ask, deadlineMs).catch((error: unknown) =>
+    hasAnswered ? failing('is not ready') : silent(error),
+  );
 }

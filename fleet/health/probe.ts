@@ -14,6 +14,8 @@ export interface ProbeTarget {
   /** The credentials of the node that runs the probe. */
   readonly directory: FleetDirectory;
   readonly clock: Clock;
+  /** How long each part has to respond. */
+  readonly deadlineMs: number;
 }
 
 export const WORKING: PartHealth = { isWorking: true, isAnswering: true };

@@ -1,6 +1,7 @@
 /** Asks control-plane nodes for their health records. It needs neither the API, nor the store, nor a quorum. */
 import { text } from 'node:stream/consumers';
 import { type Clock, ForegroundClock } from '../../runtime/process/clock.js';
+import { KeyedMutex } from '../../runtime/process/keyed-mutex.js';
 import { type ControlPlaneNode, type Fleet, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import type { MemberHealth } from '../../schemas/fleet/member-health.js';
 import { settingsCredential } from '../settings/settings-client.js';
@@ -11,6 +12,10 @@ import { PROBE_DEADLINE_MS, withDeadline } from './probe.js';
 
 /** The node's longest measurement, and the way there and back. */
 const RESPONSE_DEADLINE_MS = 2 * PROBE_DEADLINE_MS + 2_000;
+/** A command that has only just started is much slower than a supervisor, and a false alarm would block an upgrade. */
+const OUTSIDE_DEADLINE_MS = 10_000;
+/** On a busy machine, one process cannot finish the TLS handshakes for three nodes within a probe's deadline. */
+const outsideProbes = new KeyedMutex();
 
 /**
  * Returns the record of each voting node, including this one, or undefined for a node that does not respond. Needs the
@@ -42,9 +47,16 @@ export async function queryNode(
     // Release 0.2.0 and earlier serve no record. Their etcd accepts connections only from voting nodes.
     if (code !== 404 || !localControlPlaneNode(fleet)) return undefined;
     const { probeMember } = await import('./probe-member.js');
-    const target = { fleet: { ...fleet, machine: node.name }, address: node.address, directory, clock };
+    const target = {
+      fleet: { ...fleet, machine: node.name },
+      address: node.address,
+      directory,
+      clock,
+      deadlineMs: OUTSIDE_DEADLINE_MS,
+    };
     const timeMs = Date.parse(date);
-    return { ...(await probeMember(target)), timeMs, clockOffsetMs: timeMs - receivedMs };
+    const probed = await outsideProbes.run(fleet.clusterId, () => probeMember(target));
+    return { ...probed, timeMs, clockOffsetMs: timeMs - receivedMs };
   } catch {
     return undefined;
   }

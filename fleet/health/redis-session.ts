@@ -8,11 +8,11 @@ export type RedisCall = (command: string, ...args: string[]) => Promise<string |
 
 /** Rejects if the server does not respond, or if `work` has not finished by the deadline. */
 export function withRedis<T>(
-  { directory, clock }: ProbeTarget,
+  { directory, clock, deadlineMs }: ProbeTarget,
   server: Endpoint & { readonly ca?: string | undefined },
   work: (call: RedisCall, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  return withDeadline(clock, async (signal) => {
+  const session = async (signal: AbortSignal): Promise<T> => {
     const redis = new Redis({
       host: server.hostname,
       port: server.port,
@@ -30,7 +30,8 @@ export function withRedis<T>(
     // The rejection of `connect` does not have the cause.
     await new Promise((resolve, reject) => void redis.on('error', reject).connect().then(resolve, reject));
     return work((command, ...args) => redis.call(command, ...args) as Promise<string | null>, signal);
-  });
+  };
+  return withDeadline(clock, session, deadlineMs);
 }
 
 export const infoField = (info: string, name: string): string | undefined =>
