@@ -12,7 +12,8 @@ const GAP_MAX_MS = 10_000;
 export type PeerState = Pick<Surroundings, 'areOthersHealthy' | 'isStoreElsewhere'>;
 
 export interface RepairPorts {
-  readonly measure: () => Promise<MemberHealth>;
+  /** Resolves with undefined while the node cannot be judged. */
+  readonly measure: () => Promise<MemberHealth | undefined>;
   readonly askPeers: () => Promise<PeerState>;
   /** How often the process has exited by itself since the supervisor started it first. */
   readonly exitsOf: (name: string) => number;
@@ -54,6 +55,7 @@ export class MemberRepairer {
   async #iterate(signal: AbortSignal): Promise<void> {
     const { measure, askPeers, mend } = this.ports;
     const health = await measure();
+    if (!health) return this.#breakdowns.clear();
     for (const name of this.#observe(health)) if (await mend(name)) this.#forgetCrashes(name);
     const local = { parts: health.parts, isDiskFull: isDiskFull(health) };
     // Asking the peers costs them too, and they may be slow only because they are overloaded.

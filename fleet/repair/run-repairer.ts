@@ -6,6 +6,7 @@ import type { OwnHealth } from '../health/own-health.js';
 import { queryNode } from '../health/query-member-health.js';
 import { surveyStore } from '../store/store-survey.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
+import { describeLostAddress } from '../state/own-address.js';
 import { renewEtcdMember } from '../store/etcd-members.js';
 import { MemberRepairer, type PeerState } from './member-repairer.js';
 import { isStoreElsewhere } from './next-repair.js';
@@ -27,7 +28,8 @@ export interface RepairedMachine {
 export function runRepairer(machine: RepairedMachine, signal: AbortSignal): Promise<void> {
   const { health, exitsOf, whileHalted, context } = machine;
   return new MemberRepairer({
-    measure: () => health.measure(),
+    // Without its address, the node cannot reach its own servers, and `troupe change-address` needs their files.
+    measure: async () => (describeLostAddress(machine.fleet()) === undefined ? health.measure() : undefined),
     askPeers: () => askPeers(machine),
     exitsOf,
     mend: (name) => mendLog(name, machine),
