@@ -22,6 +22,7 @@ import {
 import { fetchFleetFacts } from '../join/join-client.js';
 import { restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
+import { describeRunningOriginal } from '../join/find-original.js';
 import { queryPeers, eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
 import { cidrOf, describeLostAddress, describeRejoin, interfaceOf, ownAddress } from '../state/own-address.js';
 import { publishAddress } from './publish-address.js';
@@ -30,6 +31,7 @@ import { poolProblems } from '../settings/pool-problems.js';
 import { sharedAddressProblems, subnetProblem } from '../install/shared-addresses.js';
 import { controlPlaneOf, isFixedPrimary } from '../maintenance/quorum-rules.js';
 import { moveEtcdMember } from '../store/etcd-members.js';
+import { describeReturn } from '../state/exclusion.js';
 
 const LOOPBACK = '127.0.0.1';
 const KUBECONFIG_WAIT_MS = 10_000;
@@ -72,7 +74,9 @@ async function moveOwnNode(change: AddressChange, directory: FleetDirectory, pro
   const peers = await queryPeers(fleet, directory.secret('ca'));
   const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
   const problem =
-    findMoveProblem(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, directory));
+    (await describeRunningOriginal(fleet, directory)) ??
+    findMoveProblem(fleet, change, peers, isOnSubnet) ??
+    (await newSharedAddressProblem(change, directory));
   if (problem !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${problem}`);
   const hasStore = isFixedPrimary(fleet.machine, controlPlaneOf(fleet));
   const publish = (hosts: readonly string[]) =>
@@ -136,9 +140,7 @@ async function followOtherNode(
   if (eraOf(theirs) < eraOf(fleet)) throw rejection('the cluster was restored or recovered without that node');
   const isControlPlane = localControlPlaneNode(fleet) !== undefined;
   if (isControlPlane && (eraOf(theirs) > eraOf(fleet) || !controlPlaneOf(fleet).names.includes(node)))
-    throw rejection(
-      `the two nodes no longer share a control plane. Run \`${commandLine('reset')}\` here and join again`,
-    );
+    throw rejection(`the two nodes no longer share a control plane. Run ${describeReturn()}`);
   const write = () =>
     isControlPlane
       ? directory.write(withAddress(directory.read(), node, address))

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { MARK_KEY } from '../failover/redis-state.js';
+import { OwnHealth } from '../health/own-health.js';
 import { HostFirewall } from '../../node-agent/network/firewall/host-firewall.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
@@ -34,6 +35,7 @@ import type { FleetDirectory } from '../state/fleet-directory.js';
 import { watchPodLease } from './lease-watchdog.js';
 import { queryPeers, findExcludingPeer } from './peer-reports.js';
 import type { FleetRecords, Versioned } from '../state/fleet-records.js';
+import { describeRunningOriginal } from '../join/find-original.js';
 import type { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { buildProcessSpecs, externalAddressIn } from './process-specs.js';
@@ -48,6 +50,8 @@ import { isTrial } from './trial-mode.js';
 import { followUpdates } from './update-stream.js';
 import { features } from '../../server/features.js';
 import { readStanding } from '../../server/node/standing-file.js';
+import { describeExclusion, describeReturn, recordExclusion } from '../state/exclusion.js';
+import { isFormerMember } from './former-member.js';
 
 const checkEveryMs = 10_000;
 const peerCheckIntervalMs = 30_000;
@@ -71,6 +75,8 @@ export class FleetMachine {
   #isStopping = false;
   #isExcluded = false;
   #isDrained = false;
+  /** A copy of a running control-plane node starts only its agent, whose refusal reports it. */
+  #isCopy = false;
   /** Set while the machine asks why it is refused. */
   #standing: AbortController | undefined;
   /** The agent's external IP, and whether it was on an interface when the agent learned of it. */
@@ -78,6 +84,8 @@ export class FleetMachine {
   /** A machine that is testing this node's ports before it joins. */
   #applicant: ControlPlaneNode | undefined;
   readonly #storeUsers: StoreUserSync;
+  readonly #health: OwnHealth;
+  readonly #repairs = new AbortController();
   /** Unused on a worker, whose agent opens all the ports that it needs. */
   readonly #firewall: HostFirewall;
 
@@ -90,6 +98,7 @@ export class FleetMachine {
   ) {
     this.#storeUsers = new StoreUserSync(directory, context);
     this.#fleet = directory.read();
+    this.#health = new OwnHealth(directory, () => this.#fleet, context.clock);
     this.#firewall = ports.firewall ?? new HostFirewall(controlPlaneOwner(this.#fleet), context);
     this.#machines = runsControlPlane(this.#fleet) ? directory.readMachines() : [];
   }
@@ -100,6 +109,7 @@ export class FleetMachine {
     context.cleanups.push(async () => {
       this.#isStopping = true;
       this.#standing?.abort();
+      this.#repairs.abort();
       this.#storeUsers.stop();
       await this.#queue;
       await this.supervisor.stop();
@@ -110,6 +120,7 @@ export class FleetMachine {
       await Promise.race([this.#checkPeers(), sleep(context.clock, peerResponseMs)]);
       void this.#watchPeers();
     }
+    await this.#checkForOriginal();
     const settings = new SettingsFollower(
       directory,
       context,
@@ -140,6 +151,7 @@ export class FleetMachine {
       joined,
       settings,
       rollouts,
+      health: this.#health,
       isDrained: () => this.#isDrained,
       admitToFirewall: (applicant) => {
         this.#applicant = applicant;
@@ -154,7 +166,24 @@ export class FleetMachine {
     void this.#watchKubeconfig();
     const stop = new AbortController();
     context.cleanups.push(() => stop.abort());
-    if (!this.#fleet.nonVoting) void rollouts.run(stop.signal);
+    if (this.#fleet.nonVoting) return;
+    void rollouts.run(stop.signal);
+    void this.#repair(this.#repairs.signal);
+    const { keepHealthPublished } = await import('../health/publish-health.js');
+    void keepHealthPublished({ directory, fleet: () => this.#fleet, records, clock, logger }, stop.signal);
+  }
+
+  async #repair(signal: AbortSignal): Promise<void> {
+    const { directory, supervisor, context } = this;
+    const { runRepairer } = await import('../repair/run-repairer.js');
+    const whileHalted = async (name: string, work: () => Promise<void> | void): Promise<void> => {
+      const halted = this.#enqueue(() => supervisor.halt(name).then(work));
+      await Promise.all([halted, this.#reconcile()]);
+    };
+    const exitsOf = (name: string): number => supervisor.exitsOf(name);
+    const joinVoters = (): void => directory.write((this.#fleet = { ...this.#fleet, joinsVoters: true }));
+    const machine = { directory, context, exitsOf, whileHalted, joinVoters };
+    await runRepairer({ ...machine, fleet: () => this.#fleet, health: this.#health }, signal);
   }
 
   /** The part of `start` that reconciles now and then daily, which renews the certificates. */
@@ -214,7 +243,7 @@ export class FleetMachine {
       const specs = (this.ports.buildSpecs ?? buildProcessSpecs)(this.directory, fleet, this.#machines, this.runtime);
       const address = externalAddressIn(specs);
       if (address !== this.#external.address) this.#external = { address, own: furtherOwnAddress(address) };
-      await this.supervisor.run(specs);
+      await this.supervisor.run(specs.filter(({ name }) => !this.#isCopy || name === 'node'));
       this.#isDrained = fleet.nonVoting?.isLeaving === true;
       const users = specs.find(({ name }) => name === 'redis')?.files?.['users.acl'];
       if (users !== undefined) this.#storeUsers.update(users);
@@ -238,13 +267,25 @@ export class FleetMachine {
    */
   async #checkPeers(): Promise<void> {
     await queryPeers(this.#fleet, this.directory.secret('ca'), (answers) => {
-      const by = findExcludingPeer(this.#fleet, answers);
+      const by =
+        findExcludingPeer(this.#fleet, answers) ??
+        [...answers].find(([, theirs]) => isFormerMember(this.#fleet, theirs))?.[0];
       if (by === undefined || this.#isExcluded) return;
       this.#isExcluded = true;
-      const fix = 'no processes will run here until you run `troupe reset` and `troupe join`';
-      this.context.progress.print(`${by} reports that this node is no longer part of the cluster: ${fix}`);
+      this.#repairs.abort();
+      recordExclusion(this.#fleet, by);
+      this.context.progress.print(describeExclusion(by));
       this.#reconcile().catch(() => {}); // Already logged.
     });
+  }
+
+  /** Returns true when it first finds that this machine is a copy. */
+  async #checkForOriginal(): Promise<boolean> {
+    const original = this.#isCopy ? undefined : await describeRunningOriginal(this.#fleet, this.directory);
+    if (original === undefined) return false;
+    this.context.progress.print(`troupe: ${original}, so its control plane stays off`);
+    this.#repairs.abort(); // Its probes would reach the original.
+    return (this.#isCopy = true);
   }
 
   async #watchPeers(): Promise<void> {
@@ -254,7 +295,6 @@ export class FleetMachine {
     }
   }
 
-  /** The node agent is restarted whenever the list of servers changes. Its pods keep running. */
   async #watchControlPlane(): Promise<void> {
     const stop = new AbortController();
     this.context.cleanups.push(() => stop.abort());
@@ -333,7 +373,8 @@ export class FleetMachine {
     for (; !this.#isStopping; await sleep(clock, checkEveryMs)) {
       try {
         const lostAddress = describeLostAddress(this.#fleet);
-        if (lostAddress !== undefined) progress.print(`troupe: ${lostAddress}`);
+        if (await this.#checkForOriginal()) await this.#reconcile();
+        if (lostAddress !== undefined && !this.#isCopy) progress.print(`troupe: ${lostAddress}`);
         if (runsControlPlane(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
           await this.#reconcile();
         await this.#followExternalAddress();
@@ -415,7 +456,7 @@ export class FleetMachine {
     const isMoving = record?.address !== undefined && record.since === own?.since;
     if (own && record && isSameMachine(own, record)) await this.#applyRecords(found);
     else if (!isMoving)
-      this.context.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
+      this.context.logger.warn({}, `this machine was removed from its cluster: run ${describeReturn()}`);
     return found;
   }
 

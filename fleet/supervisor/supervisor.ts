@@ -13,6 +13,8 @@ export interface ProcessSpec {
   readonly environment?: Readonly<Record<string, string>>;
   /** The user to run as. Defaults to root. */
   readonly user?: string;
+  /** Its `oom_score_adj`. Defaults to the supervisor's. */
+  readonly oomScore?: number;
   readonly stopSignal?: NodeJS.Signals;
   /** The virtual IP on which the process serves. New connections to it wait while the process shuts down. */
   readonly virtualIp?: { readonly address: string; readonly port: number };
@@ -22,6 +24,8 @@ export interface ProcessSpec {
   readonly files: Readonly<Record<string, string>>;
   /** How to make the running process reload changed files. Without it, the process is restarted. */
   readonly reload?: readonly string[] | 'SIGHUP';
+  /** Further arguments and files whose change restarts nothing, because the process follows the files by itself. */
+  readonly followed?: Pick<ProcessSpec, 'args' | 'files'>;
 }
 
 export interface RunningProcess {
@@ -84,12 +88,24 @@ export class Supervisor {
     this.#processes.get(name)?.kill();
   }
 
+  /** Kills a process, and leaves it stopped until the next `run`. */
+  async halt(name: string): Promise<void> {
+    await this.#processes.get(name)?.halt();
+  }
+
+  /** How often the process has exited by itself. */
+  exitsOf(name: string): number {
+    return this.#processes.get(name)?.exits ?? 0;
+  }
+
   stop(): Promise<void> {
     return this.run([]);
   }
 }
 
 class SupervisedProcess {
+  exits = 0;
+  #isHalted = false;
   #running: RunningProcess | undefined;
   readonly #backOff = new BackOff(firstPauseMs, pauseMaxMs);
   #restartTimer: Timer | undefined;
@@ -104,13 +120,25 @@ class SupervisedProcess {
   async change(spec: ProcessSpec): Promise<void> {
     const before = this.spec;
     this.spec = spec;
+    if (this.#isHalted) return this.#start();
     if (isSame(before, spec)) return;
     const { launcher, print } = this.ports;
+    if (isSame({ ...before, followed: undefined }, { ...spec, followed: undefined }) && this.#updateFiles()) return;
     if (this.#running && spec.reload && isSame({ ...before, files: spec.files }, spec)) {
       launcher.writeFiles(spec);
       return this.#running.reload(spec).catch((error: Error) => print(`${spec.name}: ${error.message}`));
     }
     await this.restart();
+  }
+
+  /** Returns false on a full disk. Each start writes the files again. */
+  #updateFiles(): boolean {
+    try {
+      this.ports.launcher.writeFiles(this.spec);
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   async restart(): Promise<void> {
@@ -122,13 +150,19 @@ class SupervisedProcess {
     this.#running?.kill('SIGKILL');
   }
 
-  async stop(): Promise<void> {
+  async halt(): Promise<void> {
+    this.#isHalted = true;
+    this.#backOff.reset();
+    await this.stop('SIGKILL');
+  }
+
+  async stop(signal = this.spec.stopSignal ?? 'SIGTERM'): Promise<void> {
     this.#restartTimer?.cancel();
     const running = this.#running;
     this.#running = undefined;
     if (!running) return;
     const finishStop = running.prepareStop && (await running.prepareStop());
-    running.kill(this.spec.stopSignal ?? 'SIGTERM');
+    running.kill(signal);
     const killTimer = this.ports.clock.after(stopDeadlineMs, () => running.kill('SIGKILL'));
     await running.exited;
     killTimer.cancel();
@@ -140,9 +174,11 @@ class SupervisedProcess {
     const running = launcher.start(this.spec);
     const startedMs = clock.monotonic();
     this.#running = running;
+    this.#isHalted = false;
     void running.exited.then((exit) => {
       if (this.#running !== running) return; // It was stopped deliberately.
       this.#running = undefined;
+      this.exits++;
       if (clock.monotonic() - startedMs >= stableRunMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();
       print(`${this.spec.name} exited (${exit}); restarting in ${delayMs / 1000} s`);

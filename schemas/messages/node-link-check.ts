@@ -157,11 +157,15 @@ const messages: Readonly<Record<UpMethod, Check>> = {
       status: nodeStatus,
     }),
     incarnation: uid,
+    claim: optional(
+      object({ standing: oneOf('new', 'holding', 'stopping', 'refused'), heldMs: optional(nonNegativeInteger) }),
+    ),
     format: optional(nonNegativeInteger),
     site: optional(uid),
   }),
   heartbeat: object({
     incarnation: uid,
+    isHolder: optional(isSet),
     desiredRevision: nonNegativeInteger,
     storeGeneration: optional(nonNegativeInteger),
     status: optional(nodeStatus),
@@ -173,6 +177,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   }),
   keepalive: object({ digest: uid, traffic: optional(traffic) }),
   resume: object({
+    incarnation: optional(uid),
     storeGeneration: nonNegativeInteger,
     podsDigest: uid,
     podDigests: optional(list(uid, podsMax)),

@@ -2,9 +2,13 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { FleetHealth } from '../../../schemas/fleet/fleet-health.js';
 import { FLEET_FILE, hasFailoverManagers, localControlPlaneNode } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { describeFault, describeVoters } from '../../../fleet/health/describe-health.js';
+import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fleet.js';
+import { findStoreWait } from '../../../fleet/recovery/store-wait.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
@@ -12,6 +16,7 @@ import { type RunningCluster, runningClusters } from '../../../server/lifecycle/
 import { hostIn } from '../../../fleet/state/url-host.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { readExclusion } from '../../../fleet/state/exclusion.js';
 
 const answerDeadlineMs = 3_000;
 
@@ -29,7 +34,11 @@ interface ClusterStatus {
     readonly machine: string;
     /** As `troupe machines` prints it. */
     readonly role: 'control' | 'non-voting' | 'pods';
+    /** Set if the machine had that role until the cluster replaced it, or was recovered without it. */
+    readonly isExcluded?: true;
     readonly problems: readonly string[];
+    /** Measured now, without the API. Only root on a voting control-plane node gets it. */
+    readonly health?: FleetHealth | undefined;
   };
 }
 
@@ -68,8 +77,9 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
     ];
     return [
       '',
-      `${fleet.machine} is ${role} in cluster ${fleet.cluster}.`,
+      `${fleet.machine} ${fleet.isExcluded ? 'was' : 'is'} ${role} in cluster ${fleet.cluster}.`,
       ...fleet.problems.map((problem) => `  - ${problem}`),
+      ...(fleet.health ? describeVoters(fleet.health) : []),
     ];
   });
   return [...columnsOf([['DIRECTORY', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
@@ -89,7 +99,14 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
   const own = fleet.nonVoting ?? localControlPlaneNode(fleet);
   const role = fleet.nonVoting ? 'non-voting' : own ? 'control' : 'pods';
   const { address } = (hasFailoverManagers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
-  const nodes = own && (await countNodesWithTimeout({ kubeconfig: directory.kubeconfig }));
+  const isExcluded = isRoot() && readExclusion(fleet) !== undefined;
+  const [nodes, health, ofNonVoting] = await Promise.all([
+    own && countNodesWithTimeout({ kubeconfig: directory.kubeconfig }),
+    isExcluded ? undefined : measureFleet(directory),
+    isRoot() ? measureNonVoting(directory) : [],
+  ]);
+  const wait = health && (await findStoreWait(directory, health));
+  const faults = [...(wait === undefined ? [] : [wait]), ...(health?.faults ?? ofNonVoting).map(describeFault)];
   return {
     folder: data,
     api: `https://${hostIn(address)}:${ports.api}`,
@@ -97,7 +114,14 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     runtime,
     since: since.toISOString(),
     process: pid,
-    fleet: { cluster, machine, role, problems: isRoot() ? machineProblems(fleet) : [] },
+    fleet: {
+      cluster,
+      machine,
+      role,
+      ...(isExcluded && { isExcluded }),
+      problems: isRoot() ? [...machineProblems(fleet), ...faults] : [],
+      health,
+    },
   };
 }
 

@@ -7,6 +7,7 @@ import { clientTlsOptions } from '../../../bus/dial/client-tls.js';
 import { endpointOf } from '../../../bus/dial/proxy.js';
 import { backOffMs, withJitter } from '../../../schemas/back-off.js';
 import { type Clock, sleep } from '../../process/clock.js';
+import type { Followed } from '../../process/followed-file.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
 import { StoreUnavailableError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
@@ -14,9 +15,11 @@ import { typeTag } from './redis-keys.js';
 import type { RedisScript } from './redis-script.js';
 import { FailoverProbe } from './failover-probe.js';
 import { primaryConnector } from './primary-connector.js';
+import { isMatched, isReplyError } from './reply-match.js';
 import { ReplyTimeout } from './reply-timeout.js';
 import { parseServerInfo, type ServerInfo, checkPrimary, checkInitialAof } from './server-info.js';
-import { alternatesOf, alternatesQuery, storeHostsOf } from './store-url.js';
+import { isOnRoute, type StoreRoute, waitForRoute } from './store-route.js';
+import { alternatesOf, alternatesQuery, storeHostsOf, storeLocation } from './store-url.js';
 
 export interface RedisAccess {
   /** `redis://[user[:password]@]host[:port][/db]`, or `rediss://` for TLS. See store-url.ts for several hosts. */
@@ -29,6 +32,8 @@ export interface RedisAccess {
 }
 
 export interface LinkOptions extends RedisAccess {
+  /** Replaces the hosts and the port of `url`. */
+  readonly route?: Followed<StoreRoute> | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -80,16 +85,21 @@ const DISCONNECT_MS = 20;
 const NO_EFFECT_ERRORS =
   /^(READONLY|LOADING|MASTERDOWN|NOREPLICAS|MISCONF|NOPERM|NOAUTH|WRONGPASS|BUSY|CLUSTERDOWN|MOVED|ASK|TRYAGAIN|OOM|NOSCRIPT)\b/;
 
+const MISMATCH = 'a reply did not match its request';
+
 export class RedisLink {
   readonly #redis: Redis;
   readonly #options: LinkOptions;
   readonly #listeners = new Set<(event: LinkEvent) => void>();
-  /** The URL without credentials, for logs and error messages. */
-  readonly where: string;
+  readonly #url: string;
+  readonly #stopFollowing: (() => void) | undefined;
+  /** Set while the connection is to an address that is no longer on the route. */
+  #leaving: AbortController | undefined;
   #info: ServerInfo | undefined;
   #ready = false;
   #closed = false;
   #failures = 0;
+  #commands = 0;
   /** When the connection was lost. */
   #lostMs: number | undefined;
   /** When the latest connection attempt started. */
@@ -103,8 +113,7 @@ export class RedisLink {
    * afterwards.
    */
   static async open(options: LinkOptions): Promise<RedisLink> {
-    const where = redactUrl(options.url);
-    const link = new RedisLink(options, where);
+    const link = new RedisLink(options);
     try {
       await link.#connectOnce();
       return link;
@@ -114,14 +123,14 @@ export class RedisLink {
     }
   }
 
-  private constructor(options: LinkOptions, where: string) {
+  private constructor(options: LinkOptions) {
     this.#options = options;
-    this.where = where;
-    const { url, username, password, ca, name, clock } = options;
+    this.#url = redactUrl(options.url);
+    const { url, username, password, ca, name, clock, route } = options;
     const isTls = ca !== undefined || url.startsWith('rediss://');
     const hosts = storeHostsOf(new URL(url));
     const settings: RedisOptions = {
-      ...(hosts.length > 1 && { Connector: primaryConnector(hosts, clock) }),
+      ...((route || hosts.length > 1) && { Connector: primaryConnector(route ?? hosts, clock) }),
       ...(username === undefined ? {} : { username }),
       ...(password === undefined ? {} : { password }),
       ...(isTls && { tls: clientTlsOptions(endpointOf(new URL(url)).hostname, { ca }) }),
@@ -150,6 +159,13 @@ export class RedisLink {
     });
     this.#redis.on('ready', () => void this.#handshake());
     this.#redis.on('close', () => this.#handleClose());
+    this.#stopFollowing = route?.listen(() => void this.#followRoute());
+  }
+
+  /** The URL without credentials, for logs and error messages. */
+  get where(): string {
+    const route = this.#options.route?.current;
+    return route ? `${new URL(this.#url).protocol}//${storeLocation(route)}` : this.#url;
   }
 
   get ready(): boolean {
@@ -180,7 +196,7 @@ export class RedisLink {
   call(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
     this.#beforeCommand();
-    return this.#redis.call(command, ...args).catch((error: Error) => this.#translateError(error));
+    return this.#matched(this.#redis.call(command, ...args));
   }
 
   /**
@@ -198,7 +214,18 @@ export class RedisLink {
   callBuffer(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#unavailableError());
     this.#beforeCommand();
-    return this.#redis.callBuffer(command, ...args).catch((error: Error) => this.#translateError(error));
+    return this.#matched(this.#redis.callBuffer(command, ...args));
+  }
+
+  /** Call right after sending the command. See reply-match.ts. */
+  async #matched(reply: Promise<unknown>): Promise<unknown> {
+    const number = `after ${++this.#commands}`;
+    const [answer, echo] = await Promise.allSettled([reply, this.#redis.call('PING', number)]);
+    if (isMatched(answer, echo, number))
+      return answer.status === 'fulfilled' ? answer.value : this.#translateError(answer.reason as Error);
+    if (echo.status === 'rejected' && !isReplyError(echo.reason)) return this.#translateError(echo.reason as Error);
+    this.drop(MISMATCH);
+    return this.#translateError(new Error(MISMATCH));
   }
 
   /**
@@ -274,6 +301,7 @@ export class RedisLink {
 
   /** Closes the connection immediately. Pending commands have unknown outcomes. */
   close(): void {
+    this.#stopFollowing?.();
     this.#closed = true;
     this.#ready = false;
     this.#redis.disconnect();
@@ -281,6 +309,7 @@ export class RedisLink {
 
   /** Closes the connection after pending commands are answered. */
   async quit(): Promise<void> {
+    this.#stopFollowing?.();
     this.#closed = true;
     if (this.#ready) this.#replyTimeout.start();
     const answered = this.#ready ? this.#redis.quit().catch(() => {}) : undefined;
@@ -334,6 +363,7 @@ export class RedisLink {
       this.#lastError = 'the server closed the connection'; // ioredis reports no error for that.
       this.#lostMs = undefined;
       this.#ready = true;
+      void this.#followRoute(); // It may have changed during the handshake.
       this.#emit({ kind: 'connected', runId: info.runId });
       if (previous !== undefined && previous !== info.runId) {
         this.#emit({ kind: 'run-id-changed', runId: info.runId, previous });
@@ -343,6 +373,16 @@ export class RedisLink {
       // If ioredis closed the connection itself, it has already reported the cause.
       this.drop(message.startsWith("Stream isn't writeable") ? this.#lastError : message);
     }
+  }
+
+  /** Leaves an address that is no longer on the route, but only once the route accepts connections. */
+  async #followRoute(): Promise<void> {
+    const route = this.#options.route?.current;
+    this.#leaving?.abort();
+    if (!route || !this.#ready || isOnRoute(this.#redis.stream, route)) return;
+    const { signal } = (this.#leaving = new AbortController());
+    await waitForRoute(route, this.#options.clock, signal);
+    if (!signal.aborted) this.drop("the store's address has changed");
   }
 
   /** Applies the connect timeout to a reply, because a frozen server accepts connections but never responds. */
@@ -366,6 +406,7 @@ export class RedisLink {
   #handleClose(): void {
     const wasReady = this.#ready;
     this.#ready = false;
+    this.#leaving?.abort();
     if (this.#closed) return;
     if (wasReady) {
       this.#options.logger.warn({ server: this.where, reason: this.#lastError }, 'lost the connection to Redis');
@@ -416,7 +457,7 @@ export class RedisLink {
   }
 
   #translateError(error: Error): never {
-    if (error.name !== 'ReplyError') {
+    if (!isReplyError(error)) {
       // ioredis reports this before sending. Any other error means that the connection closed after the command was
       // sent.
       if (error.message.startsWith("Stream isn't writeable")) throw this.#unavailableError();
