@@ -86,6 +86,7 @@ function scanObject(json: Buffer, start: number, type: EncodedType, insertions: 
     else at = skipValue(json, nameEnd + 2);
     if (json[at] === COMMA) at++;
   }
+  if (json[at] !== CLOSE_OBJECT) return json.length; // Damaged bytes are sent as they are.
   let isEmpty = at === start + 1;
   for (const { bit, member } of type.alwaysWritten) {
     if (present & bit) continue;
