@@ -1,7 +1,7 @@
 import test from 'ava';
-import { ApiStage } from '../../harness/api-stage.js';
 import { minimalObjects } from '../../harness/minimal-objects.js';
 import { tlsFiles } from '../../harness/tls-files.js';
+import { WebhookStage } from '../../harness/webhook-stage.js';
 import { aContainer, aPod } from '../schemas/kinds/pod/a-pod.js';
 import type { Answer } from './on-stage.js';
 
@@ -40,19 +40,19 @@ const POD_CASES: readonly (readonly [spec: object, warning: string])[] = [
 ];
 
 test("a new pod gets Kubernetes' warnings", async (t) => {
-  const api = await ApiStage.start(t);
+  const { api } = await WebhookStage.start(t);
   for (const [spec, warning] of POD_CASES) t.deepEqual(warningsOf(await api.request('POST', PODS, aPod(spec))), [warning]);
 });
 
 test('an AppArmor annotation becomes a field, with a warning', async (t) => {
-  const api = await ApiStage.start(t);
+  const { api } = await WebhookStage.start(t);
   const answer = await api.request('POST', PODS, aPod({}, { annotations: { [APPARMOR]: 'localhost/mine' } }));
   t.deepEqual(answer.body.spec.containers[0].securityContext, { appArmorProfile: { type: 'Localhost', localhostProfile: 'mine' } });
   t.deepEqual(warningsOf(answer), [`metadata.annotations[${APPARMOR}]: deprecated since v1.30; use the "appArmorProfile" field instead`]);
 });
 
 test('deleting a Job warns that its pods stay, unless the request has a propagation policy', async (t) => {
-  const api = await ApiStage.start(t);
+  const { api } = await WebhookStage.start(t);
   await api.ok('POST', JOBS, { metadata: { name: 'a' }, spec: minimalObjects['jobs.batch']!['spec'] });
   for (const target of [`${JOBS}/a?dryRun=All`, `${JOBS}?dryRun=All`]) {
     t.regex(warningsOf(await api.request('DELETE', target)).join(), /^child pods are preserved by default when jobs are deleted/);
@@ -61,7 +61,7 @@ test('deleting a Job warns that its pods stay, unless the request has a propagat
 });
 
 test('a TLS Secret gets a warning unless its key belongs to its certificate', async (t) => {
-  const api = await ApiStage.start(t);
+  const { api } = await WebhookStage.start(t);
   const { certificatePem, keyPem, admin } = await tlsFiles();
   const warningsFor = async (certificate: string, key: string) => {
     const secret = { metadata: { name: 'a' }, type: 'kubernetes.io/tls', stringData: { 'tls.crt': certificate, 'tls.key': key } };
