@@ -1,5 +1,6 @@
 import test from 'ava';
 import { checkApplied } from '../../../../schemas/apply/check-applied.js';
+import { serviceAccount } from '../../../../schemas/kinds/access/service-account.js';
 import { deployment } from '../../../../schemas/kinds/apps/deployment.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 
@@ -26,9 +27,10 @@ test('an invalid apply configuration is rejected with the Kubernetes error messa
     `${CANNOT}errors:
   .spec.replicas: expected numeric (int or float), got string
   .spec.template.spec.containers[name="a"].image: expected string, got &value.valueUnstructured{Value:3}
-  .spec.template.spec.containers: duplicate entries for key [name="a"]
-  .spec.template.spec.containers: element 2: associative list with keys has an element that omits all key fields ["name"] (and doesn't have default values for any key fields)`,
+  .spec.template.spec.containers: duplicate entries for key [name="a"]`,
   );
+  // A container's name defaults to '', as in Kubernetes' OpenAPI document.
+  t.is(spec({ template: { spec: { volumes: [{ name: 'v' }], containers: [{ image: 'b' }] } } }), undefined);
 });
 
 test('the fields inside atomic lists and structs are checked too', (t) => {
@@ -53,4 +55,11 @@ test('list items and map values of the wrong type are rejected, as they would br
   .spec.template.spec.nodeSelector.disk: expected string, got &value.valueUnstructured{Value:true}
   .spec.template.spec.containers[name="a"].args[1]: expected string, got &value.valueUnstructured{Value:1}`,
   );
+});
+
+test('a list item must have a key that has no default', (t) => {
+  const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'a' }, secrets: [{}] };
+  t.throws(() => checkApplied(account as unknown as KubeObject, serviceAccount), {
+    message: /\.secrets: element 0: associative list with keys has an element that omits all key fields \["name"\]/,
+  });
 });
