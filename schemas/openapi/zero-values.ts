@@ -3,7 +3,7 @@
  * policies rely on them, so they are added to what leaves the server. They are not added to what is stored: that would
  * change pod templates, which the controllers of every release compare and hash.
  */
-import { isJsonObject, type JsonObject } from '../patch/json-value.js';
+import type { JsonObject } from '../patch/json-value.js';
 import { type FieldShape, typeNamed } from './table.js';
 
 export interface ZeroField {
@@ -14,6 +14,9 @@ export interface ZeroField {
   /** What Go writes if the field is unset; undefined if it is omitted. */
   readonly unset: FieldShape['unset'];
 }
+
+const isObject = (value: unknown): value is JsonObject =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const fieldsBySchema = new Map<string, readonly ZeroField[]>();
 
@@ -50,7 +53,7 @@ function mapObjects(value: unknown, { shape }: ZeroField, change: (object: unkno
 
 /** Returns the object with every field that Go always writes. It shares the unchanged parts, and never throws. */
 export function withZeroValues<T>(object: T, schema: string): T {
-  if (!isJsonObject(object)) return object;
+  if (!isObject(object)) return object;
   let filled: JsonObject = object;
   for (const field of zeroFieldsOf(schema)) {
     const { name, ref, unset } = field;
@@ -87,7 +90,7 @@ function formOfField(next: unknown, previous: unknown, field: ZeroField): unknow
  * read with `withZeroValues` and sent back is therefore equal to the stored one.
  */
 export function inFormOf<T>(next: T, previous: unknown, schema: string): T {
-  if (next === previous || !isJsonObject(next) || !isJsonObject(previous)) return next;
+  if (next === previous || !isObject(next) || !isObject(previous)) return next;
   let result: JsonObject = next;
   for (const field of zeroFieldsOf(schema)) {
     const { name } = field;

@@ -1,7 +1,7 @@
 /** Warnings about a pod's selectors, affinities and spread constraints that match less than they seem to. */
 import type { INodeAffinity, IPodAffinity, IPodSpec, ITopologySpreadConstraint } from '../../api/core-v1.js';
 import { labelValue } from '../../meta/names.js';
-import { nodeExpressionWarnings, nodeLabelDeprecation } from '../core/node-label-warnings.js';
+import { nodeExpressionWarnings, nodeLabelDeprecation } from './node-label-warnings.js';
 import type { Input } from '../input.js';
 import type { Path } from './pod-path.js';
 

@@ -8,7 +8,7 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { milliOf } from '../../meta/quantity.js';
 import { column, defineKind, NAME_COLUMN } from '../define-kind.js';
-import { nodeExpressionWarnings, nodeLabelDeprecation } from '../core/node-label-warnings.js';
+import { nodeExpressionWarnings, nodeLabelDeprecation } from '../pod/node-label-warnings.js';
 import type { InputObject } from '../input.js';
 import { NOT_NEGATIVE } from '../pod/pod-field-rules.js';
 import { Path } from '../pod/pod-path.js';

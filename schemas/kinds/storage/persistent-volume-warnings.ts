@@ -2,7 +2,7 @@
 import type { IPersistentVolume } from '../../api/core-v1.js';
 import type { DefaultedObject } from '../input.js';
 import { STORAGE_CLASS_ANNOTATION } from '../pod/claim-spec.js';
-import { nodeExpressionWarnings } from '../core/node-label-warnings.js';
+import { nodeExpressionWarnings } from '../pod/node-label-warnings.js';
 import { SPEC } from '../pod/pod-path.js';
 
 export const MOUNT_OPTIONS = 'volume.beta.kubernetes.io/mount-options';

@@ -16,7 +16,7 @@ import { shortAccessModes } from '../pod/access-modes.js';
 import { storageClassOf } from '../pod/claim-spec.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS, wideColumn } from '../define-kind.js';
 import type { RuleContext } from '../kind.js';
-import { stableNodeLabel } from '../core/node-label-warnings.js';
+import { stableNodeLabel } from '../pod/node-label-warnings.js';
 import { sourceOf } from './persistent-volume-sources.js';
 import { checkVolumeSpec } from './persistent-volume-spec.js';
 import { MOUNT_OPTIONS, persistentVolumeWarnings } from './persistent-volume-warnings.js';

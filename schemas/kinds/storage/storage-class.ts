@@ -10,7 +10,7 @@ import type { KubeObject, StorageClass } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { Input, InputObject } from '../input.js';
 import { isMarked, newestDefault } from '../newest-default.js';
-import { nodeLabelDeprecation } from '../core/node-label-warnings.js';
+import { nodeLabelDeprecation } from '../pod/node-label-warnings.js';
 import { checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import { Path } from '../pod/pod-path.js';
 import { checkParameters, checkProvisioner } from './provisioner-rules.js';

@@ -1,7 +1,7 @@
 /** Warnings about deprecated node labels. */
 import type { INodeSelectorTerm } from '../../api/core-v1.js';
 import type { Input } from '../input.js';
-import type { Path } from '../pod/pod-path.js';
+import type { Path } from './pod-path.js';
 
 const SUCCESSORS: Readonly<Record<string, readonly [since: string, successor: string]>> = {
   'beta.kubernetes.io/arch': ['v1.14', 'kubernetes.io/arch'],
