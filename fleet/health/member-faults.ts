@@ -12,7 +12,13 @@ const CLOCK_OFFSET_MAX_MS = 10_000;
 export type MemberRecords = ReadonlyMap<string, MemberHealth | undefined>;
 
 const waitOrReadLog = (machine: string): string =>
-  `if this lasts, read the log on ${machine} (journalctl -u troupe-machine, or run.log in the data directory), or run \`troupe machines replace ${machine}\``;
+  `${machine} repairs most faults within two minutes. If this one lasts, read the log there (journalctl -u troupe-machine, or run.log in the data directory)`;
+
+/** A node whose free disk space is not known runs a release that neither serves a record nor repairs itself. */
+const adviseRepair = (machine: string, freeDiskBytes: number | undefined): string =>
+  freeDiskBytes === undefined
+    ? `if this lasts, check the free disk space on ${machine}, and run \`troupe upgrade\` there first, because later releases repair themselves`
+    : waitOrReadLog(machine);
 
 /** The faults of one node, including those that show only in the other nodes' records. */
 export function findMemberFaults(machine: string, fleet: Fleet, records: MemberRecords): Fault[] {
@@ -44,7 +50,7 @@ export function findLocalFaults({ machine, parts, freeDiskBytes }: MemberHealth)
     part,
     message: `${partTitle(part)} on ${machine} ${reason}`,
     isCatchingUp,
-    fix: isCatchingUp ? `wait until ${machine} has caught up` : waitOrReadLog(machine),
+    fix: isCatchingUp ? `wait until ${machine} has caught up` : adviseRepair(machine, freeDiskBytes),
   }));
   if (freeDiskBytes === undefined || !isDiskFull({ freeDiskBytes })) return faults;
   const message = `the disk of ${machine} has only ${Math.floor(freeDiskBytes / MiB)} MiB free`;

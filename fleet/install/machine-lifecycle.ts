@@ -78,7 +78,7 @@ export async function restartMachine(
   const fleet = directory.read();
   const { data } = fleet;
   const runtime = newRuntime ?? runningCluster(path.join(data, 'machine'))?.runtime ?? '';
-  await stopMachine(data);
+  await progress.step('Stopping the processes', () => stopMachine(data));
   await meanwhile();
   await startMachine({ fleet: directory.file, data, runtime, progress }, runsControlPlane(fleet));
 }

@@ -60,16 +60,7 @@ export class InstalledVersions {
   installRunningVersion(main = process.argv[1]!): string {
     const name = `${release.version}-${hash('sha256', readFileSync(main)).slice(0, 12)}`;
     const own = path.join(this.#directory, name);
-    if (!existsSync(own)) {
-      const unfinished = `${own}.new`;
-      rmSync(unfinished, { recursive: true, force: true });
-      ensureDirectory(path.join(unfinished, bundle));
-      copyBundle(path.dirname(main), unfinished);
-      writeFileAtomicSync(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
-      writeFileAtomicSync(path.join(unfinished, 'release.json'), JSON.stringify(release), 0o644);
-      writeFileAtomicSync(path.join(unfinished, 'settings.json'), JSON.stringify([...settingCatalog().keys()]), 0o644);
-      renameDurablySync(unfinished, own);
-    }
+    if (!existsSync(own)) storeVersion(main, own);
     chmodSync(this.#directory, 0o755);
     makeWorldReadable(own);
     return name;
@@ -176,4 +167,23 @@ export function execSelectedVersion(versions: InstalledVersions): void {
   const line = versions.commandOf(versions.selection!.current);
   if (line === undefined || line.at(-1) === process.argv[1]) return;
   process.execve!(line[0], [...line, ...process.argv.slice(2)], process.env);
+}
+
+/** Leaves nothing behind if it throws. */
+function storeVersion(main: string, directory: string): void {
+  const unfinished = `${directory}.new`;
+  rmSync(unfinished, { recursive: true, force: true });
+  try {
+    ensureDirectory(path.join(unfinished, bundle));
+    copyBundle(path.dirname(main), unfinished);
+    writeFileAtomicSync(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
+    writeFileAtomicSync(path.join(unfinished, 'release.json'), JSON.stringify(release), 0o644);
+    writeFileAtomicSync(path.join(unfinished, 'settings.json'), JSON.stringify([...settingCatalog().keys()]), 0o644);
+    renameDurablySync(unfinished, directory);
+  } catch (error) {
+    rmSync(unfinished, { recursive: true, force: true });
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+    const full = `cannot store this version in ${path.dirname(directory)}, because the disk is full`;
+    throw new Error(`${full}: free at least 300 MiB, and repeat the command`, { cause: error });
+  }
 }

@@ -113,9 +113,9 @@ export class Evictor {
     return [first.actor];
   }
 
-  /** Removes the containers of terminated pods and unused images. Returns whether that resolved all shortages. */
+  /** Removes the containers of terminated pods and unused images. Returns whether that was enough. */
   async #reclaimUnused({ resource, signal }: Shortage): Promise<boolean> {
-    const { agent, images, hasImageDisk, shortages } = this.deps;
+    const { agent, images, hasImageDisk } = this.deps;
     const isDisk = resource === 'ephemeral-storage' || resource === 'inodes';
     if (!isDisk || (hasImageDisk() && signal.startsWith('nodefs'))) return false;
     const ended = [...agent.pods()].filter(({ stopped }) => stopped);
@@ -124,21 +124,21 @@ export class Evictor {
     for (const actor of ended) await free(actor.removeDeadContainers());
     await free(images.removeUnused());
     // Running pods matter more than the images that a site retains.
-    if (agent.machine.isInSite && (await shortages()).length > 0)
+    if (agent.machine.isInSite && (await this.#isShortOf(resource)))
       await free(images.removeUnused({ includesRetained: true }));
-    return (await shortages()).length === 0;
+    return !(await this.#isShortOf(resource));
   }
 
-  /** Deletes archived logs, the largest writer's first. Returns whether that resolved all shortages. */
+  /** Deletes archived logs, the largest writer's first. Returns whether that was enough. */
   async #reclaimLogs({ resource, signal }: Shortage): Promise<boolean> {
-    const { agent, hasImageDisk, shortages } = this.deps;
+    const { agent, hasImageDisk } = this.deps;
     const isDisk = resource === 'ephemeral-storage' || resource === 'inodes';
     if (!agent.shrinkLogs || !isDisk || (hasImageDisk() && !signal.startsWith('nodefs'))) return false;
     for (const fraction of [0.5, 0.5, 0]) {
       await agent
         .shrinkLogs(fraction)
         .catch((error: Error) => agent.logger.warn({ error: error.message }, 'failed to reclaim disk space'));
-      if ((await shortages()).length === 0) return true;
+      if (!(await this.#isShortOf(resource))) return true;
     }
     return false;
   }
@@ -152,6 +152,11 @@ export class Evictor {
     const isShort = async () => (await shortages()).some(isOfDataDisk);
     await new TrashCleaner(agent).reclaim(isShort);
     return !(await isShort());
+  }
+
+  /** Offline, a shortage of memory can last, and must not cost logs or pods when the disk has room again. */
+  async #isShortOf(resource: Shortage['resource']): Promise<boolean> {
+    return (await this.deps.shortages()).some((shortage) => shortage.resource === resource);
   }
 
   #getMeter(): Promise<PodMeter> {
