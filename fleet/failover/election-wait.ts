@@ -9,7 +9,7 @@ export function describeElectionWait(election: Election, members: readonly strin
   const recover = `run \`${commandLine('store', ['recover'])}\`, which compares the copies that respond`;
   if (missing.length === 0) return `no copy of the store is known to have every acknowledged write: ${recover}`;
   const waits = `the election of a Redis primary is waiting for ${missing.join(' and ')}`;
-  const fix = `Start ${missing.join(' or ')}, or ${recover}`;
+  const fix = `Start ${missing.join(' or ')} if it is off, or ${recover}`;
   if (voted.length < 2) return `${waits}, whose Redis or failover manager is not running. ${fix}`;
   if (isPrimaryOutdated(election))
     return `${waits}, because the disk of ${election.deposed}, the last primary, has lost writes. ${fix}`;

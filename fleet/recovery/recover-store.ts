@@ -96,7 +96,8 @@ async function recoverTogether(
   if (!(await isConfirmed(`Continue with the copy on ${plan.newest.name}?`, yes, progress))) return '';
   const primary = await progress.step('Waiting for the store to accept writes', () => electNewest(plan, directory));
   const next = absent.map(
-    (name) => `Start ${name} again, or if it is lost, run \`${commandLine('machines', ['replace', name])}\`.\n`,
+    (name) =>
+      `${name} copies the store as soon as it runs. If it is lost, run \`${commandLine('machines', ['replace', name])}\`.\n`,
   );
   return `The store accepts writes again, with the Redis primary on ${primary.name}.\n${next.join('')}`;
 }

@@ -13,8 +13,7 @@ export async function findStoreWait(directory: FleetDirectory, { voters }: Fleet
   // Wherever two nodes work, the third may be lost.
   if (!hasFailoverManagers(fleet) || Object.values(voters).some(({ verdict }) => verdict === 'safe')) return undefined;
   const names = fleet.controlMachines.map(({ name }) => name);
-  const wait = describeStoreWait(await surveyStore(directory), names);
-  return wait && `the API accepts no writes: ${wait}`;
+  return describeStoreWait(await surveyStore(directory), names);
 }
 
 /** `names` are those of all voting nodes. Pure. */

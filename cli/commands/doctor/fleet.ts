@@ -21,6 +21,7 @@ import { SLOW_LINK_TIMEOUT_MS } from '../../../fleet/state/open-request.js';
 import { searchedServers } from '../../../fleet/state/server-programs.js';
 import { joinAddresses } from '../../../fleet/state/join-addresses.js';
 import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fleet.js';
+import { findStoreWait } from '../../../fleet/recovery/store-wait.js';
 import { faultFinding, toleranceFinding } from './availability.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
@@ -58,7 +59,9 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     ...machineProblems(fleet).map((problem) => bad('processes', problem, readLog)),
     ...own.map((fault) => faultFinding('processes', fault)),
   ];
+  const wait = health && (await findStoreWait(directory, health));
   const local = [
+    ...(wait ? [bad('control plane', 'the API accepts no writes', wait)] : []),
     ...(problems.length > 0 ? problems : [ok('processes', `all processes of ${fleet.machine} are ready`)]),
     reachability,
     ...others.map((fault) => faultFinding('control plane', fault)),
@@ -82,7 +85,7 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     ...flagFindings(flags, setCommand),
     ...local,
     await settingsFinding(directory),
-    ...availabilityFindings(fleet, health),
+    ...(wait ? [] : availabilityFindings(fleet, health)),
   ];
 }
 

@@ -106,7 +106,7 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
     isRoot() ? measureNonVoting(directory) : [],
   ]);
   const wait = health && (await findStoreWait(directory, health));
-  const faults = [...(wait === undefined ? [] : [wait]), ...(health?.faults ?? ofNonVoting).map(describeFault)];
+  const faults = (health?.faults ?? ofNonVoting).map(describeFault);
   return {
     folder: data,
     api: `https://${hostIn(address)}:${ports.api}`,
@@ -119,7 +119,9 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
       machine,
       role,
       ...(isExcluded && { isExcluded }),
-      problems: isRoot() ? [...machineProblems(fleet), ...faults] : [],
+      problems: isRoot()
+        ? [...(wait ? [`the API accepts no writes: ${wait}`] : []), ...machineProblems(fleet), ...faults]
+        : [],
       health,
     },
   };

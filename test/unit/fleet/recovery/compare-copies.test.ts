@@ -54,6 +54,6 @@ test('a store that accepts no writes says what it is waiting for, and names a co
   );
   t.regex(
     describeStoreWait(stuck([copy('m2', 7, 9), copy('m3', 7, 9)]), names)!,
-    /waiting for m1, because.*Start m1, or run/,
+    /waiting for m1, because.*Start m1 if it is off, or run/,
   );
 });
