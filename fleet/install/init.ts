@@ -27,6 +27,7 @@ import { ensureProcessKeys } from '../state/own-keys.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { assertNoProblems } from '../state/preflight.js';
+import { recordFirstRuntime } from '../state/first-runtime.js';
 import { printDataPathResult } from './data-path-result.js';
 import { prepareMachine, startMachine } from './machine-lifecycle.js';
 import { planFirstNode, formatPlan } from './machine-plan.js';
@@ -126,6 +127,7 @@ export async function createFleet(fleet: Fleet, options: InitOptions, contents?:
   const since = new Date(ports.clock.now()).toISOString();
   const processes = ensureProcessKeys(directory.directory, true, options.runtime);
   directory.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
+  recordFirstRuntime(directory, options.runtime);
   directory.write(fleet); // From here on, the cluster exists.
   await startMachine({ ...options, progress }, true);
   return reportCluster(directory, options);

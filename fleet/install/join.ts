@@ -39,7 +39,8 @@ import { prepareMachine, restartMachine, startMachine, stopMachine } from './mac
 import { type MachineSetupOptions, recordSettings } from './init.js';
 import { planMachine, formatPlan } from './machine-plan.js';
 import { natsVersion, natsClusteringWarning } from './nats-version.js';
-import { canResumeJoin, completeUsers, findRepeatProblems, lastRuntimeOf, resumeSetup } from './repeat-join.js';
+import { canResumeJoin, completeUsers, findRepeatProblems, resumeSetup } from './repeat-join.js';
+import { lastRuntimeOf, recordFirstRuntime } from '../state/first-runtime.js';
 import {
   describeFormerState,
   findFormerNode,
@@ -205,6 +206,7 @@ export async function attemptJoin(text: string, options: JoinOptions): Promise<v
     if (!answer.settings) directory.writeAudit(audit);
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) directory.writeSecret(name, secrets[name]);
   }
+  recordFirstRuntime(directory, options.runtime);
   directory.write({ ...fleet, format: formatOf(fleet) }); // From here on, the machine counts as joined.
   finishReturn(directory);
   await startMachine({ ...options, progress }, runsHosts);

@@ -11,7 +11,7 @@ import {
 } from '../../schemas/fleet/machines.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { isCriRuntime } from '../../server/flags/runtime-name.js';
-import { readPersistedMachine } from '../../server/node/persisted-machine.js';
+import { lastRuntimeOf } from '../state/first-runtime.js';
 import { commandLine } from '../../server/process/command-line.js';
 import type { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
@@ -48,10 +48,6 @@ export function findRepeatProblems(
     return [`${state}: change its runtime with \`${commandLine('change-runtime', [runtime])}\``];
   return [];
 }
-
-/** Undefined if the agent has never started. */
-export const lastRuntimeOf = ({ data }: Fleet): string | undefined =>
-  readPersistedMachine(path.join(data, 'node'))?.runtime;
 
 /** Resolves when the machine's processes are ready. It restarts none, because the quorum may need them. */
 export async function resumeSetup(

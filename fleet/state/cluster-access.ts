@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { isSameMachine } from '../../schemas/fleet/machines.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { followUpLine } from '../../server/process/command-line.js';
+import { commandLine, followUpLine } from '../../server/process/command-line.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { FleetDirectory } from './fleet-directory.js';
 import { FleetRecords } from './fleet-records.js';
@@ -38,6 +38,11 @@ export async function withCluster<T>(
   );
   try {
     return await work(new FleetRecords(client), client);
+  } catch (error) {
+    const { cause } = error as Error;
+    if (chosen !== own || (cause as NodeJS.ErrnoException | undefined)?.code !== 'ECONNREFUSED') throw error;
+    const fix = `\`${commandLine('status')}\` shows what the cluster is waiting for`;
+    throw new Error(`failed to connect to ${client.server}: ${fix}`, { cause });
   } finally {
     client.close();
   }

@@ -12,6 +12,7 @@ import { runningCluster, removeRunFile, writeRunFile } from '../../server/proces
 import { updateMachineUnit } from './machine-unit.js';
 import { clearExclusion } from '../state/exclusion.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
+import { readFirstRuntime } from '../state/first-runtime.js';
 import { FleetMachine } from './fleet-machine.js';
 import { execSelectedVersion, InstalledVersions } from '../versions/installed-versions.js';
 import { ProcessLauncher } from './launcher.js';
@@ -25,9 +26,10 @@ export interface RunOptions {
   readonly runtime?: string;
 }
 
-export function run({ fleet, runtime }: RunOptions): Promise<void> {
+export function run({ fleet, runtime: given }: RunOptions): Promise<void> {
   const directory = new FleetDirectory(fleet);
   const { data, machine, cluster } = directory.read();
+  const runtime = given ?? readFirstRuntime(directory);
   const mount = missingMount(readInstallManifest(directory.directory), data);
   // Otherwise the cluster would start with an empty store on the wrong disk.
   if (mount !== undefined)

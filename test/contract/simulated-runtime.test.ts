@@ -41,9 +41,10 @@ for (const [promise, check] of Object.entries(runtimeContract)) {
 }
 
 test("simulated: a Job's container that is stopped before its work is done fails, and a server's does not", async (t) => {
-  const { runtime, image, newPod } = newStage();
+  const stage = newStage();
+  const { runtime, image } = stage;
   const exitCodeWith = async (labels: Record<string, string>) => {
-    const pod = newPod();
+    const pod = stage.newPod();
     const sandbox = await runtime.createSandbox(aSandbox(pod));
     const id = await runtime.createContainer(sandbox.id, aContainer(pod, image, { labels }));
     await runtime.startContainer(id);

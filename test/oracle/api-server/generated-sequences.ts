@@ -152,7 +152,7 @@ export function generateSequences(seed: number, steps: number, kinds?: readonly 
 
 export function generateSequence(subject: Subject, seed: number, number: number): Sequence {
   const { kind, plural, namespaced } = subject;
-  const salt = [...kind].reduce((hash, letter) => Math.imul(hash, 31) + letter.charCodeAt(0), seed);
+  const salt = kind.split('').reduce((hash, letter) => Math.imul(hash, 31) + letter.charCodeAt(0), seed);
   return {
     title: `${kind}#${number}`,
     kind,

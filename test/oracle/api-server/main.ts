@@ -69,7 +69,12 @@ async function askKubernetes(sequences: readonly Sequence[]): Promise<Map<Sequen
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-kube-apiserver-'));
   owner.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const { api, stop } = await startKubernetes(options['kube-apiserver'], directory, progress);
-  const answers = await run('kube-apiserver', api, sequences).finally(stop);
+  let answers: Awaited<ReturnType<typeof run>>;
+  try {
+    answers = await run('kube-apiserver', api, sequences);
+  } finally {
+    await stop();
+  }
   const file = options.record ? SAMPLE_FILE : options.answers;
   if (file && !options.only) writeAnswers(file, answers);
   return answers;

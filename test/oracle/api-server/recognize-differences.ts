@@ -92,10 +92,10 @@ export function isAboutUnsupportedField({ aspect, troupe, subject, answers }: Di
   return unsupportedFieldWarnings(pod).some((warning) => subject.endsWith(warning));
 }
 
-const contentOf = ({ metadata: _, status: __, ...content }: Json): Json => ({
-  ...content,
-  spec: { ...content.spec, replicas: 0 },
-});
+function contentOf(object: Json): Json {
+  const { metadata: _metadata, status: _status, ...content } = object;
+  return { ...content, spec: { ...content.spec, replicas: 0 } };
+}
 
 /** Whether Kubernetes shows the same spec as before. A write to `scale` may have changed the replicas in between. */
 const hasSameSpec = ({ answers, before }: Difference): boolean =>

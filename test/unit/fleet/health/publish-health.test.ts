@@ -19,7 +19,10 @@ class Publishers {
     read: async <T>() => this.record && { value: this.record as T, version: String(this.#version) },
     add: this.#write,
     replace: this.#write,
-    remove: async () => (this.record = undefined) === undefined,
+    remove: async () => {
+      this.record = undefined;
+      return true;
+    },
   };
 
   on(machine: string): HealthPublisher {
