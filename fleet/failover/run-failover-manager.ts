@@ -10,7 +10,7 @@ import { RedisStoreServer } from './redis-store-server.js';
 import { runUntilSignal } from '../../server/cluster/process-lifecycle.js';
 import { type ControlPlaneNode, localControlPlaneNode, type VirtualIp } from '../../schemas/fleet/machines.js';
 import type { ProcessContext } from '../../server/process/process-ports.js';
-import { cidrOf } from '../state/own-address.js';
+import { cidrOf, describeLostAddress } from '../state/own-address.js';
 import { ApiProbe } from './api-probe.js';
 import { FleetFile } from './fleet-file.js';
 import { NftablesPortGate, removeGateRules } from './nftables-port-gate.js';
@@ -33,6 +33,9 @@ async function manageFailover(file: FleetFile, { clock, logger, progress, cleanu
   const { machine, ports, storeAddress, storePort, apiAddress } = file.fleet;
   const own = localControlPlaneNode(file.fleet);
   if (!own) throw new Error(`${machine} is a worker node: the failover manager runs only on control-plane nodes`);
+  // A copy of a node's disk would otherwise command the original's Redis, and vote in its name.
+  const lostAddress = describeLostAddress(file.fleet);
+  if (lostAddress !== undefined) throw new Error(lostAddress);
   if (!storeAddress && storePort === undefined)
     throw new Error('the fleet file has no storeAddress or storePort, one of which the failover manager requires');
   const addresses = (storeAddress ?? apiAddress) && new LeasedAddresses({ clock, logger });

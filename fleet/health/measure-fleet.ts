@@ -4,15 +4,17 @@ import { ForegroundClock } from '../../runtime/process/clock.js';
 import type { Fault, FleetHealth } from '../../schemas/fleet/fleet-health.js';
 import { hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
+import { describeLostAddress } from '../state/own-address.js';
 import { judgeFleet, judgeSurvivors } from './judge-fleet.js';
 import { findLocalFaults } from './member-faults.js';
 import { queryMemberHealth, queryNode } from './query-member-health.js';
 
-/** Whether this machine is a voting node, and the user may read its credentials. */
+/** Whether this machine is a voting node that has its address, and the user may read its credentials. */
 export function canMeasure(directory: FleetDirectory): boolean {
   try {
     accessSync(directory.path('redisAdmin'), constants.R_OK);
-    return localControlPlaneNode(directory.read()) !== undefined;
+    const fleet = directory.read();
+    return localControlPlaneNode(fleet) !== undefined && describeLostAddress(fleet) === undefined;
   } catch {
     return false;
   }

@@ -2,6 +2,8 @@
 import { type Fleet, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { hasSystemd } from '../install/machine-plan.js';
+import { describeRunningOriginal } from '../join/find-original.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { readProcessStatus } from '../state/process-status.js';
 import { agentDirectoryOf, describeStanding } from '../state/own-standing.js';
@@ -12,6 +14,14 @@ import { readExclusion } from '../state/exclusion.js';
 export function describeStopped({ machine, cluster }: Fleet): string {
   const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');
   return `${machine} belongs to the cluster ${cluster}, but its processes are stopped: run \`${start}\` to start them`;
+}
+
+/** Like `machineProblems`, but tells a copy of a running node from one whose address has changed. */
+export async function findMachineProblems(directory: FleetDirectory): Promise<readonly string[]> {
+  const fleet = directory.read();
+  const copy = await describeRunningOriginal(fleet, directory);
+  if (copy === undefined) return machineProblems(fleet);
+  return [`${copy}: switch this one off, or run \`${commandLine('reset')}\` here and join under a new name`];
 }
 
 /** Returns one line for each process that is not ready. Needs root. */

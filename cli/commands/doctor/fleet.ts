@@ -11,7 +11,7 @@ import {
 import { commandLine } from '../../../server/process/command-line.js';
 import { fetchFleetFacts } from '../../../fleet/join/join-client.js';
 import type { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
-import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
+import { describeStopped, findMachineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { encryptionConfigOf } from '../../../fleet/supervisor/process-specs.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
 import { ClusterClient, MACHINE_CLIENT } from '../../../client/cluster-client.js';
@@ -56,7 +56,7 @@ export async function fleetFindings(directory: FleetDirectory): Promise<Finding[
     faults.filter(({ machine }) => machine !== fleet.machine),
   ];
   const problems = [
-    ...machineProblems(fleet).map((problem) => bad('processes', problem, readLog)),
+    ...(await findMachineProblems(directory)).map((problem) => bad('processes', problem, readLog)),
     ...own.map((fault) => faultFinding('processes', fault)),
   ];
   const wait = health && (await findStoreWait(directory, health));

@@ -9,7 +9,7 @@ import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeFault, describeVoters } from '../../../fleet/health/describe-health.js';
 import { measureFleet, measureNonVoting } from '../../../fleet/health/measure-fleet.js';
 import { findStoreWait } from '../../../fleet/recovery/store-wait.js';
-import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
+import { describeStopped, findMachineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { ClusterClient, type ConnectOptions, MACHINE_CLIENT } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
@@ -120,7 +120,11 @@ async function fleetStatusOf({ directory, fleet, pid, runtime, since }: RunningF
       role,
       ...(isExcluded && { isExcluded }),
       problems: isRoot()
-        ? [...(wait ? [`the API accepts no writes: ${wait}`] : []), ...machineProblems(fleet), ...faults]
+        ? [
+            ...(wait ? [`the API accepts no writes: ${wait}`] : []),
+            ...(await findMachineProblems(directory)),
+            ...faults,
+          ]
         : [],
       health,
     },
