@@ -1,4 +1,5 @@
 /** Detects a copy of a control-plane node's disk. Its servers and hosts would act in the original's name. */
+import { dialFirst } from '../../bus/dial/dial-first.js';
 import { controlPlaneAddress, type Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
@@ -20,4 +21,17 @@ export async function describeRunningOriginal(fleet: Fleet, directory: FleetDire
   );
   if (facts?.fleet.machine !== fleet.machine) return undefined;
   return `this machine is a copy of the control-plane node ${fleet.machine}, which runs at ${address}`;
+}
+
+/** For commands that would take the node's place. An original that is too slow to say its name counts too. */
+export async function describePossibleOriginal(fleet: Fleet, directory: FleetDirectory): Promise<string | undefined> {
+  const startMs = performance.now();
+  const original = await describeRunningOriginal(fleet, directory);
+  if (original !== undefined || performance.now() - startMs < RESPONSE_MS) return original;
+  const [address, port] = [controlPlaneAddress(fleet)!, fleet.ports.join];
+  const options = { port, signal: AbortSignal.timeout(RESPONSE_MS), pause: async () => {} };
+  const dialed = await dialFirst([address], options).catch(() => undefined);
+  dialed?.socket.destroy();
+  if (!dialed) return undefined;
+  return `this machine may be a copy of ${fleet.machine}, because its former address ${address} accepts connections on port ${port}. Switch that machine off, or retry when it responds`;
 }

@@ -21,7 +21,9 @@ export async function findMachineProblems(directory: FleetDirectory): Promise<re
   const fleet = directory.read();
   const copy = await describeRunningOriginal(fleet, directory);
   if (copy === undefined) return machineProblems(fleet);
-  return [`${copy}: switch this one off, or run \`${commandLine('reset')}\` here and join under a new name`];
+  const refusal = readRefusal(agentDirectoryOf(fleet));
+  const fix = `switch this one off, or run \`${commandLine('reset')}\` here and join under a new name`;
+  return [`${copy}: ${fix}`, ...(refusal === undefined ? [] : [refusal])];
 }
 
 /** Returns one line for each process that is not ready. Needs root. */

@@ -22,7 +22,7 @@ import {
 import { fetchFleetFacts } from '../join/join-client.js';
 import { restartMachine } from '../install/machine-lifecycle.js';
 import { FleetDirectory } from '../state/fleet-directory.js';
-import { describeRunningOriginal } from '../join/find-original.js';
+import { describePossibleOriginal } from '../join/find-original.js';
 import { queryPeers, eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
 import { cidrOf, describeLostAddress, describeRejoin, interfaceOf, ownAddress } from '../state/own-address.js';
 import { publishAddress } from './publish-address.js';
@@ -74,7 +74,7 @@ async function moveOwnNode(change: AddressChange, directory: FleetDirectory, pro
   const peers = await queryPeers(fleet, directory.secret('ca'));
   const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
   const problem =
-    (await describeRunningOriginal(fleet, directory)) ??
+    (await describePossibleOriginal(fleet, directory)) ??
     findMoveProblem(fleet, change, peers, isOnSubnet) ??
     (await newSharedAddressProblem(change, directory));
   if (problem !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${problem}`);

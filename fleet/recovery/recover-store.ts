@@ -13,7 +13,7 @@ import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { Progress } from '../../server/process/progress.js';
 import { confirm, isInteractive } from '../../server/process/prompt.js';
 import { withOwnAddress } from './address-change.js';
-import { describeRunningOriginal } from '../join/find-original.js';
+import { describePossibleOriginal } from '../join/find-original.js';
 import { measureFleet } from '../health/measure-fleet.js';
 import { readStoreMap } from '../store/read-store-map.js';
 import { queryRedis } from '../store/redis-command.js';
@@ -47,7 +47,7 @@ export async function recoverStore(options: RecoverOptions): Promise<string> {
   const progress = new Progress();
   const directory = new FleetDirectory(options.fleet);
   const fleet = directory.read();
-  const copy = await describeRunningOriginal(fleet, directory);
+  const copy = await describePossibleOriginal(fleet, directory);
   if (copy !== undefined) throw new Error(`cannot recover here: ${copy}`);
   const answers = localControlPlaneNode(fleet)
     ? await queryPeers(fleet, directory.secret('ca'))

@@ -77,6 +77,8 @@ export class FleetMachine {
   #isDrained = false;
   /** A copy of a running control-plane node starts only its agent, whose refusal reports it. */
   #isCopy = false;
+  /** Until the machine has had its address, it may be a copy whose original is too slow to respond. */
+  #awaitsAddress = false;
   /** Set while the machine asks why it is refused. */
   #standing: AbortController | undefined;
   /** The agent's external IP, and whether it was on an interface when the agent learned of it. */
@@ -120,6 +122,7 @@ export class FleetMachine {
       await Promise.race([this.#checkPeers(), sleep(context.clock, peerResponseMs)]);
       void this.#watchPeers();
     }
+    this.#awaitsAddress = describeLostAddress(this.#fleet) !== undefined;
     await this.#checkForOriginal();
     const settings = new SettingsFollower(
       directory,
@@ -243,11 +246,17 @@ export class FleetMachine {
       const specs = (this.ports.buildSpecs ?? buildProcessSpecs)(this.directory, fleet, this.#machines, this.runtime);
       const address = externalAddressIn(specs);
       if (address !== this.#external.address) this.#external = { address, own: furtherOwnAddress(address) };
-      await this.supervisor.run(specs.filter(({ name }) => !this.#isCopy || name === 'node'));
+      await this.supervisor.run(specs.filter(({ name }) => this.#mayRun(name)));
       this.#isDrained = fleet.nonVoting?.isLeaving === true;
       const users = specs.find(({ name }) => name === 'redis')?.files?.['users.acl'];
       if (users !== undefined) this.#storeUsers.update(users);
     });
+  }
+
+  /** Without the address, only Redis is of use: backups, recoveries and changes of address read it. */
+  #mayRun(name: string): boolean {
+    if (name === 'node') return true;
+    return !this.#isCopy && (!this.#awaitsAddress || name === 'redis');
   }
 
   #updateFirewall(): Promise<void> {
@@ -373,7 +382,9 @@ export class FleetMachine {
     for (; !this.#isStopping; await sleep(clock, checkEveryMs)) {
       try {
         const lostAddress = describeLostAddress(this.#fleet);
-        if (await this.#checkForOriginal()) await this.#reconcile();
+        const hasGotAddress = this.#awaitsAddress && lostAddress === undefined;
+        if (hasGotAddress) this.#awaitsAddress = false;
+        if ((await this.#checkForOriginal()) || hasGotAddress) await this.#reconcile();
         if (lostAddress !== undefined && !this.#isCopy) progress.print(`troupe: ${lostAddress}`);
         if (runsControlPlane(this.#fleet) && hasInvalidCertificate(this.directory, clock.now()))
           await this.#reconcile();

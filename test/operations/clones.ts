@@ -64,7 +64,16 @@ export const clones: Scenario = async (lab, progress) => {
     await assertReported(m1);
     assert.doesNotMatch(shell(m3, 'ps -eo args'), /redis-server|nats-server|main\.js (host|gateway)/);
     await assertRefused(m3, /is a copy of the control-plane node m1/, 'change-address');
+    await assertRefused(m3, /is a copy of the control-plane node m1/, 'store', 'recover', '--yes');
     await write(m1, 'beside-the-copy');
+    // An original whose supervisor does not respond is not taken for absent.
+    shell(m1, "pkill -STOP -f '[m]ain.js run'");
+    await switchOff(m3);
+    await switchOn(m3);
+    await eventually(() => assert.match(shell(m3, 'ps -eo args'), /main\.js node/));
+    assert.doesNotMatch(shell(m3, 'ps -eo args'), /nats-server|main\.js (host|gateway|keeper)/);
+    await assertRefused(m3, /may be a copy of m1/, 'change-address');
+    shell(m1, "pkill -CONT -f '[m]ain.js run'");
     await switchOff(m3);
     await eventually(async () =>
       assert.doesNotMatch((await runOn(m1, 'problems', ...ADMIN)).stdout, /DuplicateMachine/),

@@ -171,7 +171,7 @@ test('a condition written by another client stays in the status', async (t) => {
   await stage.api.ok('PATCH', target, { status: { conditions } }, { 'content-type': 'application/merge-patch+json' });
   stage.ends = succeed;
   await stage.until(async () => resultOf(await stage.job()) !== undefined);
-  t.deepEqual((await stage.job()).status.conditions[0], conditions[0]);
+  t.deepEqual((await stage.job()).status.conditions[0], { ...conditions[0], lastProbeTime: null });
 });
 
 test('deleting a Job deletes its pods', async (t) => {
