@@ -16,6 +16,12 @@ const fieldSelectorText = (requirements: readonly Requirement[]): string =>
 const labelSelectorText = (requirements: readonly Requirement[]): string =>
   selectorText({ matchExpressions: requirements.map(({ values = [], ...rest }) => ({ ...rest, values })) });
 
+const SUPPORTED = {
+  fieldSelector: ({ operator, values = [] }: Requirement): boolean =>
+    ['In', 'NotIn'].includes(operator) && values.length === 1,
+  labelSelector: ({ operator }: Requirement): boolean => ['In', 'NotIn', 'Exists', 'DoesNotExist'].includes(operator),
+} as const;
+
 interface Read {
   readonly text?: string;
   readonly error?: string;
@@ -27,13 +33,16 @@ function read(
   textOf: (requirements: readonly Requirement[]) => string,
   parse: (text: string) => unknown,
 ): Read {
-  const text = rawSelector || textOf(requirements);
+  const supported = requirements.filter(SUPPORTED[name]);
+  const text = rawSelector || textOf(supported);
+  const ignored = (extent = ''): string => `spec.resourceAttributes.${name} ${extent}ignored due to parse error`;
   try {
     parse(text);
-    return text === '' ? {} : { text };
   } catch {
-    return { error: `spec.resourceAttributes.${name} ignored due to parse error` };
+    return { error: ignored() };
   }
+  if (supported.length === requirements.length) return text === '' ? {} : { text };
+  return text === '' ? { error: ignored() } : { text, error: ignored('partially ') };
 }
 
 /** An invalid selector is reported in `errors` and omitted, so the broader, unrestricted request is authorized. */

@@ -18,3 +18,16 @@ test('an access review accepts field and label selectors as raw text or as requi
   });
   t.deepEqual(reviewedSelectors({}), { selectors: {}, errors: [] });
 });
+
+test('a requirement that a field selector cannot express is ignored and reported, and never narrows the review', (t) => {
+  const several = { key: 'spec.nodeName', operator: 'In', values: ['a', 'b'] };
+  const one = { key: 'metadata.name', operator: 'In', values: ['web'] };
+  t.deepEqual(reviewedSelectors({ fieldSelector: { requirements: [{ key: 'y', operator: 'Exists' }] } } as never), {
+    selectors: {},
+    errors: ['spec.resourceAttributes.fieldSelector ignored due to parse error'],
+  });
+  t.deepEqual(reviewedSelectors({ fieldSelector: { requirements: [several, one] } } as never), {
+    selectors: { fieldSelector: 'metadata.name=web' },
+    errors: ['spec.resourceAttributes.fieldSelector partially ignored due to parse error'],
+  });
+});
