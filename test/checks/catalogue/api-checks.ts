@@ -10,7 +10,7 @@ export const apiChecks: readonly Check[] = [
   {
     name: 'api-server',
     about:
-      "Sends the same [sequences of requests](../../test/oracle/api-server/README.md) for every kind to Troupe and to kube-apiserver 1.37, and compares the answers. `--manifests DIR` adds public manifests, which the Python client then lists",
+      'Sends the same [sequences of requests](../../test/oracle/api-server/README.md) for every kind to Troupe and to kube-apiserver 1.37, and compares the answers. `--manifests DIR` adds public manifests, which the Python client then lists',
     run: ['test/oracle/api-server/main.ts'],
     needs: ['Debian', 'Go'],
     covers: ['actors/resources', 'admission', 'gateway/verbs', 'gateway/versions', 'schemas'],

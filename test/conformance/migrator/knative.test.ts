@@ -40,7 +40,13 @@ check(
     );
     const before = await list();
 
-    await promisify(execFile)(MIGRATOR!, ['-kubeconfig', troupe.kubeconfig, '-kube-api-qps=500', '-kube-api-burst=500', TYPE]);
+    await promisify(execFile)(MIGRATOR!, [
+      '-kubeconfig',
+      troupe.kubeconfig,
+      '-kube-api-qps=500',
+      '-kube-api-burst=500',
+      TYPE,
+    ]);
     t.is(await k.ok(`get crd ${TYPE} -o jsonpath={.status.storedVersions}`), '["v2"]');
     await define({ storage: 'v2', versions: ['v2'] });
     await troupe.restartGateway();

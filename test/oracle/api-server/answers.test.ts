@@ -27,7 +27,10 @@ test('the list of differences hides no change of a decision, a field, an owner, 
   if (!recorded) return t.fail(RECORD_AGAIN);
   const faults: Record<string, (answer: Answer) => Answer> = {
     decision: () => ({ status: 422, warnings: [] }),
-    object: (answer) => ({ ...answer, object: { ...answer.object, metadata: { ...answer.object.metadata, generation: 9 } } }),
+    object: (answer) => ({
+      ...answer,
+      object: { ...answer.object, metadata: { ...answer.object.metadata, generation: 9 } },
+    }),
     managedFields: (answer) => ({ ...answer, managedFields: [...answer.managedFields!, 'a Update v1 .spec.other'] }),
     warning: (answer) => ({ ...answer, warnings: ['spec.other: something'] }),
     write: (answer) => ({ ...answer, isWritten: true }),
@@ -38,7 +41,10 @@ test('the list of differences hides no change of a decision, a field, an owner, 
   for (const [aspect, withFault] of Object.entries(faults)) {
     const faulty = new Map([[sequence, answers.with(read, withFault(answers[read]!))]]);
     const causes = [...compare([sequence], recorded, faulty).unlisted.keys()];
-    t.deepEqual(causes.map((cause) => cause.split(':')[0]), [aspect]);
+    t.deepEqual(
+      causes.map((cause) => cause.split(':')[0]),
+      [aspect],
+    );
   }
 });
 
@@ -46,7 +52,10 @@ test("the manual's table of differences has exactly the entries of the list", (t
   const page = readFileSync(path.join(root, 'docs', 'reference', 'differences-from-kubernetes.md'), 'utf8');
   const section = page.split(/^### /m).find((part) => part.startsWith('Answers to writes\n'))!;
   t.deepEqual(
-    section.split('\n').filter((line) => line.startsWith('| ')).slice(1),
+    section
+      .split('\n')
+      .filter((line) => line.startsWith('| '))
+      .slice(1),
     deliberateDifferences.map(({ difference, reason }) => `| ${difference} | ${reason} |`),
   );
 });
