@@ -111,13 +111,20 @@ export function annotationWarnings(
     });
 }
 
+const warnedPathOf = (warning: string): string => warning.split(/:? /, 1)[0]!;
+
+/** Leaves out the warnings about a field that `given` already has one about. */
+export const withoutRepeatedPaths = (warnings: readonly string[], given: readonly string[]): string[] =>
+  warnings.filter((warning) => !given.some((other) => warnedPathOf(other) === warnedPathOf(warning)));
+
 /** An update can change almost none of these settings, so Kubernetes' warnings are not repeated for it. */
 export function podWarnings(pod: PodInput, previous?: PodInput): string[] {
   if (previous) return unsupportedFieldWarnings(pod);
+  const ofAnnotations = annotationWarnings('', pod.metadata.annotations, pod.spec);
   const warnings = [
-    ...annotationWarnings('', pod.metadata.annotations, pod.spec),
+    ...ofAnnotations,
     ...podSpecWarnings(SPEC, pod.spec),
-    ...unsupportedFieldWarnings(pod),
+    ...withoutRepeatedPaths(unsupportedFieldWarnings(pod), ofAnnotations),
   ];
   const messages = dns1123Label(pod.metadata.name);
   if (messages.length === 0) return warnings;

@@ -17,7 +17,7 @@ import { checkNotNegative, type Errors } from './pod-field-rules.js';
 import { type Path, SPEC, STATUS } from './pod-path.js';
 import { checkLongRunningTemplate } from './pod-validation.js';
 import { unsupportedFieldWarnings } from './pod-unsupported-fields.js';
-import { podSpecWarnings, annotationWarnings } from './pod-warnings.js';
+import { podSpecWarnings, annotationWarnings, withoutRepeatedPaths } from './pod-warnings.js';
 import { appArmorWarnings } from './pod-apparmor.js';
 
 export const POD_TEMPLATE_SCHEMA = 'io.k8s.api.core.v1.PodTemplateSpec';
@@ -144,11 +144,12 @@ export function templateWarnings(
   previous?: HasMetadata,
 ): string[] {
   if (previous && previous.metadata.generation === object.metadata.generation) return [];
+  const ofAnnotations = annotationWarnings(`${path}.`, template?.metadata?.annotations, template?.spec);
   return [
-    ...annotationWarnings(`${path}.`, template?.metadata?.annotations, template?.spec),
+    ...ofAnnotations,
     ...appArmorWarnings(`${path}.`, template ?? {}),
     ...podSpecWarnings(path.child('spec'), template?.spec),
-    ...unsupportedFieldWarnings(template, path),
+    ...withoutRepeatedPaths(unsupportedFieldWarnings(template, path), ofAnnotations),
   ];
 }
 
