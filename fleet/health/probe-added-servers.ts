@@ -41,7 +41,7 @@ async function probeAddedServer(target: ProbeTarget, server: AddedServer, map: S
 
 const isLoopback = (address: string): boolean => address === '::1' || address.startsWith('127.');
 
-/** Of another machine, only the address in the fleet file is known. */
+/** For another machine, returns only its address in the fleet file. */
 function addressesOf({ address }: ProbeTarget): readonly string[] {
   const local = Object.values(networkInterfaces()).flatMap((list = []) => list.map((entry) => entry.address));
   return local.includes(address) ? local : [address];

@@ -17,8 +17,8 @@ export interface RepairPorts {
   readonly askPeers: () => Promise<PeerState>;
   /** How often the process has exited by itself since the supervisor started it first. */
   readonly exitsOf: (name: string) => number;
-  /** Mends what a power failure leaves in the files of a process, which is always safe. Resolves with whether it did. */
-  readonly mend: (name: string) => Promise<boolean>;
+  /** Removes the zeros that a power failure leaves in a log, which is always safe. Resolves with whether it did. */
+  readonly trimLog: (name: string) => Promise<boolean>;
   readonly repair: (name: string, repair: Repair) => Promise<void>;
   readonly clock: Clock;
   readonly print: (line: string) => void;
@@ -53,10 +53,10 @@ export class MemberRepairer {
   }
 
   async #iterate(signal: AbortSignal): Promise<void> {
-    const { measure, askPeers, mend } = this.ports;
+    const { measure, askPeers, trimLog } = this.ports;
     const health = await measure();
     if (!health) return this.#breakdowns.clear();
-    for (const name of this.#observe(health)) if (await mend(name)) this.#forgetCrashes(name);
+    for (const name of this.#observe(health)) if (await trimLog(name)) this.#forgetCrashes(name);
     const local = { parts: health.parts, isDiskFull: isDiskFull(health) };
     // Asking the peers costs them too, and they may be slow only because they are overloaded.
     const mayBeDue = [...this.#breakdowns].some(([name, breakdown]) =>

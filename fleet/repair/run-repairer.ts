@@ -32,7 +32,7 @@ export function runRepairer(machine: RepairedMachine, signal: AbortSignal): Prom
     measure: async () => (describeLostAddress(machine.fleet()) === undefined ? health.measure() : undefined),
     askPeers: () => askPeers(machine),
     exitsOf,
-    mend: (name) => mendLog(name, machine),
+    trimLog: (name) => trimLog(name, machine),
     repair: (name, repair) => whileHalted(name, () => (repair === 'recopy' ? recopy(name, machine) : undefined)),
     clock: context.clock,
     print: (line) => context.progress.print(line),
@@ -56,7 +56,7 @@ async function askPeers({ directory, fleet: current, context }: RepairedMachine)
 const hasWorkingServers = (record: MemberHealth | undefined): boolean =>
   ['redis', 'nats', 'voter', 'keeper'].every((name) => record?.parts[name]?.isWorking);
 
-async function mendLog(name: string, { fleet, whileHalted, context }: RepairedMachine): Promise<boolean> {
+async function trimLog(name: string, { fleet, whileHalted, context }: RepairedMachine): Promise<boolean> {
   const { data } = fleet();
   if (name !== 'redis' || !endsInZeros(data)) return false;
   await whileHalted(name, () =>

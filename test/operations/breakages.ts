@@ -8,7 +8,7 @@ export interface Breakage {
   readonly prepare?: (machine: LabMachine) => void;
   readonly strike: (machine: LabMachine) => void;
   /** Removes a cause that the machine cannot remove by itself. */
-  readonly mend?: (machine: LabMachine) => void;
+  readonly undo?: (machine: LabMachine) => void;
 }
 
 const DATA = '/var/lib/troupe-machine';
@@ -54,7 +54,7 @@ const fillDisk = (name: string, after = ':'): Breakage => ({
   strike: run(
     `fallocate -l $(( $(df --output=avail -B1 /var/lib | tail -n 1) - 1048576 )) /var/lib/filler; ${FILL}; ${after}`,
   ),
-  mend: run('rm /var/lib/filler'),
+  undo: run('rm /var/lib/filler'),
 });
 
 const cutOff = ([part, ports]: readonly [string, string]): Breakage => ({
@@ -64,7 +64,7 @@ table ip cut {
   chain in { type filter hook input priority -500; iifname eth0 tcp dport { ${ports} } drop; iifname eth0 tcp sport { ${ports} } drop; }
 }
 END`),
-  mend: run('/usr/sbin/nft delete table ip cut'),
+  undo: run('/usr/sbin/nft delete table ip cut'),
 });
 
 export const breakages = {

@@ -57,7 +57,7 @@ class Trial {
   }
 
   async #breakAndLose(
-    { prepare, strike, mend }: Breakage,
+    { prepare, strike, undo }: Breakage,
     broken: LabMachine,
     lost: LabMachine,
     third: LabMachine,
@@ -68,7 +68,7 @@ class Trial {
     }
     strike(broken);
     await this.#lose(lost, [third, broken]);
-    mend?.(broken);
+    undo?.(broken);
     this.progress.print(`    whole again after ${await this.ledger.waitUntilWhole()} s`);
     await this.ledger.assertNothingLost(third);
   }

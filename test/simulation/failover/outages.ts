@@ -101,7 +101,7 @@ export class Outages {
         isStoreElsewhere: isStoreElsewhere(this.#survey(), machine.name),
       }),
       exitsOf: () => (machine.redis ? exits : ++exits),
-      mend: async () => false,
+      trimLog: async () => false,
       repair: async (_, repair) => {
         if (repair !== 'recopy') return;
         count('Redis files set aside');
