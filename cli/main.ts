@@ -1,17 +1,16 @@
 /** The `troupe` entry point. Each command's code is loaded only when that command runs. */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Command } from 'commander';
+import type { Command } from 'commander';
 import { setStartCommand } from '../client/start-command.js';
 import { setWarningOutput } from '../client/warnings.js';
 import { setGeneratedDirectory } from '../schemas/openapi/load.js';
 import { commandLine } from '../server/process/command-line.js';
-import { troupeVersion } from '../server/process/version.js';
-import { addUp } from './commands/process-commands.js';
 import { useCompileCache } from './compile-cache.js';
+import { createProgram } from './create-program.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { respectExplicitHeapLimits } from './heap-limit.js';
-import { withHelpGroups, withHelpLayout } from './help-layout.js';
+import { withHelpGroups } from './help-layout.js';
 import { helpAsFlag } from './help-word.js';
 import { handleOutputErrors } from './handle-output-errors.js';
 import { stderr } from '../server/process/terminal.js';
@@ -52,7 +51,7 @@ async function run(program: Command, args: readonly string[]): Promise<void> {
 
 /** Throws for an unknown command, which commander would otherwise pass to `up` as an argument. */
 async function commandFor(word: string, next?: string): Promise<Command> {
-  const program = await commandsFor(word);
+  const program = await createProgram(word);
   const chosen = word.startsWith('-') ? 'up' : word;
   const names = program.commands.flatMap((command) => [command.name(), ...command.aliases()]);
   const taken = flagsTakenByNpm(
@@ -62,14 +61,4 @@ async function commandFor(word: string, next?: string): Promise<Command> {
   if (taken !== undefined) stderr.line(`troupe: ${taken}`);
   if (word.startsWith('-') || names.includes(word)) return program;
   throw new Error((await import('./commands/completion/unknown-command.js')).describeUnknownCommand(word, names, next));
-}
-
-async function commandsFor(word: string): Promise<Command> {
-  const program = withHelpLayout(new Command('troupe'))
-    .description('A container orchestrator that implements the Kubernetes API')
-    .version(troupeVersion, '-v, --version', 'Print the version')
-    .helpCommand(false);
-  addUp(program);
-  if (word !== 'up') (await import('./other-commands.js')).addOtherCommands(program, word);
-  return program;
 }

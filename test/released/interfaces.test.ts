@@ -58,7 +58,7 @@ async function promisesOfToday(t: ExecutionContext): Promise<Promises> {
   const api = rawApi(troupe.kubeconfig);
   const sorted = (lines: readonly string[]) => [...new Set(lines)].sort();
   return {
-    commands: sorted(commandLines()),
+    commands: sorted(await commandLines()),
     npmScripts: sorted(npmScripts()),
     environment: sorted(environmentVariables()),
     api: sorted(await apiLines(api)),

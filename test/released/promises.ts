@@ -1,9 +1,11 @@
 /** The public interfaces as sorted lines, so that those of a release can be compared with the current ones. */
-import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Command } from 'commander';
+import { createClientCommand } from '../../cli/commands/k/main.js';
+import { createProgram } from '../../cli/create-program.js';
+import { withHelpGroups } from '../../cli/help-layout.js';
 import { sourceFiles, root } from '../harness/source-rules.js';
-import { troupeEntryPoint } from '../harness/troupe-process.js';
 import type { SendRequest } from './all-objects.js';
 import type { StoredObject } from './release.js';
 
@@ -47,9 +49,18 @@ function valuesIn(byDefault: string): string[] {
   return names.filter((word) => /\d|^(on|off|docker|ipvs|audit\.log)$/.test(word));
 }
 
+/** The usage, flags and subcommands in a command's help. A process for each command would take a minute in all. */
+async function helpOf(words: readonly string[]): Promise<string> {
+  const [first = '--help', ...rest] = words;
+  const isClient = first === 'k';
+  let command: Command = isClient ? createClientCommand(() => {}) : withHelpGroups(await createProgram(first));
+  for (const word of isClient ? rest : words) command = command.commands.find((inner) => inner.name() === word)!;
+  return command.helpInformation();
+}
+
 /** Each command with its arguments, and each of its options: `up --data <dir> (default: "./.troupe")`. */
-export function commandLines(command: readonly string[] = []): string[] {
-  const help = execFileSync(process.execPath, [troupeEntryPoint, ...command, '--help'], { encoding: 'utf8' });
+export async function commandLines(command: readonly string[] = []): Promise<string[]> {
+  const help = await helpOf(command);
   const section = (title: string) =>
     Array.from(help.matchAll(new RegExp(`^${title}:\\n((?: .*\\n)+)`, 'gm')), ([, lines]) => lines).join('');
   // Long descriptions wrap onto further-indented lines.
@@ -65,13 +76,13 @@ export function commandLines(command: readonly string[] = []): string[] {
     // Drops the alias in `--data-dir, --data <dir>`.
     return [name, flags.replace(/^--[\w-]+, /, ''), ...notes].filter(Boolean).join(' ');
   });
-  const commands = entries('(?:Commands|.* commands)').flatMap((entry) => {
+  const commands = entries('(?:Commands|.* commands)').map(async (entry) => {
     // Drops the alias in `k|kubectl [args...]`.
     const [usage = '', word = ''] = /^ {2}(\S+).*?(?= {2}|$)/.exec(entry.replace(/^( {2}[\w-]+)\|[\w-]+/, '$1')) ?? [];
     if (word === 'help') return [];
-    return [[name, usage.trim()].filter(Boolean).join(' '), ...commandLines([...command, word])];
+    return [[name, usage.trim()].filter(Boolean).join(' '), ...(await commandLines([...command, word]))];
   });
-  return [...options, ...commands];
+  return [...options, ...(await Promise.all(commands)).flat()];
 }
 
 /** Only the names of the scripts are a public interface, not what they do. */
