@@ -5,6 +5,7 @@
 import { enableCompileCache, registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import './freeze-caches.js';
+import './lazy-source-maps.js';
 
 const buildFolder = new URL('../../', import.meta.url);
 // Compiled files import each other by full relative paths, so Node need not search for the file and its package.
