@@ -1,5 +1,6 @@
 /** Detects a copy of a control-plane node's disk. Its servers and hosts would act in the original's name. */
 import { dialFirst } from '../../bus/dial/dial-first.js';
+import { type Clock, SystemClock } from '../../runtime/process/clock.js';
 import { controlPlaneAddress, type Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
@@ -24,10 +25,14 @@ export async function describeRunningOriginal(fleet: Fleet, directory: FleetDire
 }
 
 /** For commands that would take the node's place. An original that is too slow to say its name counts too. */
-export async function describePossibleOriginal(fleet: Fleet, directory: FleetDirectory): Promise<string | undefined> {
-  const startMs = performance.now();
+export async function describePossibleOriginal(
+  fleet: Fleet,
+  directory: FleetDirectory,
+  clock: Clock = new SystemClock(),
+): Promise<string | undefined> {
+  const startMs = clock.monotonic();
   const original = await describeRunningOriginal(fleet, directory);
-  if (original !== undefined || performance.now() - startMs < RESPONSE_MS) return original;
+  if (original !== undefined || clock.monotonic() - startMs < RESPONSE_MS) return original;
   const [address, port] = [controlPlaneAddress(fleet)!, fleet.ports.join];
   const options = { port, signal: AbortSignal.timeout(RESPONSE_MS), pause: async () => {} };
   const dialed = await dialFirst([address], options).catch(() => undefined);

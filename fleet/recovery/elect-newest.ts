@@ -1,6 +1,5 @@
 /** The part of `troupe store recover` that keeps all members: it makes the newest copy that responds the primary. */
-import { setTimeout as pause } from 'node:timers/promises';
-import { SystemClock } from '../../runtime/process/clock.js';
+import { type Clock, ForegroundClock, sleep } from '../../runtime/process/clock.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { createEtcdRegister } from '../failover/create-etcd-register.js';
 import { termAfter } from '../failover/next-step.js';
@@ -26,11 +25,14 @@ const RESUME_MS = 300_000;
 const SWAP_TRIES_MAX = 40;
 
 /** Resolves when the store works, when its election is stuck, or else after `OBSERVE_MS`. */
-export async function observeStore(directory: FleetDirectory): Promise<StoreSurvey> {
-  const endMs = performance.now() + OBSERVE_MS;
-  for (let stuckSinceMs: number | undefined; ; await pause(POLL_MS)) {
+export async function observeStore(
+  directory: FleetDirectory,
+  clock: Clock = new ForegroundClock(),
+): Promise<StoreSurvey> {
+  const endMs = clock.monotonic() + OBSERVE_MS;
+  for (let stuckSinceMs: number | undefined; ; await sleep(clock, POLL_MS)) {
     const survey = await surveyStore(directory);
-    const nowMs = performance.now();
+    const nowMs = clock.monotonic();
     stuckSinceMs = planManualElection(survey) ? (stuckSinceMs ?? nowMs) : undefined;
     const isStuck = stuckSinceMs !== undefined && nowMs - stuckSinceMs >= UNDECIDED_MS;
     if (findPrimaryCopy(survey)?.hasReplica || isStuck || nowMs > endMs) return survey;
@@ -51,9 +53,13 @@ export function describeManualElection(
 }
 
 /** Does nothing if the election has ended meanwhile. Resolves when the store accepts writes. */
-export async function electNewest(plan: ManualElection, directory: FleetDirectory): Promise<StoreCopy> {
-  await endElection(plan, directory);
-  for (const endMs = performance.now() + RESUME_MS; performance.now() < endMs; await pause(POLL_MS)) {
+export async function electNewest(
+  plan: ManualElection,
+  directory: FleetDirectory,
+  clock: Clock = new ForegroundClock(),
+): Promise<StoreCopy> {
+  await endElection(plan, directory, clock);
+  for (const endMs = clock.monotonic() + RESUME_MS; clock.monotonic() < endMs; await sleep(clock, POLL_MS)) {
     const primary = findPrimaryCopy(await surveyStore(directory));
     if (primary?.hasReplica) return primary;
   }
@@ -62,8 +68,12 @@ export async function electNewest(plan: ManualElection, directory: FleetDirector
   );
 }
 
-async function endElection({ election, newest }: ManualElection, directory: FleetDirectory): Promise<void> {
-  const register = createEtcdRegister(toFleetSource(directory), new SystemClock());
+async function endElection(
+  { election, newest }: ManualElection,
+  directory: FleetDirectory,
+  clock: Clock,
+): Promise<void> {
+  const register = createEtcdRegister(toFleetSource(directory), clock);
   const swap = async (): Promise<boolean> => {
     const { view, version } = await register.read();
     if (view?.store.kind !== 'election' || view.store.last !== election.last) return true;
@@ -71,7 +81,7 @@ async function endElection({ election, newest }: ManualElection, directory: Flee
     if (Object.keys(view.store.answers).length > Object.keys(election.answers).length) return true;
     return register.swap(version, { ...view, number: view.number + 1, store: termAfter(view.store, newest) });
   };
-  for (let tries = 0; tries < SWAP_TRIES_MAX; tries++, await pause(POLL_MS / 5))
+  for (let tries = 0; tries < SWAP_TRIES_MAX; tries++, await sleep(clock, POLL_MS / 5))
     if (await swap().catch(() => false)) return;
   throw new Error('etcd did not accept the new primary: run the command again');
 }
