@@ -3,7 +3,7 @@
  * the documentation, and `--beside COMMIT` compares with another build instead.
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { readTreeState } from '../test/checks/working-tree.js';
+import { readTreeState } from '../test/checks/runner/working-tree.js';
 import { root } from '../test/harness/source-rules.js';
 import { type Figure, type Benchmark, tableOf } from './harness/report.js';
 import { describeMachine, resultsPage, splitPage, writeResults } from './harness/results-page.js';

@@ -2,8 +2,8 @@
  * Measures requests over NATS, with 1 and with 128 in flight. The baselines are plain messages between the same two
  * processes, and the NATS client's `request()`. The three methods alternate.
  */
-import { findServer } from '../../test/harness/debian-binary.js';
-import { NatsServer } from '../../test/harness/nats-server.js';
+import { findServer } from '../../test/harness/programs/debian-binary.js';
+import { NatsServer } from '../../test/harness/cluster/nats-server.js';
 import type { NatsAnswersRun } from '../bare/nats-answers.js';
 import { Subprocess } from '../harness/subprocess.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';

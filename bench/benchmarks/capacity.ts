@@ -5,7 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Node } from '../../schemas/meta/object.js';
-import { type ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { type ClusterProcesses, whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
 import { distributionOf } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { addAgent, NODES_PER_AGENT, startLargeCluster } from '../harness/large-cluster.js';

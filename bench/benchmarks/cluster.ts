@@ -4,7 +4,7 @@
  * Redis commits alone.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
 import { distributionOf, median } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { cpuMs } from '../harness/process-facts.js';

@@ -6,9 +6,9 @@
 import { once } from 'node:events';
 import { get } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
-import { launchChromium } from '../../test/harness/chromium.js';
-import { whyNoCluster } from '../../test/harness/cluster-processes.js';
-import { printLink } from '../../test/harness/dashboard-links.js';
+import { launchChromium } from '../../test/harness/programs/chromium.js';
+import { whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
+import { printLink } from '../../test/harness/cluster/dashboard-links.js';
 import { PodFleet } from '../dashboard/pod-fleet.js';
 import { PodTable } from '../dashboard/pod-table.js';
 import { type Distribution, distributionOf, median } from '../harness/distribution.js';

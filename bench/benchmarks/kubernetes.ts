@@ -1,6 +1,6 @@
 /** Compares requests for ConfigMaps with kube-apiserver and etcd. The servers take turns in each round. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
 import { median } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';

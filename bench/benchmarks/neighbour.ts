@@ -4,10 +4,10 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { api } from '../../schemas/limits.js';
-import { ApiSession, type Call, createEditor } from '../../test/fields/api-session.js';
-import { bodyInputs } from '../../test/fields/body-inputs.js';
-import { filled } from '../../test/fields/hostile-values.js';
-import { TEAM } from '../../test/fields/writable-fields.js';
+import { ApiSession, type Call, createEditor } from '../../test/integration/fields/api-session.js';
+import { bodyInputs } from '../../test/integration/fields/body-inputs.js';
+import { filled } from '../../test/integration/fields/hostile-values.js';
+import { TEAM } from '../../test/integration/fields/writable-fields.js';
 import { type Distribution, distributionOf } from '../harness/distribution.js';
 import { type Figure, ms } from '../harness/report.js';
 import { TroupeServer } from '../harness/troupe-server.js';

@@ -5,10 +5,10 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
 import { whyNoKernel } from '../../test/harness/service-model/kernel-node.js';
 import { distributionOf, median } from '../harness/distribution.js';
-import { goProgram } from '../../test/harness/go-program.js';
+import { goProgram } from '../../test/harness/programs/go-program.js';
 import { type Figure, ms } from '../harness/report.js';
 import type { KubeProxyTimes } from '../network/beside-kube-proxy.js';
 import type { DnsSpeeds } from '../network/dns-speed.js';
@@ -29,7 +29,7 @@ export async function network(say: (text: string) => void): Promise<readonly Fig
   say('building CoreDNS and kube-proxy from Go modules, which takes minutes the first time');
   const [coreDns, kubeProxy] = [
     goProgram('coredns', 'bench/network/coredns'),
-    goProgram('kube-proxy', 'test/oracle/kubernetes/go', 'k8s.io/kubernetes/cmd/kube-proxy'),
+    goProgram('kube-proxy', 'test/reference/oracle/kubernetes/go', 'k8s.io/kubernetes/cmd/kube-proxy'),
   ];
   say('DNS');
   const names = await alone<DnsSpeeds>('dns-speed.js', coreDns);

@@ -4,8 +4,8 @@
  * below 70% of the peak, if a Lease update or a delete fails, or if recovery takes more than 10 s.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
-import { CpuQuota } from '../../test/harness/cpu-quota.js';
+import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
+import { CpuQuota } from '../../test/harness/cluster/cpu-quota.js';
 import { distributionOf } from '../harness/distribution.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { countLostLeases } from '../harness/lost-leases.js';

@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
-import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { countLostLeases } from '../harness/lost-leases.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';

@@ -9,7 +9,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { OwnerToken } from '../../runtime/snapshots/snapshot-store.js';
-import { RedisServer, whyNoRedis } from '../../test/harness/redis-server.js';
+import { RedisServer, whyNoRedis } from '../../test/harness/cluster/redis-server.js';
 import { type Figure, perSecond } from '../harness/report.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);

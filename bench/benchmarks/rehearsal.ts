@@ -4,9 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { formatCopy } from '../../cli/commands/chaos/rehearse/copy-file.js';
-import { program } from '../../test/rehearsal/run-rehearse.js';
-import { aBudget, ZONE } from '../../test/rehearsal/manifests.js';
-import { SettledCluster } from '../../test/rehearsal/settled-cluster.js';
+import { program } from '../../test/harness/cluster/run-rehearse.js';
+import { aBudget, ZONE } from '../../test/harness/fixtures/rehearsal-manifests.js';
+import { SettledCluster } from '../../test/harness/stage/settled-cluster.js';
 import type { Benchmark, Figure } from '../harness/report.js';
 
 const PODS = Number(process.env['BENCH_PODS'] ?? 1_000);

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
-import { startBareMachine } from '../../test/containerd/bare-machine.js';
+import { startBareMachine } from '../../test/harness/platforms/bare-machine.js';
 import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { median } from '../harness/distribution.js';
 import { type Figure, ms } from '../harness/report.js';

@@ -3,8 +3,8 @@
  * runs have as many processes, but give all work to one of them, and must stay flat. It shows neither network limits
  * nor independent disks.
  */
-import { whyNoCluster } from '../../test/harness/cluster-processes.js';
-import { CpuQuota } from '../../test/harness/cpu-quota.js';
+import { whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
+import { CpuQuota } from '../../test/harness/cluster/cpu-quota.js';
 import type { Figure } from '../harness/report.js';
 import { runConfined, type Tier } from '../scale-out/confined-rounds.js';
 import { GrowingCluster } from '../scale-out/growing-cluster.js';

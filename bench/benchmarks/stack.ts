@@ -3,12 +3,12 @@
  * `docker compose up --wait`. The two alternate, each on its own Docker Engine.
  */
 import { Progress } from '../../server/process/progress.js';
-import { findCompose } from '../../test/compose-corpus/real-compose.js';
-import { whyNoServers } from '../../test/conformance/charts/server-images.js';
-import { BENCHMARK_CASE } from '../../test/stacks/cases/cases.js';
-import { DeployedStack } from '../../test/stacks/deployed-stack.js';
-import type { Platform } from '../../test/stacks/platform.js';
-import { withPlatforms } from '../../test/stacks/platforms.js';
+import { findCompose } from '../../test/harness/programs/real-compose.js';
+import { whyNoServers } from '../../test/harness/fixtures/server-images.js';
+import { BENCHMARK_CASE } from '../../test/checks/applications/stacks/cases/cases.js';
+import { DeployedStack } from '../../test/checks/applications/stacks/deployed-stack.js';
+import type { Platform } from '../../test/checks/applications/stacks/platform.js';
+import { withPlatforms } from '../../test/checks/applications/stacks/platforms.js';
 import { median } from '../harness/distribution.js';
 import { type Figure, ms } from '../harness/report.js';
 

@@ -1,6 +1,6 @@
 /** The benchmarks that can be compared with another build. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { unsharedPssKb } from '../../test/harness/unshared-memory.js';
+import { unsharedPssKb } from '../../test/harness/cluster/unshared-memory.js';
 import { asUser, withWebhook } from './access-loads.js';
 import { idlingPods, startingPods } from './docker-pods.js';
 import { creating, getting, rollingOut } from './loads.js';

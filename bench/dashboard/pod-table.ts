@@ -1,6 +1,6 @@
 /** Operates the dashboard's pod table in Chromium. Times are taken in the page, until the frame that shows the result. */
 import type { Browser } from 'playwright-core';
-import { DashboardTab } from '../../test/harness/dashboard-tab.js';
+import { DashboardTab } from '../../test/harness/cluster/dashboard-tab.js';
 import { memoryOf } from '../harness/process-facts.js';
 
 const STEP_MS_MAX = 120_000;

@@ -10,7 +10,7 @@ import { answerOf } from '../load/request.js';
 const nodeFlags = [
   '--expose-gc',
   '--import',
-  fileURLToPath(new URL('../../test/harness/heap-probe.js', import.meta.url)),
+  fileURLToPath(new URL('../../test/harness/cluster/heap-probe.js', import.meta.url)),
 ];
 const DEADLINE_MS = 600_000;
 /** Longer than any delay by which the hub batches its status writes. */

@@ -13,7 +13,7 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { ModelledMember } from '../../test/federation/modelled-member.js';
+import { ModelledMember } from '../../test/harness/stage/modelled-member.js';
 import { answerParent } from '../harness/subprocess.js';
 import { Arrivals } from './arrivals.js';
 

@@ -1,6 +1,6 @@
 /** Starts a cluster over NATS and Redis whose simulated nodes are divided among several agent processes. */
-import { ClusterProcesses } from '../../test/harness/cluster-processes.js';
-import { noUpstream } from '../../test/harness/troupe-process.js';
+import { ClusterProcesses } from '../../test/harness/cluster/cluster-processes.js';
+import { noUpstream } from '../../test/harness/cluster/troupe-process.js';
 
 /** 32,768 node subnets. The default range has 4,096. */
 const CLUSTER_CIDR = '10.128.0.0/9';

@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { describeCommit } from '../../test/checks/results.js';
-import type { TreeState } from '../../test/checks/working-tree.js';
+import { describeCommit } from '../../test/checks/runner/results.js';
+import type { TreeState } from '../../test/checks/runner/working-tree.js';
 import type { Figure } from './report.js';
 
 export const resultsPage = fileURLToPath(new URL('../../../docs/development/benchmarks.md', import.meta.url));

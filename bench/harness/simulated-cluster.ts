@@ -2,7 +2,7 @@
  * A cluster whose simulated nodes run in a process of their own, so that they do not share a thread with the control
  * plane: one host, one gateway and one agent, over NATS and Redis.
  */
-import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { ClusterProcesses, whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
 import type { RedisCommitsResult, RedisCommitsRun } from '../bare/redis-commits.js';
 import { targetOf } from './kubeconfig.js';
 import { cpuMs } from './process-facts.js';

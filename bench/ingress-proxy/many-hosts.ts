@@ -1,7 +1,7 @@
 /** Measures HAProxy's memory and the time to apply a change, with 5,000 hosts that each have their own certificate. */
 import type { ProxyFilters } from '../../networking/proxy/proxy-filters.js';
 import type { VirtualHost, RoutingTable } from '../../networking/proxy/routing-table.js';
-import { certificateFor, type IngressProxyFixture } from '../../test/harness/ingress-proxy-fixture.js';
+import { certificateFor, type IngressProxyFixture } from '../../test/harness/cluster/ingress-proxy-fixture.js';
 import { memoryOf } from '../harness/process-facts.js';
 
 export interface ManyHosts {

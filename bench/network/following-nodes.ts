@@ -16,7 +16,7 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import type { Frontend } from '../../networking/services/frontends.js';
-import { ClusterProcesses } from '../../test/harness/cluster-processes.js';
+import { ClusterProcesses } from '../../test/harness/cluster/cluster-processes.js';
 import { ModelledRules, noListeners } from '../../test/simulation/modelled-services.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { H2Connection } from '../load/h2-connection.js';

@@ -5,8 +5,8 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { ClusterProcesses } from '../../test/harness/cluster-processes.js';
-import { CpuQuota } from '../../test/harness/cpu-quota.js';
+import { ClusterProcesses } from '../../test/harness/cluster/cluster-processes.js';
+import { CpuQuota } from '../../test/harness/cluster/cpu-quota.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { countLostLeases } from '../harness/lost-leases.js';
 import { Subprocess } from '../harness/subprocess.js';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Limiter } from '../../runtime/process/limiter.js';
-import { noUpstream, runTroupe } from '../../test/harness/troupe-process.js';
+import { noUpstream, runTroupe } from '../../test/harness/cluster/troupe-process.js';
 import { memoryOf } from '../harness/process-facts.js';
 import { TroupeServer } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';

@@ -1,5 +1,5 @@
 /** Runs work while every process of a cluster is confined to a CPU quota, as if each had a small machine. */
-import { CpuQuota } from '../../test/harness/cpu-quota.js';
+import { CpuQuota } from '../../test/harness/cluster/cpu-quota.js';
 import { cpuMs } from '../harness/process-facts.js';
 import type { GrowingCluster } from './growing-cluster.js';
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ClusterProcesses, type RoleProcess } from '../../test/harness/cluster-processes.js';
-import { freePort } from '../../test/harness/nats-server.js';
+import { ClusterProcesses, type RoleProcess } from '../../test/harness/cluster/cluster-processes.js';
+import { freePort } from '../../test/harness/cluster/nats-server.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { Subprocess } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';

@@ -3,7 +3,7 @@
  * itself and holds the same number of pods. The runs alternate, so that a slow period on the machine does not always
  * affect the same setup.
  */
-import { whyNoCluster } from '../../test/harness/cluster-processes.js';
+import { whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
 import { median } from '../harness/distribution.js';
 import { type Figure, perSecond } from '../harness/report.js';
 import { ClusterSetting, NODES, type Round } from './cluster-setting.js';

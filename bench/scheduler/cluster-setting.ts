@@ -5,10 +5,10 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { RoleProcess } from '../../test/harness/cluster-processes.js';
-import { freePort, NatsServer } from '../../test/harness/nats-server.js';
-import { RedisServer } from '../../test/harness/redis-server.js';
-import { newDataDirectory } from '../../test/harness/troupe-process.js';
+import { RoleProcess } from '../../test/harness/cluster/cluster-processes.js';
+import { freePort, NatsServer } from '../../test/harness/cluster/nats-server.js';
+import { RedisServer } from '../../test/harness/cluster/redis-server.js';
+import { newDataDirectory } from '../../test/harness/cluster/troupe-process.js';
 import { targetOf } from '../harness/kubeconfig.js';
 import { cpuMs } from '../harness/process-facts.js';
 import { Subprocess } from '../harness/subprocess.js';

@@ -1,8 +1,8 @@
 import test from 'ava';
 import { dependencyProblem } from '../../server/dependencies/plan-dependencies.js';
-import { type BareMachine, startBareMachine } from '../containerd/bare-machine.js';
-import { driverChecks } from '../containerd/driver-checks.js';
-import { type RemoteDriver, startRemoteDriver } from '../containerd/remote-driver.js';
+import { type BareMachine, startBareMachine } from '../harness/platforms/bare-machine.js';
+import { driverChecks } from './driver-checks.js';
+import { type RemoteDriver, startRemoteDriver } from './remote-driver.js';
 import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 
 // The machine's containerd comes with Docker. `npm run check:containerd` runs the same checks on the newest one.

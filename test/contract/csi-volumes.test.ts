@@ -12,8 +12,8 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger as logger } from '../../runtime/process/logger.js';
 import type { CsiVolumeInfo } from '../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../schemas/meta/object.js';
-import { DRIVER, DirectoryDriver } from '../harness/csi/directory-driver.js';
-import { KUBERNETES_DRIVER, KubernetesDriver, csiBinariesDirectory } from '../harness/csi/kubernetes-driver.js';
+import { DRIVER, DirectoryDriver } from '../harness/servers/csi/directory-driver.js';
+import { KUBERNETES_DRIVER, KubernetesDriver, csiBinariesDirectory } from '../harness/servers/csi/kubernetes-driver.js';
 import { waitFor } from '../harness/deadlines.js';
 import { asRoot } from '../harness/skip-if.js';
 

@@ -18,7 +18,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
 import { waitFor } from '../harness/deadlines.js';
-import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
+import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/cluster/images.js';
 import { aContainer, aSandbox, logText, type RuntimeStage, runtimeContract } from './container-runtime.js';
 import { createStreamPair } from '../../bus/memory-stream.js';
 import { performRootTask } from '../../node-agent/root-work/root-tasks.js';

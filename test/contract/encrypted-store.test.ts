@@ -1,5 +1,5 @@
 import test from 'ava';
-import { RedisServer, whyNoRedis } from '../harness/redis-server.js';
+import { RedisServer, whyNoRedis } from '../harness/cluster/redis-server.js';
 import { encryptedStore } from '../../runtime/snapshots/encryption/encrypted-store.js';
 import { keysOf, openEncrypted, ringWith } from './encrypted-stage.js';
 import { openLmdb } from './lmdb-stage.js';

@@ -8,8 +8,8 @@ import { RestartBackOff } from '../../node-agent/pod/restart-back-off.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { deadlineFor } from '../harness/deadlines.js';
-import { ManualClock } from '../harness/manual-clock.js';
-import { type ImageRegistry, startImageRegistry } from '../harness/start-image-registry.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
+import { type ImageRegistry, startImageRegistry } from '../harness/servers/start-image-registry.js';
 
 export interface ImageStage {
   readonly runtime: ContainerRuntime;

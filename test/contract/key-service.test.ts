@@ -2,7 +2,7 @@ import test from 'ava';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { GrpcKeyService } from '../../runtime/snapshots/encryption/kms/grpc-key-service.js';
-import { keyServiceServer, silentSocket } from '../harness/key-service-server.js';
+import { keyServiceServer, silentSocket } from '../harness/servers/key-service-server.js';
 
 const ports = { clock: new SystemClock(), random: new SystemRandom() };
 

@@ -11,7 +11,7 @@ import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { encodeCanonical } from '../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { fc } from '../harness/fast-check.js';
-import { ManualClock } from '../harness/manual-clock.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
 import { openLmdb } from './lmdb-stage.js';
 import type { StoreStage } from './snapshot-store.js';
 

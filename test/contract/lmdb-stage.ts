@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
-import { ManualClock } from '../harness/manual-clock.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
 import type { OpenStage, StoreStage } from './snapshot-store.js';
 
 export const openLmdb: OpenStage = async (limits) => {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
-import { ManualClock } from '../harness/manual-clock.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
 
 class CountingClock extends ManualClock {
   readings = 0;

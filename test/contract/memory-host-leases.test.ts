@@ -1,6 +1,6 @@
 import test from 'ava';
 import { MemoryHostLeases } from '../../runtime/shards/memory-host-leases.js';
-import { ManualClock } from '../harness/manual-clock.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
 import { hostLeasesContract } from './host-leases.js';
 
 hostLeasesContract(test, 'MemoryHostLeases', async () => {

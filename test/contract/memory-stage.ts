@@ -1,7 +1,7 @@
 /** A memory store for contract tests. `reopen` simulates a crash and reopens it. */
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
-import { ManualClock } from '../harness/manual-clock.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
 import type { OpenStage, StoreStage } from './snapshot-store.js';
 
 export const openMemory: OpenStage = async (limits) => {

@@ -4,8 +4,8 @@ import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
-import { findServer } from '../harness/debian-binary.js';
-import { NatsServer } from '../harness/nats-server.js';
+import { findServer } from '../harness/programs/debian-binary.js';
+import { NatsServer } from '../harness/cluster/nats-server.js';
 import { busContract } from './bus.js';
 import { alone } from './bus-stages.js';
 

@@ -3,7 +3,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { RedisHostLeases } from '../../runtime/shards/redis-host-leases.js';
-import { RedisServer, type RedisServerOptions, whyNoRedis } from '../harness/redis-server.js';
+import { RedisServer, type RedisServerOptions, whyNoRedis } from '../harness/cluster/redis-server.js';
 import { hostLeasesContract, type LeaseStage } from './host-leases.js';
 
 const why = whyNoRedis();

@@ -10,7 +10,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { HEAD_MARK } from '../../runtime/snapshots/redis/commit-script.js';
 import { type RedisStoreOptions, RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { waitFor } from '../harness/deadlines.js';
-import { RedisServer, type RedisServerOptions } from '../harness/redis-server.js';
+import { RedisServer, type RedisServerOptions } from '../harness/cluster/redis-server.js';
 import type { OpenStage, StoreStage } from './snapshot-store.js';
 
 export function openRedisStore(server: { url: string }, options: Partial<RedisStoreOptions> = {}): Promise<RedisStore> {

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { SystemClock } from '../../runtime/process/clock.js';
-import { RedisServer, whyNoRedis } from '../harness/redis-server.js';
+import { RedisServer, whyNoRedis } from '../harness/cluster/redis-server.js';
 import { age, openRedis, openRedisStore } from './redis-stage.js';
 import { snapshotStoreContract } from './snapshot-store.js';
 import { owned, put, TYPE } from './store-entries.js';

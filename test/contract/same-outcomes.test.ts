@@ -5,7 +5,7 @@
 import test, { type ExecutionContext } from 'ava';
 import type { CommitEntry, OwnerToken, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { fc } from '../harness/fast-check.js';
-import { whyNoRedis } from '../harness/redis-server.js';
+import { whyNoRedis } from '../harness/cluster/redis-server.js';
 import { openLmdb } from './lmdb-stage.js';
 import { openMemory } from './memory-stage.js';
 import { openRedis } from './redis-stage.js';

@@ -13,7 +13,7 @@ import { RedisStore, type RedisStoreOptions } from '../../runtime/snapshots/redi
 import { routeWhenNeeded } from '../../runtime/snapshots/servers/route-when-needed.js';
 import type { OwnerToken, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { waitFor } from '../harness/deadlines.js';
-import type { RedisServer } from '../harness/redis-server.js';
+import type { RedisServer } from '../harness/cluster/redis-server.js';
 import { startRedis } from './redis-stage.js';
 import { TYPE } from './store-entries.js';
 

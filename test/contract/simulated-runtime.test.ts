@@ -3,7 +3,7 @@ import test from 'ava';
 import type { PodIdentity } from '../../node-agent/containers/container-runtime.js';
 import { SimulatedRuntime } from '../../node-agent/containers/simulated-runtime.js';
 import { SystemRandom } from '../../runtime/process/random.js';
-import { ManualClock } from '../harness/manual-clock.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
 import { aContainer, aSandbox, type RuntimeStage, runtimeContract } from './container-runtime.js';
 
 function newStage(): RuntimeStage {

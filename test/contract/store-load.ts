@@ -4,7 +4,7 @@
  */
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
-import { ManualClock } from '../harness/manual-clock.js';
+import { ManualClock } from '../harness/stage/manual-clock.js';
 import { owned, put, revisionOf } from './store-entries.js';
 
 const WRITERS = 16;

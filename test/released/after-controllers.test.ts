@@ -2,14 +2,14 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { whyNoCluster } from '../harness/cluster-processes.js';
+import { whyNoCluster } from '../harness/cluster/cluster-processes.js';
 import { waitFor } from '../harness/deadlines.js';
-import { runTroupe, startTroupe } from '../harness/troupe-process.js';
-import { rawApi } from '../harness/raw-api.js';
-import { allObjects } from './all-objects.js';
+import { runTroupe, startTroupe } from '../harness/cluster/troupe-process.js';
+import { rawApi } from '../harness/cluster/raw-api.js';
+import { allObjects } from '../harness/releases/all-objects.js';
 import { allowedChangesOf, changesOf, isWrittenAfterListing } from './changes.js';
-import { dayAfterRecording, whyNoFixedTime } from './fixed-time.js';
-import { objectsOf, releases, type Setting, unpack } from './release.js';
+import { dayAfterRecording, whyNoFixedTime } from '../harness/releases/fixed-time.js';
+import { objectsOf, releases, type Setting, unpack } from '../harness/releases/release.js';
 import { startOn } from './running.js';
 
 /** Long enough for the controllers' initial sync and the changes that follow from it. */

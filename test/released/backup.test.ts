@@ -5,12 +5,12 @@ import path from 'node:path';
 import test from 'ava';
 import { verifyBackup, backedUpSecrets } from '../../fleet/backup/backup-file.js';
 import { findFormatMismatch } from '../../schemas/release.js';
-import { whyNoRedis } from '../harness/redis-server.js';
-import { aGateway } from '../unit/gateway/on-stage.js';
-import { allObjects } from './all-objects.js';
+import { whyNoRedis } from '../harness/cluster/redis-server.js';
+import { aGateway } from '../harness/stage/on-stage.js';
+import { allObjects } from '../harness/releases/all-objects.js';
 import { changesOf } from './changes.js';
-import { backupOf, objectsOf, releasesWithBackup } from './release.js';
-import { controlPlaneOnRedis, loadedRedis } from './stores.js';
+import { backupOf, objectsOf, releasesWithBackup } from '../harness/releases/release.js';
+import { controlPlaneOnRedis, loadedRedis } from '../contract/released-stores.js';
 
 const why = whyNoRedis();
 const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;

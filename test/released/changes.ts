@@ -3,8 +3,8 @@
  * `Pod shop/db-0 created`.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { nameOf } from './all-objects.js';
-import type { StoredObject } from './release.js';
+import { nameOf } from '../harness/releases/all-objects.js';
+import type { StoredObject } from '../harness/releases/release.js';
 import { kinds } from '../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { withZeroValues } from '../../schemas/openapi/zero-values.js';

@@ -1,7 +1,7 @@
-import { until } from '../harness/kubectl-session.js';
+import { until } from '../harness/cluster/kubectl-session.js';
 import { lossesOf } from './changes.js';
-import { objectsOf } from './release.js';
-import { replay } from './replay.js';
+import { objectsOf } from '../harness/releases/release.js';
+import { replay } from '../harness/releases/replay.js';
 
 replay('federation', 'a hub and its member reconnect, and delete nothing', async (t, machine, release) => {
   const hub = await machine.up('hub', '--runtime simulated --api 127.0.0.1:6443');

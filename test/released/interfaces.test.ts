@@ -2,11 +2,11 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { whyNoCluster } from '../harness/cluster-processes.js';
-import { NatsServer } from '../harness/nats-server.js';
-import { rawApi } from '../harness/raw-api.js';
-import { RedisServer } from '../harness/redis-server.js';
-import { runTroupe, startTroupe } from '../harness/troupe-process.js';
+import { whyNoCluster } from '../harness/cluster/cluster-processes.js';
+import { NatsServer } from '../harness/cluster/nats-server.js';
+import { rawApi } from '../harness/cluster/raw-api.js';
+import { RedisServer } from '../harness/cluster/redis-server.js';
+import { runTroupe, startTroupe } from '../harness/cluster/troupe-process.js';
 import {
   apiLines,
   commandFacts,
@@ -16,7 +16,7 @@ import {
   npmScripts,
   type Promises,
 } from './promises.js';
-import { directoryOf, releases } from './release.js';
+import { directoryOf, releases } from '../harness/releases/release.js';
 import { sdkExports } from './sdk-exports.js';
 
 /** If set, records the current interfaces in that release's directory. Use it on the commit that is being released. */

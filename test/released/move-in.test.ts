@@ -6,10 +6,10 @@ import { fillRedis } from '../../fleet/move-in/fill-redis.js';
 import { withOldCluster } from '../../fleet/move-in/old-cluster.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { openRedisStore } from '../contract/redis-stage.js';
-import { findServer } from '../harness/debian-binary.js';
-import { freePort } from '../harness/nats-server.js';
-import { RedisServer, whyNoRedis } from '../harness/redis-server.js';
-import { unpack } from './release.js';
+import { findServer } from '../harness/programs/debian-binary.js';
+import { freePort } from '../harness/cluster/nats-server.js';
+import { RedisServer, whyNoRedis } from '../harness/cluster/redis-server.js';
+import { unpack } from '../harness/releases/release.js';
 
 const why = whyNoRedis();
 const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;

@@ -1,11 +1,11 @@
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { type RawApi, rawApi } from '../harness/raw-api.js';
-import { startTroupe } from '../harness/troupe-process.js';
-import { allObjects } from './all-objects.js';
-import { dayAfterRecording, whyNoFixedTime } from './fixed-time.js';
-import { objectsOf, releases, type StoredObject, unpack } from './release.js';
+import { type RawApi, rawApi } from '../harness/cluster/raw-api.js';
+import { startTroupe } from '../harness/cluster/troupe-process.js';
+import { allObjects } from '../harness/releases/all-objects.js';
+import { dayAfterRecording, whyNoFixedTime } from '../harness/releases/fixed-time.js';
+import { objectsOf, releases, type StoredObject, unpack } from '../harness/releases/release.js';
 
 /** Long enough for controllers to react, if they were to. */
 const SETTLE_MS = 3_000;

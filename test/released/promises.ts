@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { sourceFiles, root } from '../harness/source-rules.js';
-import { troupeEntryPoint } from '../harness/troupe-process.js';
-import type { SendRequest } from './all-objects.js';
-import type { StoredObject } from './release.js';
+import { troupeEntryPoint } from '../harness/cluster/troupe-process.js';
+import type { SendRequest } from '../harness/releases/all-objects.js';
+import type { StoredObject } from '../harness/releases/release.js';
 
 export interface Promises {
   readonly commands: readonly string[];

@@ -1,11 +1,11 @@
 /** Starts the current Troupe, as a user would, on data stored by a released version. */
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { NatsServer } from '../harness/nats-server.js';
-import { startTroupe, type TroupeProcess } from '../harness/troupe-process.js';
-import { dayAfterRecording } from './fixed-time.js';
-import { type Setting, unpack } from './release.js';
-import { releasedRedis } from './stores.js';
+import { NatsServer } from '../harness/cluster/nats-server.js';
+import { startTroupe, type TroupeProcess } from '../harness/cluster/troupe-process.js';
+import { dayAfterRecording } from '../harness/releases/fixed-time.js';
+import { type Setting, unpack } from '../harness/releases/release.js';
+import { releasedRedis } from '../contract/released-stores.js';
 
 /** Everything is cleaned up when the test ends. */
 export async function startOn(t: ExecutionContext, release: string, setting: Setting): Promise<TroupeProcess> {

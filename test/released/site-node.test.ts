@@ -1,4 +1,4 @@
-import { replay } from './replay.js';
+import { replay } from '../harness/releases/replay.js';
 
 replay(
   'site-node',

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';
 import { lossesOf } from './changes.js';
-import { ClaimWithPod } from './claim-with-pod.js';
-import { objectsOf } from './release.js';
-import type { ReleaseMachine } from './release-machine.js';
-import { replay } from './replay.js';
+import { ClaimWithPod } from '../harness/releases/claim-with-pod.js';
+import { objectsOf } from '../harness/releases/release.js';
+import type { ReleaseMachine } from '../harness/releases/release-machine.js';
+import { replay } from '../harness/releases/replay.js';
 
 const COMPOSE_FILE = '/var/lib/shop/compose.yaml';
 

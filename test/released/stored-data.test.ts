@@ -1,10 +1,10 @@
 import test from 'ava';
-import { whyNoRedis } from '../harness/redis-server.js';
-import { aGateway } from '../unit/gateway/on-stage.js';
-import { allObjects } from './all-objects.js';
+import { whyNoRedis } from '../harness/cluster/redis-server.js';
+import { aGateway } from '../harness/stage/on-stage.js';
+import { allObjects } from '../harness/releases/all-objects.js';
 import { changesOf, isWrittenAfterListing } from './changes.js';
-import { objectsOf, releases, type Setting } from './release.js';
-import { withoutControllers } from './stores.js';
+import { objectsOf, releases, type Setting } from '../harness/releases/release.js';
+import { withoutControllers } from '../contract/released-stores.js';
 
 test('there are released versions to compare with', (t) => t.true(releases.includes('531b6ce')));
 

@@ -8,7 +8,7 @@ const inSnapshot = (module: string, test: string) => ({
 const COPY = inSnapshot('perl/sources.mjs', 'copy-volumes');
 const LOCAL_COPY = inSnapshot('local-copy.js', 'take-snapshots');
 const PROBES = { module: 'node-agent/probes/pod-probes.js', test: 'unit/node-agent/probes/pod-probes' };
-const FREEZER = { module: 'node-agent/cgroups/cgroup-freezer.js', test: 'integration/cgroup-freezer' };
+const FREEZER = { module: 'node-agent/cgroups/cgroup-freezer.js', test: 'integration/containers/cgroup-freezer' };
 
 export const snapshotMutations: readonly TestedMutation[] = [
   {

@@ -1,9 +1,9 @@
 /** Mutations of the guards of the everyday stack commands. */
 import type { TestedMutation } from './tested-mutations.js';
 
-const SIMULATED = 'integration/stack-commands';
+const SIMULATED = 'integration/stacks/stack-commands';
 const EXTRACT = { module: 'compose/operate/extract-untrusted.js', test: 'unit/compose/operate/extract-untrusted' };
-const IMPORT = { module: 'compose/operate/import-volumes.js', test: 'integration/docker-stack-commands' };
+const IMPORT = { module: 'compose/operate/import-volumes.js', test: 'integration/stacks/docker-stack-commands' };
 
 export const stackCommandMutations: readonly TestedMutation[] = [
   { ...EXTRACT, name: 'stack cp writes through a link', find: 'await requireDirectory(located);', replace: '' },

@@ -1,7 +1,10 @@
 /** Mutations of the rules that make a stack's updates safe. They run in a command, which no simulation includes. */
 import type { TestedMutation } from './tested-mutations.js';
 
-const inFile = (name: string, test = 'integration/stack-updates') => ({ module: `compose/deploy/${name}.js`, test });
+const inFile = (name: string, test = 'integration/stacks/stack-updates') => ({
+  module: `compose/deploy/${name}.js`,
+  test,
+});
 const LOCK = inFile('stack-lock', 'unit/compose/deploy/stack-lock');
 
 export const stackUpdateMutations: readonly TestedMutation[] = [
@@ -38,13 +41,13 @@ export const stackUpdateMutations: readonly TestedMutation[] = [
     replace: 'false',
   },
   {
-    ...inFile('safe-update', 'integration/stack-combinations'),
+    ...inFile('safe-update', 'integration/stacks/stack-combinations'),
     name: 'a combined stack update records a start',
     find: '!step.isStart',
     replace: 'true',
   },
   {
-    ...inFile('tied-services', 'integration/stack-combinations'),
+    ...inFile('tied-services', 'integration/stacks/stack-combinations'),
     name: 'a combined stack update rolls back a peer with data',
     find: 'isAllowed(other)',
     replace: 'true',

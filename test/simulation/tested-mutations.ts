@@ -22,7 +22,7 @@ export interface TestedMutation extends Mutation {
 
 const GAP_WAIT = { module: 'runtime/views/gap-wait.js', test: 'unit/runtime/views/gap-wait' };
 const VIEWS = { module: 'runtime/views/live-views.js', test: 'unit/runtime/views/slow-process' };
-const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/heap-limit' };
+const HEAP_LIMIT = { module: 'cli/heap-limit.js', test: 'integration/commands/heap-limit' };
 
 export const testedMutations: readonly TestedMutation[] = [
   ...chaosMutations,
@@ -142,7 +142,7 @@ export const testedMutations: readonly TestedMutation[] = [
   {
     name: 'the standby DNS server misses changes of the records',
     module: 'node-agent/dns/standby/holder.js',
-    test: 'integration/dns-standby',
+    test: 'integration/network/dns-standby',
     find: 'feed.onChange(send)',
     replace: '() => {}',
   },

@@ -1,11 +1,11 @@
 /**
- * Checks the scheduler against the model: see test/unit/actors/scheduler/model/trial.ts and test/model/placement.ts.
+ * Checks the scheduler against the model: see test/harness/scheduler-trials/trial.ts and test/reference/model/placement.ts.
  * A failure reports its seed, and `new Scenario(seed).tell()` reproduces it.
  */
 import test from 'ava';
 import { sized } from '../harness/test-size.js';
-import { blindfolds, companyBlindfolds, storageBlindfolds } from '../unit/actors/scheduler/model/blindfolds.js';
-import { Scenario } from '../unit/actors/scheduler/model/scenario.js';
+import { blindfolds, companyBlindfolds, storageBlindfolds } from '../harness/scheduler-trials/blindfolds.js';
+import { Scenario } from '../harness/scheduler-trials/scenario.js';
 
 const CASES = sized({ short: 8_000, long: 50_000 });
 const BOUND_WITH_EVICTIONS = sized({ short: 800, long: 4_000 });

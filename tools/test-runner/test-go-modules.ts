@@ -10,7 +10,7 @@ const run = promisify(execFile);
 /** Does nothing without Go. A failed download is reported, and the program's test then fails. */
 export async function fetchGoModules(root: string, progress: Progress): Promise<void> {
   if (!onPath('go')) return;
-  const cwd = path.join(root, 'test', 'conformance', 'clients', 'go-program');
+  const cwd = path.join(root, 'test/integration/clients/drivers/go-program');
   await run('go', ['mod', 'download'], { cwd }).catch((error: { stderr?: string }) =>
     progress.print(`The modules of the test program on client-go can't be fetched: ${error.stderr?.trim()}`),
   );

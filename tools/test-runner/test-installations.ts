@@ -11,7 +11,7 @@ import type { Progress } from '../../server/process/progress.js';
 
 const run = promisify(execFile);
 
-const theirTest = 'test/integration/installation.test.ts';
+const theirTest = 'test/integration/commands/installation.test.ts';
 const PNPM = 'pnpm@12.31.0';
 
 /**

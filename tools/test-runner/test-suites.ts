@@ -7,8 +7,8 @@ const root = path.resolve(import.meta.dirname, '..', '..', '..');
 /** What `npm test` runs without a path. These tests get only kubectl, NATS, Redis, libfaketime and Docker. */
 export const QUICK_TESTS = [
   'test/contract',
-  'test/integration/demo.test.ts',
-  'test/integration/main-job.test.ts',
+  'test/integration/commands/demo.test.ts',
+  'test/integration/commands/main-job.test.ts',
   'test/released',
   'test/simulation',
   'test/unit',

@@ -5,8 +5,8 @@ import { removeFirewallRules } from '../../../node-agent/network/firewall/host-f
 import { NodeFirewall, nodeOwner } from '../../../node-agent/network/firewall/node-firewall.js';
 import type { NodeNeeds } from '../../../node-agent/network/firewall/node-rules.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
-import { until } from '../kubectl-session.js';
-import { ManualClock } from '../manual-clock.js';
+import { until } from '../cluster/kubectl-session.js';
+import { ManualClock } from '../stage/manual-clock.js';
 import { dataDirectory, type Scenarios, shell } from './shell.js';
 
 const clusterId = 'firewall';

@@ -16,8 +16,8 @@ import { interfacesOf, PodLinks } from '../../../node-agent/network/pod-links.js
 import { ensureIpvsRouting, removeIpvsRouting } from '../../../node-agent/network/services/ipvs/ipvs-routing.js';
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import { keepMachineAddress, machineAddress, presetMachineAddress } from '../../../server/process/machine-address.js';
-import { until } from '../kubectl-session.js';
-import { ManualClock } from '../manual-clock.js';
+import { until } from '../cluster/kubectl-session.js';
+import { ManualClock } from '../stage/manual-clock.js';
 import { dataDirectory, type Scenarios, shell } from './shell.js';
 
 const [clock, mark, gateway] = [new ManualClock(), 'abcdef0', '10.200.4.1'];

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { SystemTurn } from '../../../runtime/process/turn.js';
 import { LmdbStore } from '../../../runtime/snapshots/lmdb-store.js';
 import { StoreUnusableError } from '../../../runtime/snapshots/snapshot-store.js';
-import { ManualClock } from '../manual-clock.js';
+import { ManualClock } from '../stage/manual-clock.js';
 import { bodyFor } from './body.js';
 import { Expectation, type ExpectedType, findMismatch } from './expectation.js';
 import { LIMITS, SLOTS } from './recorded-process.js';

@@ -9,7 +9,7 @@ import { SystemTurn } from '../../../runtime/process/turn.js';
 import { LmdbStore } from '../../../runtime/snapshots/lmdb-store.js';
 import type { CommitEntry, OwnerToken, StoreType } from '../../../runtime/snapshots/snapshot-store.js';
 import { SeededRandom } from '../../../simulator/world/seeded-random.js';
-import { ManualClock } from '../manual-clock.js';
+import { ManualClock } from '../stage/manual-clock.js';
 import { bodyFor, digestOf } from './body.js';
 import { contentOf, historyOf } from './store-content.js';
 import type { OpenedType, Acknowledgement, AcknowledgedEntry } from './acknowledgements.js';

@@ -1,6 +1,6 @@
 /** Finds strace and checks that it works, since some containers forbid tracing. */
 import { spawnSync } from 'node:child_process';
-import { findServer } from '../debian-binary.js';
+import { findServer } from '../programs/debian-binary.js';
 
 /** Returns the binary, or the reason to skip a test. Throws on CI, where nothing is skipped. */
 export function findStrace(): { readonly strace: string } | { readonly strace: undefined; readonly why: string } {

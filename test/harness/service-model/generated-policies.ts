@@ -2,8 +2,8 @@
  * Generates NetworkPolicies for the client and the endpoints of generated Services, with labels, namespaces and named
  * ports.
  */
-import { aPolicyCluster, type PolicyCluster, type PolicyWords } from '../../model/policy-cluster.js';
-import { seededPick } from '../any-fields.js';
+import { aPolicyCluster, type PolicyCluster, type PolicyWords } from '../../reference/model/policy-cluster.js';
+import { seededPick } from '../fixtures/any-fields.js';
 import { ENDPOINT_PORTS, POD, POD_ENDPOINTS } from './generated-services.js';
 
 const WORDS: PolicyWords = {

@@ -2,8 +2,8 @@
  * Combines the reference models of Services and NetworkPolicies. A policy applies to the endpoint that a connection is
  * routed to, never to the Service's address.
  */
-import type { Attempt, PolicyCluster } from '../../model/policy-cluster.js';
-import { mayConnect } from '../../model/policy-model.js';
+import type { Attempt, PolicyCluster } from '../../reference/model/policy-cluster.js';
+import { mayConnect } from '../../reference/model/policy-model.js';
 import {
   ENDPOINT_PORTS,
   type GeneratedCluster,

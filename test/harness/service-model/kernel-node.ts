@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { findExecutable } from '../../../node-agent/network/executables.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
-import type { PolicyCluster } from '../../model/policy-cluster.js';
+import type { PolicyCluster } from '../../reference/model/policy-cluster.js';
 import {
   ENDPOINT_PORTS,
   EXTERNAL_ADDRESS,

@@ -16,7 +16,7 @@ import type { ServiceRules } from '../../../node-agent/network/services/service-
 import { deleteStaleFlows } from '../../../node-agent/network/services/stale-flows.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
-import { ManualClock } from '../manual-clock.js';
+import { ManualClock } from '../stage/manual-clock.js';
 import type { ProductPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';
 

@@ -7,7 +7,7 @@ import { memberItem, type PolicyItem, ruleItems } from '../../../networking/poli
 import { membersOf, nodeRules } from '../../../networking/policies/node-rules.js';
 import { compilePolicy } from '../../../networking/policies/compile-policy.js';
 import { setName } from '../../../networking/policies/set-name.js';
-import type { PolicyCluster } from '../../model/policy-cluster.js';
+import type { PolicyCluster } from '../../reference/model/policy-cluster.js';
 
 export interface ProductPolicies {
   readonly items: readonly (readonly [key: string, item: PolicyItem])[];

@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { Progress } from '../../../server/process/progress.js';
 import { BareLab } from '../../../tools/lab/bare-lab.js';
-import { provideRestic } from '../../backups/programs.js';
-import { findServer } from '../../harness/check-in-lab.js';
+import { provideRestic } from '../../harness/programs/backup-programs.js';
+import { findServer } from '../../harness/lab/check-in-lab.js';
 import { root } from '../../harness/source-rules.js';
-import { directoryOf, releases } from '../release.js';
-import { ReleaseMachine } from '../release-machine.js';
+import { directoryOf, releases } from '../../harness/releases/release.js';
+import { ReleaseMachine } from '../../harness/releases/release-machine.js';
 import { recorders } from './recorders.js';
 import { ReleaseFiles } from './release-files.js';
 

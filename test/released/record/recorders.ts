@@ -2,12 +2,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { until } from '../../harness/kubectl-session.js';
-import { parseJoinToken } from '../../harness/machine-commands.js';
+import { until } from '../../harness/cluster/kubectl-session.js';
+import { parseJoinToken } from '../../harness/lab/machine-commands.js';
 import { root } from '../../harness/source-rules.js';
-import { noUpstream } from '../../harness/troupe-process.js';
-import { ClaimWithPod } from '../claim-with-pod.js';
-import type { ReleaseMachine } from '../release-machine.js';
+import { noUpstream } from '../../harness/cluster/troupe-process.js';
+import { ClaimWithPod } from '../../harness/releases/claim-with-pod.js';
+import type { ReleaseMachine } from '../../harness/releases/release-machine.js';
 import type { ReleaseFiles } from './release-files.js';
 
 type Recorder = (files: ReleaseFiles, ...machines: ReleaseMachine[]) => Promise<void>;

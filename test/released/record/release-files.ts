@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { root } from '../../harness/source-rules.js';
-import type { ReleaseMachine } from '../release-machine.js';
+import type { ReleaseMachine } from '../../harness/releases/release-machine.js';
 
 export class ReleaseFiles {
   constructor(private readonly directory: string) {}

@@ -6,7 +6,7 @@ import { kinds } from '../../../schemas/kind-registry.js';
 import { reservationOf } from '../../../schemas/kinds/networking/service-allocations.js';
 import { StoreNamespaceGuards } from '../../../server/wiring/store-namespace-guards.js';
 import { loggerOf } from '../../../simulator/cluster/sim-control-plane.js';
-import { minimalObjects } from '../../harness/minimal-objects.js';
+import { minimalObjects } from '../../harness/fixtures/minimal-objects.js';
 import type { AgingCluster } from './aging-cluster.js';
 
 const CRDS = 'customresourcedefinitions.apiextensions.k8s.io';

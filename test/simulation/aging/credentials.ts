@@ -9,7 +9,7 @@ import {
   qualifiedNameOf,
   tlsSecretNameOf,
 } from '../../../schemas/extension-names.js';
-import { minimalObjects } from '../../harness/minimal-objects.js';
+import { minimalObjects } from '../../harness/fixtures/minimal-objects.js';
 import { type AgingCluster, SERVER_NAMES } from './aging-cluster.js';
 import { create } from './churn.js';
 

@@ -1,6 +1,6 @@
 /** The devices of the simulation, and an independent model of which allocations can coexist. */
 import type { AllocatedDevice } from '../../../schemas/messages/prepared-claims.js';
-import { aClaimTemplate, aDeviceClass, aRequest, aSlice, selecting } from '../../harness/device-objects.js';
+import { aClaimTemplate, aDeviceClass, aRequest, aSlice, selecting } from '../../harness/fixtures/device-objects.js';
 
 /** Each has a class and a template of the same name. */
 export const DEVICE_KINDS = ['local', 'remote', 'share', 'whole', 'half', 'rare'] as const;

@@ -2,8 +2,8 @@
  * Simulates pods that compete for few devices on several complete control planes, under the faults of the full
  * simulation. Most devices can be reached from every node.
  */
-import { aPod } from '../../harness/a-workload.js';
-import { aClaim, claiming } from '../../harness/device-objects.js';
+import { aPod } from '../../harness/fixtures/a-workload.js';
+import { aClaim, claiming } from '../../harness/fixtures/device-objects.js';
 import { Accidents } from '../full/accidents.js';
 import { FullWorld } from '../full/full-world.js';
 import type { SeedReport } from '../simulation-kinds.js';

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { ModelledMember } from '../../federation/modelled-member.js';
+import type { ModelledMember } from '../../harness/stage/modelled-member.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 
 export const BAD_IMAGE = 'bad';

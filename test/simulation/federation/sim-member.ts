@@ -5,7 +5,7 @@ import { MemberAgent } from '../../../features/federation/member-agent/member-ag
 import type { OpenGateway } from '../../../features/federation/member-agent/services/service-gateway.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { ModelledMember } from '../../federation/modelled-member.js';
+import { ModelledMember } from '../../harness/stage/modelled-member.js';
 import { loggerOf, type SimControlPlane } from '../../../simulator/cluster/sim-control-plane.js';
 import { SimBus } from '../../../simulator/world/sim-bus.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';

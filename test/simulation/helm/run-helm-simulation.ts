@@ -4,7 +4,7 @@ import '../../../features/helm/controller/create-reconcilers.js';
 import { HELM_CHART_TYPE } from '../../../schemas/helm/helm-chart.js';
 import { helmDefinitions } from '../../../schemas/helm/helm-definitions.js';
 import { HELM_ROLLBACK_TYPE } from '../../../schemas/helm/helm-rollback.js';
-import { helmChartOf, helmRollbackOf } from '../../harness/helm-charts.js';
+import { helmChartOf, helmRollbackOf } from '../../harness/fixtures/helm-charts.js';
 import { ApiClient } from '../api-client.js';
 import type { Cluster } from '../cluster.js';
 import type { SeedReport } from '../simulation-kinds.js';

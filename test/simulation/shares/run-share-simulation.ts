@@ -4,7 +4,7 @@ import '../../../actors/scheduler/policies/queue-rules.js';
 import '../../../actors/scheduler/policies/scoring-tables.js';
 import { schedulingDefinitions } from '../../../schemas/scheduling/scheduling-definitions.js';
 import { World } from '../../../simulator/world/world.js';
-import { fairAllocation, nextInTurn, type Tenant } from '../../harness/drf-model.js';
+import { fairAllocation, nextInTurn, type Tenant } from '../../reference/model/drf-model.js';
 import { FullWorld } from '../full/full-world.js';
 import type { SeedReport } from '../simulation-kinds.js';
 import { ShareUsers } from './share-users.js';

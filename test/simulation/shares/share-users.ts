@@ -2,7 +2,7 @@
 import type { Pod } from '../../../schemas/meta/object.js';
 import { QUEUE_POLICY_TYPE, type QueuePolicy } from '../../../schemas/scheduling/queue-policy.js';
 import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
-import { aPod } from '../../harness/a-workload.js';
+import { aPod } from '../../harness/fixtures/a-workload.js';
 import type { FullWorld } from '../full/full-world.js';
 
 const WAIT_MS = 30_000;

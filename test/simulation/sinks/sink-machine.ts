@@ -4,7 +4,7 @@ import type { LogReader } from '../../../features/logs/archive/log-archive.js';
 import type { NodeAgentDependencies } from '../../../node-agent/node/agent-dependencies.js';
 import { NodeAgent } from '../../../node-agent/node/node-agent.js';
 import type { Saved } from '../../../node-agent/node/site-store.js';
-import { MemoryLogs } from '../../harness/memory-logs.js';
+import { MemoryLogs } from '../../harness/stage/memory-logs.js';
 import type { Cluster } from '../cluster.js';
 import { SiteMachine } from '../sites/site-machine.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';

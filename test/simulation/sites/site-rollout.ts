@@ -5,7 +5,7 @@
 import { RuntimeError } from '../../../node-agent/containers/container-runtime.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Pod } from '../../../schemas/meta/object.js';
-import { connectRegistry, REGISTRY } from '../../harness/simulated-registry.js';
+import { connectRegistry, REGISTRY } from '../../harness/stage/simulated-registry.js';
 import type { Cluster } from '../cluster.js';
 import type { SiteMachine } from './site-machine.js';
 

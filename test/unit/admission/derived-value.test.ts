@@ -1,7 +1,7 @@
 import test from 'ava';
 import { watchObjects, watchPresence } from '../../../admission/derived-value.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
-import { FakeCache } from '../gateway/fakes.js';
+import { FakeCache } from '../../harness/stage/gateway-fakes.js';
 
 const aMap = (name: string, labels = {}) => ({
   apiVersion: 'v1',

@@ -1,6 +1,6 @@
 import test, { type ExecutionContext } from 'ava';
 import type { Authorizer } from '../../../gateway/access/authorizer.js';
-import { ApiStage } from '../../harness/api-stage.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
 
 const PLACEMENTS = '/apis/troupe.dev/v1/namespaces/shop/placements';
 const MERGE = { 'content-type': 'application/merge-patch+json' };

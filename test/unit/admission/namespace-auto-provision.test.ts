@@ -1,6 +1,6 @@
 import test from 'ava';
 import { plugInChoice } from '../../../admission/optional-plugins.js';
-import { startStage } from '../../harness/stage.js';
+import { startStage } from '../../harness/stage/stage.js';
 
 const aMap = (namespace: string, name = 'a') => ({
   apiVersion: 'v1',

@@ -7,7 +7,7 @@ import { event } from '../../../schemas/kinds/core/event.js';
 import { pod } from '../../../schemas/kinds/pod/pod.js';
 import { service } from '../../../schemas/kinds/networking/service.js';
 import type { PostReview } from '../../../runtime/webhooks/post-json.js';
-import { ManualClock } from '../../harness/manual-clock.js';
+import { ManualClock } from '../../harness/stage/manual-clock.js';
 
 const DEFINITIONS = { pods: pod, services: service, events: event };
 

@@ -4,8 +4,8 @@ import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
 import { fc } from '../../harness/fast-check.js';
-import { settle } from '../../harness/manual-clock.js';
-import { startStage } from '../../harness/stage.js';
+import { settle } from '../../harness/stage/manual-clock.js';
+import { startStage } from '../../harness/stage/stage.js';
 
 const HARD = { 'count/configmaps': 3, services: 2, 'services.nodeports': 4 };
 const QUOTA = 'default/q';

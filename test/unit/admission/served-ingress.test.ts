@@ -1,6 +1,6 @@
 import test from 'ava';
 import { builtInIngressClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
-import { startStage } from '../../harness/stage.js';
+import { startStage } from '../../harness/stage/stage.js';
 
 const anIngress = (name: string, ingressClassName?: string) => ({
   apiVersion: 'networking.k8s.io/v1',

@@ -12,8 +12,8 @@ import {
   NODE_PORT_TYPE,
 } from '../../../schemas/kinds/networking/service-allocations.js';
 import type { Service } from '../../../schemas/meta/object.js';
-import { settle } from '../../harness/manual-clock.js';
-import { startStage } from '../../harness/stage.js';
+import { settle } from '../../harness/stage/manual-clock.js';
+import { startStage } from '../../harness/stage/stage.js';
 
 /**
  * The fault injected at the originator's ask number `at`: it crashes before sending the ask (`unsent`), crashes before

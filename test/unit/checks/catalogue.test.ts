@@ -2,10 +2,10 @@ import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { findTests, QUICK_TESTS } from '../../../tools/test-runner/test-suites.js';
-import { CHECKS } from '../../checks/catalogue/catalogue.js';
-import { CHECKS_PAGE, renderChecksPage } from '../../checks/checks-page.js';
-import { coveredPaths, coversAny, planRun, type Request } from '../../checks/plan.js';
-import { readPublishedResults } from '../../checks/results.js';
+import { CHECKS } from '../../checks/runner/catalogue.js';
+import { CHECKS_PAGE, renderChecksPage } from '../../checks/runner/checks-page.js';
+import { coveredPaths, coversAny, planRun, type Request } from '../../checks/runner/plan.js';
+import { readPublishedResults } from '../../checks/runner/results.js';
 import { root } from '../../harness/source-rules.js';
 
 const named = (name: string) => CHECKS.find((check) => check.name === name)!;
@@ -22,8 +22,10 @@ test('each check has its own name, and its program and the paths that it covers 
 });
 
 test('the main program of every test directory belongs to a check', (t) => {
-  const others = globSync('test/*/main.ts', { cwd: root }).filter((file) => !CHECKS.some(({ run }) => run[0] === file));
-  t.deepEqual(others, ['test/checks/main.ts']);
+  const others = globSync('test/checks/*/{,*/}main.ts', { cwd: root }).filter(
+    (file) => !CHECKS.some(({ run }) => run[0] === file),
+  );
+  t.deepEqual(others, ['test/checks/runner/main.ts']);
 });
 
 test('each check:NAME script runs the check of that name', (t) => {
@@ -39,10 +41,16 @@ test('npm test and the integration check together run every test file once', (t)
 });
 
 test('a test can be named by its source, its compiled file, its directory or a pattern', (t) => {
-  const file = 'test/fields/fields.test.ts';
-  for (const name of [file, path.join(root, file), 'build/test/fields/fields.test.js', './test/fields/', 'test/fiel*'])
+  const file = 'test/integration/fields/fields.test.ts';
+  for (const name of [
+    file,
+    path.join(root, file),
+    'build/test/integration/fields/fields.test.js',
+    './test/integration/fields/',
+    'test/integration/fiel*',
+  ])
     t.deepEqual(findTests(name), [file]);
-  t.throws(() => findTests('test/field'), { message: 'there is no test in test/field' });
+  t.throws(() => findTests('test/integration/field'), { message: 'there is no test in test/integration/field' });
 });
 
 test("the manual's tables of checks and results are current", (t) => {
@@ -53,7 +61,7 @@ test('a change selects the checks that cover it or that it belongs to', (t) => {
   const selected = (file: string) => CHECKS.filter((check) => coversAny(check, [file])).map(({ name }) => name);
   t.true(selected('fleet/failover/new.ts').includes('store'));
   t.false(selected('fleet/failover-notes.ts').includes('store'));
-  t.deepEqual(selected('test/cni/chained.ts'), ['integration', 'cni']);
+  t.deepEqual(selected('test/checks/network/cni/chained.ts'), ['integration', 'cni']);
 });
 
 test("the user's arguments and variables override a form's, and such a run does not count as that form", (t) => {
@@ -62,7 +70,7 @@ test("the user's arguments and variables override a form's, and such a run does 
   const env = { TROUPE_CRASH_PODS: '1', KUBECONFIG: 'production' };
   t.like(plan('crash', { env }), { form: 'custom', env: { ...env, KUBECONFIG: '/dev/null' } });
   const { form, command } = plan('chaos', { args: ['kill-host'] });
-  t.deepEqual([form, ...command], ['custom', 'build/test/chaos/main.js', 'by-chance', 'kill-host']);
+  t.deepEqual([form, ...command], ['custom', 'build/test/checks/faults/chaos/main.js', 'by-chance', 'kill-host']);
   t.like(plan('addons'), { input: 'build/addon-charts' });
   t.like(plan('addons', { args: ['charts'] }), { input: undefined });
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { onPath } from '../../../server/dependencies/inspect-dependency.js';
-import type { Plan } from '../../checks/plan.js';
+import type { Plan } from '../../checks/runner/plan.js';
 import {
   exitCodeOf,
   fileOf,
@@ -15,9 +15,9 @@ import {
   readPublishedResults,
   saveResult,
   selectPublished,
-} from '../../checks/results.js';
-import { type RunOptions, runCheck } from '../../checks/run-check.js';
-import { changedFiles, readTreeState } from '../../checks/working-tree.js';
+} from '../../checks/runner/results.js';
+import { type RunOptions, runCheck } from '../../checks/runner/run-check.js';
+import { changedFiles, readTreeState } from '../../checks/runner/working-tree.js';
 import { deadlineFor, waitFor } from '../../harness/deadlines.js';
 import { skipIf } from '../../harness/skip-if.js';
 import { root } from '../../harness/source-rules.js';
@@ -72,12 +72,12 @@ test('a check passes or fails by its exit code, and only a pass on the same sour
 });
 
 test('a skipped part makes a check incomplete, with the reason', async (t) => {
-  const script = `import('./build/test/checks/parts.js').then((parts) => parts.reportSkip('a (b)', 'no Go (1.26)'))`;
+  const script = `import('./build/test/checks/runner/parts.js').then((parts) => parts.reportSkip('a (b)', 'no Go (1.26)'))`;
   t.like(await run(t, script), { outcome: 'incomplete', reasons: ['1 skipped (no Go (1.26))'], codes: [2, 0] });
 });
 
 test('a test that the real ava skips makes a check incomplete', async (t) => {
-  const command = ['node_modules/ava/entrypoints/cli.js', 'build/test/addons/addons.test.js'];
+  const command = ['node_modules/ava/entrypoints/cli.js', 'build/test/checks/applications/addons/addons.test.js'];
   const { outcome, reasons } = await run(t, '', { command, env: { PATH: process.env['PATH'], FORCE_COLOR: '1' } });
   t.is(outcome, 'incomplete');
   t.regex(reasons.join(), /^\d+ skipped \(npm run check:addons runs it\)$/);
@@ -143,7 +143,7 @@ test('a check cleans up if its runner is killed, and can then run again', async 
   const cleaned = path.join(directory, 'cleaned');
   const check = `process.on('exit', () => require('fs').writeFileSync(${JSON.stringify(cleaned)}, ''));
     console.log('ready'); setTimeout(() => process.abort(), ${2 * deadlineFor()});`;
-  const script = `const { runCheck } = await import('./build/test/checks/run-check.js');
+  const script = `const { runCheck } = await import('./build/test/checks/runner/run-check.js');
     const options = { ...${JSON.stringify({ directory, graceMs: deadlineFor() })}, signal: new AbortController().signal };
     await runCheck(${JSON.stringify(planOf(check))}, { ...options, onOutput: console.log });`;
   const runner = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root });

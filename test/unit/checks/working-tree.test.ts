@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { onPath } from '../../../server/dependencies/inspect-dependency.js';
-import { changedFiles, followTreeState, readTreeState } from '../../checks/working-tree.js';
+import { changedFiles, followTreeState, readTreeState } from '../../checks/runner/working-tree.js';
 import { skipIf } from '../../harness/skip-if.js';
 
 const withGit = skipIf(onPath('git') ? undefined : 'needs Git');
@@ -61,7 +61,7 @@ withGit('moving text between files, or deleting an empty file, changes the state
 withGit('recording results does not change the state', (t) => {
   const { root, write } = newRepository(t);
   const before = readTreeState(root);
-  write('test/checks/results.json', '[]');
+  write('test/checks/runner/results.json', '[]');
   write('docs/development/checks.md', '# Checks');
   t.deepEqual(readTreeState(root), before);
 });

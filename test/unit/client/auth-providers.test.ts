@@ -4,8 +4,8 @@ import test, { type ExecutionContext } from 'ava';
 import { type CredentialSource, credentialSource } from '../../../client/kubeconfig/credential-source.js';
 import { loadKubeconfig } from '../../../client/kubeconfig/load-kubeconfig.js';
 import { ForegroundClock } from '../../../runtime/process/clock.js';
-import { aKey, signedBy, tokenIssuer } from '../../harness/token-issuer.js';
-import { newDataDirectory } from '../../harness/troupe-process.js';
+import { aKey, signedBy, tokenIssuer } from '../../harness/servers/token-issuer.js';
+import { newDataDirectory } from '../../harness/cluster/troupe-process.js';
 
 const idToken = signedBy(aKey('one'), { exp: 2 ** 40 });
 const clock = Object.assign(new ForegroundClock(), { now: () => 1_000_000 });

@@ -19,9 +19,9 @@ import { FleetRecords } from '../../../fleet/state/fleet-records.js';
 import { HttpProxy } from '../../../gateway/streams/proxy/http-proxy.js';
 import { serveProxy } from '../../../features/federation/member-agent/transport/serve-proxy.js';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { forwardProxy, listenForTest } from '../../harness/forward-proxy.js';
-import { ManualClock } from '../../harness/manual-clock.js';
-import { tlsFiles } from '../../harness/tls-files.js';
+import { forwardProxy, listenForTest } from '../../harness/servers/forward-proxy.js';
+import { ManualClock } from '../../harness/stage/manual-clock.js';
+import { tlsFiles } from '../../harness/fixtures/tls-files.js';
 
 type Answer = (response: ServerResponse) => unknown;
 

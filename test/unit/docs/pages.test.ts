@@ -1,7 +1,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { CHECKS } from '../../checks/catalogue/catalogue.js';
+import { CHECKS } from '../../checks/runner/catalogue.js';
 import { root } from '../../harness/source-rules.js';
 
 const proseCharactersMax = 200;

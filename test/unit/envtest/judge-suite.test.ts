@@ -1,6 +1,6 @@
 import test from 'ava';
-import { judgeSuite } from '../../envtest/judge-suite.js';
-import type { Spec } from '../../harness/ginkgo-report.js';
+import { judgeSuite } from '../../checks/api/envtest/judge-suite.js';
+import type { Spec } from '../../harness/programs/ginkgo-report.js';
 
 function passes(states: readonly Spec['state'][], { hasSucceeded = true, isFocused = false } = {}): boolean {
   const specs = states.map((state, index) => ({ text: `spec ${index}`, state, message: '' }));

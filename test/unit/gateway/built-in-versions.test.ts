@@ -1,7 +1,7 @@
 import test from 'ava';
-import { ApiStage } from '../../harness/api-stage.js';
-import { webhookServer } from '../../harness/webhook-server.js';
-import { WebhookStage } from '../../harness/webhook-stage.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
+import { webhookServer } from '../../harness/servers/webhook-server.js';
+import { WebhookStage } from '../../harness/stage/webhook-stage.js';
 
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 const APPLY = { 'content-type': 'application/apply-patch+yaml' };

@@ -1,8 +1,8 @@
 import test, { type ExecutionContext } from 'ava';
 import { ProblemFinder } from '../../../features/problems/finder/problem-finder.js';
 import { CRD_TYPE } from '../../../schemas/custom/definition.js';
-import { ApiStage } from '../../harness/api-stage.js';
-import { convertQueues, DEFINITIONS, queueDefinition } from '../../harness/versioned-type.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
+import { convertQueues, DEFINITIONS, queueDefinition } from '../../harness/fixtures/versioned-type.js';
 
 const TYPE = 'queues.example.com';
 const CRD = `${DEFINITIONS}/${TYPE}`;

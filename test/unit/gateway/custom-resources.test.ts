@@ -1,8 +1,8 @@
 import { gunzipSync } from 'node:zlib';
 import test from 'ava';
 import { CustomDocuments } from '../../../gateway/discovery/custom-documents.js';
-import { ApiStage } from '../../harness/api-stage.js';
-import { recordSkippedItems } from '../../harness/skipped-items.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
+import { recordSkippedItems } from '../../harness/stage/skipped-items.js';
 import { cellsOf } from '../../../gateway/table.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

@@ -4,10 +4,10 @@ import { HealthResults } from '../../../gateway/discovery/health-results.js';
 import { Query } from '../../../gateway/query.js';
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../schemas/kind-registry.js';
-import { startStage } from '../../harness/stage.js';
+import { startStage } from '../../harness/stage/stage.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
-import { ADMIN } from './fakes.js';
-import { aGateway, requesterOf, gatewayOptions } from './on-stage.js';
+import { ADMIN } from '../../harness/stage/gateway-fakes.js';
+import { aGateway, requesterOf, gatewayOptions } from '../../harness/stage/on-stage.js';
 
 test('health endpoints report each check, excluded checks and unknown check names', async (t) => {
   let isAway = false;

@@ -6,9 +6,9 @@ import { createdFields } from '../../../schemas/apply/kind-fields.js';
 import { kindByType, kinds } from '../../../schemas/kind-registry.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
-import { ApiStage } from '../../harness/api-stage.js';
-import { minimalObjects } from '../../harness/minimal-objects.js';
-import { WebhookStage } from '../../harness/webhook-stage.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
+import { minimalObjects } from '../../harness/fixtures/minimal-objects.js';
+import { WebhookStage } from '../../harness/stage/webhook-stage.js';
 
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 const APPLY = { 'content-type': 'application/apply-patch+yaml' };

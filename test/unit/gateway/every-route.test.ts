@@ -1,5 +1,5 @@
 /**
- * Every API route is denied to a user without permissions. test/integration/every-route.test.ts checks the same routes
+ * Every API route is denied to a user without permissions. test/integration/access/every-route.test.ts checks the same routes
  * on real processes.
  */
 import { PassThrough } from 'node:stream';
@@ -14,15 +14,15 @@ import { SwitchableAuthorizer } from '../../../gateway/access/switchable-authori
 import { LiveViews } from '../../../runtime/views/live-views.js';
 import { defaultRoles } from '../../../schemas/kinds/access/default-roles.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
-import { ApiStage } from '../../harness/api-stage.js';
-import { enforce } from '../../harness/enforced.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
+import { enforce } from '../../harness/stage/enforced.js';
 import {
   everyRoute,
   METHODS,
   findPathLiterals,
   type RouteProbe,
   findWrongResponses,
-} from '../../harness/every-route.js';
+} from '../../harness/cluster/every-route.js';
 
 const jane = authenticated({ name: 'jane', groups: [] });
 

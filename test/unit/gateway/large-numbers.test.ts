@@ -1,7 +1,7 @@
 import test, { type ExecutionContext } from 'ava';
-import { ApiStage } from '../../harness/api-stage.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
 import type { SlabEntry } from '../../../runtime/views/cache-entry.js';
-import { ADMIN } from './fakes.js';
+import { ADMIN } from '../../harness/stage/gateway-fakes.js';
 
 const INT64_MAX = '9223372036854775807';
 const TOPICS = '/apis/kafka.example.com/v1/namespaces/default/topics';

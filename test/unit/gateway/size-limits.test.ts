@@ -6,10 +6,10 @@ import { setOfText, textOfSet } from '../../../schemas/apply/field-set-text.js';
 import { configMap } from '../../../schemas/kinds/core/config-map.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { TextCache } from '../../../schemas/meta/text-cache.js';
-import { bodyInputs } from '../../fields/body-inputs.js';
-import { filled } from '../../fields/hostile-values.js';
-import { ApiStage } from '../../harness/api-stage.js';
-import { minimalObjects } from '../../harness/minimal-objects.js';
+import { bodyInputs } from '../../integration/fields/body-inputs.js';
+import { filled } from '../../integration/fields/hostile-values.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
+import { minimalObjects } from '../../harness/fixtures/minimal-objects.js';
 
 const ADMIN = authenticated({ name: 'admin', groups: ['system:masters'] });
 const CORE = '/api/v1/namespaces/default';

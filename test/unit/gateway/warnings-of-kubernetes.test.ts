@@ -1,9 +1,9 @@
 import test from 'ava';
-import { minimalObjects } from '../../harness/minimal-objects.js';
-import { tlsFiles } from '../../harness/tls-files.js';
-import { WebhookStage } from '../../harness/webhook-stage.js';
+import { minimalObjects } from '../../harness/fixtures/minimal-objects.js';
+import { tlsFiles } from '../../harness/fixtures/tls-files.js';
+import { WebhookStage } from '../../harness/stage/webhook-stage.js';
 import { aContainer, aPod } from '../schemas/kinds/pod/a-pod.js';
-import type { Answer } from './on-stage.js';
+import type { Answer } from '../../harness/stage/on-stage.js';
 
 const PODS = '/api/v1/namespaces/default/pods?dryRun=All';
 const JOBS = '/apis/batch/v1/namespaces/default/jobs';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { AdmissionPlugin } from '../../../runtime/writes/admission-plugin.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
-import { ApiStage } from '../../harness/api-stage.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { PostJson, WebhookRequest } from '../../../runtime/webhooks/post-json.js';
-import { ApiStage } from '../../harness/api-stage.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const merged = { 'content-type': 'application/merge-patch+json' };

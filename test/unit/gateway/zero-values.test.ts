@@ -1,8 +1,8 @@
 import test from 'ava';
-import { MERGE_PATCH } from '../../oracle/api-server/api-client.js';
-import { minimalObjects } from '../../harness/minimal-objects.js';
-import { patching, webhookServer } from '../../harness/webhook-server.js';
-import { WebhookStage } from '../../harness/webhook-stage.js';
+import { MERGE_PATCH } from '../../reference/oracle/api-server/api-client.js';
+import { minimalObjects } from '../../harness/fixtures/minimal-objects.js';
+import { patching, webhookServer } from '../../harness/servers/webhook-server.js';
+import { WebhookStage } from '../../harness/stage/webhook-stage.js';
 
 const SETS = '/apis/apps/v1/namespaces/default/statefulsets';
 const CRON_JOBS = '/apis/batch/v1/namespaces/default/cronjobs';

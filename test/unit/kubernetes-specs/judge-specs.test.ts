@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { Spec } from '../../harness/ginkgo-report.js';
-import { type Expectation, judgeSpecs } from '../../kubernetes-specs/judge-specs.js';
+import type { Spec } from '../../harness/programs/ginkgo-report.js';
+import { type Expectation, judgeSpecs } from '../../checks/api/kubernetes-specs/judge-specs.js';
 
 const known: Expectation = { titles: ['logs'], state: 'failed', message: '404', cause: 'They are not served' };
 const judge = (state: Spec['state'], message: string, ...expectations: Expectation[]) =>

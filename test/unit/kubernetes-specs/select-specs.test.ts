@@ -1,5 +1,5 @@
 import test from 'ava';
-import { selectSpecs } from '../../kubernetes-specs/select-specs.js';
+import { selectSpecs } from '../../checks/api/kubernetes-specs/select-specs.js';
 
 test('the two lists do not overlap, and neither has the specs that reach outside addresses', (t) => {
   const outside = ['DNS [Provider:gce]', '[sig-windows] Hybrid', 'Internet [Feature:Networking-IPv4]'];

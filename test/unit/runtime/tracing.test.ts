@@ -8,7 +8,7 @@ import { SpanExporter } from '../../../runtime/tracing/span-exporter.js';
 import { Tracer } from '../../../runtime/tracing/tracer.js';
 import { TracingBus } from '../../../runtime/tracing/tracing-bus.js';
 import { parseTraceParent, type SpanRecord } from '../../../schemas/messages/traces.js';
-import { ManualClock } from '../../harness/manual-clock.js';
+import { ManualClock } from '../../harness/stage/manual-clock.js';
 
 const ask: Ask = { id: '1', address: 'pods/default/web', method: 'patch', message: {}, budgetMs: 1_000, from: 'user' };
 const parent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;

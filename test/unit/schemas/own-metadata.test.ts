@@ -2,8 +2,8 @@ import { globSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { checkOwnMetadata } from '../../../schemas/own-metadata.js';
-import { aDeployment } from '../../harness/a-workload.js';
-import { ApiStage } from '../../harness/api-stage.js';
+import { aDeployment } from '../../harness/fixtures/a-workload.js';
+import { ApiStage } from '../../harness/stage/api-stage.js';
 
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
 const objectWith = (metadata: object) => ({ metadata }) as KubeObject;

@@ -5,7 +5,7 @@ import { StatusError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { Extension } from '../../../sdk/definitions/extension.js';
 import { startExtension } from '../../../sdk/runner/start-extension.js';
-import { ManualClock } from '../../harness/manual-clock.js';
+import { ManualClock } from '../../harness/stage/manual-clock.js';
 
 export class FakeCluster {
   readonly clock = new ManualClock();

@@ -2,7 +2,7 @@ import path from 'node:path';
 import test from 'ava';
 import { collectPodFiles } from '../../../cli/commands/extension/pod-files.js';
 import { loadExtension } from '../../../sdk/process/load-extension.js';
-import { exampleText, Project } from '../../sdk/project.js';
+import { exampleText, Project } from '../../harness/fixtures/sdk-project.js';
 
 const policy = (fields: string, head = '') =>
   `import { scoring, operator, admission, resource, s, Node, Pod } from 'troupe/sdk';\n${head}\nexport default ${fields};`;

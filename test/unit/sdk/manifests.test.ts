@@ -10,7 +10,7 @@ import { permissionsOf } from '../../../sdk/manifests/permissions.js';
 import { validateExtension, validateName } from '../../../sdk/manifests/validate-extension.js';
 import { workloadManifests } from '../../../sdk/manifests/workload-manifests.js';
 import { loadExtension } from '../../../sdk/process/load-extension.js';
-import { Project } from '../../sdk/project.js';
+import { Project } from '../../harness/fixtures/sdk-project.js';
 
 const cleaning = { name: 'a', namespaces: ['shop'], reconcile() {}, finalize() {} };
 

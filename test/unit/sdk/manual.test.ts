@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { root } from '../../harness/source-rules.js';
-import { EXAMPLES, exampleText, TUTORIAL } from '../../sdk/project.js';
-import { sdkPage, sdkPageFile } from '../../sdk/reference-page/sdk-page.js';
+import { EXAMPLES, exampleText, TUTORIAL } from '../../harness/fixtures/sdk-project.js';
+import { sdkPage, sdkPageFile } from '../../integration/manual/sdk-page/sdk-page.js';
 
 test('the reference is current; `npm run docs:sdk` regenerates it', (t) => {
   t.is(readFileSync(sdkPageFile, 'utf8'), sdkPage());

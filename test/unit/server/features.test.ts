@@ -3,7 +3,7 @@ import test from 'ava';
 import { Admission } from '../../../runtime/writes/admission.js';
 import type { ClusterFacts } from '../../../server/wiring/cluster-actors.js';
 import { ClusterControllers } from '../../../server/wiring/cluster-controllers.js';
-import { startStage } from '../../harness/stage.js';
+import { startStage } from '../../harness/stage/stage.js';
 
 test("the features' controllers run in the shards in which released hosts run them", async (t) => {
   const { container, controlPlane } = await startStage();

@@ -9,8 +9,16 @@ import type { KubeObject } from '../../../schemas/meta/object.js';
 import { SITE_LABEL } from '../../../schemas/sites/site.js';
 import type { ClusterCopy, Question } from '../../../simulator/rehearsal/model/cluster-copy.js';
 import { RehearsalThread } from '../../../simulator/rehearsal/rehearsal-thread.js';
-import { anApp, anObject, type App, aPriorityClass, aVolume, inShop, mounting } from '../../rehearsal/manifests.js';
-import { SettledCluster } from '../../rehearsal/settled-cluster.js';
+import {
+  anApp,
+  anObject,
+  type App,
+  aPriorityClass,
+  aVolume,
+  inShop,
+  mounting,
+} from '../../harness/fixtures/rehearsal-manifests.js';
+import { SettledCluster } from '../../harness/stage/settled-cluster.js';
 
 const thread = new RehearsalThread(new URL('../../../bundle/rehearsal-worker.js', import.meta.url));
 test.after.always(() => thread.close());

@@ -20,8 +20,8 @@ import {
   localTo,
   mounting,
   ZONE,
-} from '../../rehearsal/manifests.js';
-import { SettledCluster } from '../../rehearsal/settled-cluster.js';
+} from '../../harness/fixtures/rehearsal-manifests.js';
+import { SettledCluster } from '../../harness/stage/settled-cluster.js';
 
 const thread = new RehearsalThread(new URL('../../../bundle/rehearsal-worker.js', import.meta.url));
 test.after.always(() => thread.close());

@@ -3,9 +3,9 @@ import { schedulerActors } from '../../../../actors/scheduler/definitions.js';
 import { NodeDirectories } from '../../../../runtime/reconcile/node-directories.js';
 import type { Controller } from '../../../../runtime/reconcile/controller.js';
 import { FIXED_CA, frontProxy, inertCa } from '../../../../simulator/cluster/stand-ins.js';
-import { noApis, noServers } from '../../../harness/remote-servers.js';
-import { startStage } from '../../../harness/stage.js';
-import { aNode } from '../scheduler/auction/hall.js';
+import { noApis, noServers } from '../../../harness/stage/remote-servers.js';
+import { startStage } from '../../../harness/stage/stage.js';
+import { aNode } from '../../../harness/stage/hall.js';
 import type { Contained } from '../../../../runtime/containment/containment.js';
 
 /**

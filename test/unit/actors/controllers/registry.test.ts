@@ -7,8 +7,8 @@ import { firstRanked, collectHomes, podsHome } from '../../../../runtime/shards/
 import { controllerType, slotOf } from '../../../../runtime/snapshots/slots.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import { frontProxy, inertCa } from '../../../../simulator/cluster/stand-ins.js';
-import { noApis, noServers } from '../../../harness/remote-servers.js';
-import { Stage } from './fakes.js';
+import { noApis, noServers } from '../../../harness/stage/remote-servers.js';
+import { Stage } from '../../../harness/stage/controller-fakes.js';
 import { SitePlacementController } from '../../../../features/federation/controller/sites/site-placement-controller.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../schemas/kind-registry.js';

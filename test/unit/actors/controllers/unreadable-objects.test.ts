@@ -9,7 +9,7 @@ import type { Work } from '../../../../runtime/containment/work.js';
 import type { Timer } from '../../../../runtime/process/clock.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { keyOf, splitKey } from '../../../../schemas/meta/object.js';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 import { openControllers } from './open-controllers.js';
 import { SiteViews } from '../../../../features/federation/controller/sites/site-views.js';
 import type { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';

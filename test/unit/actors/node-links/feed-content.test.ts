@@ -2,8 +2,8 @@ import test from 'ava';
 import { FeedContent } from '../../../../actors/node-links/feeds/feed-content.js';
 import type { ChangeListener, ResourceCaches } from '../../../../runtime/views/resource-cache.js';
 import type { FeedDifference, NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 
 const texts: NodeFeed<string> = { name: 'texts', type: 'texts', project: ({ text }) => text as string | undefined };
 

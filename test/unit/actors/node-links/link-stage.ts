@@ -14,8 +14,8 @@ import { type Logger, silentLogger } from '../../../../runtime/process/logger.js
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import type { Event, Node, Pod } from '../../../../schemas/meta/object.js';
-import { type ManualClock, settle } from '../../../harness/manual-clock.js';
-import { emptyStage, namespaces } from '../../../harness/stage.js';
+import { type ManualClock, settle } from '../../../harness/stage/manual-clock.js';
+import { emptyStage, namespaces } from '../../../harness/stage/stage.js';
 
 export interface LinkStage {
   readonly clock: ManualClock;

@@ -2,7 +2,7 @@ import test from 'ava';
 import { NodeLinkActivator } from '../../../../actors/node-links/node-link-activator.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { nodeHelloSubject } from '../../../../bus/subjects.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 
 test('hellos wake a link once at a time, and again after a failure', async (t) => {
   const bus = new MemoryBus();

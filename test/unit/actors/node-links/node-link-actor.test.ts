@@ -4,7 +4,7 @@ import { nodeAskSubject, nodeDownSubject, nodeUpSubject } from '../../../../bus/
 import type { NodePong, PodReport } from '../../../../schemas/messages/node-link.js';
 import type { Node, Pod, Secret } from '../../../../schemas/meta/object.js';
 import { release } from '../../../../schemas/release.js';
-import { namespaces } from '../../../harness/stage.js';
+import { namespaces } from '../../../harness/stage/stage.js';
 import { startLinkStage } from './link-stage.js';
 
 test('a node that registers is Ready, with the labels of a kubelet and a Lease', async (t) => {

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 import { oversizedPods } from '../../../../actors/node-links/oversized-pods.js';
 import { nodeDownSubject } from '../../../../bus/subjects.js';
 import { UpLink } from '../../../../node-agent/node/up-link.js';

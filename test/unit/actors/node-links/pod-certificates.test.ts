@@ -8,7 +8,7 @@ import { nodeUpSubject } from '../../../../bus/subjects.js';
 import { performRootTask } from '../../../../node-agent/root-work/root-tasks.js';
 import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
 import type { VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
-import { decision, HOUR_MS, issuedStatus, makeCa } from '../../../harness/pod-signer.js';
+import { decision, HOUR_MS, issuedStatus, makeCa } from '../../../harness/servers/pod-signer.js';
 import { startLinkStage } from './link-stage.js';
 
 const REQUESTS = 'podcertificaterequests.certificates.k8s.io';

@@ -6,7 +6,7 @@ import { PolicyFeeds } from '../../../../actors/node-links/policies/policy-feeds
 import { nodeDownSubject } from '../../../../bus/subjects.js';
 import type { FeedDifference, FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
 import { type PolicyItem, policyFeed } from '../../../../networking/policies/policy-feed.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { startLinkStage } from './link-stage.js';
 
 const POLICIES = 'networkpolicies.networking.k8s.io';

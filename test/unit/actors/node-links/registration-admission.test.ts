@@ -3,7 +3,7 @@ import { RegistrationAdmission } from '../../../../actors/node-links/registratio
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { TooManyRequestsError } from '../../../../schemas/errors.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 const BUDGET_MS = 10_000;
 

@@ -3,7 +3,7 @@ import { SharedHeartbeats } from '../../../../actors/node-links/shared-heartbeat
 import { NoResponderError } from '../../../../bus/bus.js';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { heartbeatsSubject, nodeAskSubject } from '../../../../bus/subjects.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function twoHosts(t: { teardown(fn: () => void): void }) {
   const clock = new ManualClock();

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { SHARED_LABEL, SITE_LABEL } from '../../../../schemas/sites/site.js';
 import { fc } from '../../../harness/fast-check.js';
-import { namespaces } from '../../../harness/stage.js';
+import { namespaces } from '../../../harness/stage/stage.js';
 import { REPAIR_MS, startSiteFeedStage } from './site-feed-stage.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];

@@ -9,7 +9,7 @@ import { ingressProxyNodeFeed } from '../../../../schemas/messages/ingress-proxy
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
 import { isInOwnSite, peersAmong, podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
 import { SHARED_LABEL, SITE_LABEL } from '../../../../schemas/sites/site.js';
-import { namespaces } from '../../../harness/stage.js';
+import { namespaces } from '../../../harness/stage/stage.js';
 import { REPAIR_MS, type SiteFeedStage, startSiteFeedStage } from './site-feed-stage.js';
 
 const SHARED = { [SHARED_LABEL]: 'true' };

@@ -7,9 +7,9 @@ import { hiddenKinds, storedKinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { normalizeObject } from '../../../../schemas/openapi/structural.js';
-import { anyFields, seededPick } from '../../../harness/any-fields.js';
+import { anyFields, seededPick } from '../../../harness/fixtures/any-fields.js';
 import { fc } from '../../../harness/fast-check.js';
-import { minimalObjects } from '../../../harness/minimal-objects.js';
+import { minimalObjects } from '../../../harness/fixtures/minimal-objects.js';
 
 const rules = { nowMs: 0, uuid: () => 'u' };
 function decoded(kind: KindDefinition, fields: object, name = 'x'): KubeObject {

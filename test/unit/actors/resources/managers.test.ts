@@ -2,7 +2,7 @@ import test from 'ava';
 import type { ActorResourceClient } from '../../../../runtime/writes/actor-resource-client.js';
 import type { Patch, Written } from '../../../../schemas/messages/resource.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const KEY = 'default/a';
 const aConfigMap = (data: Record<string, string>, metadata: object = {}): KubeObject =>

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { ActorResourceClient } from '../../../../runtime/writes/actor-resource-client.js';
 import type { WriteTarget } from '../../../../schemas/messages/resource.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const type = 'replicationcontrollers';
 const KEY = 'default/web';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { StatusError } from '../../../../schemas/errors.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const aConfigMap = (name: string, data: Record<string, string>) => ({
   apiVersion: 'v1',

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { BindWindow } from '../../../../actors/scheduler/bidding/bind-window.js';
 import { bindUntilKnown } from '../../../../actors/scheduler/bidding/binder.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 test("binds in flight are bounded, one namespace leaves room for another, and a stopped bidder's are not sent", async (t) => {
   const [window, clock, stopped] = [new BindWindow(), new ManualClock(), new AbortController()];

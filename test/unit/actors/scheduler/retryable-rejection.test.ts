@@ -4,7 +4,7 @@ import { Evictions } from '../../../../actors/scheduler/preemption/evictions.js'
 import type { AskOptions, ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { RejectedAsks } from '../../../../runtime/host/ask-records.js';
 import { TimeoutError, ServiceUnavailableError } from '../../../../schemas/errors.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const binding = { key: 'default/web', uid: 'u', node: 'n1', guards: [] };
 

@@ -5,7 +5,7 @@ import { matchesSelectors } from '../../../../admission/matching/match-selectors
 import type { AdmissionRequest, Operation } from '../../../../runtime/writes/admission-plugin.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { hiddenKinds, kinds } from '../../../../schemas/kind-registry.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const catalog = new KindCatalog(kinds, hiddenKinds);
 

@@ -4,8 +4,8 @@ import type { Originator } from '../../../../runtime/writes/resource-client.js';
 import { describeDeletion, parseDeletionCause } from '../../../../schemas/kinds/storage/deletion-reasons.js';
 import type { PersistentVolume } from '../../../../schemas/meta/object.js';
 import { systemOriginator } from '../../../../server/wiring/system-originator.js';
-import { clientOf, createBuiltInClaim } from '../../../harness/built-in-claims.js';
-import { namespaces, type Stage, startStage } from '../../../harness/stage.js';
+import { clientOf, createBuiltInClaim } from '../../../harness/stage/built-in-claims.js';
+import { namespaces, type Stage, startStage } from '../../../harness/stage/stage.js';
 
 const CLAIMS = 'persistentvolumeclaims';
 const ROBOT = 'system:serviceaccount:ci:robot';

@@ -4,8 +4,8 @@ import { evictPod, evictionOf } from '../../../../runtime/writes/eviction.js';
 import { disruptionBudgets } from '../../../../admission/plugins/disruption-budgets.js';
 import { ConflictError, type StatusError } from '../../../../schemas/errors.js';
 import { pod as definition } from '../../../../schemas/kinds/pod/pod.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { FakeCache } from '../../gateway/fakes.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { FakeCache } from '../../../harness/stage/gateway-fakes.js';
 
 const METADATA = { namespace: 'default', uid: 'u', resourceVersion: '7', creationTimestamp: '2026-01-01T00:00:00Z' };
 

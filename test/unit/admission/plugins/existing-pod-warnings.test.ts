@@ -4,7 +4,7 @@ import { podSecurity } from '../../../../admission/plugins/pod-security.js';
 import { existingPodWarnings } from '../../../../admission/plugins/existing-pod-warnings.js';
 import type { Clock } from '../../../../runtime/process/clock.js';
 import { pod as definition } from '../../../../schemas/kinds/pod/pod.js';
-import { aConfigMap, FakeCache } from '../../gateway/fakes.js';
+import { aConfigMap, FakeCache } from '../../../harness/stage/gateway-fakes.js';
 
 /** A clock that advances by `stepMs` on each reading, and whose timers fire immediately. */
 function stepping(stepMs: number): Clock {

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { policyAnnotation } from '../../../../networking/policies/enforcement.js';
 import { PLUGIN_ANNOTATION } from '../../../../schemas/addresses/pod-ranges.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 /** Creates an object, and returns its warnings. */
 async function create(api: ApiStage, path: string, apiVersion: string, kind: string, spec: object): Promise<string> {

@@ -3,8 +3,8 @@ import { Admission } from '../../../../runtime/writes/admission.js';
 import { limitRanger } from '../../../../admission/plugins/limit-ranger.js';
 import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import { pod as definition } from '../../../../schemas/kinds/pod/pod.js';
-import { ApiStage } from '../../../harness/api-stage.js';
-import { FakeCache } from '../../gateway/fakes.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
+import { FakeCache } from '../../../harness/stage/gateway-fakes.js';
 
 const CORE = '/api/v1/namespaces/default';
 const aRange = (...limits: object[]) => ({

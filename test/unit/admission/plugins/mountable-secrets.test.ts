@@ -1,7 +1,7 @@
 import test from 'ava';
 import { applyServiceAccount } from '../../../../admission/plugins/service-account.js';
 import type { Pod, ServiceAccount } from '../../../../schemas/meta/object.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const held = { annotations: { 'kubernetes.io/enforce-mountable-secrets': 'true' } };
 const account = (metadata: object) =>

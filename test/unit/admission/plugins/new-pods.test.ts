@@ -2,8 +2,8 @@ import test from 'ava';
 import { ObjectLookup } from '../../../../runtime/writes/object-lookup.js';
 import { priorityPlugin } from '../../../../admission/plugins/priority.js';
 import { admission as limits } from '../../../../schemas/limits.js';
-import { ApiStage } from '../../../harness/api-stage.js';
-import { FakeCache } from '../../gateway/fakes.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
+import { FakeCache } from '../../../harness/stage/gateway-fakes.js';
 
 const aPod = (name: string, spec: object = {}) => ({
   apiVersion: 'v1',

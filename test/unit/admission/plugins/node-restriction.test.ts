@@ -3,8 +3,8 @@ import { ObjectLookup } from '../../../../runtime/writes/object-lookup.js';
 import type { Operation } from '../../../../runtime/writes/admission-plugin.js';
 import { nodeRestriction } from '../../../../admission/plugins/node-restriction.js';
 import { kinds } from '../../../../schemas/kind-registry.js';
-import { aCertificateRequest } from '../../../harness/certificate-request.js';
-import { FakeCache } from '../../gateway/fakes.js';
+import { aCertificateRequest } from '../../../harness/fixtures/certificate-request.js';
+import { FakeCache } from '../../../harness/stage/gateway-fakes.js';
 
 const NODE_A = { username: 'system:node:a', groups: ['system:nodes'], class: 'user' } as const;
 

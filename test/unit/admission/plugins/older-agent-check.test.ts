@@ -3,7 +3,7 @@ import { nodeFacts } from '../../../../actors/scheduler/facts/node-facts.js';
 import { podRequestOf } from '../../../../actors/scheduler/facts/pod-request.js';
 import { checkDeclaredFeatures } from '../../../../actors/scheduler/filters/node-declared-features.js';
 import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const aNode = (name: string, kubeletVersion: string) =>
   ({

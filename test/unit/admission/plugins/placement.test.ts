@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const NODES = '/api/v1/nodes';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { ApiStage } from '../../../harness/api-stage.js';
-import { enforce, startEnforcing } from '../../../harness/enforced.js';
+import type { ApiStage } from '../../../harness/stage/api-stage.js';
+import { enforce, startEnforcing } from '../../../harness/stage/enforced.js';
 
 const merge = { 'content-type': 'application/merge-patch+json' };
 const strategic = { 'content-type': 'application/strategic-merge-patch+json' };

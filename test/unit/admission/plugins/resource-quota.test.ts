@@ -2,7 +2,7 @@ import test from 'ava';
 import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import { quota as limits } from '../../../../schemas/limits.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const CORE = '/api/v1/namespaces/default';
 const merge = { 'content-type': 'application/merge-patch+json' };

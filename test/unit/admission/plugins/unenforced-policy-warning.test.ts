@@ -1,6 +1,6 @@
 import test from 'ava';
 import { policyAnnotation } from '../../../../networking/policies/enforcement.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 test('creating a NetworkPolicy warns about nodes that do not enforce it, but other writes do not', async (t) => {
   const api = await ApiStage.start(t);

@@ -3,7 +3,7 @@ import { ObjectLookup } from '../../../../runtime/writes/object-lookup.js';
 import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { whenEnforced } from '../../../../admission/plugins/when-enforced.js';
 import { bootstrapObjects } from '../../../../schemas/kinds/core/bootstrap-objects.js';
-import { FakeCache } from '../../gateway/fakes.js';
+import { FakeCache } from '../../../harness/stage/gateway-fakes.js';
 
 const founded = bootstrapObjects({
   caCertificatePem: '',

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { violationsOf } from '../../../../admission/pod-security/violations.js';
-import { seededPick } from '../../../harness/any-fields.js';
+import { seededPick } from '../../../harness/fixtures/any-fields.js';
 import {
   CAPABILITIES,
   controlsOf,
@@ -9,7 +9,7 @@ import {
   SELINUX_TYPES,
   SYSCTLS,
   VOLUMES,
-} from '../../../harness/pod-security-model.js';
+} from '../../../reference/model/pod-security-model.js';
 
 const NEWEST = 36;
 const VERSIONS: (readonly [version: string, minor: number])[] = [

@@ -1,8 +1,8 @@
 /** Tests the `authorizer` variable of policies and match conditions, which is backed by the request authorizer. */
 import test, { type ExecutionContext } from 'ava';
 import { AllowAuthenticated, type Authorizer } from '../../../../gateway/access/authorizer.js';
-import { enforce } from '../../../harness/enforced.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { enforce } from '../../../harness/stage/enforced.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 import { aMap, bindPolicy, MAPS } from './bound-policy.js';
 
 /** Only jane may use the verb `approve`. With `isAsync`, the authorizer answers asynchronously. */

@@ -1,5 +1,5 @@
 /** Helpers that create admission policies for ConfigMaps through the API. */
-import type { ApiStage } from '../../../harness/api-stage.js';
+import type { ApiStage } from '../../../harness/stage/api-stage.js';
 
 export const MAPS = '/api/v1/namespaces/default/configmaps';
 

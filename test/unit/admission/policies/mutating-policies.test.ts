@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { ApiStage } from '../../../harness/api-stage.js';
-import { startEnforcing } from '../../../harness/enforced.js';
+import type { ApiStage } from '../../../harness/stage/api-stage.js';
+import { startEnforcing } from '../../../harness/stage/enforced.js';
 import { aMap, aRule, bindPolicy, MAPS, type Rules } from './bound-policy.js';
 
 const apply = (expression: string) => ({ patchType: 'ApplyConfiguration', applyConfiguration: { expression } });

@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { ApiStage } from '../../../harness/api-stage.js';
-import { startEnforcing } from '../../../harness/enforced.js';
+import type { ApiStage } from '../../../harness/stage/api-stage.js';
+import { startEnforcing } from '../../../harness/stage/enforced.js';
 import { aMap, aRule, bindPolicy, bindingsOf, MAPS, pathOf, type Rules } from './bound-policy.js';
 
 const KIND = 'ValidatingAdmissionPolicy';

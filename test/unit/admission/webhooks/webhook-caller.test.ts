@@ -7,7 +7,7 @@ import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { PostJson } from '../../../../runtime/webhooks/post-json.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const version = kindByType('configmaps')!;
 const metadata = { name: 'a', namespace: 'default', uid: '', resourceVersion: '', creationTimestamp: '' };

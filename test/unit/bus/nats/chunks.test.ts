@@ -4,7 +4,7 @@ import { ChunkAssembler, splitIntoChunks } from '../../../../bus/nats/chunks.js'
 import { natsLimits } from '../../../../bus/nats/limits.js';
 import { type Chunk, parseChunk, decodeEnvelope } from '../../../../bus/nats/wire.js';
 import { fc } from '../../../harness/fast-check.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const payloadBytesMax = natsLimits.payloadBytesMin;
 const chunksOf = (message: Buffer, transfer = 't1'): Chunk[] =>

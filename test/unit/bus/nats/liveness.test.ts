@@ -1,6 +1,6 @@
 import test from 'ava';
 import { Liveness } from '../../../../bus/nats/liveness.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** A connection whose server never answers a ping. */
 function stage() {

@@ -2,7 +2,7 @@ import test from 'ava';
 import { natsLimits } from '../../../../bus/nats/limits.js';
 import { NatsStream } from '../../../../bus/nats/nats-stream.js';
 import { decodeEnvelope } from '../../../../bus/nats/wire.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** Two stream endpoints whose frames arrive immediately, unless they are lost. */
 function pair(lose: (n: number) => boolean = () => false) {

@@ -5,7 +5,7 @@ import { PacedReceiver } from '../../../../bus/nats/paced-receiver.js';
 import { PacedSender } from '../../../../bus/nats/paced-sender.js';
 import { decodeEnvelope, encodeEnvelope, encodePiece, kinds, parsePiece } from '../../../../bus/nats/wire.js';
 import { WireSubjects } from '../../../../bus/nats/wire-subjects.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const wire = 'c.down.a.told';
 const large = randomBytes(100_000);

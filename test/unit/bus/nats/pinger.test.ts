@@ -1,6 +1,6 @@
 import test from 'ava';
 import { Pinger } from '../../../../bus/nats/pinger.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('a connection lives while any data arrives, even without pongs, and dies after two silent intervals', (t) => {
   const clock = new ManualClock();

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ReconnectPolicy } from '../../../../bus/nats/reconnect-policy.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function stage(random = 1) {
   const clock = new ManualClock();

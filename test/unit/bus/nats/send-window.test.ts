@@ -1,6 +1,6 @@
 import test from 'ava';
 import { SendWindow } from '../../../../bus/nats/send-window.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** Sends for a minute. Returns the share of the link that was used, and the longest wait in its queue. */
 function simulate(bytesPerMs: number, roundTripMs: number) {

@@ -4,7 +4,7 @@ import { resumeSearch } from '../../../../cli/commands/logs/resume-search.js';
 import type { Parameters } from '../../../../cli/commands/logs/search-parameters.js';
 import { ServerError } from '../../../../client/cluster-client.js';
 import { logTimeOf } from '../../../../schemas/logs/log-run.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const summary = { kind: 'Summary' };
 const line = (ms: number, text: string, podUid = 'a') => ({ kind: 'Line', time: logTimeOf(ms), text, podUid });

@@ -5,7 +5,7 @@ import { loadProject } from '../../../../compose/load/load-project.js';
 import type { LoadedProject } from '../../../../compose/project.js';
 import type { Container, PodSpec, PodTemplateSpec } from '../../../../schemas/meta/object.js';
 import { CONTAINER_OPTIONS, type ContainerOptions } from '../../../../schemas/stacks/container-options.js';
-import { optionsOf, portsOf } from '../../../compose-corpus/own-case.js';
+import { optionsOf, portsOf } from '../../../reference/compose/own-case.js';
 
 export const LOCAL = { cluster: { nodeCount: 1, localNode: 'here', hostAddress: '192.0.2.1' } } satisfies Facts;
 export const REMOTE = { cluster: { nodeCount: 3 } } satisfies Facts;

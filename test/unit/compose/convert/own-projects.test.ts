@@ -1,8 +1,8 @@
 import test from 'ava';
 import { convertProject } from '../../../../compose/convert/convert-project.js';
 import { loadProject } from '../../../../compose/load/load-project.js';
-import { keys } from '../../../compose-corpus/cases/keys.js';
-import { optionsOf, portsOf } from '../../../compose-corpus/own-case.js';
+import { keys } from '../../../reference/compose/cases/keys.js';
+import { optionsOf, portsOf } from '../../../reference/compose/own-case.js';
 import { LOCAL, REMOTE } from './converted.js';
 
 test("the key table knows every key in the loader's test projects, and each notice has a line", async (t) => {

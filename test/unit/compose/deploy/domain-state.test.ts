@@ -1,7 +1,7 @@
 import test from 'ava';
 import { type DomainFacts, domainStateOf } from '../../../../compose/deploy/domain-state.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { certificateFor } from '../../../harness/ingress-proxy-fixture.js';
+import { certificateFor } from '../../../harness/cluster/ingress-proxy-fixture.js';
 
 const anObject = (kind: string, body: object) => ({ kind, metadata: { name: 'tls' }, ...body }) as KubeObject;
 const secretsFor = (host: string) => [anObject('Secret', { data: { 'tls.crt': btoa(certificateFor(host).chain) } })];

@@ -7,7 +7,7 @@ import { findLocalNode } from '../../../../compose/deploy/survey.js';
 import { loadProject } from '../../../../compose/load/load-project.js';
 import type { Node, Pod } from '../../../../schemas/meta/object.js';
 import { labelsOfStack } from '../../../../schemas/stacks/stack-labels.js';
-import { optionsOf, portsOf } from '../../../compose-corpus/own-case.js';
+import { optionsOf, portsOf } from '../../../reference/compose/own-case.js';
 
 const BUILT: LocalImage = { id: 'sha256:0123456789abcdef', repoDigests: [] };
 const LOCAL: ClusterFacts = { nodeCount: 1, localNode: 'here' };

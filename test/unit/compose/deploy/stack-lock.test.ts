@@ -2,7 +2,7 @@ import test from 'ava';
 import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
 import { StackApi } from '../../../../compose/deploy/stack-api.js';
 import { StackLock } from '../../../../compose/deploy/stack-lock.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** A server with one Lease, and commands whose connections can fail. */
 function aCluster() {

@@ -1,10 +1,10 @@
 import test from 'ava';
 import { loadProject } from '../../../../compose/load/load-project.js';
 import { ComposeError, type KeyPath } from '../../../../compose/project.js';
-import { cases } from '../../../compose-corpus/cases/cases.js';
-import { askLoader, differences } from '../../../compose-corpus/compare.js';
-import { type OwnCase, optionsOf, portsOf, web } from '../../../compose-corpus/own-case.js';
-import { readAnswers } from '../../../compose-corpus/recorded-answers.js';
+import { cases } from '../../../reference/compose/cases/cases.js';
+import { askLoader, differences } from '../../../reference/compose/compare.js';
+import { type OwnCase, optionsOf, portsOf, web } from '../../../reference/compose/own-case.js';
+import { readAnswers } from '../../../reference/compose/recorded-answers.js';
 
 const answers = readAnswers();
 const load = (own: OwnCase) => loadProject(optionsOf(own), portsOf(own));

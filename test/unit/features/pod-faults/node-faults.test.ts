@@ -9,7 +9,7 @@ import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
 import type { PodFaultAction } from '../../../../schemas/chaos/pod-faults-api.js';
 import { NotFoundError } from '../../../../schemas/errors.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 interface Parameters {
   readonly pod: string;

@@ -4,7 +4,7 @@ import { hasOpenConnection } from '../../../../fleet/failover/api-probe.js';
 import { type FailoverDependencies, FailoverManager } from '../../../../fleet/failover/failover-manager.js';
 import type { FleetView } from '../../../../fleet/failover/view.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 test('only connections that a process holds at the virtual IP count as open', (t) => {
   const table = (local: string, state: string) =>

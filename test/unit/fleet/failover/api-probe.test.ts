@@ -6,8 +6,8 @@ import { type AddressInfo, connect, Server } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
 import { ApiProbe } from '../../../../fleet/failover/api-probe.js';
 import { waitFor } from '../../../harness/deadlines.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { tlsFiles } from '../../../harness/tls-files.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { tlsFiles } from '../../../harness/fixtures/tls-files.js';
 
 const VIRTUAL_IP = '127.0.0.1';
 

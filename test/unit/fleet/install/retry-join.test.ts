@@ -1,7 +1,7 @@
 import test from 'ava';
 import { retryJoin, STARTUP_MAX_MS } from '../../../../fleet/install/retry-join.js';
 import { toRefusal } from '../../../../fleet/join/join-client.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** The cluster refuses with `code` until `untilMs`. Returns the printed lines. */
 async function join(code: number, untilMs: number): Promise<readonly string[]> {

@@ -12,8 +12,8 @@ import { SystemRandom } from '../../../../runtime/process/random.js';
 import { type JoinToken, parseJoinToken } from '../../../../schemas/fleet/join-token.js';
 import { type MachineRecord, machineSecretName, tokenSecretName } from '../../../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
-import { busKeyOf } from '../../../harness/bus-key.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { busKeyOf } from '../../../harness/fixtures/bus-key.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const DAY_MS = 86_400_000;
 

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import test from 'ava';
 import { UNAUTHENTICATED_MS, UnauthenticatedConnections } from '../../../../fleet/join/unauthenticated-connections.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 class FakeSocket extends EventEmitter {
   isOpen = true;

@@ -17,7 +17,7 @@ import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { release } from '../../../../schemas/release.js';
 import type { Progress } from '../../../../server/process/progress.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 const [OLD, NEW] = ['0.2.0-000000000000', '99.0.0-111111111111'];
 const CHUNK_BYTES = 1_000;

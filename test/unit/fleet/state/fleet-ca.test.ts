@@ -9,7 +9,7 @@ import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
 import { makeCertificate } from '../../../../gateway/access/certificate.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const dayMs = 86_400_000;
 const fleet: Fleet = {

@@ -20,7 +20,7 @@ import { settingsCredential } from '../../../../fleet/settings/settings-client.j
 import { handleSettingsRequest } from '../../../../fleet/settings/settings-endpoint.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 import type { SettingFlags, SettingValues } from '../../../../schemas/fleet/settings.js';
-import { encryptionConfig } from '../../../harness/setting-samples.js';
+import { encryptionConfig } from '../../../harness/fixtures/setting-samples.js';
 import { root } from '../../../harness/source-rules.js';
 
 const auditPolicy = path.join(root, 'deploy', 'examples', 'audit-policy.yaml');

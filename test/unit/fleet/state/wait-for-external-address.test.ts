@@ -1,7 +1,7 @@
 import test from 'ava';
 import { pollExternalAddress } from '../../../../fleet/state/wait-for-external-address.js';
 import type { Node } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** The API fails until `upAtMs`, and then returns a Node without an external IP. */
 async function poll(upAtMs: number, wanted: string | undefined): Promise<void> {

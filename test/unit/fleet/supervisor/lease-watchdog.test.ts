@@ -5,7 +5,7 @@ import test from 'ava';
 import { watchPodLease } from '../../../../fleet/supervisor/lease-watchdog.js';
 import { openSiteStore, waitForLeaseFile } from '../../../../server/node/machine-site.js';
 import { waitFor } from '../../../harness/deadlines.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('the agent is killed once for each expiry that it does not record', async (t) => {
   const [clock, stop] = [new ManualClock(), new AbortController()];

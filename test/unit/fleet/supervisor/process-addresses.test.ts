@@ -8,7 +8,7 @@ import { buildProcessSpecs } from '../../../../fleet/supervisor/process-specs.js
 import { type ProcessSpec, Supervisor } from '../../../../fleet/supervisor/supervisor.js';
 import { fleetPorts, STORE_PORT } from '../../../../schemas/fleet/fleet-ports.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const node = (number: number, address = `10.0.0.${number}`) => ({ name: `m${number}`, address });
 /** Two joins, a replacement and a change of address. */

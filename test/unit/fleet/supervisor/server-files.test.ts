@@ -2,7 +2,7 @@ import test from 'ava';
 import { natsConfig, redisConfig, redisUsers } from '../../../../fleet/supervisor/server-files.js';
 import type { MachineRecord } from '../../../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
-import { busKeyOf } from '../../../harness/bus-key.js';
+import { busKeyOf } from '../../../harness/fixtures/bus-key.js';
 
 const machine = (number: number) => ({ name: `m${number}`, address: `10.0.0.${number}` });
 const worker = (name: string, bus = busKeyOf(name)) => ({

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { type ProcessSpec, Supervisor } from '../../../../fleet/supervisor/supervisor.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** Creates a supervisor with fake processes that exit on a signal or when the test crashes them. */
 function aStage() {

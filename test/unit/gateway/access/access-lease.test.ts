@@ -1,7 +1,7 @@
 import test from 'ava';
 import { AccessLease } from '../../../../gateway/access/access-lease.js';
 import type { ResourceCache } from '../../../../runtime/views/resource-cache.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function stage() {
   const clock = new ManualClock();

@@ -4,10 +4,10 @@ import { Fairness } from '../../../../gateway/fairness/fairness.js';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
 import type { AnonymousRules } from '../../../../schemas/access/read-authentication.js';
 import { defaultRoles } from '../../../../schemas/kinds/access/default-roles.js';
-import { startStage } from '../../../harness/stage.js';
-import { RbacStage } from '../../../harness/rbac-stage.js';
-import { ADMIN } from '../fakes.js';
-import { gatewayOptions } from '../on-stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
+import { RbacStage } from '../../../harness/stage/rbac-stage.js';
+import { ADMIN } from '../../../harness/stage/gateway-fakes.js';
+import { gatewayOptions } from '../../../harness/stage/on-stage.js';
 
 /** The status codes of anonymous requests. */
 async function codes(t: { teardown(end: () => void): void }, anonymous?: AnonymousRules) {

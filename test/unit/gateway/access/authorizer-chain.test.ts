@@ -4,7 +4,7 @@ import { AuthorizerChain } from '../../../../gateway/access/authorizer-chain.js'
 import { WebhookAuthorizer } from '../../../../gateway/access/webhook-authorizer.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { parseAuthorizationConfiguration } from '../../../../schemas/access/read-authorization.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const asked = (name: string, groups: readonly string[] = []): AccessAttributes => ({
   user: { name, groups },

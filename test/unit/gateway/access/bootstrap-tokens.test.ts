@@ -1,6 +1,6 @@
 import test from 'ava';
 import { BootstrapTokens } from '../../../../gateway/access/bootstrap-tokens.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const TOKEN = 'abcdef.0123456789abcdef';
 const NOW_MS = Date.UTC(2026, 5, 1);

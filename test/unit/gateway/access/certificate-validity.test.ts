@@ -3,7 +3,7 @@ import { Authenticator } from '../../../../gateway/access/authenticator.js';
 import { CertificateValidity } from '../../../../gateway/access/certificate-validity.js';
 import type { ApiRequest } from '../../../../gateway/api-request.js';
 import { UnauthorizedError } from '../../../../schemas/errors.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
 

@@ -5,8 +5,8 @@ import { isValidAt, validityOf } from '../../../../gateway/access/certificate-li
 import { makeCertificate, subjectOf } from '../../../../gateway/access/certificate.js';
 import { ServiceAccountTokens } from '../../../../gateway/access/service-account-tokens.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { memoryRecords } from '../../../harness/tls-files.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { memoryRecords } from '../../../harness/fixtures/tls-files.js';
 
 const NAMES: ServerNames = {
   dnsNames: ['localhost', 'kubernetes.default.svc'],

@@ -2,7 +2,7 @@ import test from 'ava';
 import { StaticTokens } from '../../../../gateway/access/static-tokens.js';
 import { WebhookTokens } from '../../../../gateway/access/webhook-tokens.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('a static token file maps tokens to users, supports quoted fields and rejects invalid lines', (t) => {
   const tokens = new StaticTokens('abc,jane,7,"dev,ops"\n\nxyz,"joe ""j""",\r\n');

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import test from 'ava';
 import type { AccessAttributes, Authorizer } from '../../../../gateway/access/authorizer.js';
 import { authenticated } from '../../../../gateway/access/user.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const JANE = authenticated({ name: 'jane', groups: [] });
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { SecretTokenUse } from '../../../../gateway/access/secret-token-use.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const type = 'kubernetes.io/service-account-token';
 const aSecret = (labels: object = {}, fields = { type }): any => ({ key: 'shop/robot', uid: 'u', labels, fields });

@@ -4,7 +4,7 @@ import { ServiceAccountTokens } from '../../../../gateway/access/service-account
 import type { TokenRules } from '../../../../gateway/access/token-rules.js';
 import { configurationAnswer } from '../../../../gateway/discovery/issuer.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const subject = { namespace: 'default', serviceAccount: { name: 'robot', uid: 'u' } };

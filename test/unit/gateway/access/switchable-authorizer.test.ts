@@ -6,10 +6,10 @@ import { DenialReport } from '../../../../runtime/writes/denial-report.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import type { AccessReport } from '../../../../schemas/messages/access-report.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { RbacStage } from '../../../harness/rbac-stage.js';
-import { FakeCache } from '../fakes.js';
-import { pinnedCaches } from '../../../harness/pinned-caches.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { RbacStage } from '../../../harness/stage/rbac-stage.js';
+import { FakeCache } from '../../../harness/stage/gateway-fakes.js';
+import { pinnedCaches } from '../../../harness/stage/pinned-caches.js';
 
 const jane = { name: 'jane', groups: ['system:authenticated'] };
 const anonymous = { name: 'system:anonymous', groups: ['system:unauthenticated'] };

@@ -4,8 +4,8 @@ import type { ProxyCall } from '../../../../gateway/proxy-port.js';
 import { jsonResponse } from '../../../../gateway/respond.js';
 import { type ApiService, parseRemoteApi } from '../../../../runtime/aggregation/remote-api.js';
 import { StatusError } from '../../../../schemas/errors.js';
-import { startStage } from '../../../harness/stage.js';
-import { aGateway } from '../on-stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
+import { aGateway } from '../../../harness/stage/on-stage.js';
 
 const VERSION = 'wardle.example.com/v1';
 const path = `/apis/${VERSION}/namespaces/n/flunders`;

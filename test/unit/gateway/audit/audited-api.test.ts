@@ -2,8 +2,8 @@
 import test, { type ExecutionContext } from 'ava';
 import { AuditedApi } from '../../../../gateway/audit/audited-api.js';
 import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
-import { ApiStage } from '../../../harness/api-stage.js';
-import { ADMIN, FakeSink } from '../fakes.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
+import { ADMIN, FakeSink } from '../../../harness/stage/gateway-fakes.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: events, which a test looks into
 type Event = any;

@@ -6,7 +6,7 @@ import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugi
 import type { Originator } from '../../../../runtime/writes/resource-client.js';
 import { parseAuditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
 import { StatusError } from '../../../../schemas/errors.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const MAPS = '/api/v1/namespaces/default/configmaps';
 const aMap = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name, namespace: 'default' } });

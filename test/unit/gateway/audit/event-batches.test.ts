@@ -1,6 +1,6 @@
 import test from 'ava';
 import { EventBatches } from '../../../../gateway/audit/event-batches.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 function start(limits = {}) {
   const clock = new ManualClock();

@@ -3,7 +3,7 @@ import { type SeatDecision, FairSeats } from '../../../../gateway/fairness/fair-
 import { type LevelLimits, seatLimits } from '../../../../gateway/fairness/seat-limits.js';
 import { WAIT_MS_MAX } from '../../../../gateway/fairness/waiting-queues.js';
 import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-control-objects.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 class Asker {

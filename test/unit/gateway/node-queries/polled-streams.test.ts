@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { ResponseSink } from '../../../../gateway/api-request.js';
 import { PolledStreams } from '../../../../gateway/node-queries/actors/polled-streams.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function aSource() {
   const clock = new ManualClock();

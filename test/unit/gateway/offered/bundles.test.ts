@@ -5,7 +5,7 @@ import { BUNDLE_NAMES, unknownKindMessage } from '../../../../schemas/custom/crd
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { applyBundleSwitches } from '../../../../server/api/bundle-switches.js';
 import { bundles } from '../../../../server/api/served-extensions.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const STORED = `${CRDS}?storedOnly=true`;

@@ -3,7 +3,7 @@ import { gatewayApiDefinitions } from '../../../../gateway/offered/gateway-api-d
 import { gatewayApiNames } from '../../../../gateway/offered/gateway-api-names.js';
 import { serviceDefinitions } from '../../../../schemas/federation/service-definitions.js';
 import { alertReceiverDefinition } from '../../../../schemas/monitoring/alert-receiver.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 /** Bypasses the installation of bundles. */

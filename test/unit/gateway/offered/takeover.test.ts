@@ -1,5 +1,5 @@
 import test, { type ExecutionContext } from 'ava';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const GROUP = 'gateway.networking.k8s.io';

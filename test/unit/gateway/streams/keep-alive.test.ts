@@ -1,6 +1,6 @@
 import test from 'ava';
 import { KeepAlive } from '../../../../gateway/streams/keep-alive.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function start() {
   const clock = new ManualClock();

@@ -12,7 +12,7 @@ import { errorResponse } from '../../../../gateway/respond.js';
 import { StreamGateway } from '../../../../gateway/streams/stream-gateway.js';
 import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
 import type { StreamOpen } from '../../../../schemas/messages/node-link.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 export const aPod = (spec: object = { nodeName: 'n1', containers: [{ name: 'a' }] }): CacheEntry =>
   ({ namespace: 'default', name: 'p', uid: 'u1', object: { metadata: { name: 'p' }, spec } }) as unknown as CacheEntry;

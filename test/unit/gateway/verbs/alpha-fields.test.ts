@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const TEMPLATES = '/api/v1/namespaces/default/podtemplates';
 const withVolume = (emptyDir: object) => ({

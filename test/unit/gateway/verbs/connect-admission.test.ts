@@ -4,9 +4,9 @@ import test, { type ExecutionContext } from 'ava';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
 import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { StatusError } from '../../../../schemas/errors.js';
-import { startStage } from '../../../harness/stage.js';
-import { ADMIN } from '../fakes.js';
-import { requesterOf, gatewayOptions } from '../on-stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
+import { ADMIN } from '../../../harness/stage/gateway-fakes.js';
+import { requesterOf, gatewayOptions } from '../../../harness/stage/on-stage.js';
 
 const HOME = '/api/v1/namespaces/default';
 const unreached = () => Promise.reject(new Error('it was let through'));

@@ -2,8 +2,8 @@ import test from 'ava';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
 import { kinds } from '../../../../schemas/kind-registry.js';
 import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
-import { ApiStage, AS_TABLE } from '../../../harness/api-stage.js';
-import { minimalObjects } from '../../../harness/minimal-objects.js';
+import { ApiStage, AS_TABLE } from '../../../harness/stage/api-stage.js';
+import { minimalObjects } from '../../../harness/fixtures/minimal-objects.js';
 
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 
@@ -17,7 +17,7 @@ test('an object of each stored kind is created, listed as a table, given a statu
   for (const kind of kinds.filter(({ stored, conversion }) => stored && !conversion)) {
     const minimal = minimalObjects[kind.type];
     if (!minimal) {
-      t.fail(`test/harness/minimal-objects.ts has no ${kind.type}`);
+      t.fail(`test/harness/fixtures/minimal-objects.ts has no ${kind.type}`);
       continue;
     }
     const path = collectionOf(kind);
@@ -34,7 +34,7 @@ test('an object of each stored kind is created, listed as a table, given a statu
 
     if (kind.subresources.some(({ name }) => name === 'status')) {
       const { status } = minimal;
-      t.truthy(status, `${kind.type} needs a status in test/harness/minimal-objects.ts`);
+      t.truthy(status, `${kind.type} needs a status in test/harness/fixtures/minimal-objects.ts`);
       const patched = await api.request('PATCH', `${path}/${name}/status`, { status }, MERGE);
       t.is(patched.status, 200, `${kind.type}: ${patched.body.message}`);
       if (Object.keys(status as object).length > 0) t.like(patched.body.status, status as object, kind.type);

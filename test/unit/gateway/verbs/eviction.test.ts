@@ -2,8 +2,8 @@ import test from 'ava';
 import { builtInType } from '../../../../schemas/encoding/body-type.js';
 import { decodeObject } from '../../../../schemas/encoding/decode-object.js';
 import { formatOf } from '../../../../schemas/encoding/media-types.js';
-import { ApiStage } from '../../../harness/api-stage.js';
-import { minimalObjects } from '../../../harness/minimal-objects.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
+import { minimalObjects } from '../../../harness/fixtures/minimal-objects.js';
 import { body, bytes } from '../../schemas/encoding/protobuf/encode.js';
 
 const CORE = '/api/v1/namespaces/default';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { ApiResponse, BodyResponse } from '../../../../gateway/api-request.js';
-import { aConfigMap, GatewayStage } from '../fakes.js';
+import { aConfigMap, GatewayStage } from '../../../harness/stage/gateway-fakes.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';
 

@@ -3,7 +3,7 @@
  * reports the missing namespace.
  */
 import test from 'ava';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const MAP = '/api/v1/namespaces/nowhere/configmaps/a';
 const ROLE = '/apis/rbac.authorization.k8s.io/v1/namespaces/nowhere/roles/a';

@@ -1,9 +1,9 @@
 import test from 'ava';
 import type { ApiResponse } from '../../../../gateway/api-request.js';
 import type { ProxyCall } from '../../../../gateway/proxy-port.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { startStage } from '../../../harness/stage.js';
-import { aGateway } from '../on-stage.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../harness/stage/stage.js';
+import { aGateway } from '../../../harness/stage/on-stage.js';
 
 /** A gateway whose node `n1` responds with `response`. */
 async function aNodeThatSends(response: ApiResponse) {

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
-import { type Stage, startStage } from '../../../harness/stage.js';
-import { type SendRequest, aGateway } from '../on-stage.js';
+import { type Stage, startStage } from '../../../harness/stage/stage.js';
+import { type SendRequest, aGateway } from '../../../harness/stage/on-stage.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';
 const namesOf = (body: { items: { metadata: { name: string } }[] }) => body.items.map(({ metadata }) => metadata.name);

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { minimalObjects } from '../../../harness/minimal-objects.js';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { minimalObjects } from '../../../harness/fixtures/minimal-objects.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 const JSON_PATCH = { 'content-type': 'application/json-patch+json' };

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { ProxyCall } from '../../../../gateway/proxy-port.js';
-import { startStage } from '../../../harness/stage.js';
-import { aGateway } from '../on-stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
+import { aGateway } from '../../../harness/stage/on-stage.js';
 
 const ready = [{ type: 'Ready', status: 'True' }];
 

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { GatewayStage } from '../fakes.js';
+import { GatewayStage } from '../../../harness/stage/gateway-fakes.js';
 
 const ACCESS = '/apis/authorization.k8s.io/v1';
 const resourceAttributes = { verb: 'delete', resource: 'pods', namespace: 'default' };

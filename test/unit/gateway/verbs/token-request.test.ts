@@ -6,9 +6,9 @@ import type { TokenRules } from '../../../../gateway/access/token-rules.js';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { BoundObjectChecker } from '../../../../server/auth/bound-objects.js';
-import { minimalObjects } from '../../../harness/minimal-objects.js';
-import { startStage } from '../../../harness/stage.js';
-import { requesterOf, gatewayOptions } from '../on-stage.js';
+import { minimalObjects } from '../../../harness/fixtures/minimal-objects.js';
+import { startStage } from '../../../harness/stage/stage.js';
+import { requesterOf, gatewayOptions } from '../../../harness/stage/on-stage.js';
 
 const CORE = '/api/v1/namespaces/default';
 

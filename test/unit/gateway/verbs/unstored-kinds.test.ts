@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { PodBinder } from '../../../../gateway/pod-ports.js';
-import { ApiStage, AS_TABLE } from '../../../harness/api-stage.js';
-import { minimalObjects } from '../../../harness/minimal-objects.js';
+import { ApiStage, AS_TABLE } from '../../../harness/stage/api-stage.js';
+import { minimalObjects } from '../../../harness/fixtures/minimal-objects.js';
 
 test('ComponentStatuses report healthy components, with a deprecation warning', async (t) => {
   const api = await ApiStage.start(t);

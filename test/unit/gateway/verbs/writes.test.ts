@@ -1,6 +1,6 @@
 import test from 'ava';
-import { ApiStage } from '../../../harness/api-stage.js';
-import { aConfigMap, GatewayStage, parsed } from '../fakes.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
+import { aConfigMap, GatewayStage, parsed } from '../../../harness/stage/gateway-fakes.js';
 import { ConflictError, NotFoundError, TooManyRequestsError } from '../../../../schemas/errors.js';
 
 const PATH = '/api/v1/namespaces/default/configmaps';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ask, feed } from '../../../../schemas/limits.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 import { FeedStage, receivedEvents } from '../../runtime/views/feed-stage.js';
 
 const path = '/api/v1/namespaces/default/configmaps';

@@ -1,7 +1,7 @@
 import { constants, gunzipSync } from 'node:zlib';
 import test from 'ava';
 import { GzipSink } from '../../../../gateway/watch/gzip-sink.js';
-import { FakeSink } from '../fakes.js';
+import { FakeSink } from '../../../harness/stage/gateway-fakes.js';
 
 test('each write can be decompressed at once, and the finished stream has a valid checksum', (t) => {
   const sink = new FakeSink();

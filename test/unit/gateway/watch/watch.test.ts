@@ -3,9 +3,9 @@ import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-st
 import { Watcher } from '../../../../gateway/watch/watcher.js';
 import { WatchHubs } from '../../../../gateway/watch/watch-hubs.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
-import { aConfigMap, FakeCache, FakeSink, GatewayStage } from '../fakes.js';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
+import { aConfigMap, FakeCache, FakeSink, GatewayStage } from '../../../harness/stage/gateway-fakes.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 
 test('a watch without a resourceVersion sends existing objects, then each change once', async (t) => {
   const stage = new GatewayStage();

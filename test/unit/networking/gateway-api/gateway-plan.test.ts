@@ -8,7 +8,7 @@ import type {
   RouteItem,
 } from '../../../../schemas/messages/gateway-objects.js';
 import { listenerConditions } from '../../../../networking/gateway-api/listeners.js';
-import { anIngress, routingTableOf } from '../../../harness/ingress-fixtures.js';
+import { anIngress, routingTableOf } from '../../../harness/fixtures/ingress-fixtures.js';
 import { findDefects } from '../../../harness/routing-table-defects.js';
 import {
   aGateway,
@@ -21,7 +21,7 @@ import {
   toNext,
   toWeb,
   type World,
-} from '../../../harness/gateway-fixtures.js';
+} from '../../../harness/fixtures/gateway-fixtures.js';
 
 test('a route sends the hostnames that it shares with the listener to its Service', (t) => {
   const world: World = {

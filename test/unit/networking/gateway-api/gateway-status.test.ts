@@ -16,7 +16,7 @@ import {
   planOf,
   toWeb,
   type World,
-} from '../../../harness/gateway-fixtures.js';
+} from '../../../harness/fixtures/gateway-fixtures.js';
 
 const saying = { generation: 1, now: '2026-01-01T00:00:00Z' };
 const certificate = 'certificateRefs: [{ name: tls }]';

@@ -11,7 +11,7 @@ import {
   toNext,
   toWeb,
   type World,
-} from '../../../harness/gateway-fixtures.js';
+} from '../../../harness/fixtures/gateway-fixtures.js';
 
 const withRules = (rules: string, kind: RouteKind = 'HTTPRoute'): World => ({
   gateways: { 'shop/gw': plain },

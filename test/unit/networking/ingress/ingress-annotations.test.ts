@@ -8,7 +8,7 @@ import {
   type IngressObjects,
   outcomeOf,
   planOf,
-} from '../../../harness/ingress-fixtures.js';
+} from '../../../harness/fixtures/ingress-fixtures.js';
 
 const services = { 'shop/web': aService(), 'shop/next': aService() };
 const base64 = (text: string) => Buffer.from(text).toString('base64');

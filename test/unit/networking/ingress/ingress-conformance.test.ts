@@ -1,9 +1,9 @@
 /**
- * Runs the ingress-controller-conformance scenarios against the routing table. test/integration/ingress-proxy.test.ts
+ * Runs the ingress-controller-conformance scenarios against the routing table. test/integration/ingress/ingress-proxy.test.ts
  * runs them against HAProxy.
  */
 import test from 'ava';
-import { outcomeOf } from '../../../harness/ingress-fixtures.js';
+import { outcomeOf } from '../../../harness/fixtures/ingress-fixtures.js';
 import {
   defaultBackendTable,
   hostRulesTable,
@@ -11,7 +11,7 @@ import {
   PODS,
   scenarios,
   scenarioTitle,
-} from '../../../harness/ingress-scenarios.js';
+} from '../../../harness/cluster/ingress-scenarios.js';
 
 for (const scenario of scenarios)
   test(scenarioTitle(scenario), (t) => t.is(outcomeOf(scenario.table, scenario.request), scenario.outcome));

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import test from 'ava';
 import { routesNewClientsTo } from '../../../../networking/proxy/routing-plan.js';
 import { findDefects } from '../../../harness/routing-table-defects.js';
-import { weakCertificate } from '../../../harness/rsa-certificate.js';
+import { weakCertificate } from '../../../harness/fixtures/rsa-certificate.js';
 import type { IngressItem } from '../../../../schemas/messages/ingress-feeds.js';
 import {
   anIngress,
@@ -13,7 +13,7 @@ import {
   planOf,
   anEndpointSlice,
   tlsData,
-} from '../../../harness/ingress-fixtures.js';
+} from '../../../harness/fixtures/ingress-fixtures.js';
 import { readCertificate } from '../../../../networking/proxy/read-certificate.js';
 
 interface Path {

@@ -1,9 +1,9 @@
 /** Compares node rules with an independent model of the Kubernetes documentation. A failure prints its seed. */
 import test from 'ava';
-import { aPolicyCluster, anAttempt } from '../../../model/policy-cluster.js';
-import { mayConnect } from '../../../model/policy-model.js';
-import { rulesOfCluster } from '../../../model/policy-rules.js';
-import { seededPick } from '../../../harness/any-fields.js';
+import { aPolicyCluster, anAttempt } from '../../../reference/model/policy-cluster.js';
+import { mayConnect } from '../../../reference/model/policy-model.js';
+import { rulesOfCluster } from '../../../reference/model/policy-rules.js';
+import { seededPick } from '../../../harness/fixtures/any-fields.js';
 
 const CLUSTERS = 5_000;
 const ATTEMPTS = 30;

@@ -8,7 +8,7 @@ import { generatedCluster, OUTSIDER } from '../../../harness/service-model/gener
 import { attemptOf, guardedQuestions } from '../../../harness/service-model/guarded-model.js';
 import { productFrontends } from '../../../harness/service-model/product-frontends.js';
 import { expected, type Expected, type Question, questionsOf } from '../../../harness/service-model/slow-model.js';
-import { rulesOfCluster } from '../../../model/policy-rules.js';
+import { rulesOfCluster } from '../../../reference/model/policy-rules.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 const CLUSTERS = Number(process.env['TROUPE_SERVICE_CLUSTERS'] ?? 2_000);

@@ -4,9 +4,9 @@
  */
 import test from 'ava';
 import { isAllowed, evaluatePolicies } from '../../../../networking/trace/policy-verdict.js';
-import { seededPick } from '../../../harness/any-fields.js';
-import { aPolicyCluster, anAttempt } from '../../../model/policy-cluster.js';
-import { mayConnect } from '../../../model/policy-model.js';
+import { seededPick } from '../../../harness/fixtures/any-fields.js';
+import { aPolicyCluster, anAttempt } from '../../../reference/model/policy-cluster.js';
+import { mayConnect } from '../../../reference/model/policy-model.js';
 
 test('trace verdicts match the NetworkPolicy model in 1,000 generated clusters', (t) => {
   const [wrong, answers] = [new Array<string>(), new Set<boolean>()];

@@ -20,8 +20,8 @@ import { silentLogger as logger } from '../../../../runtime/process/logger.js';
 import type { PodClaims, PodOnNode } from '../../../../schemas/messages/prepared-claims.js';
 import type { Pod, PodStatus } from '../../../../schemas/meta/object.js';
 import { waitFor } from '../../../harness/deadlines.js';
-import { DEVICE_DRIVER as driver } from '../../../harness/device-objects.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { DEVICE_DRIVER as driver } from '../../../harness/fixtures/device-objects.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** The pod `<claim>-<n>` uses that claim, and the claim `<device>.<n>` has that device. */
 const aPod = (name: string) =>

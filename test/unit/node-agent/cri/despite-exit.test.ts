@@ -1,6 +1,6 @@
 import test from 'ava';
 import { despiteExit } from '../../../../node-agent/cri/despite-exit.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const CLOSED = 'failed to forcibly stop container "01b4": failed to kill container "01b4": ttrpc: closed';
 

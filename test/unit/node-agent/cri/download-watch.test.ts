@@ -1,6 +1,6 @@
 import test from 'ava';
 import { DownloadWatch } from '../../../../node-agent/cri/download-watch.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const LIMIT_MS = 120_000;
 

@@ -5,7 +5,7 @@ import { choiceOf, type DeviceAllocation } from '../../../../node-agent/devices/
 import { DevicePlugins } from '../../../../node-agent/devices/device-plugins.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { waitFor } from '../../../harness/deadlines.js';
-import { TestDevicePlugin } from '../../../harness/device-plugin.js';
+import { TestDevicePlugin } from '../../../harness/servers/device-plugin.js';
 
 const TOY = 'example.com/toy';
 const clock = new SystemClock();

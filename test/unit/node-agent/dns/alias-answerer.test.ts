@@ -6,8 +6,8 @@ import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-f
 import { type AliasItem, aliasFeed, sharedNetworkFeed } from '../../../../schemas/messages/alias-feeds.js';
 import { DNS_ALIASES } from '../../../../schemas/stacks/dns-aliases.js';
 import { MEMBER, sharedNetworkLabel } from '../../../../schemas/stacks/stack-labels.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
-import { recordsOf } from './records-of-a-shop.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
+import { recordsOf } from '../../../harness/fixtures/records-of-a-shop.js';
 
 const PROXY = sharedNetworkLabel('proxy');
 const joined = { [PROXY]: MEMBER };

@@ -2,7 +2,7 @@ import test from 'ava';
 import { answerOf } from '../../../../node-agent/dns/answerer.js';
 import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-format.js';
 import type { DnsAnswer, DnsRecord } from '../../../../node-agent/dns/records.js';
-import { recordsOf } from './records-of-a-shop.js';
+import { recordsOf } from '../../../harness/fixtures/records-of-a-shop.js';
 
 const zone = { domain: 'cluster.local', addresses: ['10.96.0.10'] };
 const records = recordsOf();

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 import type { NamedService } from '../../../../node-agent/dns/cluster-records.js';
 import { Resolver } from '../../../../node-agent/dns/resolver.js';
 

@@ -5,7 +5,7 @@ import { recordTypes, responseCodes } from '../../../../node-agent/dns/message-f
 import { Resolver } from '../../../../node-agent/dns/resolver.js';
 import { derivedNameOf } from '../../../../schemas/multicluster/multicluster-service.js';
 import type { EndpointSliceItem, ServiceItem } from '../../../../schemas/messages/service-feeds.js';
-import { aQuery } from './a-query.js';
+import { aQuery } from '../../../harness/fixtures/a-query.js';
 
 const ports = [{ name: 'http', protocol: 'TCP', port: 80 }] as const;
 const LONG = 'x'.repeat(63);

@@ -8,7 +8,7 @@ import { questionOf } from '../../../../node-agent/dns/upstream-query.js';
 import { serverOf, stubFor, upstreamChoice } from '../../../../node-agent/dns/upstream-servers.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 type Behaviour = (query: DnsQuery) => Promise<Buffer> | Buffer;
 

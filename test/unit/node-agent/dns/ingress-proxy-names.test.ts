@@ -5,8 +5,8 @@ import { HEADER_BYTES, recordOffsets, recordTypes, responseCodes } from '../../.
 import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
 import { readQuery } from '../../../../node-agent/dns/query.js';
 import { Resolver } from '../../../../node-agent/dns/resolver.js';
-import { aQuery } from './a-query.js';
-import { recordsOf } from './records-of-a-shop.js';
+import { aQuery } from '../../../harness/fixtures/a-query.js';
+import { recordsOf } from '../../../harness/fixtures/records-of-a-shop.js';
 
 const EDGE = '10.200.0.1';
 const served = ['shop.example', 'web.localhost', 'www.bank.example', 'mixed.example', 'new.example', 'lost.example'];

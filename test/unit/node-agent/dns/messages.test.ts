@@ -5,8 +5,8 @@ import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
 import { type DnsQuery, readQuery } from '../../../../node-agent/dns/query.js';
 import { codeOnly, fitted, udpLimit } from '../../../../node-agent/dns/reply.js';
 import { fc } from '../../../harness/fast-check.js';
-import { aQuery } from './a-query.js';
-import { recordsOf } from './records-of-a-shop.js';
+import { aQuery } from '../../../harness/fixtures/a-query.js';
+import { recordsOf } from '../../../harness/fixtures/records-of-a-shop.js';
 
 const zone = { domain: 'cluster.local', addresses: ['10.96.0.10'] };
 const svc = 'shop.svc.cluster.local';

@@ -8,7 +8,7 @@ import { aliasFeed } from '../../../../schemas/messages/alias-feeds.js';
 import { type EndpointItem, type EndpointSliceItem, serviceFeed } from '../../../../schemas/messages/service-feeds.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { selectorOfStack } from '../../../../schemas/stacks/stack-labels.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { convert, sharedOf, specOf, web } from '../../compose/convert/converted.js';
 
 const [STABLE, FIRST, SECOND, CLIENT] = ['10.96.0.7', '10.0.0.9', '10.0.0.10', '10.0.1.1'];

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { type LocalPod, mayTakeOver } from '../../../../node-agent/dns/local-pods.js';
 import { ChosenServers } from '../../../../node-agent/dns/upstream-servers.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const unadopted = { pod: { status: { phase: 'Running' } } } as LocalPod;
 const adopted = { ...unadopted, sandbox: {} } as LocalPod;

@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import test, { type ExecutionContext } from 'ava';
 import { TcpNeighborLink } from '../../../../node-agent/healing/tcp-neighbor-link.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const address = '127.0.0.1';
 const REPORT = {

@@ -3,7 +3,7 @@ import { ImageCleaner, type ImageCleanerDependencies } from '../../../../node-ag
 import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { REQUEST_ANNOTATION } from '../../../../schemas/sites/image-pulls.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('an image used by a container is kept even if the agent does not know its pod yet', async (t) => {
   const clock = new ManualClock();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { FileText } from '../../../../node-agent/housekeeping/persisted-text.js';
 import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('the pulled image list persists, omits pre-existing images and is empty if its file is corrupt', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'troupe-images-'));

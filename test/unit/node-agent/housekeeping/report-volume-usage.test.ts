@@ -8,7 +8,7 @@ import type { KnownPod } from '../../../../node-agent/kubelet-api/node-sample.js
 import { VolumeUsage } from '../../../../node-agent/kubelet-api/volume-usage.js';
 import { performRootTask } from '../../../../node-agent/root-work/root-tasks.js';
 import { DiskVolumes } from '../../../../node-agent/volumes/disk-volumes.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const directoryOf = (claim: string) => ({ namespace: 'shop', claim, volume: `pvc-${claim}` });
 

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { certificateExpiries } from '../../../../node-agent/ingress-proxy/build-status.js';
 import type { ServerName, RoutingTable } from '../../../../networking/proxy/routing-table.js';
-import { tlsData } from '../../../harness/ingress-fixtures.js';
+import { tlsData } from '../../../harness/fixtures/ingress-fixtures.js';
 
 test('a certificate is parsed once, however many hosts use it and however often its expiry is read', (t) => {
   const atMs = Date.UTC(2026, 0, 1);

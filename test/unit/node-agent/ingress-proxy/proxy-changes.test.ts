@@ -7,7 +7,13 @@ import { textsOf } from '../../../../node-agent/ingress-proxy/haproxy/proxy-file
 import type { RuntimeCommand } from '../../../../node-agent/ingress-proxy/haproxy/runtime-command.js';
 import { trialTexts } from '../../../../node-agent/ingress-proxy/haproxy/trial-texts.js';
 import type { RoutingTable } from '../../../../networking/proxy/routing-table.js';
-import { aService, anIngress, routingTableOf, anEndpointSlice, tlsData } from '../../../harness/ingress-fixtures.js';
+import {
+  aService,
+  anIngress,
+  routingTableOf,
+  anEndpointSlice,
+  tlsData,
+} from '../../../harness/fixtures/ingress-fixtures.js';
 
 const place = { addresses: ['127.0.0.1'], ownCertificate: 'OWN' };
 

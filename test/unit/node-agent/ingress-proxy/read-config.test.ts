@@ -2,7 +2,7 @@ import test from 'ava';
 import { ReadConfig } from '../../../../node-agent/ingress-proxy/read-config.js';
 import { parseSecret } from '../../../../networking/ingress/ingress-sources.js';
 import type { Secret } from '../../../../schemas/meta/object.js';
-import { tlsData } from '../../../harness/ingress-fixtures.js';
+import { tlsData } from '../../../harness/fixtures/ingress-fixtures.js';
 
 function started() {
   const [there, asked] = [new Map<string, Record<string, string>>(), [] as string[]];

@@ -8,7 +8,7 @@ import { AgentEndpoints } from '../../../../node-agent/kubelet-api/agent-endpoin
 import type { KnownPod } from '../../../../node-agent/kubelet-api/node-sample.js';
 import type { UsageDetails, UsageReader } from '../../../../node-agent/cgroups/usage.js';
 import { BadRequestError } from '../../../../schemas/errors.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const labels = { 'io.troupe.image': 'web:1' };
 const times = { startedAtMs: 1_000, createdAtMs: 0 };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { SimulatedUsage } from '../../../../node-agent/kubelet-api/simulated-usage.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const resources = { requests: { cpu: '1', memory: '1Gi' }, limits: { cpu: '2', memory: '2Gi' } };
 

@@ -2,7 +2,7 @@ import test from 'ava';
 import { CachedList } from '../../../../node-agent/local-api/cached-list.js';
 import { RESPONSE_BYTES_MAX, ResponseCache } from '../../../../node-agent/local-api/response-cache.js';
 import type { OfflineCache } from '../../../../node-agent/offline/cache-directory.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const keyOf = (path: string, account = 'shop/till') => ({ account, path, variant: '' });
 const content = (body: Buffer | CachedList, version = '') => ({ contentType: 'application/json', body, version });

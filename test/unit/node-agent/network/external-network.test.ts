@@ -6,7 +6,7 @@ import { ExternalLinks } from '../../../../node-agent/network/external/external-
 import { findDisagreement, findPluginProblem } from '../../../../node-agent/network/external/plugin-problems.js';
 import { PLUGIN_ANNOTATION } from '../../../../schemas/addresses/pod-ranges.js';
 import type { Node } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('the plug-ins are found behind Flannel and Multus', (t) => {
   const flannel = { plugins: [{ type: 'flannel', delegate: { hairpinMode: true } }, { type: 'portmap' }] };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { SandboxProcesses } from '../../../../node-agent/network/sandbox-processes.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const [HERE, LATE, UNSEEN] = [1, 2, 3];
 

@@ -7,7 +7,7 @@ import { SimulatedVolumes } from '../../../../node-agent/volumes/simulated-volum
 import type { Pod, PodStatus } from '../../../../schemas/meta/object.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { type LinkStage, startLinkStage } from '../../actors/node-links/link-stage.js';
 
 const pod = { uid: 'u1', namespace: 'default', name: 'web' };

@@ -2,7 +2,7 @@ import test from 'ava';
 import { EventOutbox } from '../../../../node-agent/node/event-outbox.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { validateUpMessage } from '../../../../schemas/messages/node-link-check.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 
 test('a long message is cut, and an Event that the node link refuses blocks no other', async (t) => {
   const received: string[] = [];

@@ -4,7 +4,7 @@ import { NodeSampler } from '../../../../node-agent/kubelet-api/node-sample.js';
 import { Adoption } from '../../../../node-agent/node/adoption.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const failFor = async (uid: string): Promise<void> => {
   if (uid === 'bad') throw new Error('EIO');

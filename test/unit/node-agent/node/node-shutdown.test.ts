@@ -5,7 +5,7 @@ import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { aContainer, aSandbox } from '../../../contract/container-runtime.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 interface Wanted {
   readonly name: string;

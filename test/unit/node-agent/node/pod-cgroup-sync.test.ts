@@ -2,7 +2,7 @@ import test from 'ava';
 import { agentLimits } from '../../../../node-agent/agent-limits.js';
 import { PodCgroupSync } from '../../../../node-agent/node/pod-cgroup-sync.js';
 import type { PodCgroup } from '../../../../node-agent/cgroups/cgroup-shares.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const running = (uid: string, cpu = '100m') => ({
   uid,

@@ -10,7 +10,7 @@ import type { PodLeaseReply } from '../../../../schemas/sites/pod-lease.js';
 import { siteSettings } from '../../../../schemas/sites/site.js';
 import { openSiteStore, readUnnoticedExpiryMs } from '../../../../server/node/machine-site.js';
 import { waitFor } from '../../../harness/deadlines.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 async function underStop() {
   const clock = new ManualClock();

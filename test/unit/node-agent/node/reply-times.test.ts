@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ReplyTimes } from '../../../../node-agent/node/reply-times.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('budgets grow with slow replies up to a limit, and return to normal after a period of quick ones', (t) => {
   const clock = new ManualClock();

@@ -2,7 +2,7 @@ import test from 'ava';
 import { DesiredState } from '../../../../node-agent/node/desired-state.js';
 import { StateSaver } from '../../../../node-agent/node/state-saver.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('flush starts the pending write immediately, waits for it and resolves even if it fails', async (t) => {
   const writes: PromiseWithResolvers<void>[] = [];

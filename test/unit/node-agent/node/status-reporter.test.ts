@@ -3,8 +3,8 @@ import type { PodWorker } from '../../../../node-agent/pod/pod-worker.js';
 import { StatusReporter } from '../../../../node-agent/node/status-reporter.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { PodReport, ReportOutcome } from '../../../../schemas/messages/node-link.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 import { validateUpMessage } from '../../../../schemas/messages/node-link-check.js';
 
 const aPod = (name: string, message = ''): PodWorker =>

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:
 import test from 'ava';
 import { DamageReports } from '../../../../node-agent/offline/damage-reports.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { temporaryCache } from './open-cache.js';
 
 test('values are read back under keys of any form, from files that only the agent can read', async (t) => {

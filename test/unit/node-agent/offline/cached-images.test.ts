@@ -2,7 +2,7 @@ import test from 'ava';
 import { pullErrorOf } from '../../../../node-agent/containers/pull-error.js';
 import { ensureImage } from '../../../../node-agent/pod/image-puller.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const GET = 'Get "https://registry.example/v2/"';
 const NO_DNS = `${GET}: dial tcp: lookup registry.example on 192.0.2.1:53: no such host`;

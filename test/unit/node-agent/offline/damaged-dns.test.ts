@@ -1,8 +1,8 @@
 import test from 'ava';
 import { responseCodes } from '../../../../node-agent/dns/message-format.js';
 import { Resolver } from '../../../../node-agent/dns/resolver.js';
-import { aQuery } from '../dns/a-query.js';
-import { recordsOf } from '../dns/records-of-a-shop.js';
+import { aQuery } from '../../../harness/fixtures/a-query.js';
+import { recordsOf } from '../../../harness/fixtures/records-of-a-shop.js';
 
 test('while the saved records are damaged, an unknown Service name gets SERVFAIL instead of NXDOMAIN', async (t) => {
   const codeOf = async (areMissing: boolean) => {

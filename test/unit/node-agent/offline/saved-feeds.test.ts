@@ -14,7 +14,7 @@ import {
   type ServiceItem,
   serviceFeed,
 } from '../../../../schemas/messages/service-feeds.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { temporaryCache } from './open-cache.js';
 import { podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
 

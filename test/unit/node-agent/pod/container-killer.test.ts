@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ContainerKiller, type KillerServices, type KillRequest } from '../../../../node-agent/pod/container-killer.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const deleted = { metadata: { name: 'web', deletionTimestamp: '2026-01-01T00:00:30Z' }, spec: { containers: [] } };
 

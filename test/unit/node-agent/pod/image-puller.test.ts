@@ -3,7 +3,7 @@ import { PulledImages } from '../../../../node-agent/housekeeping/pulled-images.
 import { ensureImage } from '../../../../node-agent/pod/image-puller.js';
 import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
 import { RuntimeError } from '../../../../node-agent/containers/container-runtime.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('if a pull fails but the image is on the node, the error explains how to use the local image', async (t) => {
   const events: string[] = [];

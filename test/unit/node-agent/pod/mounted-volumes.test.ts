@@ -3,7 +3,7 @@ import { PodTasks } from '../../../../node-agent/pod/pod-tasks.js';
 import { MountedVolumes } from '../../../../node-agent/pod/mounted-volumes.js';
 import { PodRecord } from '../../../../node-agent/pod/pod-record.js';
 import type { PodServices } from '../../../../node-agent/pod/pod-services.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 /** Creates volumes whose writes stay pending until the test completes them. */
 function start() {

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ExecSlots } from '../../../../node-agent/probes/exec-slots.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('exec probes queue for a slot, but a hung probe blocks them for at most 15 s', async (t) => {
   const clock = new ManualClock();

@@ -4,7 +4,7 @@ import { ExecSlots } from '../../../../node-agent/probes/exec-slots.js';
 import { PodProbes, type PodProbesOptions } from '../../../../node-agent/probes/pod-probes.js';
 import { sleep } from '../../../../runtime/process/clock.js';
 import type { Container, Pod } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 for (const suspendedMs of [100, 60_500])
   test(`promise 2: no probe that overlaps a suspension of ${suspendedMs} ms counts, and the next one does`, async (t) => {

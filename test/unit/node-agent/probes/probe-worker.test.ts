@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ProbeWorker, type ProbeType } from '../../../../node-agent/probes/probe-worker.js';
 import type { ProbeResult } from '../../../../node-agent/probes/run-probe.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function start(type: ProbeType, probe: object, results: ProbeResult['kind'][], initial = type === 'Liveness') {
   const clock = new ManualClock();

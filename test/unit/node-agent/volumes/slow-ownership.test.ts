@@ -1,6 +1,6 @@
 import test from 'ava';
 import { reportIfSlow } from '../../../../node-agent/volumes/slow-ownership.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('an ownership change is reported once if it takes 30 s, and not if it finishes sooner', async (t) => {
   const clock = new ManualClock();

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { VolumeSources } from '../../../../node-agent/volumes/pod-volumes.js';
 import { TokenCache } from '../../../../node-agent/volumes/token-cache.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('a token is requested again after the clock was set back', async (t) => {
   let nowMs = Date.UTC(2027, 0, 1);

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { createTreeMeasurer, type MeasureTree } from '../../../../node-agent/volumes/measure-tree.js';
 import { VolumeMeter } from '../../../../node-agent/volumes/volume-meter.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 const MIB = 2 ** 20;
 const measureTree = (path: string) => createTreeMeasurer()(path, new AbortController().signal);

@@ -16,7 +16,7 @@ import {
   TooManyRequestsError,
 } from '../../../../schemas/errors.js';
 import { ask as limits } from '../../../../schemas/limits.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 type Try = (ask: Ask, clock: ManualClock) => unknown;
 

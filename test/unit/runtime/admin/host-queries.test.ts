@@ -3,7 +3,7 @@ import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { AdminRequests } from '../../../../runtime/admin/admin-requests.js';
 import { HostQueries } from '../../../../runtime/admin/host-queries.js';
 import { pick } from '../../../../runtime/admin/selector.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 /** One responding host, which owns the shard of every actor while `state.isOwner` is true. */
 function aCluster(living = ['h1']) {

@@ -7,7 +7,7 @@ import { GrpcError, grpcCode } from '../../../../runtime/grpc/grpc-error.js';
 import { GrpcServer } from '../../../../runtime/grpc/grpc-server.js';
 import { decode, encode, flag, list, message, text, textMap, whole } from '../../../../runtime/grpc/protobuf.js';
 import { WireError } from '../../../../schemas/encoding/protobuf/wire-reader.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const fields = {
   name: [1, text],

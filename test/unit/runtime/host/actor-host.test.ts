@@ -7,7 +7,7 @@ import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { OwnedShards } from '../../../../runtime/shards/owned-shards.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 /** Like the system clock, fires timers a fraction of a millisecond early. */
 class EarlyClock extends ManualClock {

@@ -14,7 +14,7 @@ import { OwnedShards } from '../../../../runtime/shards/owned-shards.js';
 import { Placement } from '../../../../runtime/shards/placement.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import type { HostReport, OwnedActorReport } from '../../../../schemas/messages/admin.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 /** A host with an auctioneer, one controller and one resource type that has no objects. */
 async function aHost() {

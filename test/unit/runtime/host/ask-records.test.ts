@@ -1,7 +1,7 @@
 import test from 'ava';
 import { AskRecords, RejectedAsks } from '../../../../runtime/host/ask-records.js';
 import { ConflictError, NotFoundError } from '../../../../schemas/errors.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const about = { group: '', resource: 'configmaps', name: 'a' };
 

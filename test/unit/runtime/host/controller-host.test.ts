@@ -3,7 +3,7 @@ import { ControllerHost } from '../../../../runtime/host/controller-host.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import type { Controller } from '../../../../runtime/reconcile/controller.js';
 import { ControllerShard } from '../../../../runtime/reconcile/controller-shard.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const TYPE = 'controller-a';
 const named = (name: string) => ({ name }) as Controller;

@@ -11,7 +11,7 @@ import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 async function aStage() {
   const clock = new ManualClock();

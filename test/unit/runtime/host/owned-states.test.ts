@@ -6,7 +6,7 @@ import type { CacheEntry, ResourceCache } from '../../../../runtime/views/resour
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const object = (name: string, note: string) =>
   ({

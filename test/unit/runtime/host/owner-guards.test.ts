@@ -5,7 +5,7 @@ import { slotOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { formatToken } from '../../../../runtime/snapshots/snapshot-store.js';
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('an actor whose shard has moved cannot overwrite the guards of its successor', async (t) => {
   const store = new MemoryStore({ clock: new ManualClock(), turn: new SystemTurn(), incarnation: 'server' });

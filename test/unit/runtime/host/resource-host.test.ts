@@ -15,8 +15,8 @@ import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { mailbox } from '../../../../schemas/limits.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
-import { startStage } from '../../../harness/stage.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 async function aHost(handle: ResourceBehaviour['handle'], userMessagesMax?: () => number) {
   const clock = new ManualClock();

@@ -23,7 +23,7 @@ import { StatusError } from '../../../../schemas/errors.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { ShardHost } from '../../../../server/cluster/shard-host.js';
 import { createContainer } from '../../../../server/wiring/wiring.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const types = ['configmaps', 'echo', 'controller-tick'];
 const shardCount = types.reduce((sum, type) => sum + slotsOf(type), 0);

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { Transitions } from '../../../../runtime/host/transitions.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('the record keeps the latest transitions, and a failover takes only one entry', (t) => {
   const transitions = new Transitions(new ManualClock());

@@ -4,7 +4,7 @@ import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { ChaosBus } from '../../../../runtime/process/chaos-bus.js';
 import { ChaosFaults } from '../../../../runtime/process/chaos-faults.js';
 import type { BusFault } from '../../../../schemas/messages/chaos.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function aStage(chance: () => number = () => 0) {
   const clock = new ManualClock();

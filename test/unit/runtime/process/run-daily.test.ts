@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { Clock } from '../../../../runtime/process/clock.js';
 import { runDaily } from '../../../../runtime/process/run-daily.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const hourMs = 3_600_000;
 

@@ -8,8 +8,8 @@ import { ask } from '../../../../schemas/limits.js';
 import { ComponentClients } from '../../../../server/wiring/component-clients.js';
 import { ControllerRunners } from '../../../../server/wiring/controller-runners.js';
 import { PORTS, type WiringPorts } from '../../../../server/wiring/wiring-ports.js';
-import { settle } from '../../../harness/manual-clock.js';
-import { startStage } from '../../../harness/stage.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../harness/stage/stage.js';
 import { FeedStage, TYPE } from '../views/feed-stage.js';
 
 /**

@@ -1,12 +1,12 @@
 import test from 'ava';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { type Controller, done } from '../../../../runtime/reconcile/controller.js';
 import { ControllerRunner } from '../../../../runtime/reconcile/controller-runner.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
-import { namespaces } from '../../../harness/stage.js';
+import { namespaces } from '../../../harness/stage/stage.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
 
 const aMap = (namespace: string, name: string) => ({

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { WorkQueue } from '../../../../runtime/reconcile/work-queue.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
 
 /** A queue whose runs finish when the test calls `end`. */
 function aQueue(concurrency = 2) {

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { resolveEndpoint } from '../../../../runtime/services/endpoints.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const CONTAINERS = [{ name: 'c', image: 'i', ports: [{ name: 'https', containerPort: 8443 }] }];
 const place = { namespace: 'default', name: 'web', port: 443 };

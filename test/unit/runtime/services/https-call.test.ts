@@ -1,7 +1,7 @@
 import test from 'ava';
 import { httpsCall } from '../../../../runtime/services/https-call.js';
 import { deadlineFor } from '../../../harness/deadlines.js';
-import { webhookServer } from '../../../harness/webhook-server.js';
+import { webhookServer } from '../../../harness/servers/webhook-server.js';
 
 const noPodTunnels = { openStream: () => Promise.reject(new Error('no nodes')) };
 

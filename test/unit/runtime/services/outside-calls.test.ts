@@ -17,9 +17,9 @@ import { RetryAfter } from '../../../../runtime/services/retry-after.js';
 import { RedisLink } from '../../../../runtime/snapshots/redis/redis-link.js';
 import { callIssuer } from '../../../../runtime/services/call-issuer.js';
 import { deadlineFor } from '../../../harness/deadlines.js';
-import { forwardProxy, listenForTest } from '../../../harness/forward-proxy.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { memoryRecords, tlsFiles } from '../../../harness/tls-files.js';
+import { forwardProxy, listenForTest } from '../../../harness/servers/forward-proxy.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { memoryRecords, tlsFiles } from '../../../harness/fixtures/tls-files.js';
 
 const ports = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
 const issued = await new Certificates(memoryRecords(), ports.clock, ports.random).ensure({

@@ -9,7 +9,7 @@ import { HostMembership } from '../../../../runtime/shards/host-membership.js';
 import { MemoryHostLeases } from '../../../../runtime/shards/memory-host-leases.js';
 import { renewWhileBusy, type SharedLease } from '../../../../runtime/shards/shared-lease.js';
 import { hosts as limits } from '../../../../schemas/limits.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 function createHost() {
   const clock = new ManualClock();

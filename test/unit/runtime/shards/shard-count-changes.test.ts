@@ -8,7 +8,7 @@ import { ShardCountChanges } from '../../../../runtime/shards/shard-count-change
 import { ShardLayout } from '../../../../runtime/shards/shard-layout.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { hosts as limits } from '../../../../schemas/limits.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const TYPE = 'configmaps';
 

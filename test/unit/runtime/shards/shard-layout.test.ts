@@ -1,6 +1,6 @@
 import test from 'ava';
 import { byNameFlag, CONTROLLERS, ShardLayout } from '../../../../runtime/shards/shard-layout.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('a process follows the format through a store outage, and back if the store loses the upgrade', async (t) => {
   const clock = new ManualClock();

@@ -2,7 +2,7 @@ import test from 'ava';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { UnknownOutcomeError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { type BatchOutcome, NO_FAULTS, type StoreFaults } from '../../../../runtime/snapshots/store-faults.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { commitOne, del, newestRevision, owned, put, revisionOf, TYPE } from '../../../contract/store-entries.js';
 
 /** A store whose next commits have the given outcomes. Later commits succeed. */

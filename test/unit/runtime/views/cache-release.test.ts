@@ -4,7 +4,7 @@ import { AccessLease } from '../../../../gateway/access/access-lease.js';
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { cache as limits } from '../../../../schemas/limits.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 import { FeedStage, Reader, receivedEvents, TYPE } from './feed-stage.js';
 
 const LIST = '/api/v1/namespaces/default/configmaps';

@@ -2,7 +2,7 @@ import test from 'ava';
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { ServiceUnavailableError } from '../../../../schemas/errors.js';
 import { ask, feed as limits } from '../../../../schemas/limits.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 import { FeedStage, Reader, receivedEvents, TYPE } from './feed-stage.js';
 
 test('commits from several hosts are applied in revision order, without reading the log', async (t) => {

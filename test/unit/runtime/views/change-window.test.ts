@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { ChangeWindow, type WindowedChange } from '../../../../runtime/views/change-window.js';
 import { WindowBudget } from '../../../../runtime/views/window-budget.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const change = (revision: number): WindowedChange =>
   ({ kind: 'marker', storeGeneration: 0, revision, key: '' }) as WindowedChange;

@@ -3,7 +3,7 @@ import { sleep } from '../../../../runtime/process/clock.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 import { freshness as limits } from '../../../../schemas/limits.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 import { FeedStage, TYPE } from './feed-stage.js';
 
 test('a version whose conversion timed out is served once the conversion finishes', async (t) => {

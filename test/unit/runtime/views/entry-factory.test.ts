@@ -6,7 +6,7 @@ import { StoreUnusableError } from '../../../../runtime/snapshots/snapshot-store
 import { pod as podKind } from '../../../../schemas/kinds/pod/pod.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const aMaker = (createdMax = 4) =>
   new EntryFactory(podKind, new SlabArena(), new ParsedObjects(4, createdMax, new ManualClock()));

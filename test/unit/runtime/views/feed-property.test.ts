@@ -2,7 +2,7 @@ import test from 'ava';
 import type { LogEntry } from '../../../../runtime/snapshots/snapshot-store.js';
 import { encodeResourceVersion } from '../../../../schemas/meta/resource-version.js';
 import { fc } from '../../../harness/fast-check.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 import { FeedStage, TYPE, receivedEvents } from './feed-stage.js';
 
 type Step =

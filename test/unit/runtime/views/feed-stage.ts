@@ -17,8 +17,8 @@ import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
 import { versionInfo } from '../../../../gateway/discovery/version.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
-import { ADMIN, FakeSink, parsed } from '../../gateway/fakes.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
+import { ADMIN, FakeSink, parsed } from '../../../harness/stage/gateway-fakes.js';
 
 export const TYPE = 'configmaps';
 

@@ -3,8 +3,8 @@ import type { ChangeEvent } from '../../../../runtime/views/change.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import type { ChangeListener } from '../../../../runtime/views/resource-cache.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
-import { pinnedCaches } from '../../../harness/pinned-caches.js';
-import { recordSkippedItems } from '../../../harness/skipped-items.js';
+import { pinnedCaches } from '../../../harness/stage/pinned-caches.js';
+import { recordSkippedItems } from '../../../harness/stage/skipped-items.js';
 
 interface Item {
   readonly node: string;

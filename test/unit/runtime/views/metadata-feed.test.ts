@@ -10,7 +10,7 @@ import { SystemRandom } from '../../../../runtime/process/random.js';
 import { ChangeFeeds } from '../../../../runtime/views/change-feeds.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 import { FeedStage, TYPE } from './feed-stage.js';
 
 function overTheBus(name: string, more: object = {}) {

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ParsedRing } from '../../../../runtime/views/parsed-ring.js';
 import { cache } from '../../../../schemas/limits.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('parsed objects are dropped once each, by count and by age', async (t) => {
   const clock = new ManualClock();

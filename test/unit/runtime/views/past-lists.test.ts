@@ -2,7 +2,7 @@ import test from 'ava';
 import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
 import { PastLists } from '../../../../runtime/views/past-lists.js';
 import { pastLists as limits } from '../../../../schemas/limits.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const entry = (bytes: number) => ({ bytes: { length: bytes } }) as unknown as CacheEntry;
 const cache = {};

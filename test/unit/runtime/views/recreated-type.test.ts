@@ -3,7 +3,7 @@ import { UnservedTypeError } from '../../../../runtime/kinds/unserved-type-error
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
-import { settle } from '../../../harness/manual-clock.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
 import { FeedStage, Reader, TYPE } from './feed-stage.js';
 
 for (const outcome of ['finishes', 'fails'])

@@ -3,7 +3,7 @@ import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { routedSubject } from '../../../../bus/subjects.js';
 import { namespaceRoute, nodeRoute, SUMMARIES } from '../../../../runtime/views/pod-routes.js';
 import { RoutedType } from '../../../../runtime/views/routed-type.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('a host keeps its routes when the reload that would narrow them fails, and tries again', async (t) => {
   const clock = new ManualClock();

@@ -4,8 +4,8 @@ import { ScopedViews } from '../../../../runtime/views/scoped-views.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import type { ChangeListener } from '../../../../runtime/views/resource-cache.js';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { pinnedCaches } from '../../../harness/pinned-caches.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { pinnedCaches } from '../../../harness/stage/pinned-caches.js';
 
 const names: ViewSpec<string> = { type: 'pods', project: ({ metadata }) => metadata.name };
 

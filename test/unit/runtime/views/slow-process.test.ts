@@ -8,8 +8,8 @@ import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { NewestReader } from '../../../../runtime/views/newest-reader.js';
 import type { ChangeListener } from '../../../../runtime/views/resource-cache.js';
 import { freshness } from '../../../../schemas/limits.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { pinnedCaches } from '../../../harness/pinned-caches.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { pinnedCaches } from '../../../harness/stage/pinned-caches.js';
 
 const entryOf = (key: string, spec: string) => ({ key, object: { spec } });
 

@@ -5,7 +5,7 @@ import { ActorResourceClient } from '../../../../runtime/writes/actor-resource-c
 import type { ClientDependencies } from '../../../../runtime/writes/client-dependencies.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { AlreadyExistsError } from '../../../../schemas/errors.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { kindByType } from '../../../../schemas/kind-registry.js';
 

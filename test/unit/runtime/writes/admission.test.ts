@@ -1,8 +1,8 @@
 import test from 'ava';
 import { keyOf } from '../../../../schemas/meta/object.js';
-import { ApiStage } from '../../../harness/api-stage.js';
-import { aCertificateRequest } from '../../../harness/certificate-request.js';
-import { startStage } from '../../../harness/stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
+import { aCertificateRequest } from '../../../harness/fixtures/certificate-request.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const ANNA = { username: 'anna', groups: ['staff'], extra: { from: ['vpn'] }, class: 'user' } as const;
 

@@ -3,8 +3,8 @@ import { BatchingEventRecorder } from '../../../../runtime/writes/batching-event
 import { events as limits } from '../../../../schemas/limits.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { slotOf } from '../../../../runtime/snapshots/slots.js';
-import { ManualClock, settle } from '../../../harness/manual-clock.js';
-import { startStage } from '../../../harness/stage.js';
+import { ManualClock, settle } from '../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const about = (name: string, message: string) => ({
   involved: { apiVersion: 'v1', kind: 'Pod', namespace: 'default', name, uid: `uid-${name}` },

@@ -4,9 +4,9 @@ import type { Patch } from '../../../../schemas/messages/resource.js';
 import { ask as limits } from '../../../../schemas/limits.js';
 import type { AdmissionPlugin } from '../../../../runtime/writes/admission-plugin.js';
 import { pendingUpdate } from '../../../../runtime/writes/pending-update.js';
-import { minimalObjects } from '../../../harness/minimal-objects.js';
-import { webhookServer } from '../../../harness/webhook-server.js';
-import { MAPS, WebhookStage } from '../../../harness/webhook-stage.js';
+import { minimalObjects } from '../../../harness/fixtures/minimal-objects.js';
+import { webhookServer } from '../../../harness/servers/webhook-server.js';
+import { MAPS, WebhookStage } from '../../../harness/stage/webhook-stage.js';
 
 const MERGE = { 'content-type': 'application/merge-patch+json' };
 const POLICIES = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic';

@@ -3,7 +3,7 @@ import { summarizeDenial } from '../../../../admission/plugin-dry-run.js';
 import { DenialReport } from '../../../../runtime/writes/denial-report.js';
 import { accessReport as limits } from '../../../../schemas/limits.js';
 import type { AccessReport } from '../../../../schemas/messages/access-report.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const refused = (who: string) => ({ who, what: 'list pods', why: 'no role allows it' });
 

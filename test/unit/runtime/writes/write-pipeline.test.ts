@@ -12,7 +12,7 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { ComponentClients } from '../../../../server/wiring/component-clients.js';
 import { PORTS, type WiringPorts } from '../../../../server/wiring/wiring-ports.js';
 import { createContainer } from '../../../../server/wiring/wiring.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const ANNA = { username: 'anna', groups: [], class: 'user' } as const;
 const key = 'default/a';

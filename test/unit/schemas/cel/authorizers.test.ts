@@ -2,7 +2,7 @@ import test from 'ava';
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
 import { type AccessAnswer, type AccessQuestion, Authorizer } from '../../../../schemas/cel/values/authorizer.js';
 import { VARIABLES } from '../../../../schemas/kinds/admission/admission-variables.js';
-import { celText } from '../../../harness/cel-text.js';
+import { celText } from '../../../harness/fixtures/cel-text.js';
 
 /**
  * Evaluates `text` with a fake authorizer that allows only `get` by service accounts and returns an error for nodes.

@@ -1,5 +1,5 @@
 import { compileExpression } from '../../../../schemas/cel/compile-expression.js';
-import { celText } from '../../../harness/cel-text.js';
+import { celText } from '../../../harness/fixtures/cel-text.js';
 
 /**
  * Evaluates an expression without variables to text. Returns `error: …` for a runtime error and `ERROR: …` for a

@@ -1,4 +1,4 @@
-/** Tests the callers of the parsers in schemas/go. test/oracle compares the parsers themselves with Go's. */
+/** Tests the callers of the parsers in schemas/go. test/reference/oracle compares the parsers themselves with Go's. */
 import test from 'ava';
 import { patchedObject } from '../../../../actors/resources/update.js';
 import { parseRequestUrl } from '../../../../runtime/services/request-url.js';

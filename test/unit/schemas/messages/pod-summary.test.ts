@@ -10,7 +10,7 @@ import { digestOf } from '../../../../runtime/containment/incidents.js';
 import { encodeSummary, isSummary, summarize } from '../../../../schemas/messages/pod-summary.js';
 import { encodeCanonical, parseCanonical } from '../../../../schemas/meta/canonical.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
-import { member, randomFamily } from '../../../model/cases/pod-cases.js';
+import { member, randomFamily } from '../../../reference/model/cases/pod-cases.js';
 
 const VIEWS = {
   podsView,

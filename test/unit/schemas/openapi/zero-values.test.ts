@@ -5,7 +5,7 @@ import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { normalizeObject } from '../../../../schemas/openapi/structural.js';
 import { bytesWithZeroValues } from '../../../../schemas/openapi/zero-value-bytes.js';
 import { inFormOf, withZeroValues, zeroFieldsOf } from '../../../../schemas/openapi/zero-values.js';
-import { anyFields, seededPick } from '../../../harness/any-fields.js';
+import { anyFields, seededPick } from '../../../harness/fixtures/any-fields.js';
 
 const MANAGERS = '[{"manager":"a\\"],\\"name\\":","fieldsV1":{"f:spec":{"k:{\\"name\\":\\"}\\"}":{}}}}]';
 const STATEFUL_SET = 'io.k8s.api.apps.v1.StatefulSet';

@@ -1,5 +1,5 @@
 import test, { type ExecutionContext } from 'ava';
-import { ApiStage } from '../../../harness/api-stage.js';
+import { ApiStage } from '../../../harness/stage/api-stage.js';
 
 const apiVersion = 'scheduling.troupe.dev/v1';
 

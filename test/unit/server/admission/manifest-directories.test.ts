@@ -4,7 +4,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { ManifestDirectories } from '../../../../server/admission/manifest-directories.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const POLICIES = 'validatingadmissionpolicies.admissionregistration.k8s.io';
 

@@ -4,8 +4,8 @@ import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { readyEndpointsOf } from '../../../../schemas/kinds/core/api-service-objects.js';
 import { bootstrapObjects } from '../../../../schemas/kinds/core/bootstrap-objects.js';
-import { settle } from '../../../harness/manual-clock.js';
-import { startStage } from '../../../harness/stage.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 async function aCluster(t: ExecutionContext) {
   const { clock, controlPlane } = await startStage();

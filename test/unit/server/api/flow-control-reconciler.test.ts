@@ -4,8 +4,8 @@ import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-control-objects.js';
-import { settle } from '../../../harness/manual-clock.js';
-import { startStage } from '../../../harness/stage.js';
+import { settle } from '../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 const type = 'flowschemas.flowcontrol.apiserver.k8s.io';
 

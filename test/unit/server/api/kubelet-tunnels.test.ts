@@ -12,7 +12,7 @@ import { SystemRandom } from '../../../../runtime/process/random.js';
 import type { Node } from '../../../../schemas/meta/object.js';
 import { KubeletTunnels } from '../../../../server/api/kubelet-tunnels.js';
 import { openKubeletRelay } from '../../../../server/node/kubelet-relay.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const random = new SystemRandom();
 const host = '127.0.0.1';

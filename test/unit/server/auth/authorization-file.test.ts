@@ -6,7 +6,7 @@ import { loadAuthorizationConfig } from '../../../../server/auth/authorization-f
 import type { Authorizer } from '../../../../gateway/access/authorizer.js';
 import type { Logger } from '../../../../runtime/process/logger.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const saying = (reason: string): Authorizer => ({
   authorize: () => ({ allowed: true, reason }),

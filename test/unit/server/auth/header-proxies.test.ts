@@ -5,8 +5,8 @@ import test from 'ava';
 import type { AccessFlags } from '../../../../server/auth/access-options.js';
 import { loadTrustedProxies } from '../../../../server/auth/header-proxies.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { tlsFiles } from '../../../harness/tls-files.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { tlsFiles } from '../../../harness/fixtures/tls-files.js';
 
 test('the requestheader flags set the CA and headers, and an unusable CA file is rejected by name', async (t) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-proxies-'));

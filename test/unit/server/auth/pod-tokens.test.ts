@@ -3,7 +3,7 @@ import test from 'ava';
 import { podTokens } from '../../../../server/auth/pod-tokens.js';
 import { ServiceAccountTokens } from '../../../../gateway/access/service-account-tokens.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { startStage } from '../../../harness/stage.js';
+import { startStage } from '../../../harness/stage/stage.js';
 
 test('a pod token issued to a node identifies the pod and the node', async (t) => {
   const { controlPlane, clock } = await startStage();

@@ -8,8 +8,8 @@ import type { ClusterCertificates } from '../../../../gateway/access/certificate
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { StoreUnavailableError } from '../../../../runtime/snapshots/snapshot-store.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
-import { memoryRecords } from '../../../harness/tls-files.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+import { memoryRecords } from '../../../harness/fixtures/tls-files.js';
 
 const dayMs = 86_400_000;
 const endMs = (pem: string) => Date.parse(new X509Certificate(pem).validTo);

@@ -5,7 +5,7 @@ import {
   StoreUnusableError,
   UnknownOutcomeError,
 } from '../../../../runtime/snapshots/snapshot-store.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test('startup waits and logs while the store is unavailable, but fails if the store is unusable', async (t) => {
   const clock = new ManualClock(0);

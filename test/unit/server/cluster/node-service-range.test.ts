@@ -8,7 +8,7 @@ import { resolveServiceRange, warnIfServiceRangeChanged } from '../../../../serv
 import { resolveNetworkSwitch } from '../../../../server/node/machine-network.js';
 import { UpLink } from '../../../../node-agent/node/up-link.js';
 import { BadRequestError } from '../../../../schemas/errors.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 function aNode(t: ExecutionContext) {

@@ -9,7 +9,7 @@ import test, { type ExecutionContext } from 'ava';
 import { ensureEngine, installEngine, findEngineProblem } from '../../../../server/node/runtimes/docker-engine.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { packageManagerWith, softwareWith } from '../dependencies/fake-software.js';
-import { tlsFiles } from '../../../harness/tls-files.js';
+import { tlsFiles } from '../../../harness/fixtures/tls-files.js';
 
 async function listening(t: ExecutionContext, server: Server): Promise<{ host: string; port: number }> {
   server.listen(0, '127.0.0.1');

@@ -10,7 +10,7 @@ import { dns1123Subdomain, labelValue } from '../../../../schemas/meta/names.js'
 import { node as nodeKind } from '../../../../schemas/kinds/core/node.js';
 import type { Node } from '../../../../schemas/meta/object.js';
 import { startLinkStage } from '../../actors/node-links/link-stage.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const partsOn = (bus: Bus, clock: ManualClock): MachineDependencies => ({
   bus,

@@ -2,7 +2,7 @@ import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { previewNetworkSwitch } from '../../../../server/node/network-switch-preview.js';
 import { FeedSubscriptions } from '../../../../node-agent/feeds/feed-subscriptions.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { SeededRandom } from '../../../../simulator/world/seeded-random.js';
 
 /** Returns what is printed at startup after the agent receives these feeds. */

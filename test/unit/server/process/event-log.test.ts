@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import test from 'ava';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { EventLog, eventLogFile, excessEventLogFile } from '../../../../server/process/event-log.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 test("Events beyond a namespace's share go to a file of their own, and none is lost", async (t) => {
   const dataDirectory = await mkdtemp(`${tmpdir()}/event-log-`);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { expiredFiles, rotatedFileName } from '../../../../server/process/rotated-files.js';
 import { type FileLimits, RotatingFile } from '../../../../server/process/rotating-file.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 async function aLog(t: ExecutionContext, limits: Partial<FileLimits> = {}) {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-rotating-'));

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { createWebhookPoster } from '../../../../server/webhooks/webhook-poster.js';
-import { forwardProxy } from '../../../harness/forward-proxy.js';
-import { webhookServer } from '../../../harness/webhook-server.js';
+import { forwardProxy } from '../../../harness/servers/forward-proxy.js';
+import { webhookServer } from '../../../harness/servers/webhook-server.js';
 import { stderr } from '../../../../server/process/terminal.js';
 
 test("a webhook is called as its kubeconfig's `as`, which must be valid", async (t) => {

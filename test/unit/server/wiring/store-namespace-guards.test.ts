@@ -2,7 +2,7 @@ import test from 'ava';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { StoreNamespaceGuards } from '../../../../server/wiring/store-namespace-guards.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
 const aStore = () => new MemoryStore({ clock: new ManualClock(), turn: new SystemTurn(), incarnation: 'a' });
 const owners = { uids: new Set(['live']), nodes: new Set(['live']) };

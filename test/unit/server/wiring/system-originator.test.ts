@@ -1,7 +1,7 @@
 import test from 'ava';
 import { systemOriginator } from '../../../../server/wiring/system-originator.js';
 import { defaultRoles } from '../../../../schemas/kinds/access/default-roles.js';
-import { RbacStage } from '../../../harness/rbac-stage.js';
+import { RbacStage } from '../../../harness/stage/rbac-stage.js';
 
 const certificates = { group: 'certificates.k8s.io', resource: 'signers', name: 'kubernetes.io/kubelet-serving' };
 const roles = { group: 'rbac.authorization.k8s.io', resource: 'clusterroles', name: 'view' };

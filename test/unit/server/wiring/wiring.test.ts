@@ -8,7 +8,7 @@ import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import { UnservedTypeError } from '../../../../runtime/kinds/unserved-type-error.js';
 import { createContainer } from '../../../../server/wiring/wiring.js';
-import { ManualClock } from '../../../harness/manual-clock.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
 import { sourceFiles } from '../../../harness/source-rules.js';
 
 const root = 'server/wiring/wiring.ts';

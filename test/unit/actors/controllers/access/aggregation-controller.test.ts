@@ -1,7 +1,7 @@
 import test from 'ava';
 import { AggregationController } from '../../../../../actors/controllers/access/aggregation-controller.js';
-import { startStage } from '../../../../harness/stage.js';
-import { Stage } from '../fakes.js';
+import { startStage } from '../../../../harness/stage/stage.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const TYPE = 'clusterroles.rbac.authorization.k8s.io';
 

@@ -3,7 +3,7 @@ import {
   BootstrapTokensController,
   detachedSignature,
 } from '../../../../../actors/controllers/access/bootstrap-tokens-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const encoded = (data: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(data).map(([key, text]) => [key, Buffer.from(text).toString('base64')]));

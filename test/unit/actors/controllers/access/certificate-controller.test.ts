@@ -6,8 +6,8 @@ import {
 } from '../../../../../actors/controllers/access/certificate-controller.js';
 import { makeCertificate } from '../../../../../gateway/access/certificate.js';
 import { ClusterSigner } from '../../../../../gateway/access/cluster-signer.js';
-import { aCertificateRequest } from '../../../../harness/certificate-request.js';
-import { Stage } from '../fakes.js';
+import { aCertificateRequest } from '../../../../harness/fixtures/certificate-request.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const TYPE = 'certificatesigningrequests.certificates.k8s.io';
 const CLIENT = 'kubernetes.io/kube-apiserver-client';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { PodCertificateCleaner } from '../../../../../actors/controllers/access/pod-certificate-cleaner.js';
 import { formatTime } from '../../../../../schemas/meta/time.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const REQUESTS = 'podcertificaterequests.certificates.k8s.io';
 

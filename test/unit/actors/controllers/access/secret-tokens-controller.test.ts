@@ -1,6 +1,6 @@
 import test from 'ava';
 import { SecretTokensController } from '../../../../../actors/controllers/access/secret-tokens-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const text = (base64: string) => Buffer.from(base64, 'base64').toString();
 const base64 = (plain: string) => Buffer.from(plain).toString('base64');

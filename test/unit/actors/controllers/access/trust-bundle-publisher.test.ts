@@ -1,8 +1,8 @@
 import test from 'ava';
 import { TrustBundlePublisher } from '../../../../../actors/controllers/access/trust-bundle-publisher.js';
-import { makeCa } from '../../../../harness/pod-signer.js';
-import { startStage } from '../../../../harness/stage.js';
-import { settle } from '../../../../harness/manual-clock.js';
+import { makeCa } from '../../../../harness/servers/pod-signer.js';
+import { startStage } from '../../../../harness/stage/stage.js';
+import { settle } from '../../../../harness/stage/manual-clock.js';
 
 const BUNDLES = 'clustertrustbundles.certificates.k8s.io';
 const signerName = 'kubernetes.io/kube-apiserver-serving';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { UnusedTokensController } from '../../../../../actors/controllers/access/unused-tokens-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const TRACKING = 'kube-apiserver-legacy-service-account-token-tracking';
 const LAST_USED = 'kubernetes.io/legacy-token-last-used';

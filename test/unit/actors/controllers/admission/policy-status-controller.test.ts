@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ApiStage } from '../../../../harness/api-stage.js';
+import { ApiStage } from '../../../../harness/stage/api-stage.js';
 
 const POLICIES = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies';
 const aPolicy = (expression: string) => ({

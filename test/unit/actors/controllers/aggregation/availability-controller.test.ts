@@ -1,6 +1,6 @@
 import test from 'ava';
 import { AvailabilityController } from '../../../../../actors/controllers/aggregation/availability-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const SERVICES = 'apiservices.apiregistration.k8s.io';
 const SLICES = 'endpointslices.discovery.k8s.io';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ClusterAuthenticationController } from '../../../../../actors/controllers/aggregation/cluster-authentication-controller.js';
 import { frontProxy } from '../../../../../simulator/cluster/stand-ins.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 test('extension-apiserver-authentication publishes the front proxy CA, replacing a stored cluster CA', async (t) => {
   const stage = new Stage();

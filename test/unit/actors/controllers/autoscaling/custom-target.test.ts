@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ApiStage } from '../../../../harness/api-stage.js';
+import { ApiStage } from '../../../../harness/stage/api-stage.js';
 
 const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const SHOPS = '/apis/example.com/v1/namespaces/default/shops';

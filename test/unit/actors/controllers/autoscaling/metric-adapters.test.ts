@@ -3,7 +3,7 @@ import type { IMetricSpec } from '../../../../../schemas/api/autoscaling-v2.js';
 import { MetricAdapters } from '../../../../../actors/controllers/autoscaling/metric-adapters.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
-import { noApis } from '../../../../harness/remote-servers.js';
+import { noApis } from '../../../../harness/stage/remote-servers.js';
 
 const target = { type: 'Value', value: '1' };
 const metric = { name: 'a|b', selector: { matchLabels: { x: 'y' } } };

@@ -4,7 +4,7 @@ import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { ConflictError, InternalError } from '../../../../../schemas/errors.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
 import type { NodeUsage } from '../../../../../schemas/messages/node-usage.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const AUTOSCALERS = 'horizontalpodautoscalers.autoscaling';
 

@@ -1,8 +1,8 @@
 import test from 'ava';
 import { EventExpiry } from '../../../../../actors/controllers/cleanup/event-expiry.js';
 import { formatTime } from '../../../../../schemas/meta/time.js';
-import { settle } from '../../../../harness/manual-clock.js';
-import { startStage } from '../../../../harness/stage.js';
+import { settle } from '../../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../../harness/stage/stage.js';
 
 const MINUTE_MS = 60_000;
 

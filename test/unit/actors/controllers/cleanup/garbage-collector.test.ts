@@ -2,7 +2,7 @@ import test from 'ava';
 import { GarbageCollector } from '../../../../../actors/controllers/cleanup/garbage-collector.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const start = async () => {
   const stage = new Stage();

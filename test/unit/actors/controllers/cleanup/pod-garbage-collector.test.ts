@@ -1,6 +1,6 @@
 import test from 'ava';
 import { PodGarbageCollector } from '../../../../../actors/controllers/cleanup/pod-garbage-collector.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { BadRequestError } from '../../../../../schemas/errors.js';
 
 const FINALIZER = 'batch.kubernetes.io/job-tracking';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { CustomCleanupController } from '../../../../../actors/controllers/custom-types/custom-cleanup-controller.js';
 import { aDefinition, aWidget } from '../../../schemas/custom/a-definition.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const DEFINITIONS = 'customresourcedefinitions.apiextensions.k8s.io';
 const TYPE = 'widgets.example.com';

@@ -4,7 +4,7 @@ import { deriveCustomType } from '../../../../../runtime/kinds/custom-type.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
 import { aDefinition, aWidget } from '../../../schemas/custom/a-definition.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const BUDGETS = 'poddisruptionbudgets.policy';
 

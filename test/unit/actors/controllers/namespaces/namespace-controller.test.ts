@@ -8,8 +8,8 @@ import {
 import { RemoteContent } from '../../../../../actors/controllers/namespaces/remote-content.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
-import { noApis, noServers } from '../../../../harness/remote-servers.js';
-import { Stage } from '../fakes.js';
+import { noApis, noServers } from '../../../../harness/stage/remote-servers.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aNamespace = (name: string, metadata = {}) => ({
   apiVersion: 'v1',

@@ -3,7 +3,7 @@ import { BalancerPoolController } from '../../../../../actors/controllers/networ
 import { INGRESS_PROXY_CONDITION, toIngressProxyCondition } from '../../../../../networking/proxy/node-condition.js';
 import { parseBalancerPool, GATEWAY_BALANCER } from '../../../../../schemas/addresses/balancer-pool.js';
 import { NETWORK_CONDITION, toNetworkCondition } from '../../../../../networking/services/node-network-condition.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { aService } from './reachable-pods.js';
 
 const aNode = (name: string, ready = 'True') => ({

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { EndpointSliceController } from '../../../../../actors/controllers/networking/endpoints/endpoint-slice-controller.js';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { aNode, aPod, aService } from './reachable-pods.js';
 
 const SLICES = 'endpointslices.discovery.k8s.io';

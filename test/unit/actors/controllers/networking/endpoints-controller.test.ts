@@ -1,7 +1,7 @@
 import test from 'ava';
 import { EndpointsController } from '../../../../../actors/controllers/networking/endpoints/endpoints-controller.js';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { aPod, aService } from './reachable-pods.js';
 
 const TRIGGER = 'endpoints.kubernetes.io/last-change-trigger-time';

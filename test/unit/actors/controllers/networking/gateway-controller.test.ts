@@ -4,7 +4,7 @@ import type { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { InvalidError } from '../../../../../schemas/errors.js';
 import { INGRESS_PROXY_CONDITION, toIngressProxyCondition } from '../../../../../networking/proxy/node-condition.js';
 import { parseBalancerPool, type PoolSpan } from '../../../../../schemas/addresses/balancer-pool.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const GROUP = 'gateway.networking.k8s.io';
 const typeOf = (plural: string) => `${plural}.${GROUP}`;

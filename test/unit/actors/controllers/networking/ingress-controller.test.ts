@@ -5,7 +5,7 @@ import {
   toIngressProxyCondition,
   type NodeIngressProxy,
 } from '../../../../../networking/proxy/node-condition.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const INGRESSES = 'ingresses.networking.k8s.io';
 const CLASSES = 'ingressclasses.networking.k8s.io';

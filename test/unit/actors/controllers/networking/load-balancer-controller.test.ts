@@ -3,7 +3,7 @@ import { BalancerReleaseController } from '../../../../../actors/controllers/net
 import { ANNOUNCED } from '../../../../../schemas/addresses/balancer-pool.js';
 import { LoadBalancerController } from '../../../../../actors/controllers/networking/load-balancer-controller.js';
 import { toNetworkCondition, NETWORK_CONDITION } from '../../../../../networking/services/node-network-condition.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { aService } from './reachable-pods.js';
 
 const aNode = (name: string, address: string, taken: readonly string[] = []) => ({

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { MirroringController } from '../../../../../actors/controllers/networking/endpoints/mirroring-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { aService } from './reachable-pods.js';
 
 const SLICES = 'endpointslices.discovery.k8s.io';

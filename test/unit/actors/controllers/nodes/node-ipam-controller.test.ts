@@ -1,7 +1,7 @@
 import test from 'ava';
 import { NodeIpamController } from '../../../../../actors/controllers/nodes/node-ipam-controller.js';
 import { NETWORKS_ANNOTATION, type PodRanges, parsePodRanges } from '../../../../../schemas/addresses/pod-ranges.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aNode = (name: string, networks?: string, podCIDR?: string) => ({
   apiVersion: 'v1',

@@ -2,7 +2,7 @@ import test from 'ava';
 import { NodeLifecycleController } from '../../../../../actors/controllers/nodes/node-lifecycle-controller.js';
 import { SilentNodes } from '../../../../../actors/controllers/nodes/silent-nodes.js';
 import { TaintEvictionController } from '../../../../../actors/controllers/nodes/taint-eviction-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aNode = (name: string, ready = 'True', spec = {}) => ({
   apiVersion: 'v1',

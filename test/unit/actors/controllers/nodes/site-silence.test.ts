@@ -3,7 +3,7 @@ import { NodeLifecycleController } from '../../../../../actors/controllers/nodes
 import { SilentNodes } from '../../../../../actors/controllers/nodes/silent-nodes.js';
 import { type SiteSpec, siteSettings } from '../../../../../schemas/sites/site.js';
 import { heartbeatIntervalMs } from '../../../../../schemas/sites/site-timing.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 /** Watches one node in a site, which sends no heartbeats. It answers probes that wait at least `roundTripMs`. */
 async function watchNode(spec: SiteSpec, roundTripMs = Number.POSITIVE_INFINITY) {

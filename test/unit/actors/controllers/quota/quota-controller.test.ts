@@ -2,7 +2,7 @@ import test from 'ava';
 import { QuotaController } from '../../../../../actors/controllers/quota/quota-controller.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { kinds } from '../../../../../schemas/kind-registry.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const NOW = '2026-06-01T00:00:00Z';
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { AttachDetachController } from '../../../../../actors/controllers/storage/attach-detach-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const ATTACHMENTS = 'volumeattachments.storage.k8s.io';
 const VOLUME = 'kubernetes.io/csi/disks.example.com^disk-1';

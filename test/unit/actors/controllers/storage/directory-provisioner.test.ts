@@ -5,7 +5,7 @@ import { NodeUnavailableError } from '../../../../../runtime/reconcile/node-dire
 import { ServiceUnavailableError } from '../../../../../schemas/errors.js';
 import { builtInStorageClass } from '../../../../../schemas/kinds/storage/directory-volumes.js';
 import type { VolumeDirectory } from '../../../../../schemas/messages/node-link.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const [VOLUMES, CLAIMS, CLASSES] = [
   'persistentvolumes',

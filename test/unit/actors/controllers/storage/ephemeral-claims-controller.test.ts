@@ -1,7 +1,7 @@
 import test from 'ava';
 import { EphemeralClaimsController } from '../../../../../actors/controllers/storage/ephemeral-claims-controller.js';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const CLAIMS = 'persistentvolumeclaims';
 const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };

@@ -4,7 +4,7 @@ import {
   ClaimProtectionController,
   VolumeProtectionController,
 } from '../../../../../actors/controllers/storage/storage-protection-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const CLAIMS = 'persistentvolumeclaims';
 const VOLUMES = 'persistentvolumes';

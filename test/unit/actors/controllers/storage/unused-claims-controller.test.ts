@@ -1,6 +1,6 @@
 import test from 'ava';
 import { UnusedClaimsController } from '../../../../../actors/controllers/storage/unused-claims-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const CLAIMS = 'persistentvolumeclaims';
 const metadata = { name: 'data', namespace: 'default' };

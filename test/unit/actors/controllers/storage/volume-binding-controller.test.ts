@@ -1,7 +1,7 @@
 import test from 'ava';
 import { VolumeBindingController } from '../../../../../actors/controllers/storage/volume-binding-controller.js';
 import { claimsView, classesView, volumesView } from '../../../../../actors/controllers/storage/volume-views.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const [VOLUMES, CLAIMS, CLASSES] = [
   'persistentvolumes',

@@ -3,7 +3,7 @@ import { DeploymentController } from '../../../../../actors/controllers/workload
 import { replicaSetWorkload } from '../../../../../actors/controllers/workloads/replica-set-workload.js';
 import { WorkloadController } from '../../../../../actors/controllers/workloads/workload-controller.js';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aDeployment = (image: string, replicas = 4): any => ({
   apiVersion: 'apps/v1',

@@ -7,7 +7,7 @@ import { daemonSetWorkload } from '../../../../../actors/controllers/workloads/d
 import { statefulSetWorkload } from '../../../../../actors/controllers/workloads/stateful-set/stateful-set-workload.js';
 import { WorkloadController } from '../../../../../actors/controllers/workloads/workload-controller.js';
 import type { Controller } from '../../../../../runtime/reconcile/controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aTemplate = (image: string) => ({
   metadata: { labels: { app: 'db' } },

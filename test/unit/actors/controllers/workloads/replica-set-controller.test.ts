@@ -2,7 +2,7 @@ import test from 'ava';
 import { ConflictError, ForbiddenError } from '../../../../../schemas/errors.js';
 import { replicaSetWorkload } from '../../../../../actors/controllers/workloads/replica-set-workload.js';
 import { WorkloadController } from '../../../../../actors/controllers/workloads/workload-controller.js';
-import { FakeClient, Stage } from '../fakes.js';
+import { FakeClient, Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aReplicaSet = (replicas: number, spec = {}) => ({
   apiVersion: 'apps/v1',

@@ -2,7 +2,7 @@ import test from 'ava';
 import { replicationControllerWorkload } from '../../../../../actors/controllers/workloads/replication-controller-workload.js';
 import { WorkloadController } from '../../../../../actors/controllers/workloads/workload-controller.js';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aController = (replicas: number) => ({
   apiVersion: 'v1',

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { TtlAfterFinishedController } from '../../../../../actors/controllers/workloads/ttl-after-finished-controller.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 import { aCronJob, aJob, at, jobName } from './cron-job/cron-cases.js';
 
 async function onStage(text: string, ttlSecondsAfterFinished?: number) {

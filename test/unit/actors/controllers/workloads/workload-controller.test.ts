@@ -5,7 +5,7 @@ import { WorkloadController } from '../../../../../actors/controllers/workloads/
 import { workloadsView } from '../../../../../actors/controllers/workloads/workload-view.js';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
-import { Stage } from '../fakes.js';
+import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'web', namespace: 'default' } };
 const selector = { matchLabels: { app: 'web' } };

@@ -6,7 +6,7 @@ import { FLAG_LABELS_ANNOTATION } from '../../../../../schemas/kinds/core/node-l
 import type { Node, Pod } from '../../../../../schemas/meta/object.js';
 import { LEASE_SECONDS_ANNOTATION, STOPPED_REASON } from '../../../../../schemas/sites/pod-lease.js';
 import { SITE_LABEL, siteSettings } from '../../../../../schemas/sites/site.js';
-import { FakeClient, FakeStore } from '../../controllers/fakes.js';
+import { FakeClient, FakeStore } from '../../../../harness/stage/controller-fakes.js';
 import { type LinkStage, startLinkStage } from '../link-stage.js';
 
 const setMetadata = (stage: LinkStage, metadata: object) =>

@@ -2,7 +2,7 @@ import test from 'ava';
 import { ConflictError, TimeoutError } from '../../../../../schemas/errors.js';
 import { podIdentityOf } from '../../../../../actors/scheduler/facts/pod-identity.js';
 import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.js';
-import { aNode, aPod, Hall } from './hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 const open = async (...nodes: any[]) => {
   const hall = new Hall();

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { aNode, aPod, Hall } from './hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 const inZone = (name: string, zone: string, more: any = {}) =>
   aNode(name, { ...more, labels: { 'topology.kubernetes.io/zone': zone, ...more.labels } });

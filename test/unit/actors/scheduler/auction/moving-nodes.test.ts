@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ConflictError } from '../../../../../schemas/errors.js';
-import { aNode, aPod, Hall } from './hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 /** Delays each binding, then checks its guards against their values at that moment, as the store does. */
 function withGuards(hall: Hall, turns: () => number): void {

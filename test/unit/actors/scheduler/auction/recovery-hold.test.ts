@@ -5,8 +5,8 @@ import { MemoryBus } from '../../../../../bus/memory-bus.js';
 import { nodeAskSubject } from '../../../../../bus/subjects.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { ServiceUnavailableError } from '../../../../../schemas/errors.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
-import { aNode } from './hall.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
+import { aNode } from '../../../../harness/stage/hall.js';
 
 /**
  * `agents` maps each node to the store generation that its agent knows, or to undefined if the agent is unavailable.

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ServiceUnavailableError } from '../../../../../schemas/errors.js';
-import { aNode, aPod, Hall } from './hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 /** Two pools of two nodes. */
 const open = async () => {

@@ -9,7 +9,7 @@ import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
 import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.js';
 import { compiledDefault } from '../../../../../actors/scheduler/profiles/compiled-profile.js';
 import { defaultProfile } from '../../../../../actors/scheduler/profiles/default-profile.js';
-import { aNode, aPod } from './hall.js';
+import { aNode, aPod } from '../../../../harness/stage/hall.js';
 
 /**
  * Simulates the decisions of the auctioneer and the bidders, without actors, for 10,000 identical pods on 1,000

@@ -2,7 +2,7 @@ import test from 'ava';
 import { Ledger } from '../../../../../actors/scheduler/bidding/ledger.js';
 import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
 import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.js';
-import { aNode, aPod } from '../auction/hall.js';
+import { aNode, aPod } from '../../../../harness/stage/hall.js';
 
 test('a dropped node is forgotten unless it has pods', (t) => {
   const ledger = new Ledger();

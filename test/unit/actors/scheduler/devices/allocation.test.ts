@@ -6,9 +6,16 @@ import type { Views } from '../../../../../runtime/views/view.js';
 import type { IDevice, IDeviceClaim } from '../../../../../schemas/api/resource-v1.js';
 import { RESOURCE_CLAIMS } from '../../../../../schemas/kinds/devices/claims-of-pod.js';
 import type { KubeObject, Pod } from '../../../../../schemas/meta/object.js';
-import { aClaim, aDeviceClass, aRequest, aSlice, aTaintRule, selecting } from '../../../../harness/device-objects.js';
-import { FakeStore, FakeViews } from '../../controllers/fakes.js';
-import { aNode, aPod } from '../auction/hall.js';
+import {
+  aClaim,
+  aDeviceClass,
+  aRequest,
+  aSlice,
+  aTaintRule,
+  selecting,
+} from '../../../../harness/fixtures/device-objects.js';
+import { FakeStore, FakeViews } from '../../../../harness/stage/controller-fakes.js';
+import { aNode, aPod } from '../../../../harness/stage/hall.js';
 
 const node = (name: string, more?: object) => nodeFacts(aNode(name, more) as unknown as KubeObject);
 const [nodeA, nodeB] = [node('a', { labels: { rack: '1' } }), node('b')];

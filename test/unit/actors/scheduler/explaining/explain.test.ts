@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { PlacementExplanation } from '../../../../../schemas/messages/placement.js';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 const open = async (...nodes: any[]) => {
   const hall = new Hall(undefined, 3);

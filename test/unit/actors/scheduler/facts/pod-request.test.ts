@@ -1,6 +1,6 @@
 import test from 'ava';
 import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.js';
-import { aPod } from '../auction/hall.js';
+import { aPod } from '../../../../harness/stage/hall.js';
 
 const labelled = (labels: any, spec: any = {}, namespace = 'default'): any => {
   const pod: any = aPod('p', {}, spec);

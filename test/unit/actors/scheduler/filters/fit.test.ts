@@ -3,7 +3,7 @@ import { isTolerated } from '../../../../../schemas/meta/tolerations.js';
 import { matchesTerm } from '../../../../../schemas/meta/node-terms.js';
 import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
 import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.js';
-import { aNode } from '../auction/hall.js';
+import { aNode } from '../../../../harness/stage/hall.js';
 
 const withContainers = (containers: any[], initContainers: any[] = [], more: any = {}): any => ({
   metadata: {},

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 test('a pod that needs an optional node feature waits for a node that declares it', async (t) => {
   const hall = new Hall();

@@ -1,6 +1,6 @@
 /** A sample for `npm test`. test/sweeps/scheduler-model.test.ts has enough seeds to reach every rule. */
 import test from 'ava';
-import { Scenario } from './scenario.js';
+import { Scenario } from '../../../../harness/scheduler-trials/scenario.js';
 
 const SEEDS = 20;
 const variants = { plain: {}, 'with preemption': { preempts: true }, 'with volumes': { stores: true } };

@@ -1,6 +1,6 @@
 /** Bugs that the model tests found, one test each, so that they stay covered if the generator changes. */
 import test from 'ava';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const zoned = (name: string, zone: string) => aNode(name, { labels: { [ZONE]: zone } });

@@ -7,7 +7,7 @@ import {
   RESOURCE_SLICES,
 } from '../../../../../schemas/kinds/devices/claims-of-pod.js';
 import type { FairShareSettings } from '../../../../../schemas/scheduling/queue-policy.js';
-import { aClaim, aDeviceClass, aRequest, aSlice, DEVICE_DRIVER } from '../../../../harness/device-objects.js';
+import { aClaim, aDeviceClass, aRequest, aSlice, DEVICE_DRIVER } from '../../../../harness/fixtures/device-objects.js';
 import { nodes, PolicyHall } from './policy-hall.js';
 
 const RESOURCE = `devices/${DEVICE_DRIVER}`;

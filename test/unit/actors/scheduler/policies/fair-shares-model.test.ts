@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'ava';
-import { type Amounts, fairAllocation, nextInTurn, type Tenant } from '../../../../harness/drf-model.js';
+import { type Amounts, fairAllocation, nextInTurn, type Tenant } from '../../../../reference/model/drf-model.js';
 import { fc } from '../../../../harness/fast-check.js';
 import { sized } from '../../../../harness/test-size.js';
 import { nodes, PolicyHall } from './policy-hall.js';

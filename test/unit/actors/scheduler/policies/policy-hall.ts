@@ -8,8 +8,8 @@ import type { PlacementExplanation } from '../../../../../schemas/messages/place
 import { formatTime } from '../../../../../schemas/meta/time.js';
 import { QUEUE_POLICY_TYPE, type QueuePolicySpec } from '../../../../../schemas/scheduling/queue-policy.js';
 import { schedulingDefinitions } from '../../../../../schemas/scheduling/scheduling-definitions.js';
-import { settle } from '../../../../harness/manual-clock.js';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { settle } from '../../../../harness/stage/manual-clock.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 export interface PodOptions {
   readonly spec?: object;

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ReservationTimes } from '../../../../../actors/scheduler/policies/reservation-times.js';
 import type { ReservationRecord } from '../../../../../schemas/scheduling/queue-policy.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 const START_MS = Date.UTC(2026, 5, 1) + 900;
 const MAX_MS = 60_000;

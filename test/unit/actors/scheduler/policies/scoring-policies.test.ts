@@ -3,7 +3,7 @@ import { placementLines } from '../../../../../cli/commands/explain-placement/pl
 import { customResourceDefinition } from '../../../../../schemas/custom/custom-resource-definition.js';
 import { formatTime } from '../../../../../schemas/meta/time.js';
 import { SCORING_POLICY_TYPE, scoringLimits } from '../../../../../schemas/scheduling/scoring-policy.js';
-import { aNode } from '../auction/hall.js';
+import { aNode } from '../../../../harness/stage/hall.js';
 import { nodes, PolicyHall } from './policy-hall.js';
 
 const DAY_MS = 86_400_000;

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 const open = (...nodes: any[]) => openWith(new Hall(), ...nodes);
 

@@ -2,7 +2,7 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { parseSchedulerConfiguration } from '../../../../../actors/scheduler/profiles/scheduler-configuration.js';
 import { SeededRandom } from '../../../../../server/process/seeded-random.js';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 const configured = (profiles: string) =>
   parseSchedulerConfiguration(

@@ -3,7 +3,7 @@ import { PendingPods } from '../../../../../actors/scheduler/queue/pending-pods.
 import { ANY_CAUSE, cause, causesOfNode, wakeCausesOf } from '../../../../../actors/scheduler/queue/wake-causes.js';
 import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
 import type { UnboundPod } from '../../../../../actors/scheduler/facts/scheduling-views.js';
-import { aNode } from '../auction/hall.js';
+import { aNode } from '../../../../harness/stage/hall.js';
 
 const requestOf = (size: number) => ({ class: `c${size}`, scoredCpuMillis: size, scoredMemoryBytes: 0 });
 

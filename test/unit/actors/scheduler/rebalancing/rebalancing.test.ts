@@ -1,7 +1,7 @@
 import test from 'ava';
 import { defaultConfiguration } from '../../../../../actors/scheduler/profiles/default-profile.js';
 import { defaultRebalancing } from '../../../../../actors/scheduler/rebalancing/rebalance-settings.js';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 
 const open = async (rebalances: boolean, ...nodes: any[]) => {
   const hall = new Hall({ ...defaultConfiguration, ...(rebalances ? { rebalancing: defaultRebalancing } : {}) });

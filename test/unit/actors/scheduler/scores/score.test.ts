@@ -11,7 +11,7 @@ import { nodeAffinity } from '../../../../../actors/scheduler/scores/node-affini
 import { requestedToCapacityRatio } from '../../../../../actors/scheduler/scores/requested-to-capacity-ratio.js';
 import { scorerOf } from '../../../../../actors/scheduler/scores/score.js';
 import { taintToleration } from '../../../../../actors/scheduler/scores/taint-toleration.js';
-import { aNode } from '../auction/hall.js';
+import { aNode } from '../../../../harness/stage/hall.js';
 
 const GIB = 2 ** 30;
 const MIB = 2 ** 20;

@@ -7,7 +7,7 @@ import { liveRules } from '../../../../../actors/scheduler/topology/live-rules.j
 import { localRules } from '../../../../../actors/scheduler/topology/local-rules.js';
 import { domainsOf, pointsOf, checkTopology } from '../../../../../actors/scheduler/topology/topology-rules.js';
 import { PodLocations } from '../../../../../actors/scheduler/topology/pod-locations.js';
-import { aNode, aPod } from '../auction/hall.js';
+import { aNode, aPod } from '../../../../harness/stage/hall.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const HOST = 'kubernetes.io/hostname';

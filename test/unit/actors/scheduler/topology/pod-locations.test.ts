@@ -3,7 +3,7 @@ import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
 import { podIdentityOf } from '../../../../../actors/scheduler/facts/pod-identity.js';
 import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.js';
 import { PodLocations } from '../../../../../actors/scheduler/topology/pod-locations.js';
-import { aNode, aPod } from '../auction/hall.js';
+import { aNode, aPod } from '../../../../harness/stage/hall.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const node = (name: string, zone?: string) => nodeFacts(aNode(name, { labels: zone ? { [ZONE]: zone } : {} }) as never);

@@ -2,7 +2,7 @@
  * Fixtures for scheduler tests: claims, volumes, StorageClasses, and the minimum of the Kubernetes volume controller
  * that the scheduler depends on.
  */
-import { aPod, type Hall } from '../auction/hall.js';
+import { aPod, type Hall } from '../../../../harness/stage/hall.js';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 const BIND_COMPLETED = 'pv.kubernetes.io/bind-completed';

@@ -1,6 +1,6 @@
 /** Tests the scheduling of pods with volumes, using the real auctioneer and bidders. */
 import test from 'ava';
-import { aNode, aPod, Hall } from '../auction/hall.js';
+import { aNode, aPod, Hall } from '../../../../harness/stage/hall.js';
 import { aClaim, aClass, aLocalVolume, aPodWith, aVolume, bindTogether, ZONE } from './storage-objects.js';
 
 const CLASSES = 'storageclasses.storage.k8s.io';

@@ -3,7 +3,7 @@ import path from 'node:path';
 import test from 'ava';
 import { parsePlan } from '../../../../../cli/commands/chaos/plan.js';
 import { type Sampler, SteadyStateMonitor } from '../../../../../cli/commands/chaos/steady-state/monitor.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { root } from '../../../../harness/source-rules.js';
 
 test('the example experiment is valid, has no load, and goes on after its last fault', (t) => {

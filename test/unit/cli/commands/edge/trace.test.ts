@@ -2,7 +2,7 @@ import test from 'ava';
 import { formatProxyStatus } from '../../../../../cli/commands/edge/status-view.js';
 import { traceUrl } from '../../../../../networking/trace/trace-url.js';
 import type { IngressProxyStatus } from '../../../../../networking/proxy/ingress-proxy-status.js';
-import { aService, anIngress, routingTableOf, anEndpointSlice } from '../../../../harness/ingress-fixtures.js';
+import { aService, anIngress, routingTableOf, anEndpointSlice } from '../../../../harness/fixtures/ingress-fixtures.js';
 
 const spec = `
 ingressClassName: troupe

@@ -3,8 +3,8 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { stringify } from 'yaml';
 import { readDefinitions } from '../../../../../cli/commands/test-cluster/read-definitions.js';
-import { aConfigMap } from '../../../../harness/a-workload.js';
-import { aDefinition, TestClusterRun } from '../../../../harness/test-cluster-run.js';
+import { aConfigMap } from '../../../../harness/fixtures/a-workload.js';
+import { aDefinition, TestClusterRun } from '../../../../harness/cluster/test-cluster-run.js';
 
 function directoryWith(t: ExecutionContext, files: Readonly<Record<string, string | Buffer>>): string {
   const directory = TestClusterRun.newDirectory(t);

@@ -2,7 +2,7 @@ import test from 'ava';
 import { NodeJobs } from '../../../../../features/backups/controller/node-jobs.js';
 import { SystemRandom } from '../../../../../runtime/process/random.js';
 import { CONTROL_PLANE_LABEL } from '../../../../../schemas/kinds/core/node-labels.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 test('a voting node is found behind any number of non-voting ones', async (t) => {
   const ready = { labels: { [CONTROL_PLANE_LABEL]: '' }, conditions: { Ready: 'True' } };

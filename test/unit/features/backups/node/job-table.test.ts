@@ -1,7 +1,7 @@
 import test from 'ava';
 import { type JobControl, JobTable } from '../../../../../features/backups/node/job-table.js';
 import type { JobKind, JobState } from '../../../../../schemas/messages/backup-jobs.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 /** Its jobs run until the test finishes them. */
 function aTable() {

@@ -16,7 +16,7 @@ import {
 import { PROVISIONED_BY } from '../../../../../schemas/kinds/storage/volume-annotations.js';
 import type { RepositoryAccess } from '../../../../../schemas/messages/backup-jobs.js';
 import type { Pod } from '../../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { asRoot as rootTest } from '../../../../harness/skip-if.js';
 
 const step = { namespace: 'shop', namespaceUid: 'n', claim: 'db', volume: 'pvc-1', transfer: 't1' };

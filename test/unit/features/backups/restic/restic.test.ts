@@ -1,4 +1,4 @@
-/** What needs no real restic. test/backups has the real one. */
+/** What needs no real restic. test/checks/applications/backups has the real one. */
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -13,8 +13,8 @@ import { Restic } from '../../../../../features/backups/restic/restic.js';
 import { locationOf, validateTarget } from '../../../../../features/backups/restic/target.js';
 import { onPath } from '../../../../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../../../../server/process/progress.js';
-import { until } from '../../../../harness/kubectl-session.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { onLinux, skipIf } from '../../../../harness/skip-if.js';
 
 const credentials = { AWS_ACCESS_KEY_ID: 'hidden-id', AWS_SECRET_ACCESS_KEY: 'hidden-key' };

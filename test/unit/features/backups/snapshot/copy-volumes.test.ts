@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { startCopier, withoutSymlinks } from '../../../../../features/backups/snapshot/scripts.js';
 import { RootScript, runShell, startDetached } from '../../../../../runtime/process/root-script.js';
-import { MAPPING_FUNCTIONS } from '../../../../harness/mapped-writer.js';
+import { MAPPING_FUNCTIONS } from '../../../../harness/fixtures/mapped-writer.js';
 import { asRoot, onLinux } from '../../../../harness/skip-if.js';
 
 /** The copy never trusts younger timestamps. */

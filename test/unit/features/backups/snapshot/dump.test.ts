@@ -6,7 +6,7 @@ import type { ContainerRuntime } from '../../../../../node-agent/containers/cont
 import type { PodWorker } from '../../../../../node-agent/pod/pod-worker.js';
 import { BACKUP_COMMAND, BACKUP_CONTAINER } from '../../../../../schemas/backups/volume-backup.js';
 import { streamChannel } from '../../../../../schemas/messages/node-link.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 const random = { next: () => 0, uuid: () => '<end>', bytes: () => new Uint8Array() };
 

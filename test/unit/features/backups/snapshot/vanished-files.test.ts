@@ -1,6 +1,6 @@
 import { Restic } from '../../../../../features/backups/restic/restic.js';
 import { type StartProcess, startChild } from '../../../../../features/backups/restic/start-process.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { onLinux } from '../../../../harness/skip-if.js';
 
 /** The stand-in for restic reports these errors and an incomplete snapshot. */

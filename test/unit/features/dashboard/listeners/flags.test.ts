@@ -8,7 +8,7 @@ import { dashboardPortsOf, listenOnLoopback } from '../../../../../features/dash
 import { loadTeamDashboard } from '../../../../../features/dashboard/listeners/team-dashboard.js';
 import { withTeamDashboardFlags } from '../../../../../server/flags/dashboard-flags.js';
 import type { ProcessContext } from '../../../../../server/process/process-ports.js';
-import { tlsFiles } from '../../../../harness/tls-files.js';
+import { tlsFiles } from '../../../../harness/fixtures/tls-files.js';
 
 test('the last port is tried first, and a requested port is the only one', (t) => {
   t.deepEqual(dashboardPortsOf(undefined, 7000).slice(0, 3), [7000, 6480, 6481]);

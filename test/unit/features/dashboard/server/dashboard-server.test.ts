@@ -10,9 +10,9 @@ import { SESSION_TTL_MS } from '../../../../../features/dashboard/server/session
 import { bytesResponse } from '../../../../../gateway/respond.js';
 import { SystemRandom } from '../../../../../runtime/process/random.js';
 import { CLOSE_UNAUTHORIZED, dashboardPaths, STREAM_WINDOW_BYTES } from '../../../../../schemas/dashboard/protocol.js';
-import { DashboardClient } from '../../../../harness/dashboard-client.js';
+import { DashboardClient } from '../../../../harness/cluster/dashboard-client.js';
 import { waitFor } from '../../../../harness/deadlines.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 const WATCH = '/api/v1/pods?watch=true';
 const RECHECK_MS = 1_000;

@@ -4,7 +4,7 @@ import {
   type OidcSettings,
   type ProviderRequest,
 } from '../../../../../features/dashboard/server/oidc-client.js';
-import { aKey, signedBy } from '../../../../harness/token-issuer.js';
+import { aKey, signedBy } from '../../../../harness/servers/token-issuer.js';
 
 const url = 'https://issuer.test';
 const CLAIMS = { iss: url, aud: 'my-ui', sub: 'jane', iat: 1, exp: 2 ** 40 };

@@ -6,9 +6,9 @@ import {
   TokenSessions,
 } from '../../../../../features/dashboard/server/token-sessions.js';
 import { SystemRandom } from '../../../../../runtime/process/random.js';
-import { codeOf } from '../../../../harness/dashboard-client.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
-import { aKey, signedBy } from '../../../../harness/token-issuer.js';
+import { codeOf } from '../../../../harness/cluster/dashboard-client.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
+import { aKey, signedBy } from '../../../../harness/servers/token-issuer.js';
 
 const random = new SystemRandom();
 const unauthorized = { name: 'UnauthorizedError' };

@@ -9,9 +9,9 @@ import { kinds } from '../../../../../schemas/kind-registry.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { applyWindowChange, type Window } from '../../../../../schemas/windows/window.js';
 import { fc } from '../../../../harness/fast-check.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
-import { pinnedCaches } from '../../../../harness/pinned-caches.js';
-import { FakeCache } from '../../../gateway/fakes.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
+import { pinnedCaches } from '../../../../harness/stage/pinned-caches.js';
+import { FakeCache } from '../../../../harness/stage/gateway-fakes.js';
 
 const definition = kinds.find(({ type }) => type === 'pods')!;
 

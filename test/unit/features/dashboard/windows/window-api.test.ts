@@ -4,8 +4,8 @@ import { authenticated, type User } from '../../../../../gateway/access/user.js'
 import { sortValueFor } from '../../../../../features/dashboard/windows/sort-value.js';
 import { LiveViews } from '../../../../../runtime/views/live-views.js';
 import { column } from '../../../../../schemas/kinds/define-kind.js';
-import { ApiStage, AS_TABLE } from '../../../../harness/api-stage.js';
-import { ADMIN, FakeSink, parsed } from '../../../gateway/fakes.js';
+import { ApiStage, AS_TABLE } from '../../../../harness/stage/api-stage.js';
+import { ADMIN, FakeSink, parsed } from '../../../../harness/stage/gateway-fakes.js';
 
 const ALICE = authenticated({ name: 'alice', groups: [] });
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';

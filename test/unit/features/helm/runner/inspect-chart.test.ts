@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { HelmWorkspace } from '../../../../../features/helm/runner/helm-workspace.js';
 import { definitionsIn, mayValidateValues } from '../../../../../features/helm/runner/inspect-chart.js';
-import { chartArchive } from '../../../../harness/helm-charts.js';
+import { chartArchive } from '../../../../harness/fixtures/helm-charts.js';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'troupe-chart-'));
 const workspace = new HelmWorkspace({ executable: '/missing', directory, signal: new AbortController().signal });

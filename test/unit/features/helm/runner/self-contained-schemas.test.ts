@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import test from 'ava';
 import { areSchemasSelfContained } from '../../../../../features/helm/runner/self-contained-schemas.js';
-import { chartArchive } from '../../../../harness/helm-charts.js';
+import { chartArchive } from '../../../../harness/fixtures/helm-charts.js';
 
 const withSchema = (schema: string | object) => chartArchive({ 'values.schema.json': schema });
 const outside = withSchema({ properties: { a: { $ref: 'file:///private.json' } } });

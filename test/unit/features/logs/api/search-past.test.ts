@@ -9,7 +9,7 @@ import { type NodeQueryHandler, serveQuery } from '../../../../../node-agent/nod
 import { logTimeOf } from '../../../../../schemas/logs/log-run.js';
 import type { LogQuery, SearchItem } from '../../../../../schemas/logs/log-search.js';
 import type { NodeQueryOpen } from '../../../../../schemas/messages/node-queries.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 const END = { kind: 'End', time: logTimeOf(0), isTruncated: false };
 const aLine = (ms: number) => ({ kind: 'Line', node: 'forged', podUid: 'p', time: logTimeOf(ms), text: `at ${ms}` });

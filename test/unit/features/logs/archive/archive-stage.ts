@@ -7,7 +7,7 @@ import { CollectorFiles } from '../../../../../features/logs/archive/store/colle
 import { DiskArchive } from '../../../../../features/logs/archive/store/disk-archive.js';
 import { SystemTurn } from '../../../../../runtime/process/turn.js';
 import type { LogGap, LogRecord, LogRun } from '../../../../../schemas/logs/log-run.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 export const DAY_MS = 86_400_000;
 export const everything = { source: 'container', scope: {} } as const;

@@ -2,8 +2,8 @@ import test from 'ava';
 import { PendingRuns } from '../../../../../features/logs/shipping/pending-runs.js';
 import { SinkCursors } from '../../../../../features/logs/shipping/sink-cursors.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
-import { MemoryLogs } from '../../../../harness/memory-logs.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
+import { MemoryLogs } from '../../../../harness/stage/memory-logs.js';
 
 test('deleted runs are a gap only for a sink that has not received their lines', async (t) => {
   const [logs, clock] = [new MemoryLogs(), new ManualClock()];

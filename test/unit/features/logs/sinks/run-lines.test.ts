@@ -1,6 +1,6 @@
 import test from 'ava';
 import { takeLines, boundSource } from '../../../../../features/logs/shipping/run-lines.js';
-import { MemoryLogs } from '../../../../harness/memory-logs.js';
+import { MemoryLogs } from '../../../../harness/stage/memory-logs.js';
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 const multiline = { 'logs.troupe.dev/multiline': 'true' };

@@ -2,7 +2,7 @@ import test from 'ava';
 import { SinkMonitor } from '../../../../../features/logs/controller/sink-monitor.js';
 import { nothingDelivered } from '../../../../../features/logs/engines/engine.js';
 import type { LogSink } from '../../../../../schemas/log-sinks/log-sink.js';
-import { ManualClock, settle } from '../../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../../harness/stage/manual-clock.js';
 
 test('a sink stops being Ready while a batch has no result, and is Ready again after it', async (t) => {
   const clock = new ManualClock();

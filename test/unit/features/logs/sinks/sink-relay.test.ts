@@ -10,7 +10,7 @@ import type { ResourceCaches } from '../../../../../runtime/views/resource-cache
 import { BadRequestError } from '../../../../../schemas/errors.js';
 import type { LogSink } from '../../../../../schemas/log-sinks/log-sink.js';
 import type { Secret } from '../../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { sinkReportsSubject } from '../../../../../bus/subjects.js';
 import { boundSource } from '../../../../../features/logs/shipping/run-lines.js';
 

@@ -2,7 +2,7 @@ import test from 'ava';
 import { AlertPoster } from '../../../../../features/problems/alerts/alert-poster.js';
 import type { AlertReceiver } from '../../../../../schemas/monitoring/alert-receiver.js';
 import type { Problem } from '../../../../../schemas/problems/problem.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 const problemsIn = (namespace: string | undefined, length = 1) =>
   Array.from({ length }, (_, i) => ({

@@ -5,7 +5,7 @@ import {
   type ProblemFinderDependencies,
 } from '../../../../../features/problems/finder/problem-finder.js';
 import type { AlertReceiver } from '../../../../../schemas/monitoring/alert-receiver.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 const START = '2026-03-01T03:00:00Z';
 

@@ -5,7 +5,7 @@ import { ProblemFinder } from '../../../../../features/problems/finder/problem-f
 import { ProblemScope } from '../../../../../features/problems/finder/problem-scope.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { formatMicroTime, formatTime } from '../../../../../schemas/meta/time.js';
-import { startStage } from '../../../../harness/stage.js';
+import { startStage } from '../../../../harness/stage/stage.js';
 
 async function aCluster(t: ExecutionContext) {
   const { controlPlane, clock, container } = await startStage();

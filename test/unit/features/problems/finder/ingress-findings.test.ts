@@ -4,8 +4,8 @@ import { findInPod } from '../../../../../features/problems/finder/pod-findings.
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import type { KubeObject, Pod } from '../../../../../schemas/meta/object.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
-import { startStage } from '../../../../harness/stage.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
+import { startStage } from '../../../../harness/stage/stage.js';
 
 function anIngress(
   name: string,

@@ -7,7 +7,7 @@ import {
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import type { Node } from '../../../../../schemas/meta/object.js';
-import { startStage } from '../../../../harness/stage.js';
+import { startStage } from '../../../../harness/stage/stage.js';
 
 const times = <T>(length: number, make: (index: number) => T): T[] => Array.from({ length }, (_, i) => make(i + 1));
 const named = (name: string) => ({ namespace: 'default', name });

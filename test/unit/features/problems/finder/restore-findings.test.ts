@@ -6,7 +6,7 @@ import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { FLEET_LABEL } from '../../../../../schemas/fleet/machine-record.js';
 import type { NodeQueryOpen } from '../../../../../schemas/messages/node-queries.js';
 import { SITE_LABEL } from '../../../../../schemas/sites/site.js';
-import { namespaces, startStage } from '../../../../harness/stage.js';
+import { namespaces, startStage } from '../../../../harness/stage/stage.js';
 import { DIRECTORY_NODES, DIRECTORY_PROVISIONER } from '../../../../../schemas/kinds/storage/directory-volumes.js';
 import { PROVISIONED_BY } from '../../../../../schemas/kinds/storage/volume-annotations.js';
 import { knownVolumes } from '../../../../../runtime/services/known-volumes.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
 import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
-import { startStage } from '../../../../harness/stage.js';
+import { startStage } from '../../../../harness/stage/stage.js';
 
 const aNode = (name: string, ready: string) => ({
   apiVersion: 'v1',

@@ -13,8 +13,8 @@ import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import type { NodeQueryOpen } from '../../../../../schemas/messages/node-queries.js';
 import type { PersistentVolumeClaim } from '../../../../../schemas/meta/object.js';
 import type { Problem } from '../../../../../schemas/problems/problem.js';
-import { clientOf, createBuiltInClaim } from '../../../../harness/built-in-claims.js';
-import { namespaces, startStage } from '../../../../harness/stage.js';
+import { clientOf, createBuiltInClaim } from '../../../../harness/stage/built-in-claims.js';
+import { namespaces, startStage } from '../../../../harness/stage/stage.js';
 
 const GIB = 2 ** 30;
 const used = (gibibytes: number) => ({ bytes: gibibytes * GIB, files: 1, time: '2026-01-01T00:00:00Z' });

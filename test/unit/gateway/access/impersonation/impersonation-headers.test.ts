@@ -3,7 +3,7 @@ import test from 'ava';
 import { authenticated, type User } from '../../../../../gateway/access/user.js';
 import type { RequestHeaders } from '../../../../../gateway/api-request.js';
 import { withOwnLines } from '../../../../../gateway/http/header-lines.js';
-import { ADMIN, GatewayStage, parsed } from '../../fakes.js';
+import { ADMIN, GatewayStage, parsed } from '../../../../harness/stage/gateway-fakes.js';
 
 const ANNA = authenticated({ name: 'anna', groups: [] });
 

@@ -5,8 +5,8 @@ import { JwtAuthenticator } from '../../../../../gateway/access/jwt/jwt-authenti
 import { parseWebToken } from '../../../../../gateway/access/jwt/web-token.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
 import { parseAuthenticationConfiguration } from '../../../../../schemas/access/read-authentication.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
-import { aKey, signedBy } from '../../../../harness/token-issuer.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
+import { aKey, signedBy } from '../../../../harness/servers/token-issuer.js';
 
 const URL = 'https://login.test';
 const KEY = aKey('one');

@@ -2,8 +2,8 @@ import test from 'ava';
 import type { AccessAttributes } from '../../../../../gateway/access/authorizer.js';
 import { LazyNodeAuthorizer } from '../../../../../gateway/access/node/lazy-node-authorizer.js';
 import { LiveViews } from '../../../../../runtime/views/live-views.js';
-import { FakeCache } from '../../fakes.js';
-import { pinnedCaches } from '../../../../harness/pinned-caches.js';
+import { FakeCache } from '../../../../harness/stage/gateway-fakes.js';
+import { pinnedCaches } from '../../../../harness/stage/pinned-caches.js';
 
 const shop = (kind: string, name: string, more: object) => ({
   apiVersion: 'v1',

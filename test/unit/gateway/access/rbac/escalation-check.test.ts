@@ -2,7 +2,7 @@ import test, { type ExecutionContext } from 'ava';
 import { EscalationCheck } from '../../../../../gateway/access/rbac/escalation-check.js';
 import { RbacAuthorizer } from '../../../../../gateway/access/rbac/rbac-authorizer.js';
 import { LiveViews } from '../../../../../runtime/views/live-views.js';
-import { ApiStage } from '../../../../harness/api-stage.js';
+import { ApiStage } from '../../../../harness/stage/api-stage.js';
 
 const ROLES = '/apis/rbac.authorization.k8s.io/v1';
 const JANE = { 'impersonate-user': 'jane' };

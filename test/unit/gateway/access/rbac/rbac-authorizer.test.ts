@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { AccessAttributes } from '../../../../../gateway/access/authorizer.js';
-import { RbacStage } from '../../../../harness/rbac-stage.js';
-import type { ModelObject } from '../../../../harness/rbac-model.js';
+import { RbacStage } from '../../../../harness/stage/rbac-stage.js';
+import type { ModelObject } from '../../../../reference/model/rbac-model.js';
 
 const JANE = { name: 'jane', groups: ['dev'] };
 const READ = { apiGroups: [''], resources: ['pods'], verbs: ['get'] };

@@ -1,8 +1,8 @@
 import test from 'ava';
-import { anyAccess, anyRbacObject, anyRbacObjects, anyUsers, idOf } from '../../../../harness/any-access.js';
-import { seededPick } from '../../../../harness/any-fields.js';
-import { modelAllows } from '../../../../harness/rbac-model.js';
-import { RbacStage } from '../../../../harness/rbac-stage.js';
+import { anyAccess, anyRbacObject, anyRbacObjects, anyUsers, idOf } from '../../../../harness/fixtures/any-access.js';
+import { seededPick } from '../../../../harness/fixtures/any-fields.js';
+import { modelAllows } from '../../../../reference/model/rbac-model.js';
+import { RbacStage } from '../../../../harness/stage/rbac-stage.js';
 
 const clusters = 100;
 const requestsEach = 100;

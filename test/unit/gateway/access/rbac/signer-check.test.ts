@@ -2,9 +2,9 @@ import test, { type ExecutionContext } from 'ava';
 import { RbacAuthorizer } from '../../../../../gateway/access/rbac/rbac-authorizer.js';
 import { SignerCheck } from '../../../../../gateway/access/rbac/signer-check.js';
 import { LiveViews } from '../../../../../runtime/views/live-views.js';
-import { ApiStage } from '../../../../harness/api-stage.js';
-import { aCertificateRequest } from '../../../../harness/certificate-request.js';
-import { minimalObjects } from '../../../../harness/minimal-objects.js';
+import { ApiStage } from '../../../../harness/stage/api-stage.js';
+import { aCertificateRequest } from '../../../../harness/fixtures/certificate-request.js';
+import { minimalObjects } from '../../../../harness/fixtures/minimal-objects.js';
 import { FIXED_CA } from '../../../../../simulator/cluster/stand-ins.js';
 
 const GROUP = 'certificates.k8s.io';

@@ -9,7 +9,7 @@ import type { ApiRequest } from '../../../../../gateway/api-request.js';
 import type { ProxyCall } from '../../../../../gateway/proxy-port.js';
 import { HttpProxy } from '../../../../../gateway/streams/proxy/http-proxy.js';
 import { StatusError } from '../../../../../schemas/errors.js';
-import { FakeSink } from '../../fakes.js';
+import { FakeSink } from '../../../../harness/stage/gateway-fakes.js';
 
 const prefix = '/api/v1/namespaces/n/pods/p:8080/proxy';
 const open = { kind: 'portForward', namespace: 'n', pod: 'p', uid: 'u', port: 8080 } as const;

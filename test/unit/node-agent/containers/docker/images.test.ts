@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import test from 'ava';
 import type { Engine } from '../../../../../node-agent/containers/docker/engine.js';
 import { DockerImages } from '../../../../../node-agent/containers/docker/images.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 test("a login is addressed to the image's registry, whichever pattern has selected it", async (t) => {
   const addresses: (string | undefined)[] = [];

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { PullWatch } from '../../../../../node-agent/containers/docker/pull-watch.js';
 import { PULL_SILENCE_MS } from '../../../../../node-agent/containers/pull-error.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 function twoPulls() {
   const clock = new ManualClock();

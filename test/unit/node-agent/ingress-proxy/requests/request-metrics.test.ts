@@ -2,7 +2,7 @@ import test from 'ava';
 import { RequestCounts } from '../../../../../node-agent/ingress-proxy/requests/request-counts.js';
 import { readRequest } from '../../../../../node-agent/ingress-proxy/requests/request-line.js';
 import { requestMetrics } from '../../../../../node-agent/ingress-proxy/requests/request-metrics.js';
-import { anIngress, aService, routingTableOf } from '../../../../harness/ingress-fixtures.js';
+import { anIngress, aService, routingTableOf } from '../../../../harness/fixtures/ingress-fixtures.js';
 
 const table = routingTableOf({
   ingresses: {

@@ -7,7 +7,7 @@ import type { TestedNetwork } from '../../../../../node-agent/network/data-path/
 import { PodAddresses } from '../../../../../node-agent/network/pod-addresses.js';
 import { chooseDriver, type ServiceDriver } from '../../../../../node-agent/network/services/service-driver.js';
 import { parseIpRange } from '../../../../../schemas/go/ip-address.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 type Blocked = Partial<Record<ServiceDriver, readonly DataPathTarget[]>>;
 

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { PodInterfaces } from '../../../../../node-agent/containers/pod-interfaces.js';
 import { DeferredLinks } from '../../../../../node-agent/network/machines/deferred-links.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 const linksWith = (address: string) => {
   const held: string[] = [];

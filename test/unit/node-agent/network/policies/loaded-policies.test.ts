@@ -3,7 +3,7 @@ import test from 'ava';
 import { LoadedPolicies } from '../../../../../node-agent/network/policies/loaded-policies.js';
 import type { HeldAddress } from '../../../../../node-agent/network/policies/policy-rules.js';
 import { ANY_POLICY, memberItem, type PolicyItem, podItem } from '../../../../../networking/policies/policy-feed.js';
-import { seededPick } from '../../../../harness/any-fields.js';
+import { seededPick } from '../../../../harness/fixtures/any-fields.js';
 
 /**
  * A model of nftables sets, maps and chains. Like nft, it rejects adding an existing object, and deleting or

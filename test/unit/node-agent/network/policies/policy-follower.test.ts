@@ -8,7 +8,7 @@ import type {
 import type { HeldAddress, PolicyRules } from '../../../../../node-agent/network/policies/policy-rules.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
 import { ANY_POLICY, type PolicyItem, podItem, policyFeed } from '../../../../../networking/policies/policy-feed.js';
-import { ManualClock, settle } from '../../../../harness/manual-clock.js';
+import { ManualClock, settle } from '../../../../harness/stage/manual-clock.js';
 
 const any = [ANY_POLICY, true] as const;
 const denied = { in: ['in/default/deny'] };

@@ -14,8 +14,8 @@ import {
 } from '../../../../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../../../../schemas/messages/zone-feed.js';
 import type { Frontend } from '../../../../../networking/services/frontends.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
-import { recordSkippedItems } from '../../../../harness/skipped-items.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
+import { recordSkippedItems } from '../../../../harness/stage/skipped-items.js';
 import { busEndpoints } from '../../../../../server/cluster/bus-endpoints.js';
 import { ControlPlanePorts } from '../../../../../node-agent/network/services/control-plane-ports.js';
 

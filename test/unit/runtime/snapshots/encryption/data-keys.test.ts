@@ -8,7 +8,7 @@ import { openEncryption } from '../../../../../runtime/snapshots/encryption/open
 import { MemoryStore } from '../../../../../runtime/snapshots/memory-store.js';
 import type { SnapshotStore } from '../../../../../runtime/snapshots/snapshot-store.js';
 import { owned, put, revisionOf, text } from '../../../../contract/store-entries.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 /** Encrypts by adding a number to each byte. */
 class Service implements KeyService {

@@ -11,7 +11,7 @@ import { openEncryption } from '../../../../../runtime/snapshots/encryption/open
 import { MemoryStore } from '../../../../../runtime/snapshots/memory-store.js';
 import { type SnapshotStore, StoreUnusableError } from '../../../../../runtime/snapshots/snapshot-store.js';
 import { loadAll, owned, put, revisionOf, text } from '../../../../contract/store-entries.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 /** Parses a file such as `key2 key1`: both keys can decrypt, and the first encrypts. `-` is the identity provider. */
 function rulesOf(text: string): readonly EncryptionRule[] {

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { FailoverProbe } from '../../../../../runtime/snapshots/redis/failover-probe.js';
-import { ManualClock } from '../../../../harness/manual-clock.js';
+import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 
 test('a server that is always slow is probed only a few times a minute, and one that is silent still is', async (t) => {
   const clock = new ManualClock(0);

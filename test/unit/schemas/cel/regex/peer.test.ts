@@ -1,8 +1,8 @@
 import test from 'ava';
 import { RE2JS } from 're2js';
 import { Pattern, findPatternError } from '../../../../../schemas/cel/regex/pattern.js';
-import { picksFor } from '../../../../oracle/kubernetes/mechanism.js';
-import { somePattern, someTexts } from '../../../../oracle/kubernetes/questions/patterns.js';
+import { picksFor } from '../../../../reference/oracle/kubernetes/mechanism.js';
+import { somePattern, someTexts } from '../../../../reference/oracle/kubernetes/questions/patterns.js';
 
 const CASES = 5_000;
 /** Go supports these class names since 1.25. */

@@ -8,7 +8,7 @@ import { kinds } from '../../../../../schemas/kind-registry.js';
 import { hasMessage } from '../../../../../schemas/encoding/protobuf/message-plan.js';
 import { fc } from '../../../../harness/fast-check.js';
 import { body, bytes, entry, int, varint } from './encode.js';
-import { kubectlBodies } from './kubectl-bodies.js';
+import { kubectlBodies } from '../../../../harness/fixtures/kubectl-bodies.js';
 
 const core = 'io.k8s.api.core.v1';
 const hex = (text: string) => Buffer.from(text, 'hex');

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { certificateSigningRequest as kind } from '../../../../../schemas/kinds/access/certificate-signing-request.js';
-import { aCertificateRequest } from '../../../../harness/certificate-request.js';
+import { aCertificateRequest } from '../../../../harness/fixtures/certificate-request.js';
 import { textsOf } from '../texts-of.js';
 
 const metadata = { name: 'anna', creationTimestamp: '2026-01-01T00:00:00Z' };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { apiServiceObjects } from '../../../../../schemas/kinds/core/api-service-objects.js';
-import { startStage } from '../../../../harness/stage.js';
+import { startStage } from '../../../../harness/stage/stage.js';
 import { bootstrapObjects } from '../../../../../schemas/kinds/core/bootstrap-objects.js';
 
 const facts = { caCertificatePem: 'PEM', apiPort: 6443, machineAddress: '192.0.2.7', serviceAddress: '10.96.0.1' };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
-import { admitPod } from '../../../../harness/admit-pod.js';
+import { admitPod } from '../../../../harness/stage/admit-pod.js';
 import { aContainer, aPod, copyOf } from './a-pod.js';
 
 const DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';

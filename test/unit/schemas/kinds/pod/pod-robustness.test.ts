@@ -1,7 +1,7 @@
 import test from 'ava';
 import { deployment } from '../../../../../schemas/kinds/apps/deployment.js';
 import { ForbiddenError } from '../../../../../schemas/errors.js';
-import { admitPod } from '../../../../harness/admit-pod.js';
+import { admitPod } from '../../../../harness/stage/admit-pod.js';
 import { pod } from '../../../../../schemas/kinds/pod/pod.js';
 import { aContainer, aPod, copyOf } from './a-pod.js';
 

@@ -3,8 +3,8 @@ import { applyAccounting, chargesOf, findQuotaViolation } from '../../../../../s
 import { usageOf } from '../../../../../schemas/kinds/quota/object-usage.js';
 import { type ResourceQuota, additionalUsage, usedOf } from '../../../../../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
-import { seededPick } from '../../../../harness/any-fields.js';
-import { modelDemand, ModelQuota, modelUsage, thousandthsOf } from '../../../../harness/quota-model.js';
+import { seededPick } from '../../../../harness/fixtures/any-fields.js';
+import { modelDemand, ModelQuota, modelUsage, thousandthsOf } from '../../../../reference/model/quota-model.js';
 
 type Pick = (below: number) => number;
 

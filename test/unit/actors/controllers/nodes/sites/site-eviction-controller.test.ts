@@ -13,7 +13,7 @@ import {
   LEASE_SUSPENDED_ANNOTATION,
 } from '../../../../../../schemas/sites/pod-lease.js';
 import { type DisconnectionPolicy, SITE_LABEL, siteSettings } from '../../../../../../schemas/sites/site.js';
-import { Stage } from '../../fakes.js';
+import { Stage } from '../../../../../harness/stage/controller-fakes.js';
 
 const UNREACHABLE = 'node.kubernetes.io/unreachable';
 const inSite = { [SITE_LABEL]: 'shop' };

@@ -2,7 +2,7 @@ import test from 'ava';
 import { CronJobController } from '../../../../../../actors/controllers/workloads/cron-job/cron-job-controller.js';
 import { StatusError } from '../../../../../../schemas/errors.js';
 import { formatTime } from '../../../../../../schemas/meta/time.js';
-import { Stage } from '../../fakes.js';
+import { Stage } from '../../../../../harness/stage/controller-fakes.js';
 import { aCronJob, aJob, at, jobName, reference } from './cron-cases.js';
 
 async function onStage(now: string, spec: object = {}, status: object = {}) {

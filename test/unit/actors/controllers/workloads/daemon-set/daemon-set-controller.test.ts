@@ -1,7 +1,7 @@
 import test from 'ava';
 import { daemonSetWorkload } from '../../../../../../actors/controllers/workloads/daemon-set/daemon-set-workload.js';
 import { WorkloadController } from '../../../../../../actors/controllers/workloads/workload-controller.js';
-import { Stage } from '../../fakes.js';
+import { Stage } from '../../../../../harness/stage/controller-fakes.js';
 import { openControllers } from '../../open-controllers.js';
 
 const aDaemonSet = (name = 'logs', nodeSelector?: object) => ({

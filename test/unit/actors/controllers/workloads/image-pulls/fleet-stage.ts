@@ -13,9 +13,9 @@ import { SITE_LABEL, siteSettings } from '../../../../../../schemas/sites/site.j
 import { actorTypes, ClusterActors } from '../../../../../../server/wiring/cluster-actors.js';
 import { ClusterControllers } from '../../../../../../server/wiring/cluster-controllers.js';
 import { frontProxy, inertCa } from '../../../../../../simulator/cluster/stand-ins.js';
-import { settle } from '../../../../../harness/manual-clock.js';
-import { connectRegistry } from '../../../../../harness/simulated-registry.js';
-import { emptyStage } from '../../../../../harness/stage.js';
+import { settle } from '../../../../../harness/stage/manual-clock.js';
+import { connectRegistry } from '../../../../../harness/stage/simulated-registry.js';
+import { emptyStage } from '../../../../../harness/stage/stage.js';
 
 export const OLD = 'app:1';
 const STEP_MS = 250;

@@ -4,7 +4,7 @@ import { SystemRandom } from '../../../../../../runtime/process/random.js';
 import type { AdmissionPlugin } from '../../../../../../runtime/writes/admission-plugin.js';
 import type { Event, Pod, ReplicaSet } from '../../../../../../schemas/meta/object.js';
 import { REQUEST_ANNOTATION } from '../../../../../../schemas/sites/image-pulls.js';
-import { REGISTRY } from '../../../../../harness/simulated-registry.js';
+import { REGISTRY } from '../../../../../harness/stage/simulated-registry.js';
 import { OLD, reasonOf, startFleet } from './fleet-stage.js';
 
 const NEW = `${REGISTRY}/app:2`;

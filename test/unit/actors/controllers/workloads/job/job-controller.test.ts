@@ -4,7 +4,7 @@ import { jobWorkload } from '../../../../../../actors/controllers/workloads/job/
 import { WorkloadController } from '../../../../../../actors/controllers/workloads/workload-controller.js';
 import type { Controller } from '../../../../../../runtime/reconcile/controller.js';
 import { formatTime } from '../../../../../../schemas/meta/time.js';
-import { Stage } from '../../fakes.js';
+import { Stage } from '../../../../../harness/stage/controller-fakes.js';
 import { aPod } from '../workload-cases.js';
 import { aJob } from './job-cases.js';
 

@@ -1,6 +1,6 @@
 /** Runs Jobs on a full control plane in virtual time. There is no node: the test decides how each pod exits. */
 import { formatTime } from '../../../../../../schemas/meta/time.js';
-import { ApiStage } from '../../../../../harness/api-stage.js';
+import { ApiStage } from '../../../../../harness/stage/api-stage.js';
 
 const PODS = '/api/v1/namespaces/default/pods';
 const JOBS = '/apis/batch/v1/namespaces/default/jobs';

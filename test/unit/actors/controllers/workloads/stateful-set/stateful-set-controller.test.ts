@@ -1,7 +1,7 @@
 import test from 'ava';
 import { statefulSetWorkload } from '../../../../../../actors/controllers/workloads/stateful-set/stateful-set-workload.js';
 import { WorkloadController } from '../../../../../../actors/controllers/workloads/workload-controller.js';
-import { Stage } from '../../fakes.js';
+import { Stage } from '../../../../../harness/stage/controller-fakes.js';
 
 const aSet = (spec: object = {}) => ({
   apiVersion: 'apps/v1',

@@ -1,0 +1,51 @@
+/**
+ * `npm run check:edge-fleets -- SCENARIO…` tests workers at a remote site whose uplink is cut, delayed, throttled or
+ * lossy. Each file in `scenarios/` exports one scenario, named after the file. Without a name, all scenarios run.
+ */
+import { readdirSync } from 'node:fs';
+import path from 'node:path';
+import { Progress } from '../../../../server/process/progress.js';
+import { BareLab } from '../../../../tools/lab/bare-lab.js';
+import { Uplink } from '../../../../tools/lab/uplink.js';
+import { selectParts } from '../../runner/parts.js';
+import { lastLogLines } from '../../../harness/lab/machine-commands.js';
+import type { EdgeScenario } from './edge-lab.js';
+
+const known = readdirSync(path.join(import.meta.dirname, 'scenarios')).flatMap(
+  (file) => /^(.+)\.js$/.exec(file)?.[1] ?? [],
+);
+
+async function main(names: readonly string[]): Promise<void> {
+  const progress = new Progress();
+  for (const name of names) {
+    const { scenario }: { scenario: EdgeScenario } = await import(`./scenarios/${name}.js`);
+    await run(name, scenario, progress);
+  }
+}
+
+async function run(name: string, scenario: EdgeScenario, progress: Progress): Promise<void> {
+  const { hubMachines = 1, remoteMachines, hasEngine } = scenario;
+  const lab = await BareLab.start({
+    machines: hubMachines + remoteMachines,
+    siteMachines: remoteMachines,
+    isCloud: true,
+    hasEngine,
+    onPowerChange: () => {},
+  });
+  let uplink: Uplink | undefined;
+  try {
+    await lab.ready();
+    const [hub, remote] = [lab.machines[0], lab.machines.slice(hubMachines)];
+    uplink = await Uplink.start(lab.network, remote);
+    const edge = { lab, hub: hub!, remote, uplink, progress };
+    await progress.step(name, () => scenario.run(edge));
+  } catch (error) {
+    progress.print(`${name} failed. The last log lines:\n${lastLogLines(lab.machines)}`);
+    throw error;
+  } finally {
+    uplink?.stop();
+    await lab.stop();
+  }
+}
+
+await main(selectParts(known, process.argv.slice(2)));

@@ -1,0 +1,100 @@
+import { type Check, CLUSTER_PROGRAMS, tests } from '../runner/check.js';
+
+export const fleetChecks: readonly Check[] = [
+  {
+    name: 'edge-fleets',
+    about:
+      'Workers at a site whose uplink is cut, delayed, throttled and lossy ([test/checks/fleet/edge-fleets](../../test/checks/fleet/edge-fleets/README.md)). `offline-reboot` runs one scenario; `idle-traffic` and `healing-traffic` take an hour each',
+    run: ['test/checks/fleet/edge-fleets/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd'],
+    covers: [
+      'actors/controllers/nodes/healing',
+      'actors/node-links',
+      'bus',
+      'features/federation/controller/sites',
+      'fleet/enrolment',
+      'fleet/rollout',
+      'node-agent/healing',
+      'node-agent/local-api',
+      'node-agent/offline',
+    ],
+    minutes: 240,
+    short: { minutes: 2, args: ['port-443'] },
+  },
+  {
+    name: 'federation',
+    about:
+      'A hub and three members with real containers: division, overrides, stages, a bad image, failover, failback and a hub outage ([test/checks/fleet/federation-lab](../../test/checks/fleet/federation-lab/README.md)). `failover` runs one part',
+    run: ['test/checks/fleet/federation-lab/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd'],
+    partsNeed: ['Debian', 'Go'],
+    covers: ['cli/commands/federation', 'features/federation'],
+    minutes: 30,
+    short: { minutes: 4, args: ['divide'] },
+  },
+  {
+    name: 'life',
+    about:
+      "Three random sequences of failures, upgrades and restores on four machines in a cloud's network, under writes. `20 --upgrades` runs 20 upgrades between two builds, in which no request may fail. `--help` lists the options",
+    run: ['test/checks/fleet/lifecycle/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root'],
+    partsNeed: ['dockerd'],
+    covers: ['fleet'],
+    minutes: 20,
+    short: { minutes: 4, args: ['1', '--upgrades', '--simulated'] },
+  },
+  {
+    name: 'life-virtual-ips',
+    about: 'One such sequence on one Ethernet, with virtual IPs for the store and the API',
+    run: ['test/checks/fleet/lifecycle/main.ts', '--virtual-ips'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root'],
+    partsNeed: ['dockerd'],
+    covers: ['fleet/failover'],
+    minutes: 10,
+    args: ['1'],
+    short: { minutes: 4, args: ['1', '--upgrades', '--simulated'] },
+  },
+  {
+    name: 'disaster',
+    about:
+      "Lab machines are destroyed, and the manual's commands restore PostgreSQL from a real S3 server. Also a drill, a surviving worker, and `troupe backup enable`",
+    run: tests(
+      '--timeout=30m',
+      'test/checks/applications/backups/policy.test.ts',
+      'test/checks/applications/backups/disaster.test.ts',
+    ),
+    env: { TROUPE_TEST_BACKUPS: '1' },
+    programs: [...CLUSTER_PROGRAMS, 'postgresql', 'restic', 'weed', 'etcd'],
+    needs: ['root', 'dockerd', 'micromamba'],
+    covers: ['cli/commands/backup', 'cli/commands/restore', 'features/backups/cluster', 'fleet/backup'],
+    minutes: 10,
+    short: { minutes: 3, args: ['--match=promise 8*', '--match=a single node*'] },
+  },
+  {
+    name: 'postgres-operator',
+    about:
+      "CloudNativePG with three synchronous instances keeps every acknowledged row through an `upgrade` from the last release, and a `power-failure` and a `drain` of the primary's machine",
+    run: ['test/checks/fleet/postgres-operator/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'dockerd', 'Debian', 'Go'],
+    covers: ['actors/controllers/disruption', 'fleet/maintenance/drain-machine.ts'],
+    minutes: 8,
+    short: { minutes: 4, args: ['drain'] },
+  },
+  {
+    name: 'operations',
+    about:
+      "Operator procedures on lab machines, in a cloud's network unless they need virtual IPs. `backups` runs one; `manual` and `three-machines` run this manual's commands; `released-upgrade` starts from the last release; `repairs` prints how long joins, a replacement and a change of address pause writes; `verdict-hung` and its like break each part of a node in one way, and switch each other node off",
+    run: ['test/checks/fleet/operations/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root'],
+    partsNeed: ['dockerd'],
+    covers: ['cli/commands/fleet', 'docs/install', 'features/manifests', 'fleet'],
+    minutes: 170,
+    short: { minutes: 2, args: ['manifests'] },
+  },
+];

@@ -1,0 +1,98 @@
+import { type Check, CLUSTER_PROGRAMS, tests } from '../runner/check.js';
+
+export const networkChecks: readonly Check[] = [
+  {
+    name: 'acme',
+    about:
+      'A stack with a domain is deployed 20 times under HTTPS load, once with a wrong tag, and Troupe is restarted and killed. cert-manager obtains and renews the certificate from Pebble',
+    run: ['test/checks/network/acme/main.ts'],
+    needs: ['root', 'dockerd', 'Go', 'Helm 4'],
+    covers: [
+      'cli/commands/addon',
+      'compose/convert/domains.ts',
+      'compose/deploy',
+      'networking/ingress',
+      'networking/proxy',
+      'node-agent/dns',
+      'node-agent/ingress-proxy',
+      'schemas/domains',
+    ],
+    minutes: 6,
+  },
+  {
+    name: 'cni',
+    about:
+      "`--network-plugin external`: Services, DNS, Ingress, host ports and policies with the reference plug-ins and with Flannel, a dual-stack chain, and a plug-in's failures. `single-node`, `chained` or `two-machines` runs one case",
+    run: ['test/checks/network/cni/main.ts'],
+    programs: CLUSTER_PROGRAMS,
+    needs: ['root', 'Debian'],
+    partsNeed: ['Go'],
+    covers: ['node-agent/cri', 'node-agent/network'],
+    minutes: 10,
+    short: { minutes: 2, args: ['chained'] },
+  },
+  {
+    name: 'dial-out',
+    about: 'Pod traffic between three machines, two of them behind firewalls',
+    run: ['test/checks/network/dial-out/main.ts'],
+    needs: ['root', 'dockerd'],
+    covers: ['node-agent/network'],
+    minutes: 3,
+  },
+  {
+    name: 'edge',
+    about:
+      'HTTP/1.1, HTTP/2, WebSockets and gRPC through an Ingress while pods, routes and certificates change and the agent is killed (`TROUPE_EDGE_SECONDS`)',
+    run: tests('--timeout=30m', 'test/integration/ingress-load'),
+    env: { TROUPE_EDGE_SECONDS: '600' },
+    needs: ['root', 'Docker'],
+    covers: ['networking/ingress', 'networking/proxy', 'node-agent/ingress-proxy'],
+    minutes: 11,
+    short: { minutes: 2, env: { TROUPE_EDGE_SECONDS: '45' } },
+  },
+  {
+    name: 'gateway',
+    about:
+      'The Gateway API conformance suite. The report is in `build/gateway-api-programs`; `HTTPRouteWeight` runs one test',
+    run: ['test/checks/network/gateway-api/main.ts'],
+    needs: ['root', 'Go'],
+    covers: ['networking/gateway-api', 'networking/proxy', 'node-agent/ingress-proxy'],
+    minutes: 15,
+    short: { minutes: 3, args: ['HTTPRouteWeight'] },
+  },
+  {
+    name: 'ingress-cases',
+    about: 'Reported Ingress bugs on real containers, including a 70-second response',
+    run: tests('test/integration/ingress/docker-ingress-cases.test.ts'),
+    env: { TROUPE_SLOW_RESPONSE_SECONDS: '70' },
+    needs: ['root', 'Docker'],
+    covers: ['networking/ingress', 'networking/proxy', 'node-agent/ingress-proxy'],
+    minutes: 2,
+  },
+  {
+    name: 'ingress-differential',
+    about: '20,000 generated requests, compared with nginx (`TROUPE_DIFFERENTIAL_SEED`)',
+    run: tests('--timeout=30m', 'test/integration/ingress-differential'),
+    env: { TROUPE_DIFFERENTIAL_REQUESTS: '20000' },
+    covers: ['networking/ingress', 'networking/proxy', 'node-agent/ingress-proxy'],
+    minutes: 3,
+    short: { minutes: 1, env: { TROUPE_DIFFERENTIAL_REQUESTS: '1000' } },
+  },
+  {
+    name: 'ipvs',
+    about: 'IPVS rules in a [virtual machine](../../test/checks/node/virtual-machine/README.md)',
+    run: ['test/checks/node/virtual-machine/main.ts', 'ipvs'],
+    needs: ['root', 'Debian'],
+    covers: ['networking/services', 'node-agent/network/services'],
+    minutes: 15,
+  },
+  {
+    name: 'network-load',
+    about: '1,000 connections per second through a Service while pods, agents and links fail',
+    run: ['test/checks/network/network-load/main.ts'],
+    needs: ['root', 'dockerd'],
+    covers: ['actors/controllers/networking', 'networking/services', 'node-agent/network'],
+    minutes: 7,
+    short: { minutes: 2, args: ['pods'], env: { TROUPE_LOAD_SECONDS: '10' } },
+  },
+];

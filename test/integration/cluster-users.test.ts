@@ -1,6 +1,0 @@
-/**
- * Repeats the tests of users and their certificates in a cluster where hosts sign and another process serves the API.
- */
-import '../harness/in-cluster-setting.js';
-import './kubectl-certificates.test.js';
-import './users.test.js';

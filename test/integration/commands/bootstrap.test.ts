@@ -1,0 +1,234 @@
+/**
+ * Tests the entry point of the npm scripts in a minimal checkout, whose npm, compiler and bundler only record their
+ * calls.
+ */
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  closeSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { waitFor } from '../../harness/deadlines.js';
+import { root } from '../../harness/source-rules.js';
+
+interface Checkout {
+  readonly folder: string;
+  readonly start: (command?: string, more?: NodeJS.ProcessEnv) => ChildProcess;
+  /** The recorded calls, in order. */
+  readonly calls: () => string[];
+  /** The path of the file that captures stderr. */
+  readonly log: string;
+}
+
+function aCheckout(t: ExecutionContext): Checkout {
+  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-checkout-'));
+  t.teardown(() => rmSync(folder, { recursive: true, force: true }));
+  const log = path.join(folder, 'calls');
+  const put = (file: string, text: string) => {
+    mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+    writeFileSync(path.join(folder, file), text);
+  };
+  const called = (name: string) => `require('node:fs').appendFileSync(${JSON.stringify(log)}, '${name}\\n');`;
+  for (const name of ['bootstrap.cjs', 'node-flags', 'troupe.sh'])
+    cpSync(path.join(root, 'cli', name), path.join(folder, 'cli', name));
+  for (const file of ['package-lock.json', 'tsconfig.json', 'cli/main.ts', 'tools/openapi/generate.ts']) put(file, '');
+  // With HANG set, the install lasts until the process that started it is killed.
+  const hang = 'while [ -n "$HANG" ] && kill -0 $PPID 2> /dev/null; do sleep 0.1; done';
+  put('path/npm', `#!/bin/sh\necho install >> ${log}\n${hang}\nsleep 0.5\nmkdir -p node_modules\n`);
+  chmodSync(path.join(folder, 'path', 'npm'), 0o755);
+  put('node_modules/typescript/bin/tsc', called('compile'));
+  put('build/tools/openapi/generate.js', '');
+  put('tools/sdk-declarations.mjs', '');
+  put('tools/bundle.mjs', '');
+  put('tools/bundle-dashboard.mjs', '');
+  put('build/bundle/main.js', called('run'));
+  const output = path.join(folder, 'output');
+  const printed = openSync(output, 'a');
+  t.teardown(() => closeSync(printed));
+  const env = { ...process.env, PATH: `${path.join(folder, 'path')}:${process.env['PATH']}` };
+  return {
+    folder,
+    start: (command = 'up', more = {}) =>
+      spawn(process.execPath, [path.join(folder, 'cli', 'bootstrap.cjs'), command], {
+        env: { ...env, ...more },
+        stdio: ['ignore', 'ignore', printed],
+      }),
+    calls: () => (existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : []),
+    log: output,
+  };
+}
+
+const codeOf = async (child: ChildProcess) => (await once(child, 'exit'))[0] as number | null;
+
+test('of concurrent starts in a fresh checkout only one installs and compiles, also after one was killed', async (t) => {
+  const { start, calls } = aCheckout(t);
+  const killed = start('up', { HANG: 'yes' });
+  await waitFor(() => calls().includes('install'));
+  killed.kill('SIGKILL');
+  await once(killed, 'exit');
+  t.deepEqual(await Promise.all([start(), start(), start()].map(codeOf)), [0, 0, 0]);
+  t.deepEqual(calls(), ['install', 'install', 'compile', 'run', 'run', 'run']);
+});
+
+test('a checkout is not recompiled after an archive truncates its timestamps to whole seconds', async (t) => {
+  const { folder, start, calls } = aCheckout(t);
+  const source = path.join(folder, 'cli', 'main.ts');
+  utimesSync(source, 1_700_000_000.25, 1_700_000_000.25);
+  await codeOf(start());
+  utimesSync(source, 1_700_000_000, 1_700_000_000);
+  await codeOf(start());
+  t.deepEqual(calls(), ['install', 'compile', 'run', 'run']);
+  utimesSync(source, 1_700_000_001, 1_700_000_001);
+  await codeOf(start());
+  t.deepEqual(calls().slice(4), ['compile', 'run'], 'a changed source file is recompiled');
+});
+
+test('a change to the dashboard bundles only the dashboard, and only a build checks its types', async (t) => {
+  const { folder, start, calls } = aCheckout(t);
+  const record = `process.getBuiltinModule('fs').appendFileSync(${JSON.stringify(`${folder}/calls`)}, 'dashboard\\n');`;
+  writeFileSync(path.join(folder, 'tools', 'bundle-dashboard.mjs'), record);
+  await codeOf(start());
+  await codeOf(start());
+  t.deepEqual(calls(), ['install', 'compile', 'dashboard', 'run', 'run']);
+  mkdirSync(path.join(folder, 'dashboard'));
+  writeFileSync(path.join(folder, 'dashboard', 'main.tsx'), '');
+  await codeOf(start());
+  t.deepEqual(calls().slice(5), ['dashboard', 'run']);
+  await codeOf(start('build'));
+  t.deepEqual(calls().slice(7), ['compile', 'dashboard', 'compile']);
+  writeFileSync(path.join(folder, 'tools', 'bundle-dashboard.mjs'), 'process.exit(1);');
+  t.deepEqual([await codeOf(start()), await codeOf(start('build'))], [0, 1], 'a failure stops only a build');
+});
+
+test('npm pack in a fresh checkout installs and compiles first, and npm install without a compiler does neither', async (t) => {
+  const { folder, start, calls } = aCheckout(t);
+  const compiler = path.join(folder, 'node_modules', 'typescript');
+  renameSync(compiler, path.join(folder, 'compiler'));
+  writeFileSync(
+    path.join(folder, 'path', 'npm'),
+    `#!/bin/sh\necho install >> ${folder}/calls\nmv ${folder}/compiler ${compiler}\n`,
+  );
+  t.is(await codeOf(start('prepare', { npm_command: 'install' })), 0);
+  t.deepEqual(calls(), []);
+  t.is(await codeOf(start('prepare', { npm_command: 'pack' })), 0);
+  t.deepEqual(calls(), ['install', 'compile']);
+});
+
+test('npm install -g of a git URL, which npm cannot do, is refused', async (t) => {
+  const { folder, start } = aCheckout(t);
+  rmSync(path.join(folder, 'node_modules', 'typescript'), { recursive: true });
+  const clone = {
+    npm_command: 'install',
+    npm_config_global: 'true',
+    _PACOTE_NO_PREPARE_: 'git+https://HOST/troupe.git',
+  };
+  t.is(await codeOf(start('prepare', clone)), 1);
+});
+
+test('if npm waits for an unresponsive registry, a line reports it and names a command for diagnosis', async (t) => {
+  const { folder, start, calls, log } = aCheckout(t);
+  const hintIsLogged = `grep -q 'check that the registry is reachable: npm ping ' ${log}`;
+  writeFileSync(
+    path.join(folder, 'path', 'npm'),
+    `#!/bin/sh\nuntil ${hintIsLogged}; do sleep 0.1; done\necho said >> ${folder}/calls\n`,
+  );
+  const fast = path.join(folder, 'fast-timers.cjs');
+  writeFileSync(fast, 'const wait = setTimeout; globalThis.setTimeout = (work, ms) => wait(work, ms / 1_000);\n');
+  t.is(await codeOf(start('install', { NODE_OPTIONS: `--require ${fast}` })), 0);
+  t.deepEqual(calls(), ['said']);
+});
+
+/** The environment in which every Node claims to be that version on that platform. */
+function pretending({ folder }: Checkout, version: string, platform = 'linux', arch = 'x64'): NodeJS.ProcessEnv {
+  const file = path.join(folder, 'pretend.cjs');
+  const define = (object: string, name: string, value: string) =>
+    `Object.defineProperty(${object}, '${name}', { value: '${value}' });`;
+  const lines = [define('process.versions', 'node', version), define('process', 'platform', platform)];
+  writeFileSync(file, [...lines, define('process', 'arch', arch)].join('\n'));
+  return { NODE_OPTIONS: `--require ${file}`, PATH: `${folder}/path:${path.dirname(process.execPath)}:/usr/bin:/bin` };
+}
+
+const runScript = (script: string, env: NodeJS.ProcessEnv) =>
+  spawnSync('sh', [script, 'up'], { env, encoding: 'utf8' });
+
+test('a Node that cannot run Troupe is reported in one line, before anything is installed', (t) => {
+  const checkout = aCheckout(t);
+  const cases = [
+    ['22.1.0', 'freebsd', /^troupe: npm has no Node 24 package for freebsd-x64, and this is Node 22.1.0: .*\n$/],
+    ['12.22.9', 'darwin', /^troupe: Node 18 or newer not found .*nodejs.org\n$/],
+    ['24.21.0', 'win32', /^troupe: .*use WSL2.*\n$/],
+  ] as const;
+  for (const [version, platform, message] of cases) {
+    const { status, stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version, platform));
+    t.regex(stderr, message);
+    t.is(status, 1);
+  }
+  t.deepEqual(checkout.calls(), []);
+});
+
+test('on macOS, an older Node hands over to the Node 24 that npm installs', (t) => {
+  const { optionalDependencies } = JSON.parse(
+    readFileSync(path.join(root, 'tools/node-packages/package.json'), 'utf8'),
+  );
+  for (const arch of ['arm64', 'x64']) {
+    const checkout = aCheckout(t);
+    const name = Object.keys(optionalDependencies).find((candidate) => candidate.endsWith(`darwin-${arch}`));
+    const install = `mkdir -p node_modules/${name}/bin; ln -s ${process.execPath} node_modules/${name}/bin/node`;
+    writeFileSync(path.join(checkout.folder, 'path', 'npm'), `#!/bin/sh\n${install}\n`);
+    const { stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, '20.19.0', 'darwin', arch));
+    t.deepEqual(checkout.calls(), ['compile', 'run'], stderr);
+    t.true(existsSync(path.join(checkout.folder, 'node_modules/.bin/node')), 'the link that npm 9 omits');
+  }
+});
+
+test("in a checkout without glibc, npm's Node is passed over for a recent one on the PATH, or explained", (t) => {
+  const checkout = aCheckout(t);
+  const broken = path.join(checkout.folder, 'node_modules/troupe/bin/node');
+  mkdirSync(path.dirname(broken), { recursive: true });
+  writeFileSync(broken, '#!/lib64/missing-loader\n', { mode: 0o755 });
+  const startWith = (version: string) => runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version));
+  t.regex(startWith('22.1.0').stderr, /\ntroupe: npm's Node 24 does not run .*glibc.*Alpine.*\n$/);
+  t.is(startWith('24.21.0').status, 0);
+  t.deepEqual(checkout.calls(), ['install', 'compile', 'run']);
+});
+
+test('a later Node starts without the V8 flags if it rejects one, in a checkout and in a package', (t) => {
+  const checkout = aCheckout(t);
+  const inCheckout = (name: string) => path.join(checkout.folder, name);
+  writeFileSync(inCheckout('build/bundle/main.js'), 'process.stdout.write(JSON.stringify(process.execArgv));');
+  for (const isPackage of [false, true]) {
+    if (isPackage) rmSync(inCheckout('cli/bootstrap.cjs'));
+    const flagsWith = (flags: string) => {
+      writeFileSync(inCheckout('cli/node-flags'), `${flags}\n`);
+      return runScript(inCheckout('cli/troupe.sh'), pretending(checkout, '99.0.0')).stdout;
+    };
+    t.is(flagsWith('--max-semi-space-size=32'), '["--max-semi-space-size=32"]');
+    t.is(flagsWith('--max-semi-space-size=32 --dropped-by-v8'), '[]');
+  }
+});
+
+test('the launcher finds its package through relative links, with a readlink that has no -f', (t) => {
+  const checkout = aCheckout(t);
+  const inCheckout = (name: string) => path.join(checkout.folder, name);
+  rmSync(inCheckout('cli/bootstrap.cjs'));
+  writeFileSync(inCheckout('path/readlink'), '#!/bin/sh\n[ "$1" != -f ] && exec /bin/readlink "$@"\n', { mode: 0o755 });
+  mkdirSync(inCheckout('a b/bin'), { recursive: true });
+  symlinkSync('../../path/troupe', inCheckout('a b/bin/troupe'));
+  symlinkSync('../cli/troupe.sh', inCheckout('path/troupe'));
+  const { stderr } = runScript(inCheckout('a b/bin/troupe'), pretending(checkout, '24.21.0'));
+  t.deepEqual(checkout.calls(), ['run'], stderr);
+});

@@ -1,0 +1,100 @@
+/**
+ * A data directory on a disk that another process fills. The disk is a small tmpfs that the test mounts and removes.
+ */
+import { execFileSync } from 'node:child_process';
+import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import test, { type ExecutionContext } from 'ava';
+import { deadlineFor } from '../../harness/deadlines.js';
+import { type RawApi, rawApi } from '../../harness/cluster/raw-api.js';
+import { removeTroupe, type TroupeOptions, TroupeProcess } from '../../harness/cluster/troupe-process.js';
+
+const PATH = '/api/v1/namespaces/default/configmaps';
+const MiB = 1_048_576;
+const objectBytes = 400_000;
+const objects = 40;
+const check =
+  process.getuid?.() === 0 ? test : (title: string) => test.skip(`${title} (only root may mount)`, () => {});
+
+function aDisk(t: ExecutionContext, megabytes: number): string {
+  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-full-disk-'));
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${megabytes}m`, 'tmpfs', folder]);
+  t.teardown(() => {
+    execFileSync('umount', [folder]);
+    rmSync(folder, { recursive: true });
+  });
+  return folder;
+}
+
+function fill(file: string): void {
+  const [fd, bytes] = [openSync(file, 'a'), Buffer.alloc(MiB)];
+  try {
+    for (;;) writeSync(fd, bytes);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+  } finally {
+    closeSync(fd);
+  }
+}
+
+const aConfigMap = (name: string, bytes: number): string =>
+  JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { x: 'x'.repeat(bytes) } });
+
+/** Retries until the response has this status, because free space is checked only once a second. */
+async function untilStatus(status: number, ask: () => ReturnType<RawApi>) {
+  for (const end = Date.now() + deadlineFor(); ; await pause(200)) {
+    const answer = await ask();
+    if (answer.status === status) return answer;
+    if (Date.now() > end) throw new Error(`still ${answer.status}, not ${status}: ${JSON.stringify(answer.body)}`);
+  }
+}
+
+/** Waits until the store has preallocated space beyond the end of its file, which happens within seconds of a start. */
+async function untilReserved(api: RawApi, file: string): Promise<void> {
+  for (let i = 0, end = Date.now() + deadlineFor(); ; i++) {
+    const { blocks, size } = statSync(file);
+    if (blocks * 512 - size > 40 * MiB) return;
+    if (Date.now() > end) throw new Error('nothing is reserved');
+    await api('POST', PATH, aConfigMap(`small-${i}`, 10));
+    await pause(200);
+  }
+}
+
+check('on a full disk all acknowledged writes survive, and deletions succeed and free space', async (t) => {
+  t.timeout(deadlineFor(180_000));
+  const disk = aDisk(t, 500);
+  const data = path.join(disk, 'data');
+  const started = async (options: TroupeOptions) => {
+    const troupe = new TroupeProcess(options);
+    t.teardown(() => removeTroupe(troupe));
+    await troupe.ready();
+    return { troupe, api: rawApi(troupe.kubeconfig) };
+  };
+  const { troupe, api } = await started({ data });
+  for (let i = 0; i < objects; i++) t.is((await api('POST', PATH, aConfigMap(`big-${i}`, objectBytes))).status, 201);
+  await untilReserved(api, path.join(data, 'store', 'data.mdb'));
+
+  const filler = path.join(disk, 'filler');
+  fill(filler);
+  const refused = await untilStatus(503, () => api('POST', PATH, aConfigMap(`late-${Date.now()}`, 10)));
+  t.regex(refused.body.message, /store is full/);
+  for (let i = 0; i < objects / 2; i++) t.is((await api('DELETE', `${PATH}/big-${i}`)).status, 200, `big-${i}`);
+  const left = await api('GET', `${PATH}?limit=500`);
+  t.is(left.body.items.filter(({ metadata }: any) => metadata.name.startsWith('big-')).length, objects / 2);
+
+  await troupe.stop('SIGKILL');
+  const again = await new TroupeProcess({ data }).ended();
+  t.is(again.code, 1);
+  t.regex(again.output, /^troupe: the disk of \S+store has \d+ MB free, but starting requires \d+ MB: [^\n]+\n$/);
+
+  rmSync(filler);
+  const restarted = await started({ data });
+  for (let i = 0; i < objects; i++) {
+    const { status, body } = await restarted.api('GET', `${PATH}/big-${i}`);
+    t.is(status, i < objects / 2 ? 404 : 200, `big-${i}`);
+    if (status === 200) t.is(body.data.x.length, objectBytes);
+  }
+  t.is((await restarted.api('POST', PATH, aConfigMap('after', 10))).status, 201);
+});

@@ -1,0 +1,26 @@
+/**
+ * Queries github.com/robfig/cron for the run times of schedules, and records its answers for the suite: `node
+ * build/test/reference/oracle/cron/query-robfig.js`. Requires Node 24, Go ≥ 1.24 and, on the first run, the Go module proxy.
+ */
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { root } from '../../../harness/source-rules.js';
+import { lineOf, question } from './questions.js';
+
+const RECORDED = 600;
+const home = path.join(root, 'test/reference/oracle/cron');
+
+const folder = mkdtempSync(path.join(tmpdir(), 'robfig-'));
+try {
+  cpSync(path.join(home, 'robfig'), folder, { recursive: true });
+  execFileSync('go', ['mod', 'tidy'], { cwd: folder, stdio: 'inherit' });
+  const questions = Array.from({ length: RECORDED }, (_, seed) => lineOf(question(seed)));
+  const input = questions.join('\n');
+  const answers = execFileSync('go', ['run', '.'], { cwd: folder, input, encoding: 'utf8' }).trim().split('\n');
+  const lines = questions.map((line, i) => `${line} → ${answers[i]}`);
+  writeFileSync(path.join(home, 'answers.txt'), `${lines.join('\n')}\n`);
+} finally {
+  rmSync(folder, { recursive: true });
+}
