@@ -1,7 +1,8 @@
 /** The process of ledger.ts. Its arguments are a fleet file, and one kubeconfig for each machine. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterClient } from '../../../../client/cluster-client.js';
-import { measureFleet } from '../../../../fleet/health/measure-fleet.js';
+import { judgeFleet } from '../../../../fleet/health/judge-fleet.js';
+import { queryMemberHealth } from '../../../../fleet/health/query-member-health.js';
 import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
@@ -10,6 +11,7 @@ const ANSWER_MAX_MS = 3_000;
 
 export type LedgerQuestion = { readonly kind: 'count' | 'health' | 'lost'; readonly machine: number };
 
+const directory = new FleetDirectory(process.argv[2]!);
 const settings = { retry: 'never', keepsServer: true, isDirect: true } as const;
 const clients = await Promise.all(
   process.argv.slice(3).map((kubeconfig) => ClusterClient.connect({ kubeconfig }, settings)),
@@ -27,7 +29,7 @@ async function write(client: ClusterClient, machine: number): Promise<void> {
 
 async function answer({ kind, machine }: LedgerQuestion) {
   if (kind === 'count') return acknowledged[machine]!.length;
-  if (kind === 'health') return measureFleet(new FleetDirectory(process.argv[2]!));
+  if (kind === 'health') return judgeFleet(directory.read(), await queryMemberHealth(directory.read(), directory));
   const known = acknowledged.flat();
   const { items } = await clients[machine]!.get<{ items: readonly { metadata: { name: string } }[] }>(CONFIG_MAPS);
   const stored = new Set(items.map(({ metadata }) => metadata.name));
