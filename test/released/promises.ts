@@ -6,8 +6,8 @@ import { createClientCommand } from '../../cli/commands/k/main.js';
 import { createProgram } from '../../cli/create-program.js';
 import { withHelpGroups } from '../../cli/help-layout.js';
 import { sourceFiles, root } from '../harness/source-rules.js';
-import type { SendRequest } from './all-objects.js';
-import type { StoredObject } from './release.js';
+import type { SendRequest } from '../harness/releases/all-objects.js';
+import type { StoredObject } from '../harness/releases/release.js';
 
 export interface Promises {
   readonly commands: readonly string[];
