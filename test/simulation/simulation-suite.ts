@@ -45,8 +45,8 @@ export function declareSimulationTests(
         const report = reports.get(seed) ?? (await live(seed));
         for (const [fault, times] of report.faults) totals.set(fault, (totals.get(fault) ?? 0) + times);
         if (report.failure) return t.fail(failureText(kind, report, LINES));
+        t.pass(); // Each assertion restarts the timeout.
       }
-      t.pass();
     });
   }
 

@@ -32,3 +32,10 @@ export function countsOf(report: string): TestCounts {
     skipped: sum('tests? skipped'),
   };
 }
+
+/** The last line of a run, which `.ci/run` and the runner of checks read. */
+export function formatTotals(reports: readonly string[]): string {
+  const counts = reports.map(countsOf);
+  const total = (name: keyof TestCounts): number => counts.reduce((sum, one) => sum + one[name], 0);
+  return `${total('passed')} passed, ${total('failed')} failed, ${total('skipped')} skipped`;
+}

@@ -15,15 +15,23 @@ export function groupOf(file: string, source: string): string | undefined {
   return needsOwnProcess.test(source) ? undefined : /^test\/unit\/[^/]+(?=\/)/.exec(file)?.[0];
 }
 
-/** Writes a file for each group, which test/harness/run-together.ts runs. Returns the files to give to ava. */
+/**
+ * Writes a file for each group, which test/harness/run-together.ts runs. Returns the files to give to ava. The largest
+ * groups come first, so that the run does not end with one of them on a single processor.
+ */
 export function groupTests(files: readonly string[], root: string): string[] {
   const groups = Map.groupBy(files, (file) => groupOf(file, readFileSync(path.join(root, file), 'utf8')));
-  return [...groups].flatMap(([directory, members]) => {
-    if (directory === undefined) return members.map(compiledPathOf);
-    const group = path.join('build', `${directory}.test.mjs`);
-    const names = members.map((file) => path.relative(directory, file).replace(/\.test\.ts$/, ''));
-    const call = `await runTogether(import.meta.url, ${JSON.stringify(names)});`;
-    writeFileSync(path.join(root, group), `import { runTogether } from '../harness/run-together.js';\n${call}\n`);
-    return [group];
-  });
+  const alone = groups.get(undefined) ?? [];
+  groups.delete(undefined);
+  const largestFirst = [...groups].sort(([, a], [, b]) => b.length - a.length);
+  const written = largestFirst.map(([directory, members]) => writeGroup(directory!, members, root));
+  return [...written, ...alone.map(compiledPathOf)];
+}
+
+function writeGroup(directory: string, members: readonly string[], root: string): string {
+  const group = path.join('build', `${directory}.test.mjs`);
+  const names = members.map((file) => path.relative(directory, file).replace(/\.test\.ts$/, ''));
+  const call = `await runTogether(import.meta.url, ${JSON.stringify(names)});`;
+  writeFileSync(path.join(root, group), `import { runTogether } from '../harness/run-together.js';\n${call}\n`);
+  return group;
 }

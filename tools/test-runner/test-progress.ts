@@ -12,7 +12,7 @@ export class TestProgress {
   /** Returns whether the line is a passed test's title or log. */
   add(colored: string): boolean {
     const line = stripVTControlCharacters(colored);
-    if (line.startsWith('    ')) return this.#isAfterPass;
+    if (line === '' || line.startsWith('    ')) return this.#isAfterPass;
     const [mark] = /^ {2}(?:✔|✘ \[fail\]:|- \[skip\]) /.exec(line) ?? [''];
     if (mark) this.#files.add(line.slice(mark.length).split(' › ').slice(0, -1).join('/'));
     this.#isAfterPass = mark.includes('✔');

@@ -4,23 +4,58 @@ import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..', '..', '..');
 
-/** What `npm test` runs without a path. These tests get only kubectl, NATS, Redis, libfaketime and Docker. */
+/** What `npm test` runs without a path. */
 export const QUICK_TESTS = [
   'test/contract',
   'test/integration/commands/demo.test.ts',
   'test/integration/commands/main-job.test.ts',
-  'test/released',
-  'test/simulation',
+  'test/released/backup.test.ts',
+  'test/released/finish-upgrade.test.ts',
+  'test/released/interfaces.test.ts',
+  'test/released/move-in.test.ts',
+  'test/released/stored-data.test.ts',
+  'test/simulation/clusters.test.ts',
+  'test/simulation/hosts.test.ts',
+  'test/simulation/mutations.test.ts',
   'test/unit',
+];
+
+/** These get only kubectl, NATS, Redis, libfaketime and Docker. */
+const TESTS_WITH_FEW_PROGRAMS = [...QUICK_TESTS, 'test/released', 'test/simulation', 'test/sweeps'];
+
+/** These only compute, so they can use the time that other tests spend waiting, and no delay makes them fail. */
+const BACKGROUND_TESTS = ['test/integration/clients/cli-page.test.ts', 'test/simulation', 'test/sweeps'];
+
+/** These take minutes. They start first, so that no run ends by waiting for one of them. */
+const LONGEST_TESTS = [
+  'test/integration/manual/manual.test.ts',
+  'test/released/after-controllers.test.ts',
+  'test/sweeps',
 ];
 
 export const isWithin = (file: string, fileOrDirectory: string): boolean =>
   fileOrDirectory === '.' || `${file}/`.startsWith(`${fileOrDirectory}/`);
 
-export const isQuickTest = (file: string): boolean => QUICK_TESTS.some((entry) => isWithin(file, entry));
+const isListed = (file: string, list: readonly string[]): boolean => list.some((entry) => isWithin(file, entry));
+
+export const needsFewPrograms = (file: string): boolean => isListed(file, TESTS_WITH_FEW_PROGRAMS);
+
+export interface Schedule {
+  readonly foreground: readonly string[];
+  /** Runs at the same time as the foreground, at a low priority. */
+  readonly background: readonly string[];
+}
+
+export function scheduleTests(files: readonly string[]): Schedule {
+  const longest = files.filter((file) => isListed(file, LONGEST_TESTS));
+  const ordered = [...new Set([...longest, ...files])];
+  const foreground = ordered.filter((file) => !isListed(file, BACKGROUND_TESTS));
+  if (foreground.length === 0) return { foreground: ordered, background: [] };
+  return { foreground, background: ordered.filter((file) => isListed(file, BACKGROUND_TESTS)) };
+}
 
 /** Every other test file, so that a new one runs in CI without being listed. */
-export const slowTests = (): string[] => findTests('test').filter((file) => !isQuickTest(file));
+export const slowTests = (): string[] => findTests('test').filter((file) => !isListed(file, QUICK_TESTS));
 
 /** Returns the test sources that a file, directory or pattern names, also below `build/`. Throws if there are none. */
 export function findTests(name: string): string[] {
