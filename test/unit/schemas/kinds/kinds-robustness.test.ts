@@ -34,6 +34,11 @@ function sampleObject(schema: string, depth = 0): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, sampleOf(field, depth)]));
 }
 
+function countPaths(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  return Object.values(value).reduce((count: number, child) => count + 1 + countPaths(child), 0);
+}
+
 function pathsOf(value: unknown, path: readonly string[] = []): (readonly string[])[] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, child]) => [...pathsOf(child, [...path, key]), [...path, key]]);
@@ -85,11 +90,10 @@ test('no kind throws during defaulting, validation or printing when any one fiel
   for (const kind of storedKinds.filter(({ custom }) => !custom)) {
     const full = { ...sampleObject(kind.schema), apiVersion: apiVersionOf(kind), kind: kind.kind, metadata };
     const { metadata: _metadata, ...rest } = full;
-    const paths = pathsOf(rest);
-    if (paths.length > PATHS_MAX) continue;
+    if (countPaths(rest) > PATHS_MAX) continue;
     const previous = copyOf(full);
     kind.applyDefaults(previous);
-    for (const path of paths) {
+    for (const path of pathsOf(rest)) {
       const failure = failureOf(kind, without(full, path), previous);
       if (failure) failures.push(`${kind.kind} without ${path.join('.')}: ${failure}`);
     }

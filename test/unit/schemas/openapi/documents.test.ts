@@ -21,8 +21,9 @@ test('every $ref resolves within its own document', (t) => {
   for (const path of [...Object.keys(openApiIndex().paths), 'v2']) {
     const document = read(path);
     const { definitions = document.components.schemas, parameters = {} } = document;
+    const defined = { ...definitions, ...parameters };
     t.deepEqual(
-      [...refsIn(document)].filter((name) => !Object.hasOwn({ ...definitions, ...parameters }, name)),
+      [...refsIn(document)].filter((name) => !Object.hasOwn(defined, name)),
       [],
       path,
     );

@@ -11,7 +11,8 @@ echo "$1" >> "$0.starts"
 echo "$HOME" > "$0.home"
 answer() { echo 'table inet t { set asked { type mark; } }'; }
 [ "$1" = -i ] || answer
-while read -r line; do case "$line" in list*) answer;; esac; done
+# The shell reads a byte at a time, so it gets only the queries.
+grep --line-buffered ^list | while read -r _; do answer; done
 `;
 
 function aSession(t: ExecutionContext) {
