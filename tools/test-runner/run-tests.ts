@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { type AvaResult, type AvaSetting, runAva } from './run-ava.js';
-import { formatTotals } from './test-counts.js';
+import { formatTotals, hasCrash } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
 import { compiledPathOf, groupTests } from './test-groups.js';
@@ -22,7 +22,8 @@ const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url))
 const root = path.resolve(buildDirectory, '..');
 const isCi = Boolean(process.env['CI']);
 const progressEveryMs = 15_000;
-const outputLinesShown = 20;
+/** The cause of a crash is often only in the process's own output. */
+const crashLinesShown = 40;
 
 try {
   process.exitCode = await main(process.argv.slice(2));
@@ -72,12 +73,10 @@ async function main(args: readonly string[]): Promise<number> {
 async function runQuickTests(files: readonly string[], setting: AvaSetting, progress: Progress): Promise<AvaResult> {
   const outputFile = path.join(buildDirectory, 'test-output.log');
   const result = await runAva({ ...setting, args: groupTests(files, root), hidesPassed: !isCi, outputFile });
-  if (result.code !== 0) {
-    // The cause of a crash may be only there.
-    const lastLines = readFileSync(outputFile, 'utf8').trimEnd().split('\n').slice(-outputLinesShown);
-    progress.print(`The tests' own output is in ${path.relative(root, outputFile)}. It ends with:`);
-    for (const line of lastLines) progress.print(`  ${line}`);
-  }
+  if (result.code !== 0) progress.print(`What the tests printed is in ${path.relative(root, outputFile)}.`);
+  if (hasCrash(result.report))
+    for (const line of readFileSync(outputFile, 'utf8').trimEnd().split('\n').slice(-crashLinesShown))
+      progress.print(`  ${line}`);
   if (!isCi) progress.print('The slower tests and simulations run with: npm run check -- integration');
   return result;
 }

@@ -39,3 +39,7 @@ export function formatTotals(reports: readonly string[]): string {
   const total = (name: keyof TestCounts): number => counts.reduce((sum, one) => sum + one[name], 0);
   return `${total('passed')} passed, ${total('failed')} failed, ${total('skipped')} skipped`;
 }
+
+/** Whether a test's process died, or ava itself did before its summary. */
+export const hasCrash = (report: string): boolean =>
+  !report.includes('─') || /\.test\.m?js exited (?:with|due to) /.test(report);
