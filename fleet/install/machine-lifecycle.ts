@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { ForegroundClock, pollUntil } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { runsControlPlane, troupeProcesses } from '../../schemas/fleet/machines.js';
 import { finishInterruptedInstall, installPackages } from '../../server/dependencies/install-dependencies.js';
@@ -22,7 +22,7 @@ import { clearProcessStatus, readProcessStatus } from '../state/process-status.j
 
 /** A single-board computer with an SD card, or an emulated machine, needs minutes. */
 const readyDeadlineMs = 300_000;
-const pollIntervalMs = 200;
+const intervalMs = 200;
 const stopDeadlineMs = 90_000;
 
 export interface StartMachineOptions {
@@ -96,9 +96,8 @@ export async function stopMachineProcesses(data: string): Promise<void> {
   const running = runningCluster(own);
   if (!running) return;
   process.kill(running.pid, 'SIGTERM');
-  for (const endMs = Date.now() + stopDeadlineMs; runningCluster(own); await pause(pollIntervalMs))
-    if (Date.now() > endMs)
-      throw new Error(`process ${running.pid} did not exit: run \`kill -9 ${running.pid}\` and try again`);
+  if (!(await pollUntil(new ForegroundClock(), { deadlineMs: stopDeadlineMs, intervalMs }, () => !runningCluster(own))))
+    throw new Error(`process ${running.pid} did not exit: run \`kill -9 ${running.pid}\` and try again`);
 }
 
 /** On timeout, rejects with the last output line of each process that is not ready, and at once if the supervisor exits. */
@@ -110,14 +109,15 @@ export async function waitUntilReady(
 ): Promise<void> {
   const log = hasSystemd() ? `journalctl -u ${path.basename(UNIT_NAME, '.service')}` : path.join(data, 'run.log');
   const advice = `See ${log} for details, fix the cause, and repeat the command`;
-  for (const endMs = Date.now() + readyDeadlineMs; ; await pause(pollIntervalMs)) {
+  let details: string[] = [];
+  const isReady = async () => {
     const { ready, last } = readProcessStatus(data);
-    const pending = processes.filter((name) => !ready.includes(name));
-    if (pending.length === 0 && files.every((file) => existsSync(file))) return;
+    details = processes.filter((name) => !ready.includes(name)).map((name) => `${name}: ${last[name] ?? 'no output'}`);
+    if (details.length === 0 && files.every((file) => existsSync(file))) return true;
     const exit = await findExit?.();
     if (exit !== undefined) throw new Error(`${exit}. ${advice}`);
-    if (Date.now() < endMs) continue;
-    const details = pending.map((name) => `${name}: ${last[name] ?? 'no output'}`).join('; ');
-    throw new Error(`processes not ready after ${readyDeadlineMs / 1000} s: ${details}. ${advice}`);
-  }
+    return false;
+  };
+  if (await pollUntil(new ForegroundClock(), { deadlineMs: readyDeadlineMs, intervalMs }, isReady)) return;
+  throw new Error(`processes not ready after ${readyDeadlineMs / 1000} s: ${details.join('; ')}. ${advice}`);
 }

@@ -2,8 +2,7 @@
  * Hands a control-plane node's Redis primary and virtual IPs over to the other two nodes, and waits for it to catch up
  * when it returns. Runs only on control-plane nodes of a highly available cluster.
  */
-import { setTimeout as pause } from 'node:timers/promises';
-import { SystemClock } from '../../runtime/process/clock.js';
+import { ForegroundClock, pollUntil, SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { localControlPlaneNode, storeEndpoint } from '../../schemas/fleet/machines.js';
 import { followUpLine } from '../../server/process/command-line.js';
@@ -20,6 +19,9 @@ import { retryRequests } from './retry-requests.js';
 const pollIntervalMs = 500;
 const handOverMs = 60_000;
 const catchUpMs = 120_000;
+
+const poll = (deadlineMs: number, isDone: () => Promise<boolean | undefined>): Promise<boolean | undefined> =>
+  pollUntil(new ForegroundClock(), { deadlineMs, intervalMs: pollIntervalMs }, isDone);
 
 /** Throws if another node is drained: three control-plane nodes tolerate the loss of only one. */
 export async function assertNoOtherDrained(name: string, options: MachinesOptions): Promise<void> {
@@ -85,28 +87,28 @@ async function writeLeaving(secret: string, isLeaving: boolean, records: FleetRe
 export async function waitUntilInService(name: string, directory: FleetDirectory): Promise<void> {
   const fleet = directory.read();
   const onlyIt = { ...fleet, machine: '', controlMachines: fleet.controlMachines.filter((node) => node.name === name) };
-  for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
+  const isInService = async () => {
     const theirs = (await queryPeers(onlyIt, directory.secret('ca'))).get(name);
-    if (theirs && !localControlPlaneNode(theirs)?.isLeaving) return;
-    if (Date.now() > endMs)
-      throw new Error(`${name} did not return to service within ${catchUpMs / 1000} s: run \`troupe doctor\` there`);
-  }
+    return theirs && !localControlPlaneNode(theirs)?.isLeaving;
+  };
+  if (await poll(catchUpMs, isInService)) return;
+  throw new Error(`${name} did not return to service within ${catchUpMs / 1000} s: run \`troupe doctor\` there`);
 }
 
 /** Waits until another node has the Redis primary and the API's virtual IP. */
 async function waitForTakeover(name: string, directory: FleetDirectory): Promise<void> {
   const { apiAddress } = directory.read();
   const register = createEtcdRegister(toFleetSource(directory), new SystemClock());
-  for (const endMs = Date.now() + handOverMs; ; await pause(pollIntervalMs)) {
+  const isTakenOver = async () => {
     const { view } = await register.read().catch(() => ({ view: undefined }));
     const hasOtherPrimary = view?.store.kind === 'reign' && view.store.isOpen && view.store.owner !== name;
     const isServed = apiAddress === undefined || (view?.api !== undefined && view.api.owner !== name);
-    if (hasOtherPrimary && isServed) return;
-    if (Date.now() > endMs)
-      throw new Error(
-        `no other node took over within ${handOverMs / 1000} s: see keeper.log on the other two control-plane nodes`,
-      );
-  }
+    return hasOtherPrimary && isServed;
+  };
+  if (await poll(handOverMs, isTakenOver)) return;
+  throw new Error(
+    `no other node took over within ${handOverMs / 1000} s: see keeper.log on the other two control-plane nodes`,
+  );
 }
 
 /**
@@ -118,14 +120,14 @@ export async function waitForReplication(name: string, directory: FleetDirectory
   if (address === undefined) throw new Error(`${name} is not a control-plane node`);
   const onlineReplica = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
   const reportOf = (host: string) => runRedisCommand(directory, host, ['INFO']).catch(() => '');
-  for (const endMs = Date.now() + catchUpMs; ; await pause(pollIntervalMs)) {
+  const hasCaughtUp = async () => {
     const report = await runOnPrimary(directory, storeEndpoint(directory.read()), ['INFO']).catch(() => '');
-    if (onlineReplica.test(report)) return;
+    if (onlineReplica.test(report)) return true;
     const primaryId = /^run_id:\w+/m.exec(report)?.[0];
-    if (primaryId !== undefined && (await reportOf(address)).includes(primaryId)) return;
-    if (Date.now() > endMs)
-      throw new Error(
-        `${name} did not finish replicating the store within ${catchUpMs / 1000} s: check that it is running`,
-      );
-  }
+    return primaryId !== undefined && (await reportOf(address)).includes(primaryId);
+  };
+  if (await poll(catchUpMs, hasCaughtUp)) return;
+  throw new Error(
+    `${name} did not finish replicating the store within ${catchUpMs / 1000} s: check that it is running`,
+  );
 }

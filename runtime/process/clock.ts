@@ -31,6 +31,19 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
   });
 }
 
+/** Resolves with the first truthy result of `check`, or with undefined if there is none within `deadlineMs`. */
+export async function pollUntil<T>(
+  clock: Clock,
+  { deadlineMs, intervalMs }: { readonly deadlineMs: number; readonly intervalMs: number },
+  check: () => T | Promise<T>,
+): Promise<T | undefined> {
+  for (const endMs = clock.monotonic() + deadlineMs; ; await sleep(clock, intervalMs)) {
+    const result = await check();
+    if (result) return result;
+    if (clock.monotonic() >= endMs) return undefined;
+  }
+}
+
 /** The longest delay that setTimeout can take: 24.9 days. */
 const TIMEOUT_MS_MAX = 2_147_483_647;
 

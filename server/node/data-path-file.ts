@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { DataPathReport } from '../../networking/services/data-path.js';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
+import { ForegroundClock, pollUntil } from '../../runtime/process/clock.js';
 import { runningCluster } from '../process/run-file.js';
 
 export const dataPathFile = 'data-path.json';
@@ -40,10 +40,11 @@ function readState(dataDirectory: string): DataPathState | undefined {
 
 /** Waits for a result. Returns undefined if the running agent does not test its data path, or has exited. */
 export async function awaitDataPathReport(dataDirectory: string, requestsMin = 0): Promise<DataPathReport | undefined> {
-  for (const endMs = Date.now() + DEADLINE_MS; Date.now() < endMs; await pause(POLL_MS)) {
+  const result = await pollUntil(new ForegroundClock(), { deadlineMs: DEADLINE_MS, intervalMs: POLL_MS }, () => {
     const state = readState(dataDirectory);
-    if (!state || (state.report && state.requests >= requestsMin)) return state?.report;
-  }
+    return !state || (state.report && state.requests >= requestsMin) ? { report: state?.report } : undefined;
+  });
+  if (result) return result.report;
   return { time: '', checks: [], skipped: `the node reported no result within ${DEADLINE_MS / 1_000} s` };
 }
 
