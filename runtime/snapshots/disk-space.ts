@@ -113,8 +113,8 @@ export class DiskSpace {
     const wanted = Math.floor(Math.min(RESERVED_BYTES, this.#freeDisk / 4));
     if (this.#reserved >= wanted / 2) return;
     const range = ['--keep-size', '--offset', String(this.#end), '--length', String(wanted)];
-    const { execFile } = await import('node:child_process');
-    execFile('fallocate', [...range, this.file], () => {});
+    const { runProgram } = await import('../programs/run-program.js');
+    runProgram('fallocate', [...range, this.file]).catch(() => {});
   }
 }
 

@@ -3,6 +3,7 @@ import { constants, copyFileSync, existsSync, renameSync, rmSync } from 'node:fs
 import { dirname, join } from 'node:path';
 import { open } from 'lmdb';
 import { flushTreeSync, renameDurablySync } from '../process/atomic-file.js';
+import { findStoreDescriptors } from '../programs/store-descriptors.js';
 import { checkDataFile } from './data-file-check.js';
 import { DirectoryInUseError, lockDirectory } from './directory-lock.js';
 import { assertSupportedFormat, DATA_FILE } from './lmdb-open.js';
@@ -19,6 +20,7 @@ export async function copyLmdbStore(directory: string, file: string): Promise<vo
   const reader = lock ? undefined : open({ path: directory, noSubdir: false, readOnly: true, maxDbs: 1 });
   try {
     if (reader) {
+      findStoreDescriptors();
       await reader.backup(dirname(file), true);
       renameSync(join(dirname(file), DATA_FILE), file);
     } else copyFileSync(join(directory, DATA_FILE), file, constants.COPYFILE_FICLONE);

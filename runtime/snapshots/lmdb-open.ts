@@ -8,6 +8,7 @@ import { open as openLmdb, type RootDatabaseOptionsWithPath } from 'lmdb';
 import type { Clock } from '../process/clock.js';
 import { ensureDirectory } from '../process/make-directory.js';
 import { flushAncestorsSync } from '../process/sync-directory.js';
+import { findStoreDescriptors } from '../programs/store-descriptors.js';
 import { Claims } from './claims.js';
 import { checkDataFile } from './data-file-check.js';
 import { type DirectoryLock, lockDirectory } from './directory-lock.js';
@@ -148,7 +149,9 @@ function openDatabase(directory: string, noSync = false): Database {
     // lmdb-js reports a commit only when it is flushed, so the only way not to wait for the flush is not to flush.
     noSync,
   };
-  return openLmdb<Buffer, Buffer>(options);
+  const db = openLmdb<Buffer, Buffer>(options);
+  findStoreDescriptors();
+  return db;
 }
 
 /**

@@ -1,13 +1,14 @@
 /** A Perl script that runs as root, and answers each line of input with a line of output. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import type { RootProcess, StartAsRoot } from './root-process.js';
+import type { RootProcess, StartAsRoot } from '../process/root-process.js';
+import { perlArguments } from './perl-script.js';
+import { startProgram } from './start-program.js';
 
 /** For an agent that is root. Signals to the agent's process group do not reach the process. */
 export const startDetached: StartAsRoot = async ([file, ...args]) => {
-  const child = spawn(file!, args, { detached: true, env: { PATH: process.env['PATH'] } });
+  const child = startProgram(file!, args, { detached: true, env: { PATH: process.env['PATH'] } });
   await once(child, 'spawn');
   return child;
 };
@@ -37,7 +38,7 @@ export class RootScript {
   }
 
   static async start(start: StartAsRoot, source: string, args: readonly string[]): Promise<RootScript> {
-    return new RootScript(await start(['perl', '-e', source, '--', ...args]));
+    return new RootScript(await start(['perl', ...perlArguments(source, args)]));
   }
 
   /** One request at a time. Rejects if the script exits without an answer. */
