@@ -8,7 +8,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { StartAsRoot } from '../../runtime/process/root-process.js';
-import { RootScript, runShell } from '../../runtime/process/root-script.js';
+import { RootScript, runShell } from '../../runtime/programs/root-script.js';
 import { podCgroupPath } from './cgroup-paths.js';
 import { CGROUP_MOUNT, isUnifiedMount } from './cgroup-tree.js';
 import { sources } from './perl/sources.mjs';

@@ -2,10 +2,10 @@
  * Configures the units behind pods' cgroups. With the systemd driver, systemd owns those cgroups and rewrites their
  * files from the units' properties, for example at `daemon-reload`. All configuration is in /run, so a boot clears it.
  */
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { type ProgramError, runProgram } from '../../runtime/programs/run-program.js';
 import { directoriesIn } from './cgroup-tree.js';
 
 /** Rejects with systemctl's message. */
@@ -21,14 +21,13 @@ const TIMEOUT_MS = 120_000;
 /** Keeps each command line short, and each call within its timeout. */
 const UNITS_PER_CALL = 100;
 
-const runSystemctl: Systemctl = (args) =>
-  new Promise((resolve, reject) => {
-    // For other users, polkit would log a denial or prompt for a password.
-    if (process.getuid?.() !== 0) return reject(new Error('changing a systemd unit requires root'));
-    execFile('systemctl', args, { timeout: TIMEOUT_MS }, (error, _, stderr) =>
-      error ? reject(new Error(`systemctl ${args[0]} failed: ${stderr.trim() || error.message}`)) : resolve(),
-    );
+const runSystemctl: Systemctl = async (args) => {
+  // For other users, polkit would log a denial or prompt for a password.
+  if (process.getuid?.() !== 0) throw new Error('changing a systemd unit requires root');
+  await runProgram('systemctl', args, { deadlineMs: TIMEOUT_MS }).catch(({ stderr, message }: ProgramError) => {
+    throw new Error(`systemctl ${args[0]} failed: ${stderr.trim() || message}`);
   });
+};
 
 /** All methods are idempotent, and those that change something require root. */
 export class SystemdUnits {

@@ -1,7 +1,6 @@
 /** Builds an image's file system from the machine's static busybox. */
-import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { promisify } from 'node:util';
+import { runProgram } from '../../runtime/programs/run-program.js';
 import { type TarEntry, tarArchive } from './tar-archive.js';
 
 export interface BusyboxOptions {
@@ -14,8 +13,7 @@ export interface BusyboxOptions {
 const DIRECTORIES = ['bin', 'etc', 'tmp', 'root', 'var', 'usr', 'usr/bin', 'proc', 'sys', 'dev', 'run'];
 
 async function appletsOf(busybox: string): Promise<string[]> {
-  const { stdout } = await promisify(execFile)(busybox, ['--list']);
-  return stdout.split('\n').filter((name) => name && name !== 'busybox');
+  return (await runProgram(busybox, ['--list'])).split('\n').filter((name) => name && name !== 'busybox');
 }
 
 /** The parents of a path, outermost first, without the path itself. */

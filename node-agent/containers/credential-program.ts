@@ -1,7 +1,6 @@
 /** Runs a program that supplies registry credentials: a credential provider, or one of Docker's credential helpers. */
-import { spawn } from 'node:child_process';
 import type { Clock } from '../../runtime/process/clock.js';
-import { hideStore } from '../../runtime/process/hide-store.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 
 /** Far above the largest tokens, which have a few kB. */
 const OUTPUT_BYTES_MAX = 1_024 * 1_024;
@@ -42,7 +41,7 @@ function run(call: ProgramCall, clock: Clock): Promise<ProgramResult> {
   const { program, args, env, input, deadlineMs } = call;
   const { promise, resolve } = Promise.withResolvers<ProgramResult>();
   // In its own session it cannot prompt on the terminal, and can be killed together with its children.
-  const child = spawn(program, args, { env, detached: true, stdio: hideStore(['pipe', 'pipe', 'pipe']) });
+  const child = startProgram(program, args, { env, detached: true });
   const output = { stdout: [] as Buffer[], stderr: [] as Buffer[] };
   let timer = clock.after(deadlineMs, () => kill(`did not finish within ${deadlineMs / 1_000} s`));
   let [bytes, isFinished] = [0, false];

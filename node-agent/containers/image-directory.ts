@@ -1,8 +1,8 @@
 /** Archives a directory of an image that is mounted on this machine. */
-import { spawn } from 'node:child_process';
 import { lstat, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import { RuntimeError } from './container-runtime.js';
 
 /** As in Linux. */
@@ -35,7 +35,7 @@ export async function archiveDirectory(
 ): Promise<void> {
   const directory = await directoryIn(root, path);
   if (directory === undefined) return;
-  const tar = spawn('tar', ['-c', '-f', '-', '--numeric-owner', '-C', directory, '.'], {
+  const tar = startProgram('tar', ['-c', '-f', '-', '--numeric-owner', '-C', directory, '.'], {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   const exited = new Promise<unknown>((resolve) => tar.once('error', resolve).once('close', resolve));

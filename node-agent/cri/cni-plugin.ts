@@ -5,8 +5,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import { textOf } from '../cgroups/cgroup-tree.js';
-import { findExecutable } from '../network/executables.js';
 import { RuntimeError } from '../containers/container-runtime.js';
 import type { Owner } from '../containers/identity.js';
 import type { LinkCommands } from '../containers/pod-interfaces.js';
@@ -21,7 +21,7 @@ const HEAD = '#!/bin/sh\n# Written by Troupe.';
 /** The shell's own process, which is in the machine's network namespace. */
 export const PLUGIN_PID = '$$';
 
-const program = (name: string): string => findExecutable(name) ?? name;
+const program = (name: string): string => findSystemExecutable(name) ?? name;
 const ipInside = (): string => `${program('nsenter')} --net="$CNI_NETNS" ${program('ip')}`;
 
 const script = (add: string, del: string): string => `${HEAD}

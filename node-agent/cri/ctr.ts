@@ -1,8 +1,9 @@
 /** Imports and mounts images with containerd's own client, because CRI can do neither. */
-import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { awaitProgram } from '../../runtime/programs/await-program.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import { isMounted } from '../volumes/mounts.js';
 import { RuntimeError } from '../containers/container-runtime.js';
 import { CONTAINERD_NAMESPACE } from './methods.js';
@@ -69,27 +70,15 @@ export class Ctr {
     return this.options.snapshotter ? ['--snapshotter', this.options.snapshotter] : [];
   }
 
-  #run(args: readonly string[], input?: Readable): Promise<void> {
+  async #run(args: readonly string[], input?: Readable): Promise<void> {
     const { program, socketPath } = this.options;
     const words = ['--address', socketPath, '--namespace', CONTAINERD_NAMESPACE, ...args];
-    const child = spawn(program, words, { stdio: ['pipe', 'ignore', 'pipe'], timeout: DEADLINE_MS });
-    let errors = '';
-    child.stderr
-      .setEncoding('utf8')
-      .on('data', (text: string) => (errors = (errors + text).slice(-OUTPUT_CHARACTERS_MAX)));
-    child.stdin.on('error', () => {}); // The exit code reports it.
-    if (input) input.pipe(child.stdin);
-    else child.stdin.end();
-    return new Promise((resolve, reject) => {
-      const fail = (reason: string) => reject(new RuntimeError('invalid', reason));
-      input?.once('error', ({ message }) => {
-        fail(message);
-        child.kill();
-      });
-      child.once('error', ({ message }) => fail(`cannot run ctr (${message}): install containerd's client`));
-      child.once('close', (code) =>
-        code === 0 ? resolve() : fail(errors.trim().split('\n').at(-1) || `ctr exited with code ${code}`),
-      );
-    });
+    const child = startProgram(program, words, { stdio: [input ? 'pipe' : 'ignore', 'ignore', 'pipe'] });
+    const { code, stderr, error } = await awaitProgram(child, { deadlineMs: DEADLINE_MS }, input);
+    if (error && child.pid === undefined)
+      throw new RuntimeError('invalid', `cannot run ctr (${error.message}): install containerd's client`);
+    if (error) throw new RuntimeError('invalid', error.message);
+    const lastLine = stderr.slice(-OUTPUT_CHARACTERS_MAX).trim().split('\n').at(-1);
+    if (code !== 0) throw new RuntimeError('invalid', lastLine || `ctr exited with code ${code}`);
   }
 }

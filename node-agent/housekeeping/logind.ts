@@ -1,11 +1,9 @@
 /** Delays a machine's shutdown with a systemd inhibitor lock. */
-import { execFile, spawn } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { promisify } from 'node:util';
-
-const run = promisify(execFile);
+import { runProgram } from '../../runtime/programs/run-program.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 
 export interface ShutdownLock {
   /** Resolves when the shutdown begins. Rejects if the lock is lost or cannot be acquired. */
@@ -33,19 +31,17 @@ export class Logind implements ShutdownLocks {
   constructor(private readonly settings = '/etc/systemd/logind.conf.d') {}
 
   async allow(seconds: number): Promise<void> {
-    const { stdout } = await run('busctl', ['get-property', ...MANAGER, 'InhibitDelayMaxUSec']); // `t 5000000`
+    const stdout = await runProgram('busctl', ['get-property', ...MANAGER, 'InhibitDelayMaxUSec']); // `t 5000000`
     if (Number(stdout.trim().split(' ')[1]) >= seconds * 1_000_000) return;
     await mkdir(this.settings, { recursive: true });
     const text = `# For \`troupe --shutdown-grace-period\`.\n[Login]\nInhibitDelayMaxSec=${seconds}\n`;
     await writeFile(path.join(this.settings, '99-troupe.conf'), text);
-    await run('systemctl', ['kill', '--signal=HUP', 'systemd-logind.service']);
+    await runProgram('systemctl', ['kill', '--signal=HUP', 'systemd-logind.service']);
   }
 
   acquire(): ShutdownLock {
     const about = ['--what=shutdown', '--mode=delay', '--who=Troupe', '--why=Pods must be terminated first'];
-    const shell = spawn('systemd-inhibit', [...about, 'sh', '-c', HOLDING, SIGNAL], {
-      stdio: ['pipe', 'pipe', 'pipe'],
-    });
+    const shell = startProgram('systemd-inhibit', [...about, 'sh', '-c', HOLDING, SIGNAL]);
     const started = new Promise<void>((resolve, reject) => {
       let output = '';
       shell.stderr.on('data', (bytes: Buffer) => (output = (output + bytes.toString()).slice(-500)));

@@ -1,6 +1,7 @@
 /** Makes 127.0.0.11 answer DNS queries in a pod, as it does in Docker's networks. Proxies often name that address. */
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import type { NetworkNamespace } from '../containers/pod-interfaces.js';
-import { findExecutable, runExecutable } from './executables.js';
+import { runExecutable } from './executables.js';
 import { namespaceFileOf } from './network-namespace.js';
 
 const LOOPBACK_DNS = '127.0.0.11';
@@ -9,8 +10,9 @@ const TABLE = 'ip troupe-docker-dns';
 
 /** Idempotent. `address` is the sandbox's; both addresses are IPv4. */
 export async function redirectLoopbackDns(namespace: NetworkNamespace, address: string, server: string): Promise<void> {
+  const entering = `--net=${namespaceFileOf(namespace)}`;
   const inside = (name: string, args: readonly string[], input?: string) =>
-    runExecutable('nsenter', [`--net=${namespaceFileOf(namespace)}`, findExecutable(name) ?? name, ...args], input);
+    runExecutable('nsenter', [entering, findSystemExecutable(name) ?? name, ...args], input);
   // A query with a loopback source could not leave the pod. This also fails in any namespace but the pod's.
   await inside('ip', ['route', 'replace', 'local', LOOPBACK_DNS, 'dev', 'lo', 'src', address, 'table', 'local']);
   const rules = [

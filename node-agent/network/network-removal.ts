@@ -1,7 +1,8 @@
 /** Removes one cluster's pod network configuration from the machine. Pod interfaces disappear with their pods. */
 import { existsSync } from 'node:fs';
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import { parseIpRange } from '../../schemas/go/ip-address.js';
-import { findExecutable, runExecutable } from './executables.js';
+import { runExecutable } from './executables.js';
 import { type RangesOfPods, rangesOfPods, removeRange, removeTunnels } from './machines/paths-removal.js';
 import { policyTableOf, portTableOf, tableOf } from './node-network.js';
 import { SERVERS_FILE } from './services/ipvs/ipvs-support.js';
@@ -16,7 +17,7 @@ export interface UsedRanges extends Partial<RangesOfPods> {
 /** Idempotent. */
 export async function removeNetwork(clusterId: string, used: UsedRanges): Promise<void> {
   const { pods = '', gateway, services, services6 } = used;
-  if (!(gateway ?? parseIpRange(pods)) || !findExecutable('nft') || !findExecutable('ip')) return;
+  if (!(gateway ?? parseIpRange(pods)) || !findSystemExecutable('nft') || !findSystemExecutable('ip')) return;
   const [ignored, table] = [() => undefined, tableOf(clusterId)];
   if (existsSync(SERVERS_FILE)) await (await import('./services/ipvs/open-ipvs.js')).removeIpvs(table);
   for (const name of [table, policyTableOf(clusterId), portTableOf(clusterId)])

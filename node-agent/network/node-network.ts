@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../../schemas/go/ip-address.js';
 import type { NodeNetworkContext } from '../../networking/services/frontends.js';
 import type { NetworkQuery, NetworkStatus } from '../../networking/services/network-status.js';
@@ -15,7 +16,7 @@ import type { TestedNetwork } from './data-path/tested-network.js';
 import type { NodeFirewall } from './firewall/node-firewall.js';
 import { ensureMachineSettings, ensureSourceValidation } from './machine-settings.js';
 import { markOf } from './machines/peer-routes.js';
-import { hasTable, findExecutable } from './executables.js';
+import { hasTable } from './executables.js';
 import { type MachineRoute, machineRoutes, findOverlappingNetwork, readUplinks } from './machine-routes.js';
 import { openGatewayPorts } from './firewall/gateway-ports.js';
 import { PodAddresses } from './pod-addresses.js';
@@ -247,7 +248,7 @@ async function serviceRules(config: RuleTableConfig, { clock, logger }: NodeNetw
  * NoNetworkError.
  */
 export async function assertMachineFits(services: string): Promise<readonly MachineRoute[]> {
-  const missing = PROGRAMS.filter((name) => findExecutable(name) === undefined);
+  const missing = PROGRAMS.filter((name) => findSystemExecutable(name) === undefined);
   if (missing.length > 0) throw new NoNetworkError(`${missing.join(' and ')} missing (Debian: nftables, iproute2)`);
   const routes = await machineRoutes();
   const other = findOverlappingNetwork(parseIpRange(services)!, routes);

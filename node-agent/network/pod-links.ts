@@ -5,10 +5,11 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import { ipRangeText } from '../../schemas/go/ip-address.js';
 import type { PairedAddresses } from '../../networking/services/paired-addresses.js';
 import type { LinkCommands, NetworkNamespace, PodInterfaces } from '../containers/pod-interfaces.js';
-import { findExecutable, runExecutable } from './executables.js';
+import { runExecutable } from './executables.js';
 import { namespaceFileOf } from './network-namespace.js';
 import { acceptedIn, NewClients } from './new-clients.js';
 import type { PodAddresses } from './pod-addresses.js';
@@ -245,5 +246,5 @@ const linesOf = (commands: readonly string[]): string => `${commands.join('\n')}
 /** Returns nsenter arguments that run `ip` in a network namespace. nsenter itself would search only PATH. */
 const ipInside = (namespace: NetworkNamespace): readonly string[] => [
   `--net=${namespaceFileOf(namespace)}`,
-  findExecutable('ip') ?? 'ip',
+  findSystemExecutable('ip') ?? 'ip',
 ];

@@ -4,10 +4,9 @@
  * committed one is finished, so a container never starts on a part of the files. Nodes that share the volume may do
  * this at the same time: the first commit wins.
  */
-import { execFile } from 'node:child_process';
 import { type FileHandle, lstat, mkdir, readdir, realpath, rename, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { type ProgramError, runProgram } from '../../runtime/programs/run-program.js';
 import { applyFsGroup, type FsGroup } from './fs-group.js';
 import { below, copyOwnerAndMode, inDirectory, joined, removeTree, TreeCopy } from './untrusted-tree.js';
 
@@ -22,8 +21,6 @@ export interface FillTask {
 const STAGING = '.troupe-filling-';
 const COMMITTED = '.troupe-filled';
 const MESSAGE_CHARACTERS_MAX = 500;
-
-const run = promisify(execFile);
 
 export const isLeftover = (name: string): boolean => name === COMMITTED || name.startsWith(STAGING);
 
@@ -64,8 +61,8 @@ export async function fillVolume({ volume, id, source }: FillTask): Promise<void
 async function unpack({ archive, scratch, group }: NonNullable<FillTask['source']>): Promise<string> {
   const files = join(scratch, 'files');
   await mkdir(files, { recursive: true, mode: 0o755 });
-  await run('tar', ['-xpf', archive, '--numeric-owner', '-C', files]).catch((error: Error & { stderr?: string }) => {
-    throw new Error((error.stderr?.trim() || error.message).slice(-MESSAGE_CHARACTERS_MAX));
+  await runProgram('tar', ['-xpf', archive, '--numeric-owner', '-C', files]).catch((error: ProgramError) => {
+    throw new Error((error.stderr.trim() || error.message).slice(-MESSAGE_CHARACTERS_MAX));
   });
   if (group) await applyFsGroup(files, { ...group, onRootMismatch: false });
   return files;

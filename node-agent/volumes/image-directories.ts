@@ -2,12 +2,12 @@
  * Manages image volumes. Each image is unpacked once into a directory that the pods' volumes symlink to, and is deleted
  * with the last pod that uses it.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { lstat, mkdir, readdir, readlink, rename, rmdir, symlink, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { awaitProgram } from '../../runtime/programs/await-program.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import { VolumeError, type VolumeImage } from './pod-volumes.js';
 
@@ -90,17 +90,13 @@ export class ImageDirectories {
 
 /** Preserves the image's file owners if this process has the permission. */
 async function extract(archive: Readable, directory: string): Promise<void> {
-  const tar = spawn('tar', ['-xpf', '-', '--numeric-owner', '-C', directory], { stdio: ['pipe', 'ignore', 'pipe'] });
-  let reason = '';
-  const note = (text: string) => (reason = (reason + text).slice(-1_000));
-  tar.stderr.on('data', (bytes: Buffer) => note(bytes.toString()));
-  tar.stdin.on('error', () => archive.resume()); // tar stops reading after the last entry.
-  archive.on('error', ({ message }) => {
-    note(message);
-    tar.kill();
+  const tar = startProgram('tar', ['-xpf', '-', '--numeric-owner', '-C', directory], {
+    stdio: ['pipe', 'ignore', 'pipe'],
   });
-  archive.pipe(tar.stdin);
-  const [code] = (await once(tar, 'close')) as [number | null];
+  tar.stdin.on('error', () => archive.resume()); // tar stops reading after the last entry.
+  const { code, stderr, error } = await awaitProgram(tar, {}, archive);
+  if (error && tar.pid === undefined) throw error;
+  const reason = `${stderr}${error?.message ?? ''}`.slice(-1_000);
   if (code !== 0) throw new VolumeError(`failed to unpack the image: ${reason.trim()}`);
 }
 

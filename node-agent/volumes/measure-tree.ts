@@ -5,7 +5,7 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import type { StartAsRoot } from '../../runtime/process/root-process.js';
-import { startDetached } from '../../runtime/process/root-script.js';
+import { startDetached } from '../../runtime/programs/root-script.js';
 import type { DiskAmount } from '../../schemas/messages/volume-usage.js';
 
 /** Rejects with the cause, and never returns a partial sum. */

@@ -1,10 +1,8 @@
 /** Mounts and unmounts with mount(8) and umount(8), and reads the mount table from /proc. */
-import { execFile } from 'node:child_process';
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '../../runtime/programs/run-program.js';
 
-const run = promisify(execFile);
 const UNMOUNT_MS = 10_000;
 
 const unescapePath = (path: string) =>
@@ -64,16 +62,16 @@ export async function mountTmpfs(
   flags: readonly string[] = [],
 ): Promise<void> {
   const options = ['mode=1777', ...flags, ...(sizeBytes === undefined ? [] : [`size=${sizeBytes}`])];
-  await run('mount', ['-t', 'tmpfs', '-o', options.join(','), 'tmpfs', path]);
+  await runProgram('mount', ['-t', 'tmpfs', '-o', options.join(','), 'tmpfs', path]);
 }
 
 export async function mountHugePages(path: string, pageBytes: number): Promise<void> {
-  await run('mount', ['-t', 'hugetlbfs', '-o', `mode=0777,pagesize=${pageBytes}`, 'nodev', path]);
+  await runProgram('mount', ['-t', 'hugetlbfs', '-o', `mode=0777,pagesize=${pageBytes}`, 'nodev', path]);
 }
 
 /** `source` is used literally (`/proc/…/fd/…`) and is not resolved again. */
 export async function mountBind(source: string, path: string): Promise<void> {
-  await run('mount', ['--no-canonicalize', '--bind', source, path]);
+  await runProgram('mount', ['--no-canonicalize', '--bind', source, path]);
 }
 
 /**
@@ -81,8 +79,8 @@ export async function mountBind(source: string, path: string): Promise<void> {
  * refuses `HostToContainer` propagation for a private mount.
  */
 export async function makeOwnPeerGroup(path: string): Promise<void> {
-  await run('mount', ['--make-private', path]);
-  await run('mount', ['--make-shared', path]);
+  await runProgram('mount', ['--make-private', path]);
+  await runProgram('mount', ['--make-shared', path]);
 }
 
 /**
@@ -90,8 +88,8 @@ export async function makeOwnPeerGroup(path: string): Promise<void> {
  * last user.
  */
 export async function unmount(path: string): Promise<void> {
-  const limited = { timeout: UNMOUNT_MS, killSignal: 'SIGKILL' } as const;
-  await run('umount', [path], limited).catch(() => run('umount', ['--no-canonicalize', '--lazy', path]));
+  const limited = { deadlineMs: UNMOUNT_MS, killSignal: 'SIGKILL' } as const;
+  await runProgram('umount', [path], limited).catch(() => runProgram('umount', ['--no-canonicalize', '--lazy', path]));
 }
 
 /**

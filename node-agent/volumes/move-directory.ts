@@ -1,9 +1,8 @@
 /** Renames a directory that may belong to any user, as root. */
-import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, renameSync, symlinkSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '../../runtime/programs/run-program.js';
 
 export interface MoveTask {
   readonly from: string;
@@ -34,12 +33,11 @@ export async function moveDirectory({ from, to, leavesLink, isInUse }: MoveTask)
 
 /** `to` appears only when it is complete. */
 async function moveByCopying(from: string, to: string): Promise<void> {
-  const run = promisify(execFile);
   const copy = join(dirname(to), `.copy-${basename(to)}`);
   await rm(copy, { recursive: true, force: true });
   try {
-    await run('cp', ['-a', from, copy]);
-    await run('sync', ['-f', copy]);
+    await runProgram('cp', ['-a', from, copy]);
+    await runProgram('sync', ['-f', copy]);
     await moveDirectory({ from: copy, to });
     if (existsSync(copy)) throw new Error(`${to} was written to while ${from} was copied`);
   } finally {

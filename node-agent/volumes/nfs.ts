@@ -1,12 +1,9 @@
 /** Mounts NFS volumes. */
-import { execFile } from 'node:child_process';
 import { mkdir } from 'node:fs/promises';
-import { promisify } from 'node:util';
+import { type ProgramError, runProgram } from '../../runtime/programs/run-program.js';
 import type { RootTask } from '../root-work/root-tasks.js';
 import { isMounted } from './mounts.js';
 import { VolumeError } from './pod-volumes.js';
-
-const run = promisify(execFile);
 
 /** mount(8) would hang forever if the server is unavailable. */
 const MOUNT_MS = 120_000;
@@ -35,10 +32,11 @@ export async function mountNfs({ source, options, path }: NfsTask): Promise<void
   if (await isMounted(path)) return;
   await mkdir(path, { recursive: true, mode: 0o750 });
   const named = options.length > 0 ? ['-o', options.join(',')] : [];
-  await run('mount', ['-t', 'nfs', ...named, source, path], { timeout: MOUNT_MS, killSignal: 'SIGKILL' }).catch(
-    ({ stderr, message }: Error & { readonly stderr?: string }) => {
-      const hint = /helper program|bad option/.test(stderr ?? '') ? ' (is nfs-common installed on this node?)' : '';
-      throw new VolumeError(`mount failed: ${(stderr || message).trim()}${hint}`);
-    },
-  );
+  await runProgram('mount', ['-t', 'nfs', ...named, source, path], {
+    deadlineMs: MOUNT_MS,
+    killSignal: 'SIGKILL',
+  }).catch(({ stderr, message }: ProgramError) => {
+    const hint = /helper program|bad option/.test(stderr) ? ' (is nfs-common installed on this node?)' : '';
+    throw new VolumeError(`mount failed: ${(stderr || message).trim()}${hint}`);
+  });
 }

@@ -2,10 +2,9 @@
  * Copies and removes directory trees, as root, in a volume that a container may be changing at the same time. Each step
  * names one entry of a directory that is held open and follows no symlink, so nothing outside the volume is touched.
  */
-import { execFile } from 'node:child_process';
 import type { Stats } from 'node:fs';
 import * as fs from 'node:fs/promises';
-import { promisify } from 'node:util';
+import { runProgram } from '../../runtime/programs/run-program.js';
 
 const { O_RDONLY, O_DIRECTORY, O_NOFOLLOW } = fs.constants;
 const PERMISSIONS = 0o7777;
@@ -66,7 +65,7 @@ export class TreeCopy {
   async run(from: string, to: string): Promise<void> {
     await this.#copyDirectory(from, to, 0);
     if (this.#entries <= SINGLE_FLUSHES_MAX) return;
-    await inDirectory(to, ({ fd }) => promisify(execFile)('sync', ['-f', `/proc/${process.pid}/fd/${fd}`]));
+    await inDirectory(to, ({ fd }) => runProgram('sync', ['-f', `/proc/${process.pid}/fd/${fd}`]));
   }
 
   async #copyDirectory(from: Path, to: Path, depth: number): Promise<void> {

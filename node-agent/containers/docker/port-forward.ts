@@ -1,10 +1,10 @@
 /** Opens connections into a sandbox's network namespace, for port-forward. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { RuntimeError } from '../container-runtime.js';
 import type { RootProcess, StartAsRoot } from '../../../runtime/process/root-process.js';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import { dialFirst } from '../forward.js';
 
 export interface ForwardTarget {
@@ -49,7 +49,7 @@ async function dialInside(pid: number, port: number, startAsRoot?: StartAsRoot):
 }
 
 async function spawnHelper([executable = '', ...args]: readonly string[]): Promise<RootProcess> {
-  const helper = spawn(executable, args, { stdio: 'pipe', env: {} });
+  const helper = startProgram(executable, args, { env: {} });
   await once(helper, 'spawn');
   return helper;
 }

@@ -1,23 +1,21 @@
 /** Sends requests to the holder of an earlier agent. That may be of another release, so the requests must not change. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import { findExecutable } from '../../network/executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
+import { perlArguments } from '../../../runtime/programs/perl-script.js';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import type { DnsServer, ServerSocket } from '../dns-server.js';
 import { holderNameOf } from './holder-name.js';
 import { sources } from './perl/sources.mjs';
 
-/** The system call number of sendmsg, by `process.arch`. */
-const SENDMSG_CALLS: Readonly<Record<string, number>> = { x64: 46, arm64: 211 };
 /** A holder that hangs must not block a start or a stop. */
 export const HOLDER_MS_MAX = 10_000;
 
 /** Throws if this machine cannot run the script. */
 export async function perlCommand(script: keyof typeof sources, dataDirectory: string): Promise<[string, string[]]> {
-  const [perl, call] = [findExecutable('perl'), SENDMSG_CALLS[process.arch]];
+  const perl = findSystemExecutable('perl');
   if (perl === undefined) throw new Error('perl is not installed');
-  if (call === undefined) throw new Error(`the ${process.arch} architecture is not supported`);
-  return [perl, ['-e', sources['pass-sockets.pl'] + sources[script], String(call), await holderNameOf(dataDirectory)]];
+  return [perl, perlArguments(sources['pass-sockets.pl'] + sources[script], [await holderNameOf(dataDirectory)])];
 }
 
 /**
@@ -31,14 +29,14 @@ export async function callHolder(
 ): Promise<string | undefined> {
   try {
     const [perl, args] = await perlCommand('call-holder.pl', dataDirectory);
-    const child = spawn(perl, [...args, request], {
+    const child = startProgram(perl, [...args, request], {
       stdio: ['ignore', 'pipe', 'ignore', 'ipc'],
       env: {},
       detached: true, // Ctrl-C must not interrupt a takeover.
       timeout: HOLDER_MS_MAX,
     });
     child.on('message', (_, socket) => server?.serve(socket as ServerSocket));
-    const [address] = await Promise.all([text(child.stdout!), once(child, 'exit')]);
+    const [address] = await Promise.all([text(child.stdout), once(child, 'exit')]);
     return address || undefined;
   } catch {
     return undefined;

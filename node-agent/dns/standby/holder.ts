@@ -2,12 +2,11 @@
  * The agent's side of perl/hold-sockets.pl, the small process that keeps DNS answering after the agent has exited. It
  * gets each change of the records at once, because the copy on disk lags behind.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../../runtime/process/clock.js';
-import { hideStore } from '../../../runtime/process/hide-store.js';
-import { findExecutable } from '../../network/executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
+import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
 import { addressFile } from '../dns-files.js';
 import type { FeedItems } from '../feed-records.js';
 import type { DnsFeeds } from '../node-resolver.js';
@@ -38,7 +37,7 @@ export class Holder {
   #isRunning = true;
 
   private constructor(
-    private readonly child: ChildProcess,
+    private readonly child: Child,
     private readonly clock: Clock,
   ) {
     const onExit = (): void => {
@@ -53,11 +52,11 @@ export class Holder {
   static async start(options: HolderOptions): Promise<Holder> {
     const { dataDirectory, address, ownsAddress, descriptors, feeds } = options;
     const [perl, args] = await perlCommand('hold-sockets.pl', dataDirectory);
-    args.push(address, path.resolve(addressFile(dataDirectory)), (ownsAddress && findExecutable('ip')) || '');
+    args.push(address, path.resolve(addressFile(dataDirectory)), (ownsAddress && findSystemExecutable('ip')) || '');
     const executable = openSync('/proc/self/exe', 'r');
     try {
-      const child = spawn(perl, [...args, ...NODE_FLAGS], {
-        stdio: hideStore(['pipe', 'pipe', 'ignore', ...descriptors, executable]),
+      const child = startProgram(perl, [...args, ...NODE_FLAGS], {
+        stdio: ['pipe', 'pipe', 'ignore', ...descriptors, executable],
         env: { MALLOC_ARENA_MAX: '1', UV_THREADPOOL_SIZE: '1', LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] },
         cwd: '/',
         detached: true,

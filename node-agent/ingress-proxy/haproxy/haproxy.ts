@@ -2,15 +2,15 @@
  * Controls one HAProxy instance, which outlives the agent: a master process, found again through its socket, and
  * workers that it replaces on each reload.
  */
-import { execFile, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../../runtime/process/clock.js';
 import { sleep } from '../../../runtime/process/clock.js';
+import { type ProgramError, runProgram } from '../../../runtime/programs/run-program.js';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import { CONFIG_FILE } from './proxy-files.js';
 import { ProxySockets } from './proxy-sockets.js';
 import { openForWriter } from '../requests/request-pipe.js';
-import { hideStore } from '../../../runtime/process/hide-store.js';
 
 const START_DEADLINE_MS = 30_000;
 const POLL_MS = 50;
@@ -52,12 +52,9 @@ export class Haproxy {
   }
 
   /** Rejects with ProxyRefusedError if the configuration in the directory is invalid. */
-  check(directory: string): Promise<void> {
-    return new Promise((resolve, reject) => {
-      execFile(this.executable, ['-c', '-C', directory, '-f', CONFIG_FILE], (error, _, stderr) => {
-        if (error) reject(new ProxyRefusedError(stderr.trim() || error.message));
-        else resolve();
-      });
+  async check(directory: string): Promise<void> {
+    await runProgram(this.executable, ['-c', '-C', directory, '-f', CONFIG_FILE]).catch((error: ProgramError) => {
+      throw new ProxyRefusedError(error.stderr.trim() || error.message);
     });
   }
 
@@ -67,7 +64,7 @@ export class Haproxy {
     const requests = await openForWriter(this.directory);
     const log = openSync(logFile, 'w', 0o600);
     const flags = ['-W', '-q', '-S', 'unix@master.sock,mode,600', '-C', this.directory, '-f', CONFIG_FILE];
-    const child = spawn(this.executable, flags, { detached: true, stdio: hideStore(['ignore', log, log, requests]) });
+    const child = startProgram(this.executable, flags, { detached: true, stdio: ['ignore', log, log, requests] });
     for (const fd of [log, requests]) closeSync(fd);
     let hasEnded = false;
     child.on('error', () => (hasEnded = true));

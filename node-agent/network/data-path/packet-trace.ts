@@ -2,10 +2,10 @@
  * Finds the rule that drops a test pod's packets, with the kernel's own tracing. It sees all of nftables, which includes
  * iptables on most systems.
  */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
+import { type Child, type Pipes, startProgram } from '../../../runtime/programs/start-program.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
-import { findExecutable } from '../executables.js';
 import type { ProbeLink } from '../pod-links.js';
 
 export interface DroppedPacket {
@@ -60,13 +60,15 @@ class TraceReader {
 }
 
 export class PacketTrace extends TraceReader {
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #child: Child<Pipes>;
   readonly #closed: Promise<unknown>;
 
   /** Finds nothing on a kernel without tracing or table owners (before Linux 5.12). */
   constructor({ address, device }: ProbeLink) {
     super();
-    this.#child = spawn('/bin/sh', ['-c', SCRIPT, findExecutable('nft') ?? 'nft'], { env: { HOME: '/nonexistent' } });
+    this.#child = startProgram('/bin/sh', ['-c', SCRIPT, findSystemExecutable('nft') ?? 'nft'], {
+      env: { HOME: '/nonexistent' },
+    });
     this.#closed = new Promise((resolve) => this.#child.once('close', resolve).once('error', resolve));
     createInterface({ input: this.#child.stdout }).on('line', (line) => this.read(line));
     this.#child.stderr.resume();

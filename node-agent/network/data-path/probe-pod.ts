@@ -3,10 +3,11 @@
  * and has no API object. The kernel removes the namespace, the veth pair and the route when the process exits, which it
  * does with the agent.
  */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { getSystemErrorMessage } from 'node:util';
-import { findExecutable } from '../executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
+import { perlArguments } from '../../../runtime/programs/perl-script.js';
+import { type Child, type Pipes, startProgram } from '../../../runtime/programs/start-program.js';
 import { sources } from '../perl/sources.mjs';
 import type { PodLinks, ProbeLink } from '../pod-links.js';
 
@@ -28,7 +29,7 @@ export class ProbePod {
   #errorOutput = '';
   #link: ProbeLink | undefined;
 
-  private constructor(private readonly child: ChildProcessWithoutNullStreams) {
+  private constructor(private readonly child: Child<Pipes>) {
     this.#lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
     child.stderr.on('data', (chunk: Buffer) => (this.#errorOutput += chunk.toString()));
     child.on('error', ({ message }) => (this.#errorOutput = message));
@@ -38,8 +39,8 @@ export class ProbePod {
   /** Rejects with one line if the pod cannot be started or connected. Nothing is left behind in that case. */
   static async start(links: Pick<PodLinks, 'joinProbe'>): Promise<ProbePod> {
     const [unshare, perl] = ['unshare', 'perl'].map(requireExecutable);
-    const args = ['--net', perl!, '-e', sources['probe-pod.pl'], String(PROBE_PORT)];
-    const pod = new ProbePod(spawn(unshare!, args, { env: {}, timeout: LIFETIME_MS, killSignal: 'SIGKILL' }));
+    const args = ['--net', perl!, ...perlArguments(sources['probe-pod.pl'], [String(PROBE_PORT)])];
+    const pod = new ProbePod(startProgram(unshare!, args, { env: {}, timeout: LIFETIME_MS, killSignal: 'SIGKILL' }));
     try {
       await pod.#readLine(); // The process is in its namespace now.
       pod.#link = await links.joinProbe(pod.child.pid!);
@@ -77,7 +78,7 @@ export class ProbePod {
 }
 
 function requireExecutable(name: string): string {
-  const file = findExecutable(name);
+  const file = findSystemExecutable(name);
   if (file === undefined) throw new Error(`${name} is not installed`);
   return file;
 }

@@ -1,6 +1,7 @@
 /** Calls firewalld over D-Bus. `busctl` takes milliseconds, whereas `firewall-cmd` starts a Python interpreter. */
 import { existsSync } from 'node:fs';
-import { findExecutable, hasTable, runExecutable } from '../executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
+import { hasTable, runExecutable } from '../executables.js';
 
 const SERVICE = 'org.fedoraproject.FirewallD1';
 const ROOT = '/org/fedoraproject/FirewallD1';
@@ -20,7 +21,7 @@ export type Settings = Readonly<Record<string, Variant>>;
  * deprecated iptables backend, firewalld is treated like any other iptables firewall.
  */
 export const isFirewalldActive = async (): Promise<boolean> =>
-  existsSync(FIREWALLD_DIRECTORY) && findExecutable('nft') !== undefined && hasTable('firewalld');
+  existsSync(FIREWALLD_DIRECTORY) && findSystemExecutable('nft') !== undefined && hasTable('firewalld');
 
 /** `method` is relative to firewalld's interface, such as `zone.getZones`. `args` start with their signature. */
 export async function callFirewalld<Result>(method: string, args: readonly string[] = [], at = ROOT): Promise<Result> {

@@ -1,6 +1,7 @@
 /** Applies firewall rules with iptables. This covers Docker's FORWARD policy, ufw, and rules written by hand. */
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import type { IpFamily } from '../../../schemas/go/ip-address.js';
-import { findExecutable, runExecutable } from '../executables.js';
+import { runExecutable } from '../executables.js';
 import { wireguardDevice } from '../machines/peer-routes.js';
 import { type FilterTable, parseFilterTable, planChanges } from './filter-table.js';
 import { type FirewallOwner, type FirewallRule, familyOf } from './firewall-rule.js';
@@ -10,7 +11,7 @@ export const IPTABLES: Readonly<Record<IpFamily, string>> = { IPv4: 'iptables', 
 
 /** Returns undefined if iptables is not installed, since no iptables rule can then drop packets. */
 export async function readFilterTable(family: IpFamily): Promise<FilterTable | undefined> {
-  if (!findExecutable(IPTABLES[family])) return undefined;
+  if (!findSystemExecutable(IPTABLES[family])) return undefined;
   return parseFilterTable(await runExecutable(IPTABLES[family], ['-w', '-S']));
 }
 

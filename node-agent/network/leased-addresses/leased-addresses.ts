@@ -1,16 +1,17 @@
 /**
  * Holds virtual IPs with a limited lifetime: those of the store, the API, load balancers and Gateways. The kernel
  * removes an expired address on its own, even if the machine's processes have exited, are frozen or are partitioned.
- * The caller decides which machine may hold an address, and until when.
+ * The caller decides which machine may hold an address, and until when. The script reads the clock immediately before
+ * it calls the kernel, so a machine that was frozen after it got a lease cannot wake up and add another's address.
  */
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import type { Readable, Writable } from 'node:stream';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
+import { hasSystemCalls, perlArguments } from '../../../runtime/programs/perl-script.js';
+import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
 import type { VirtualIp } from '../../../schemas/fleet/machines.js';
-import { findExecutable } from '../executables.js';
-import { addressScript } from './address-script.js';
+import { sources } from '../perl/sources.mjs';
 
 export interface LeasedAddress extends VirtualIp {
   /** Defaults to 32. */
@@ -34,7 +35,7 @@ const ANNOUNCEMENTS = 3;
 const REANNOUNCE_MS = 10_000;
 
 export class LeasedAddresses {
-  readonly #perl: ChildProcessByStdio<Writable, Readable, null>;
+  readonly #perl: Child<['pipe', 'pipe', 'inherit']>;
   readonly #waiting: ((answer: string) => void)[] = [];
   readonly #leases = new Map<string, Lease>();
   #isGone = false;
@@ -42,7 +43,11 @@ export class LeasedAddresses {
   readonly exited: Promise<string>;
 
   constructor(private readonly ports: { readonly clock: Clock; readonly logger: Logger }) {
-    this.#perl = spawn(findExecutable('perl') ?? 'perl', addressScript(), { stdio: ['pipe', 'pipe', 'inherit'] });
+    if (!hasSystemCalls()) throw new Error(`virtual IPs are not supported on the ${process.arch} architecture`);
+    const args = perlArguments(sources['lease-addresses.pl'], []);
+    this.#perl = startProgram(findSystemExecutable('perl') ?? 'perl', args, {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
     createInterface(this.#perl.stdout).on('line', (line) => this.#waiting.shift()?.(line));
     this.#perl.stdin.on('error', () => {}); // The exit of the process reports the failure.
     this.exited = new Promise((resolve) => {

@@ -7,8 +7,9 @@ import { hash } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Clock } from '../../../runtime/process/clock.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import type { IpFamily } from '../../../schemas/go/ip-address.js';
-import { findExecutable, runExecutable } from '../executables.js';
+import { runExecutable } from '../executables.js';
 import {
   DialledAddresses,
   LivePeers,
@@ -43,7 +44,7 @@ export class Wireguard {
    * kept, since it carries live connections.
    */
   static async open(device: string, mtuBytes: number, clock: Clock): Promise<Wireguard | undefined> {
-    if (!findExecutable('wg')) return undefined;
+    if (!findSystemExecutable('wg')) return undefined;
     const key = (await keyOf(device).catch(ignoreError)) ?? (await make(device));
     return new Wireguard(device, key, mtuBytes - MORE_BYTES, clock);
   }
@@ -96,7 +97,7 @@ async function make(device: string): Promise<string> {
   await remove(); // A previous agent may have crashed during setup.
   try {
     await runExecutable('ip', ['link', 'add', 'name', device, 'type', 'wireguard']).catch((error: Error) => {
-      if (findExecutable('wireguard-go')) return runExecutable('wireguard-go', [device]);
+      if (findSystemExecutable('wireguard-go')) return runExecutable('wireguard-go', [device]);
       throw new Error(`${error.message.replace(/\.$/, '')}; without the kernel module, install wireguard-go`);
     });
     await setNewKey(device);
@@ -116,7 +117,8 @@ async function setNewKey(device: string): Promise<void> {
     const isWritten = await writeFile(file, key, { mode: 0o600 }).then(() => true, ignoreError);
     // A child's standard input is a socket, which cannot be opened as /dev/stdin.
     if (isWritten) await runExecutable('wg', setFrom(file));
-    else await runExecutable('sh', ['-c', 'cat | "$0" "$@"', findExecutable('wg')!, ...setFrom('/dev/stdin')], key);
+    else
+      await runExecutable('sh', ['-c', 'cat | "$0" "$@"', findSystemExecutable('wg')!, ...setFrom('/dev/stdin')], key);
   } finally {
     await rm(file, { force: true }).catch(ignoreError);
   }

@@ -1,8 +1,7 @@
 # Adds IPv4 addresses that the kernel removes at a deadline, and removes them earlier on request.
 #
-# The argument is the number of the clock_gettime system call. Each input line is
-# `COMMAND DEVICE ADDRESS DEADLINE [PREFIX_LENGTH]`, with the deadline in milliseconds of CLOCK_MONOTONIC. The commands
-# are:
+# Each input line is `COMMAND DEVICE ADDRESS DEADLINE [PREFIX_LENGTH]`, with the deadline in milliseconds of
+# CLOCK_MONOTONIC. The commands are:
 #   hold   Adds or renews the address.
 #   tell   Also sends a gratuitous ARP, without which neighbours would keep sending to the previous holder.
 #   drop   Removes the address.
@@ -28,7 +27,6 @@ use constant {
 use constant { CLOCK_MONOTONIC => 1, ENODEV => 19, EADDRNOTAVAIL => 99, IPV4_LEN => 4, HOST_PREFIX => 32 };
 
 $| = 1;
-my $clock_gettime = $ARGV[0];
 socket(my $netlink, AF_NETLINK, SOCK_RAW, NETLINK_ROUTE) or die "socket: $!";
 socket(my $inet, AF_INET, SOCK_DGRAM, 0) or die "socket: $!";
 # Opened at the first announcement and then reused, because closing a packet socket takes many milliseconds.
@@ -36,7 +34,7 @@ my $packets;
 
 sub now_ms {
   my $time = pack('q2', 0, 0);
-  syscall($clock_gettime, CLOCK_MONOTONIC, $time) == 0 or die "clock_gettime: $!";
+  syscall($SYS{clock_gettime}, CLOCK_MONOTONIC, $time) == 0 or die "clock_gettime: $!";
   my ($seconds, $nanos) = unpack('q2', $time);
   return $seconds * 1e3 + $nanos / 1e6;
 }

@@ -3,9 +3,10 @@
  * would first read the whole ruleset. Each line is one transaction. nft prints nothing on success, so each line is
  * followed by a query whose output signals completion.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
-import { findExecutable, runExecutable } from '../executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
+import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
+import { runExecutable } from '../executables.js';
 
 const ANSWER_MS = 20_000;
 /** An idle session is closed to free the process's 3 MB. */
@@ -20,7 +21,7 @@ interface Waiting {
 }
 
 export class NftSession {
-  #process: ChildProcess | undefined;
+  #process: Child | undefined;
   #output = '';
   #linesSent = 0;
   #waiting: Waiting | undefined;
@@ -29,7 +30,7 @@ export class NftSession {
   constructor(
     private readonly table: string,
     private readonly clock: Clock,
-    private readonly executable = findExecutable('nft') ?? 'nft',
+    private readonly executable = findSystemExecutable('nft') ?? 'nft',
   ) {}
 
   /**
@@ -68,11 +69,11 @@ export class NftSession {
     return `list set inet ${this.table} asked`;
   }
 
-  #start(): ChildProcess {
+  #start(): Child {
     this.#linesSent = 0;
     // Merge stderr into stdout, so that the order shows which command an error belongs to. HOME is overridden because
     // nft would write every line to ~/.nft.history.
-    const started = spawn('/bin/sh', ['-c', 'HOME=/dev/null exec "$0" -i 2>&1', this.executable], {
+    const started = startProgram('/bin/sh', ['-c', 'HOME=/dev/null exec "$0" -i 2>&1', this.executable], {
       stdio: ['pipe', 'pipe', 'ignore'],
     });
     const ended = () => {

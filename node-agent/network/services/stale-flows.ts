@@ -5,6 +5,7 @@
  */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
+import { perlArguments } from '../../../runtime/programs/perl-script.js';
 import type { ServiceEndpoint } from '../../../networking/services/choose-endpoints.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { runExecutable } from '../executables.js';
@@ -103,5 +104,5 @@ export async function deleteStaleFlows(
   if (left.length > 0) lines.push(['left', ...left].join(' '));
   return lines.length === 0
     ? 0
-    : Number(await runExecutable('perl', ['-e', sources['delete-stale-flows.pl']], `${lines.join('\n')}\n`));
+    : Number(await runExecutable('perl', perlArguments(sources['delete-stale-flows.pl'], []), `${lines.join('\n')}\n`));
 }

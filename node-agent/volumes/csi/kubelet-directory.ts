@@ -3,16 +3,13 @@
  * first pod needs it, unless a kubelet or another cluster owns it. It is a shared mount, so that drivers' mounts are
  * visible to the host and to containers.
  */
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '../../../runtime/programs/run-program.js';
 import { isShared, unmountBelow } from '../mounts.js';
 import { removeIfEmpty, removePodDirectories } from './kubelet-pod-directories.js';
 import { namesIn, CSI_DIRECTORY } from './mount-records.js';
-
-const run = promisify(execFile);
 
 export const kubeletDirectory = '/var/lib/kubelet';
 
@@ -64,8 +61,8 @@ export async function joinKubeletDirectory(root: string, dataDirectory: string):
 async function share(root: string): Promise<void> {
   if (await isShared(root)) return;
   const path = await realpath(root);
-  await run('mount', ['--bind', path, path]);
-  await run('mount', ['--make-shared', path]);
+  await runProgram('mount', ['--bind', path, path]);
+  await runProgram('mount', ['--make-shared', path]);
 }
 
 /**

@@ -1,7 +1,7 @@
 # The common beginning of the other two scripts, for 64-bit Linux. It loads no modules, to save memory.
-# Arguments: the system call number of sendmsg, and the name of the holder's abstract Unix socket.
-my ($SENDMSG, $name) = splice @ARGV, 0, 2;
-my ($RECVMSG, $AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SCM_RIGHTS, $SO_PEERCRED) = ($SENDMSG + 1, 1, 1, 1, 1, 17);
+# It takes the first argument: the name of the holder's abstract Unix socket.
+my $name = shift;
+my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SCM_RIGHTS, $SO_PEERCRED) = (1, 1, 1, 1, 17);
 my $MSGHDR = 'x16 P Q P Q x8';
 my $control_address = pack 'S x a*', $AF_UNIX, $name;
 $SIG{PIPE} = 'IGNORE';
@@ -11,7 +11,7 @@ sub send_descriptor {
   my $vector = pack 'P Q', $text, length $text;
   my $rights = pack 'Q i i i x4', 20, $SOL_SOCKET, $SCM_RIGHTS, $fd;
   my $header = pack $MSGHDR, $vector, 1, $rights, length $rights;
-  return syscall($SENDMSG + 0, fileno $socket, $header, 0) > 0;
+  return syscall($SYS{sendmsg}, fileno $socket, $header, 0) > 0;
 }
 
 sub receive_descriptor {
@@ -20,7 +20,7 @@ sub receive_descriptor {
   vec($byte, 0, 8) = vec($rights, 23, 8) = 0;
   my $vector = pack 'P Q', $byte, 1;
   my $header = pack $MSGHDR, $vector, 1, $rights, length $rights;
-  syscall($RECVMSG, fileno $socket, $header, 0);
+  syscall($SYS{recvmsg}, fileno $socket, $header, 0);
   return unpack('x16 i', $rights) || die "the holder sent no socket\n";
 }
 

@@ -1,6 +1,7 @@
 /** Starts and stops a cluster's use of IPVS. */
 import { access, constants } from 'node:fs/promises';
-import { findExecutable, runExecutable } from '../../executables.js';
+import { findSystemExecutable } from '../../../../runtime/programs/find-executable.js';
+import { runExecutable } from '../../executables.js';
 import type { ServiceRules } from '../service-rules.js';
 import { ensureIpvsRouting, ensureIpvsSettings, IPVS_SETTINGS, removeIpvsRouting } from './ipvs-routing.js';
 import { IpvsServiceRules, loadedServers, removeServers, servedBy } from './ipvs-service-rules.js';
@@ -11,7 +12,7 @@ import { hasIpvs } from './ipvs-support.js';
  * another cluster uses IPVS.
  */
 export async function openIpvs(table: string, refusing: ServiceRules): Promise<ServiceRules> {
-  if (!findExecutable('ipvsadm')) throw new Error('ipvsadm missing (Debian: ipvsadm)');
+  if (!findSystemExecutable('ipvsadm')) throw new Error('ipvsadm missing (Debian: ipvsadm)');
   if (!(await hasIpvs())) throw new Error('this kernel has no IPVS support: use --service-driver nftables');
   if ((await tablesWithIpvs()).some((other) => other !== table))
     throw new Error('another cluster on this machine is using IPVS: use --service-driver nftables');
