@@ -1,7 +1,8 @@
 /** Runs a credential plugin by the protocol `client.authentication.k8s.io`. */
-import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isatty } from 'node:tty';
+import { awaitProgram } from '../../runtime/programs/await-program.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import { parseYaml } from '../../schemas/encoding/yaml/parse-yaml.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 import type { Credentials } from './credential-source.js';
@@ -27,7 +28,7 @@ export async function runExecPlugin({ user, cluster }: Kubeconfig): Promise<Cred
   }
 }
 
-function run(exec: KubeconfigEntry, cluster: KubeconfigEntry): Promise<Buffer> {
+async function run(exec: KubeconfigEntry, cluster: KubeconfigEntry): Promise<Buffer> {
   const mode = exec.text('interactiveMode');
   const interactive = mode !== 'Never' && isatty(0);
   const spec = { ...(exec.fields['provideClusterInfo'] === true && { cluster: clusterInfo(cluster) }), interactive };
@@ -36,25 +37,21 @@ function run(exec: KubeconfigEntry, cluster: KubeconfigEntry): Promise<Buffer> {
   const command = exec.text('command');
   // Earlier releases look for a relative path in the working directory.
   const program = command.includes('/') && existsSync(exec.path('command')) ? exec.path('command') : command;
-  const child = spawn(program, exec.list('args').map(String), {
+  const child = startProgram(program, exec.list('args').map(String), {
     env: { ...process.env, ...Object.fromEntries(variables), KUBERNETES_EXEC_INFO: JSON.stringify(info) },
     stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'inherit'],
   });
-  const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-  const stop = (cause: string): void => {
-    child.kill('SIGKILL');
-    child.stdout.destroy();
-    reject(new Error(cause));
-  };
-  const timer = setTimeout(stop, RUN_MINUTES_MAX * 60_000, `it did not finish within ${RUN_MINUTES_MAX} minutes`);
-  let output = Buffer.alloc(0);
-  child.stdout.on('data', (chunk: Buffer) => {
-    output = Buffer.concat([output, chunk]);
-    if (output.length > OUTPUT_BYTES_MAX) stop('its output exceeds 1 MiB');
-  });
-  child.on('error', reject);
-  child.on('close', (code, signal) => (code === 0 ? resolve(output) : stop(signal ?? `exit code ${code}`)));
-  return promise.finally(() => clearTimeout(timer));
+  const limits = {
+    deadlineMs: RUN_MINUTES_MAX * 60_000,
+    outputBytesMax: OUTPUT_BYTES_MAX,
+    killSignal: 'SIGKILL',
+  } as const;
+  const { code, signal, stdout, exceeded, error } = await awaitProgram(child, limits);
+  if (error) throw error;
+  if (exceeded === 'deadline') throw new Error(`it did not finish within ${RUN_MINUTES_MAX} minutes`);
+  if (exceeded === 'output') throw new Error('its output exceeds 1 MiB');
+  if (code !== 0) throw new Error(signal ?? `exit code ${code}`);
+  return stdout;
 }
 
 function clusterInfo(cluster: KubeconfigEntry): object {

@@ -8,7 +8,7 @@ import type { AgentView } from '../../node-agent/node/agent-features.js';
 import { qosOf } from '../../node-agent/pod/oom-score.js';
 import type { PodWorker } from '../../node-agent/pod/pod-worker.js';
 import type { StartAsRoot } from '../../runtime/process/root-process.js';
-import { startDetached } from '../../runtime/process/root-script.js';
+import { startDetached } from '../../runtime/programs/root-script.js';
 import type { PodFault, PodFaultResult } from '../../schemas/chaos/pod-faults-api.js';
 import { freezeCgroup } from './freeze-cgroup.js';
 import type { Injection, Injector } from './node-faults.js';

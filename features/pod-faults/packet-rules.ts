@@ -2,8 +2,9 @@
  * The nftables rules of network faults. They are in the pod's own network namespace and name no address, so they see
  * all of its traffic, vanish with it, and cannot affect a pod that gets its address later.
  */
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import type { NetworkNamespace } from '../../node-agent/containers/pod-interfaces.js';
-import { findExecutable, runExecutable } from '../../node-agent/network/executables.js';
+import { runExecutable } from '../../node-agent/network/executables.js';
 import { namespaceFileOf } from '../../node-agent/network/network-namespace.js';
 import { type PodFault, podFaultLimits } from '../../schemas/chaos/pod-faults-api.js';
 
@@ -39,7 +40,7 @@ echo "the pod's network namespace is not visible to the agent" >&2; exit 1`;
  * a virtual machine.
  */
 export async function applyInPod(namespace: NetworkNamespace, address: string, rules: string): Promise<void> {
-  const programs = ['ip', 'nft'].map((name) => findExecutable(name) ?? name);
+  const programs = ['ip', 'nft'].map((name) => findSystemExecutable(name) ?? name);
   const command = ['/bin/sh', '-c', IF_ADDRESS_EXISTS, 'sh', ...programs, address];
   await runExecutable('nsenter', [`--net=${namespaceFileOf(namespace)}`, ...command], rules).catch((error: Error) => {
     throw new Error(`failed to change the pod's nftables rules: ${error.message.split('\n')[0]}`);

@@ -1,8 +1,9 @@
 /** Finds the programs that Troupe can download, because distributions lack a suitable version. */
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
+import { findExecutable, pathDirectories } from '../../runtime/programs/find-executable.js';
+import { type ProgramError, runProgram } from '../../runtime/programs/run-program.js';
 
 export interface FoundProgram {
   /** Absolute. */
@@ -52,17 +53,15 @@ export function fetchedDirectory(program: Program, environment = process.env): s
  * downloads: `reason` is one line with the cause and the fix. Nothing is cached, so the next call finds a new copy.
  */
 export async function findProgram(program: Program, environment = process.env): Promise<ProgramSearch> {
-  // A relative entry would run whatever the working directory contains.
-  const onPath = (environment['PATH'] ?? '').split(path.delimiter).filter((entry) => path.isAbsolute(entry));
   const directories = [
     fetchedDirectory(program, environment),
     systemDirectory(program),
     packagedDirectory(program),
-    ...onPath,
+    ...pathDirectories(environment),
   ];
   let cause = `${program.title} is not installed`;
-  for (const file of new Set(directories.map((directory) => path.join(directory, program.name)))) {
-    if (!existsSync(file)) continue;
+  for (const file of new Set(directories.map((directory) => findExecutable(program.name, [directory])))) {
+    if (file === undefined) continue;
     const found = await probeProgram(program, file);
     if ('path' in found) return found;
     cause = found.reason;
@@ -71,17 +70,16 @@ export async function findProgram(program: Program, environment = process.env): 
 }
 
 /** Never rejects. */
-export function probeProgram(program: Program, file: string): Promise<ProgramSearch> {
-  if (!existsSync(file)) return Promise.resolve({ reason: `${file} does not exist` });
+export async function probeProgram(program: Program, file: string): Promise<ProgramSearch> {
+  if (!existsSync(file)) return { reason: `${file} does not exist` };
   const env = { PATH: process.env['PATH'], HOME: process.env['HOME'], ...program.version.env };
-  return new Promise<ProgramSearch>((resolve) => {
-    const options = { env, timeout: VERSION_TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
-    execFile(file, ['version', ...program.version.flags], options, (error, stdout) => {
-      const version = program.version.pattern.exec(stdout)?.[1];
-      if (error) resolve({ reason: `\`${file} version\` failed (${error.signal ?? error.code})` });
-      else if (version === undefined) resolve({ reason: `${file} is not ${program.title}` });
-      else if (program.accepts(version)) resolve({ path: file, version });
-      else resolve({ reason: `${file} is ${program.title} ${version}, but Troupe needs ${program.needed}` });
-    }).stdin?.end();
-  }).catch((error: NodeJS.ErrnoException) => ({ reason: `\`${file} version\` failed (${error.code})` }));
+  const options = { env, deadlineMs: VERSION_TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
+  const output = await runProgram(file, ['version', ...program.version.flags], options).catch(
+    (error: ProgramError) => error,
+  );
+  if (typeof output !== 'string') return { reason: `\`${file} version\` failed (${output.signal ?? output.code})` };
+  const version = program.version.pattern.exec(output)?.[1];
+  if (version === undefined) return { reason: `${file} is not ${program.title}` };
+  if (program.accepts(version)) return { path: file, version };
+  return { reason: `${file} is ${program.title} ${version}, but Troupe needs ${program.needed}` };
 }

@@ -1,7 +1,8 @@
 /** Finds the installed program of a dependency, and checks its version. */
-import { spawnSync } from 'node:child_process';
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import path from 'node:path';
+import { findExecutable, searchedDirectories } from '../../runtime/programs/find-executable.js';
+import { runProgramSync } from '../../runtime/programs/run-program.js';
 import { DEPENDENCIES, type Dependency, type DependencyName, etcdEnvironment } from './dependency-table.js';
 
 /** `banner` is the line in which the program reported its version. */
@@ -11,23 +12,9 @@ export type DependencyState =
   | { readonly kind: 'unusable'; readonly path: string; readonly reason: string };
 
 const PROBE_MS = 20_000;
-/** The PATH of a user lacks the sbin directories, and that of sudo on RHEL lacks /usr/local. */
-const EXTRA_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/sbin'];
 
 /** The latest result for each file, and the state of the file that it applies to. */
 const probed = new Map<string, { readonly stamp: string; readonly state: DependencyState }>();
-
-/** Skips node_modules/.bin, where `nft` is an unrelated JavaScript tool. */
-export const searchedDirectories = (): readonly string[] =>
-  [...(process.env['PATH'] ?? '').split(':'), ...EXTRA_DIRECTORIES].filter(
-    (directory) => path.isAbsolute(directory) && !directory.endsWith('/node_modules/.bin'),
-  );
-
-/** Returns an executable's absolute path. */
-export const findExecutable = (executable: string): string | undefined =>
-  searchedDirectories()
-    .map((directory) => path.resolve(directory, executable))
-    .find((file) => existsSync(file));
 
 export const onPath = (executable: string): boolean => findExecutable(executable) !== undefined;
 
@@ -37,7 +24,7 @@ export const onPath = (executable: string): boolean => findExecutable(executable
  */
 export function inspectDependency(
   name: DependencyName,
-  directories = searchedDirectories(),
+  directories: readonly string[] = searchedDirectories(),
   programs = DEPENDENCIES[name].programs,
 ): DependencyState {
   const dependency = DEPENDENCIES[name];
@@ -70,8 +57,7 @@ function inspectFile(file: string, dependency: Dependency): DependencyState {
   if (known?.stamp === stamp) return known.state;
   const { flag, min } = dependency.version;
   const env = { ...process.env, ...etcdEnvironment(), LC_ALL: 'C' };
-  const { status, signal, stdout, stderr, error } = spawnSync(file, [flag], {
-    encoding: 'utf8',
+  const { status, signal, stdout, stderr, error } = runProgramSync(file, [flag], {
     timeout: PROBE_MS,
     killSignal: 'SIGKILL',
     env,

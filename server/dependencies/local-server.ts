@@ -1,14 +1,12 @@
 /** Runs a server from a Debian package on the loopback address, as a child that does not outlive this process. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type IncomingMessage, request, type RequestOptions } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import { findExecutable } from '../../runtime/programs/find-executable.js';
+import { type Child, startProgram } from '../../runtime/programs/start-program.js';
 import { backOffMs } from '../../schemas/back-off.js';
-import { findExecutable } from './inspect-dependency.js';
-import { terminateOnRestart } from '../process/restart-process.js';
-import { hideStore } from '../../runtime/process/hide-store.js';
 import { OOM_SCORES, setOomScore } from '../process/oom-scores.js';
 import { serverEnvironment } from '../process/server-environment.js';
 
@@ -31,7 +29,7 @@ export class LocalServer {
   port = 0;
   /** Why it is not running. */
   error: string | undefined;
-  #child: ChildProcess | undefined;
+  #child: Child | undefined;
   #retry: Timer | undefined;
   #failures = 0;
 
@@ -84,16 +82,16 @@ export class LocalServer {
   #spawn(path: string, args: readonly string[]): void {
     const { program, asNobody, clock, logger } = this.options;
     const user = asNobody && process.getuid?.() === 0 ? ['--reuid=65534', '--regid=65534', '--clear-groups'] : [];
-    const limits = ['--pdeathsig=TERM', '--no-new-privs', ...user];
-    const child = spawn('setpriv', [...limits, path, ...args], {
-      stdio: hideStore(['ignore', 'ignore', 'pipe']),
+    const child = startProgram(path, args, {
+      parentDeathSignal: 'SIGTERM',
+      privileges: ['--no-new-privs', ...user],
+      stdio: ['ignore', 'ignore', 'pipe'],
       cwd: '/',
       env: serverEnvironment(),
     });
     setOomScore(child.pid, OOM_SCORES.addOn);
     const startedMs = clock.monotonic();
     let output = '';
-    terminateOnRestart(child);
     this.#child = child;
     this.#retry = undefined;
     child.stderr.on('data', (chunk: Buffer) => (output = `${output}${chunk.toString()}`.slice(-ERROR_CHARACTERS_MAX)));

@@ -1,12 +1,11 @@
 /** Queries this machine's package manager, and installs packages with it. */
-import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import path from 'node:path';
-import { promisify } from 'node:util';
+import { findExecutable } from '../../runtime/programs/find-executable.js';
+import { type ProgramError, runProgram } from '../../runtime/programs/run-program.js';
 import { installDebianPackages, runVisibly, updateDebianLists } from '../process/debian-install.js';
 import type { Progress } from '../process/progress.js';
 import type { PackageTool } from './dependency-table.js';
-import { parseVersion, searchedDirectories } from './inspect-dependency.js';
+import { parseVersion } from './inspect-dependency.js';
 
 /** dnf downloads the repositories' metadata for a query. */
 const QUERY_MS = 600_000;
@@ -23,22 +22,16 @@ export interface PackageManager {
   install(names: readonly string[], progress: Progress): Promise<void>;
 }
 
-type Failure = Error & { readonly stdout?: string; readonly stderr?: string };
+const query = (program: string, args: readonly string[]): Promise<string> =>
+  runProgram(program, args, { env: { ...process.env, LC_ALL: 'C' }, deadlineMs: QUERY_MS, outputBytesMax: 2 ** 24 });
 
-async function query(program: string, args: readonly string[]): Promise<string> {
-  const options = { env: { ...process.env, LC_ALL: 'C' }, timeout: QUERY_MS, maxBuffer: 2 ** 24 };
-  const running = promisify(execFile)(program, args, options);
-  running.child.stdin?.end();
-  return (await running).stdout;
-}
-
-const oneLine = ({ stderr, message }: Failure): string =>
-  (stderr?.trim() || message).replaceAll(/\s+/g, ' ').slice(0, 400);
+const oneLine = ({ stderr, message }: ProgramError): string =>
+  (stderr.trim() || message).replaceAll(/\s+/g, ' ').slice(0, 400);
 
 const apt: PackageManager = {
   tool: 'apt-get',
   async candidates(names) {
-    const policy = await query('apt-cache', ['policy', ...names]).catch((error: Failure) => {
+    const policy = await query('apt-cache', ['policy', ...names]).catch((error: ProgramError) => {
       throw new Error(`apt-cache failed: ${oneLine(error)}`);
     });
     const found = [...policy.matchAll(/^(\S+):\n +Installed: .*\n +Candidate: (\d\S*)/gm)];
@@ -58,7 +51,7 @@ const dnf: PackageManager = {
   tool: 'dnf',
   async candidates(names) {
     const format = ['--latest-limit=1', '--queryformat', '%{name} %{version}\n'];
-    const lines = await query('dnf', ['--quiet', 'repoquery', ...format, ...names]).catch((error: Failure) => {
+    const lines = await query('dnf', ['--quiet', 'repoquery', ...format, ...names]).catch((error: ProgramError) => {
       throw new Error(`dnf repoquery failed: ${oneLine(error)}`);
     });
     return new Map([...lines.matchAll(/^(\S+) (\d\S*)$/gm)].map(([, name, version]) => [name!, version!]));
@@ -68,7 +61,7 @@ const dnf: PackageManager = {
   findConflict: (names) =>
     query('dnf', ['--assumeno', ...dnfInstall, ...names]).then(
       () => undefined,
-      (error: Failure) => (/^ *Problem\b/m.test(`${error.stdout}\n${error.stderr}`) ? oneLine(error) : undefined),
+      (error: ProgramError) => (/^ *Problem\b/m.test(`${error.stdout}\n${error.stderr}`) ? oneLine(error) : undefined),
     ),
   install: (names, progress) =>
     progress.step(`Installing packages ${names.join(', ')}`, () => runVisibly('dnf', ['-y', ...dnfInstall, ...names])),
@@ -82,5 +75,5 @@ export function findPackageManager(): PackageManager | undefined {
   // Each family also offers the other's tool as a package.
   const release = existsSync('/etc/os-release') ? readFileSync('/etc/os-release', 'utf8') : '';
   const preferred = /^ID(_LIKE)?=.*\b(fedora|rhel)\b/m.test(release) ? [dnf, apt] : [apt, dnf];
-  return preferred.find(({ tool }) => searchedDirectories().some((one) => existsSync(path.join(one, tool))));
+  return preferred.find(({ tool }) => findExecutable(tool));
 }

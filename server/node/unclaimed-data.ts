@@ -1,8 +1,7 @@
 /** The data in images' VOLUME paths that a data directory holds outside of claims. */
-import { execFile } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '../../runtime/programs/run-program.js';
 import { containerOf, parseRetained, unclaimedVolumes } from '../../node-agent/volumes/unclaimed-names.js';
 import { OWNER_FILE, volumesInPod } from '../../node-agent/volumes/unclaimed-volumes.js';
 import { claimedVolumes } from '../../node-agent/volumes/volume-directories.js';
@@ -33,6 +32,6 @@ export async function copyUnclaimedData(from: string, to: string): Promise<void>
     mkdirSync(path.dirname(target), { recursive: true, mode: 0o700 });
     if (lstatSync(source).isSymbolicLink())
       symlinkSync(path.join(to, claimedVolumes, path.basename(readlinkSync(source))), target);
-    else await promisify(execFile)('cp', ['-aT', '--reflink=auto', source, target]);
+    else await runProgram('cp', ['-aT', '--reflink=auto', source, target]);
   }
 }

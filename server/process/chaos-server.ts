@@ -2,7 +2,6 @@
  * The endpoint through which a process accepts injected faults. It exists only in a process started with
  * `--allow-chaos`. Hosts and gateways also check that the cluster allows it (see chaos-permission.ts).
  */
-import { spawn } from 'node:child_process';
 import type { Ask, Bus, Subscription } from '../../bus/bus.js';
 import {
   apiChaosHostSubject,
@@ -16,6 +15,7 @@ import {
 import type { AdminFaults } from '../../runtime/host/admin-faults.js';
 import { ChaosBus } from '../../runtime/process/chaos-bus.js';
 import { ChaosFaults } from '../../runtime/process/chaos-faults.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import {
   type AgentRelay,
@@ -159,7 +159,10 @@ export class ChaosServer {
    */
   #pause(forMs: number): ChaosResult {
     const wake = `setTimeout(() => process.kill(${process.pid}, 'SIGCONT'), ${forMs + replyGraceMs})`;
-    const waker = spawn(process.execPath, ['-e', wake], { detached: true, stdio: 'ignore' });
+    const waker = startProgram(process.execPath, ['-e', wake], {
+      detached: true,
+      stdio: ['ignore', 'ignore', 'ignore'],
+    });
     waker.unref();
     waker.once('error', (error) =>
       this.ports.logger.error(

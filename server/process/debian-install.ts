@@ -1,6 +1,7 @@
 /** Installs Debian packages (as root) without starting the services that they ship. */
-import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { awaitProgram } from '../../runtime/programs/await-program.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import { entriesIn } from './machine-directories.js';
 import type { Progress } from './progress.js';
 
@@ -76,18 +77,8 @@ export async function withoutServices(work: () => Promise<void>, file = policyFi
 }
 
 /** Runs a command with its output on stderr. Rejects unless it exits with 0. */
-export function runVisibly(
-  executable: string,
-  args: readonly string[],
-  env: NodeJS.ProcessEnv = process.env,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(executable, args, { stdio: ['ignore', 2, 2], env });
-    child.on('error', reject);
-    child.on('exit', (code) =>
-      code === 0
-        ? resolve()
-        : reject(new Error(`${executable} ${args.join(' ')} exited with code ${code}; see its output above`)),
-    );
-  });
+export async function runVisibly(executable: string, args: readonly string[], env = process.env): Promise<void> {
+  const { code, error } = await awaitProgram(startProgram(executable, args, { stdio: ['ignore', 2, 2], env }));
+  if (error) throw error;
+  if (code !== 0) throw new Error(`${executable} ${args.join(' ')} exited with code ${code}; see its output above`);
 }

@@ -2,11 +2,11 @@
  * `run.json` in the data directory identifies the running process, so that a second `troupe up` can attach to it and
  * `troupe down` can stop it.
  */
-import { spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { runProgramSync } from '../../runtime/programs/run-program.js';
 
 export interface RunFile {
   readonly pid: number;
@@ -64,8 +64,8 @@ function startTicksOf(pid: number): string | undefined {
     return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
   } catch {
     if (process.platform === 'linux') return undefined;
-    const options = { encoding: 'utf8', env: { LC_ALL: 'C', TZ: 'UTC', PATH: '/bin:/usr/bin' } } as const;
-    const { status, stdout } = spawnSync('ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)], options);
+    const options = { env: { LC_ALL: 'C', TZ: 'UTC', PATH: '/bin:/usr/bin' } };
+    const { status, stdout } = runProgramSync('ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)], options);
     return status === 0 ? /^\s*[^Z\s]\S*\s+(.*\S)/.exec(stdout)?.[1] : undefined;
   }
 }

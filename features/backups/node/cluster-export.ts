@@ -1,26 +1,21 @@
 /** Has a child process write the files of a cluster snapshot. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { awaitProgram } from '../../../runtime/programs/await-program.js';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import type { JobContext } from './job-context.js';
 import { locateCluster } from './locate-cluster.js';
 import { OOM_SCORES, setOomScore } from '../../../server/process/oom-scores.js';
-
-const ERROR_CHARACTERS_MAX = 4_096;
 
 /** The child keeps the exported files until its input closes, so they never outlive the agent. */
 export async function withExport<T>(context: JobContext, work: (directory: string) => Promise<T>): Promise<T> {
   const { data, fleet } = locateCluster(context);
   context.signal.throwIfAborted();
   const args = [process.argv[1]!, 'backup', 'export-for-agent', ...(fleet ? ['--fleet', fleet] : ['--data', data])];
-  const child = spawn(process.execPath, [...process.execArgv, ...args], { cwd: '/' });
+  const child = startProgram(process.execPath, [...process.execArgv, ...args], { cwd: '/' });
   setOomScore(child.pid, OOM_SCORES.task);
+  const closed = awaitProgram(child);
   await once(child, 'spawn');
-  const closed = once(child, 'close');
-  let errors = '';
-  child.stderr
-    .setEncoding('utf8')
-    .on('data', (text: string) => (errors = (errors + text).slice(-ERROR_CHARACTERS_MAX)));
   const stop = () => void child.stdin.destroy();
   context.signal.addEventListener('abort', stop);
   try {
@@ -28,9 +23,10 @@ export async function withExport<T>(context: JobContext, work: (directory: strin
     const result = printed && (await work(printed[0]));
     stop();
     // If the child was killed, its files vanished while they were read.
-    if ((await closed)[0] === 0 && result) return result;
+    const { code, stderr } = await closed;
+    if (code === 0 && result) return result;
     throw new Error(
-      `failed to copy the cluster's objects: ${/^troupe: (.*)/m.exec(errors)?.[1] ?? 'the process was killed'}`,
+      `failed to copy the cluster's objects: ${/^troupe: (.*)/m.exec(stderr)?.[1] ?? 'the process was killed'}`,
     );
   } finally {
     context.signal.removeEventListener('abort', stop);

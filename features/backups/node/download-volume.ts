@@ -1,9 +1,8 @@
 /** Restores a snapshot beside the volumes, and stops before the node would evict pods for lack of space. */
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chmod, lstat, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '../../../runtime/programs/run-program.js';
 import type { JobRequest } from '../../../schemas/messages/backup-jobs.js';
 import type { JobContext } from './job-context.js';
 import { SpareSpace } from '../snapshot/spare-space.js';
@@ -18,7 +17,7 @@ export async function downloadVolume(snapshot: Source, name: string, context: Jo
   const directory = join(context.disk().root, name);
   const entry = snapshot ? await restore(snapshot, directory, context) : await createVolume(directory, context);
   if (!(await lstat(join(directory, entry))).isDirectory()) throw new Error('the restored volume is not a directory');
-  await promisify(execFile)('sync', ['-f', directory]); // restic flushes nothing.
+  await runProgram('sync', ['-f', directory]); // restic flushes nothing.
   return join(name, entry);
 }
 

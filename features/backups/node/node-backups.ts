@@ -1,7 +1,7 @@
 /** Connects each kind of job to its handler, and gives the handlers the node's disk and restic. */
 import { readdir } from 'node:fs/promises';
 import type { AgentView } from '../../../node-agent/node/agent-features.js';
-import { startDetached } from '../../../runtime/process/root-script.js';
+import { startDetached } from '../../../runtime/programs/root-script.js';
 import type { VolumeDisk } from '../../../node-agent/volumes/pod-volumes.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { BackupJob, JobKind, JobResult, JobState } from '../../../schemas/messages/backup-jobs.js';

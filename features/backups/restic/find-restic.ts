@@ -1,6 +1,5 @@
 /** Finds restic, or downloads its official executable. */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { runProgramForBytes } from '../../../runtime/programs/run-program.js';
 import { archiveUrl, fetchProgram, PLATFORM } from '../../../server/dependencies/fetch-program.js';
 import {
   type FoundProgram,
@@ -72,7 +71,5 @@ async function unpack(archive: Buffer): Promise<Record<string, Buffer>> {
       ['busybox', 'bzcat'],
     ].find(([name]) => onPath(name!)) ?? [];
   if (!file) throw new Error('unpacking it requires the package bzip2');
-  const running = promisify(execFile)(file, args, { encoding: 'buffer', maxBuffer: EXECUTABLE_BYTES_MAX });
-  running.child.stdin!.on('error', () => {}).end(archive);
-  return { restic: (await running).stdout };
+  return { restic: await runProgramForBytes(file, args, { input: archive, outputBytesMax: EXECUTABLE_BYTES_MAX }) };
 }

@@ -1,6 +1,5 @@
 /** Runs commands of the sftp program in a directory of the target. */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { runProgram } from '../../../runtime/programs/run-program.js';
 import type { RepositoryAccess } from '../../../schemas/messages/backup-jobs.js';
 import { locationOf } from './target.js';
 import { TargetConnection } from './target-connection.js';
@@ -17,11 +16,11 @@ export async function runSftp(
   const location = locationOf(access);
   const [, server, root] = (/^(sftp:\/\/[^/]+)\/(.+)$/.exec(location) ?? /^sftp:([^:]+):(.+)$/.exec(location))!;
   const connection = new TargetConnection(access);
-  const running = promisify(execFile)('sftp', [...connection.sshFlags, '-b-', server!], {
+  const running = runProgram('sftp', [...connection.sshFlags, '-b-', server!], {
     signal,
     env: connection.env,
-    maxBuffer: OUTPUT_BYTES_MAX,
+    input: [`cd ${root}`, ...commands].map((line) => `@${line}\n`).join(''),
+    outputBytesMax: OUTPUT_BYTES_MAX,
   });
-  running.child.stdin!.on('error', () => {}).end([`cd ${root}`, ...commands].map((line) => `@${line}\n`).join(''));
-  return (await running.finally(() => connection.close())).stdout.split('\n').filter(Boolean);
+  return (await running.finally(() => connection.close())).split('\n').filter(Boolean);
 }

@@ -1,8 +1,8 @@
 /** The port through which restic is started, and its adapter for child processes. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import { OOM_SCORES, setOomScore } from '../../../server/process/oom-scores.js';
 
 export interface StartedProcess {
@@ -20,9 +20,8 @@ export type StartProcess = (
   env: Readonly<Record<string, string>>,
 ) => Promise<StartedProcess>;
 
-export const startChild: StartProcess = async (command, env) => {
-  const [file, ...args] = process.platform === 'linux' ? ['setpriv', '--pdeathsig', 'KILL', ...command] : command;
-  const child = spawn(file!, args, { env, cwd: '/' });
+export const startChild: StartProcess = async ([file, ...args], env) => {
+  const child = startProgram(file!, args, { env, cwd: '/', parentDeathSignal: 'SIGKILL' });
   setOomScore(child.pid, OOM_SCORES.task);
   const exited = new Promise<number>((resolve) =>
     child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal!])),

@@ -1,6 +1,6 @@
 /** Makes a temporary copy of volumes on their node. */
 import { basename, join } from 'node:path';
-import type { RootScript } from '../../../runtime/process/root-script.js';
+import type { RootScript } from '../../../runtime/programs/root-script.js';
 import { BACKUP_METHOD } from '../../../schemas/backups/volume-backup.js';
 import type { JobContext } from '../node/job-context.js';
 import { FileLists } from './file-lists.js';

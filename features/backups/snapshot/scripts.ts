@@ -1,19 +1,17 @@
 /** The Perl scripts of snapshots, ready to run. */
 import type { StartAsRoot } from '../../../runtime/process/root-process.js';
-import { RootScript } from '../../../runtime/process/root-script.js';
+import { RootScript } from '../../../runtime/programs/root-script.js';
+import { perlArguments } from '../../../runtime/programs/perl-script.js';
 import { sources } from './perl/sources.mjs';
 
 const sourceOf = (name: keyof typeof sources): string => sources['system-calls.pl'] + sources[name];
 
 /** perl/copy-volumes.pl describes the requests. */
 export const startCopier = (start: StartAsRoot, staging: string, volumes: readonly string[]): Promise<RootScript> =>
-  RootScript.start(start, sourceOf('copy-volumes.pl'), [process.arch, staging, ...volumes]);
+  RootScript.start(start, sourceOf('copy-volumes.pl'), [staging, ...volumes]);
 
 /** The prefix for a command that must follow no symlink in the directory. */
 export const withoutSymlinks = (directory: string): string[] => [
   'perl',
-  '-e',
-  sourceOf('without-symlinks.pl'),
-  process.arch,
-  directory,
+  ...perlArguments(sourceOf('without-symlinks.pl'), [directory]),
 ];

@@ -3,7 +3,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CgroupFreezer } from '../../../node-agent/cgroups/cgroup-freezer.js';
 import type { StartAsRoot } from '../../../runtime/process/root-process.js';
-import { runShell } from '../../../runtime/process/root-script.js';
+import { runShell } from '../../../runtime/programs/root-script.js';
 import { STAGING, withPrefix } from '../../../node-agent/volumes/directory-names.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 

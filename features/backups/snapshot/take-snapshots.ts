@@ -1,6 +1,6 @@
 /** The node job `snapshot`: stores each volume in its repository, by its method. */
 import { lstat } from 'node:fs/promises';
-import { runShell } from '../../../runtime/process/root-script.js';
+import { runShell } from '../../../runtime/programs/root-script.js';
 import type { SnapshotRequest, SnapshotResult } from '../../../schemas/messages/backup-jobs.js';
 import type { JobContext, JobHandler } from '../node/job-context.js';
 import type { PendingBaseline } from './baselines.js';

@@ -1,10 +1,10 @@
 /** Runs Helm without a shell, with nothing of this process's environment, and with limits on time and memory. */
-import { spawn } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
+import { awaitProgram } from '../../../runtime/programs/await-program.js';
+import { signalOnRestart } from '../../../runtime/programs/restart-signals.js';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import { HelmError } from '../helm-runner.js';
 import { UNTRUSTED } from '../../../schemas/helm/record-writers.js';
-import { terminateOnRestart } from '../../../server/process/restart-process.js';
-import { hideStore } from '../../../runtime/process/hide-store.js';
 import { OOM_SCORES, setOomScore } from '../../../server/process/oom-scores.js';
 
 export interface HelmInvocation {
@@ -34,7 +34,7 @@ const API_LOST =
   /cluster unreachable|Unauthorized|provide credentials|server is currently unable|attempt was superseded|connection (refused|reset|lost)|GOAWAY|": (unexpected )?EOF/i;
 
 /** Returns the standard output. Throws HelmError. */
-export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
+export async function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
   const { executable, args, directory, environment, deadlineMs, signal, title = `helm ${args[0]}` } = invocation;
   // The PATH has no programs, so Helm finds no credential helper.
   const env = {
@@ -45,50 +45,35 @@ export function runHelmProcess(invocation: HelmInvocation): Promise<Buffer> {
     HELM_NO_PLUGINS: '1',
     GOMEMLIMIT: `${MEMORY_MIB_MAX / 2}MiB`,
   };
-  return new Promise((resolve, reject) => {
-    const child = spawn(executable, args, {
-      cwd: directory,
-      env,
-      signal,
-      killSignal: 'SIGKILL',
-      stdio: hideStore(['ignore', 'pipe', 'pipe']),
-    });
-    terminateOnRestart(child, 'SIGKILL'); // Nothing would enforce its limits.
-    const output: Buffer[] = [];
-    let [outputBytes, errors] = [0, ''];
-    let failure: HelmError | undefined;
-    const exceed = (limit: string) => {
-      failure ??= new HelmError('LimitExceeded', `${title} was stopped because it ${limit}`);
-      child.kill('SIGKILL');
-    };
-    const checkMemory = async () => {
-      const status = await readFile(`/proc/${child.pid}/status`, 'utf8').catch(() => '');
-      if (Number(/^RssAnon:\s*(\d+)/m.exec(status)?.[1]) > MEMORY_MIB_MAX * 1_024)
-        exceed(`used more than ${MEMORY_MIB_MAX} MiB`);
-    };
-    // If the machine runs out of memory first, the kernel kills Helm and not the control plane.
-    setOomScore(child.pid, OOM_SCORES.task);
-    const memoryTimer = setInterval(() => void checkMemory(), MEMORY_CHECK_MS);
-    const deadline = setTimeout(() => exceed(`ran for more than ${deadlineMs / 1_000} s`), deadlineMs);
-    child.stdout.on('data', (chunk: Buffer) => {
-      if ((outputBytes += chunk.length) > OUTPUT_BYTES_MAX) exceed('printed too much');
-      else output.push(chunk);
-    });
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (errors = (errors + text).slice(-ERROR_LENGTH_MAX)));
-    child.on(
-      'error',
-      ({ message }) => (failure ??= new HelmError('Interrupted', `cannot run ${executable}: ${message}`)),
-    );
-    child.on('close', (code, killedBy) => {
-      clearInterval(memoryTimer);
-      clearTimeout(deadline);
-      invocation.onLog?.(errors);
-      if (failure) reject(failure);
-      else if (killedBy) reject(new HelmError('Interrupted', `${title} was killed by ${killedBy}`));
-      else if (code === 0) resolve(Buffer.concat(output));
-      else reject(errorOf(invocation, errors.replaceAll(`${directory}/`, ''), Buffer.concat(output)));
-    });
+  const limits = { deadlineMs, outputBytesMax: OUTPUT_BYTES_MAX, killSignal: 'SIGKILL' } as const;
+  const child = startProgram(executable, args, {
+    cwd: directory,
+    env,
+    signal,
+    killSignal: limits.killSignal,
+    stdio: ['ignore', 'pipe', 'pipe'],
   });
+  signalOnRestart(child, 'SIGKILL'); // Nothing would enforce its limits.
+  // If the machine runs out of memory first, the kernel kills Helm and not the control plane.
+  setOomScore(child.pid, OOM_SCORES.task);
+  let isTooLarge = false;
+  const checkMemory = async () => {
+    const status = await readFile(`/proc/${child.pid}/status`, 'utf8').catch(() => '');
+    isTooLarge ||= Number(/^RssAnon:\s*(\d+)/m.exec(status)?.[1]) > MEMORY_MIB_MAX * 1_024;
+    if (isTooLarge) child.kill('SIGKILL');
+  };
+  const memoryTimer = setInterval(() => void checkMemory(), MEMORY_CHECK_MS);
+  const { code, signal: killedBy, stdout, stderr, exceeded, error } = await awaitProgram(child, limits);
+  clearInterval(memoryTimer);
+  const errors = stderr.slice(-ERROR_LENGTH_MAX);
+  invocation.onLog?.(errors);
+  const stopped = (cause: string) => new HelmError('LimitExceeded', `${title} was stopped because it ${cause}`);
+  if (isTooLarge) throw stopped(`used more than ${MEMORY_MIB_MAX} MiB`);
+  if (exceeded) throw stopped(exceeded === 'output' ? 'printed too much' : `ran for more than ${deadlineMs / 1_000} s`);
+  if (error) throw new HelmError('Interrupted', `cannot run ${executable}: ${error.message}`);
+  if (killedBy) throw new HelmError('Interrupted', `${title} was killed by ${killedBy}`);
+  if (code !== 0) throw errorOf(invocation, errors.replaceAll(`${directory}/`, ''), stdout);
+  return stdout;
 }
 
 /** Helm's own error comes last, after its log. Only `repo update` prints the cause to the standard output. */

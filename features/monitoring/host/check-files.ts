@@ -1,11 +1,10 @@
 /** Checks the administrator's rule file and Alertmanager configuration with those programs' own tools. */
-import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { findExecutable } from '../../../runtime/programs/find-executable.js';
+import { runProgram } from '../../../runtime/programs/run-program.js';
 import type { MonitoringSettings } from '../../../schemas/monitoring/monitoring-settings.js';
-import { findExecutable } from '../../../server/dependencies/inspect-dependency.js';
 
 const CHECK_MS = 8_000;
 const ERROR_CHARACTERS_MAX = 600;
@@ -24,7 +23,7 @@ async function check(what: string, text: string, tool: string, args: readonly st
   const cwd = await mkdtemp(path.join(tmpdir(), 'troupe-monitoring-'));
   try {
     await writeFile(path.join(cwd, 'file'), text);
-    await promisify(execFile)(program, [...args, 'file'], { cwd, timeout: CHECK_MS });
+    await runProgram(program, [...args, 'file'], { cwd, deadlineMs: CHECK_MS });
     return undefined;
   } catch (error) {
     const { stdout = '', stderr = '' } = error as { stdout?: string; stderr?: string };

@@ -1,6 +1,7 @@
 /** Installs Debian's monitoring packages, whose programs have the packages' names. */
+import { findExecutable } from '../../../runtime/programs/find-executable.js';
 import { installDebianPackages, runVisibly } from '../../../server/process/debian-install.js';
-import { findExecutable, onPath } from '../../../server/dependencies/inspect-dependency.js';
+import { onPath } from '../../../server/dependencies/inspect-dependency.js';
 import type { Progress } from '../../../server/process/progress.js';
 
 export const missingPackages = (names: readonly string[]): string[] => names.filter((name) => !findExecutable(name));

@@ -2,14 +2,15 @@
  * Makes sure that a Docker Engine is available: pings the selected one or, as root, installs the distribution's and
  * starts dockerd, with or without systemd.
  */
-import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
+import { searchedDirectories } from '../../../runtime/programs/find-executable.js';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import { type DockerAddress, dockerHostOf, dockerOptions } from '../../../node-agent/containers/docker-address.js';
 import { systemSocket } from './docker-address.js';
 import { debianPackages, ENGINE_DEPENDENCIES } from '../../dependencies/dependency-table.js';
-import { onPath, searchedDirectories } from '../../dependencies/inspect-dependency.js';
+import { onPath } from '../../dependencies/inspect-dependency.js';
 import type { Software } from '../../dependencies/plan-dependencies.js';
 import { runVisibly } from '../../process/debian-install.js';
 import type { Progress } from '../../process/progress.js';
@@ -103,7 +104,7 @@ function startDetached(logPath: string): void {
   const hasLevel = existsSync(DAEMON_FILE) && readFileSync(DAEMON_FILE, 'utf8').includes('"log-level"');
   // Docker 29 runs nft, which on npm's PATH is an unrelated JavaScript tool.
   const env = serverEnvironment({ PATH: searchedDirectories().join(':') });
-  spawn('dockerd', hasLevel ? [] : ['--log-level', 'error'], {
+  startProgram('dockerd', hasLevel ? [] : ['--log-level', 'error'], {
     env,
     detached: true,
     stdio: ['ignore', log, log],

@@ -3,15 +3,16 @@
  * machine's service is left alone: Docker's packages turn its CRI off, and its CNI configuration may belong to another
  * cluster. The instance outlives the agent, and containers outlive the instance.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { searchedDirectories } from '../../../runtime/programs/find-executable.js';
+import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
 import { textOf } from '../../../node-agent/cgroups/cgroup-tree.js';
 import { unmountBelow } from '../../../node-agent/volumes/mounts.js';
-import { inspectDependency, searchedDirectories } from '../../dependencies/inspect-dependency.js';
+import { inspectDependency } from '../../dependencies/inspect-dependency.js';
 import { containerdConfig } from './containerd-config.js';
 import { findHandlers } from './containerd-handlers.js';
 import { findCriProblem } from './cri-problem.js';
@@ -105,7 +106,7 @@ export class OwnContainerd {
     return `${config}# Environment: ${hash('sha256', JSON.stringify(inheritedEnvironment()))}\n`;
   }
 
-  #spawn(): ChildProcess {
+  #spawn(): Child {
     const [program, config] = [findProgram().path, this.#config()];
     const umask = process.umask(0o022); // Containers inherit it, and a pod's user namespace needs the directories.
     try {
@@ -114,7 +115,7 @@ export class OwnContainerd {
       writeFileSync(this.#configFile, config, { mode: 0o600 });
       const env = { ...Object.fromEntries(inheritedEnvironment()), PATH: searchedDirectories().join(':'), TZ: 'UTC' };
       const log = openSync(this.logFile, 'a', 0o600);
-      const child = spawn(program, ['--config', this.#configFile], {
+      const child = startProgram(program, ['--config', this.#configFile], {
         env,
         cwd: '/',
         detached: true,
