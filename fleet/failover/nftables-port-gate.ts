@@ -1,6 +1,7 @@
 /** Installs the rules of port-gate-rules.ts, and sends them their signals. Needs root. */
 import { createSocket, type Socket } from 'node:dgram';
-import { findExecutable, runExecutable } from '../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
+import { runExecutable } from '../../node-agent/network/executables.js';
 import { deleteGateRules, type GatedPort, gateRules, gateSignals } from './port-gate-rules.js';
 import type { PortGate } from './port-lease.js';
 
@@ -82,7 +83,7 @@ export function findGateProblem(port: GatedPort): Promise<string | undefined> {
 
 /** Closes the port. Idempotent. */
 export async function removeGateRules(): Promise<void> {
-  if (findExecutable('nft') !== undefined) await runExecutable('nft', ['-f', '-'], deleteGateRules);
+  if (findSystemExecutable('nft') !== undefined) await runExecutable('nft', ['-f', '-'], deleteGateRules);
 }
 
 const firstLine = (text: string): string => text.split('\n', 1)[0]!;
