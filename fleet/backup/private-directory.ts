@@ -1,7 +1,7 @@
-import { spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import path from 'node:path';
+import { startProgram } from '../../runtime/programs/start-program.js';
 
 /** A child that dies with this process may still be creating files during the first attempt. */
 const REMOVE_AT_EXIT = 'trap "" HUP INT TERM; read -r _; rm -rf -- "$0" || { sleep 1; rm -rf -- "$0"; }';
@@ -10,7 +10,7 @@ const REMOVE_AT_EXIT = 'trap "" HUP INT TERM; read -r _; rm -rf -- "$0" || { sle
 export function createPrivateDirectory(file: string): string {
   try {
     const directory = mkdtempSync(`${file}.`);
-    const guard = spawn('/bin/sh', ['-c', REMOVE_AT_EXIT, directory], {
+    const guard = startProgram('/bin/sh', ['-c', REMOVE_AT_EXIT, directory], {
       detached: true,
       stdio: ['pipe', 'ignore', 'ignore'],
     });

@@ -1,13 +1,12 @@
 /** `troupe restore FILE`: makes this machine the first control-plane node of the cluster in a backup. */
-import { execFile } from 'node:child_process';
 import { createReadStream, createWriteStream, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { promisify } from 'node:util';
 import { flushTreeSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
 import { SystemRandom } from '../../runtime/process/random.js';
+import { runProgram } from '../../runtime/programs/run-program.js';
 import { EXTERNAL_ADDRESS_FLAG } from '../../schemas/addresses/external-address.js';
 import { type Fleet, formatOf } from '../../schemas/fleet/machines.js';
 import { DEFAULT_FORMAT, findFormatMismatch } from '../../schemas/release.js';
@@ -28,8 +27,6 @@ import { Progress } from '../../server/process/progress.js';
 import { assertNoProblems } from '../state/preflight.js';
 import { type Backup, type BackupMetadata, backedUpSecrets } from './backup-file.js';
 import { describeLostAddresses } from './lost-addresses.js';
-
-const run = promisify(execFile);
 
 export interface RestoreOptions extends MachineSetupOptions {
   readonly storeAddress?: string;
@@ -144,9 +141,9 @@ async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet
   try {
     const base = path.join(directory, name);
     await pipeline(createReadStream(file, { start: storeOffset }), createWriteStream(base, { mode: 0o600 }));
-    await run(redisTool(programPath('redis'), 'check-rdb'), [base]);
+    await runProgram(redisTool(programPath('redis'), 'check-rdb'), [base]);
     writeFileSync(path.join(directory, 'appendonly.aof.manifest'), `file ${name} seq 1 type b\n`, { mode: 0o600 });
-    await run('chown', ['-R', `${serviceUsers.redis}:`, own]);
+    await runProgram('chown', ['-R', `${serviceUsers.redis}:`, own]);
     flushTreeSync(own);
   } catch (error) {
     emptyDirectory(data, [MANIFESTS_DIRECTORY]); // It had nothing else before, and may be a mount point.

@@ -1,9 +1,9 @@
 /** Starts `troupe run` in the background, through systemd if the machine has it. */
-import { execFile, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { runProgram } from '../../runtime/programs/run-program.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import { runVisibly } from '../../server/process/debian-install.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { installStartScript } from '../versions/start-script.js';
@@ -45,16 +45,13 @@ function describeUnitExit(started: string, current: string): string | undefined 
 }
 
 const query = (program: string, args: readonly string[]): Promise<string> =>
-  promisify(execFile)(program, args, { timeout: QUERY_MAX_MS }).then(
-    ({ stdout }) => stdout,
-    () => '',
-  );
+  runProgram(program, args, { deadlineMs: QUERY_MAX_MS }).catch(() => '');
 
 function startDetached(data: string, args: readonly string[]): FindExit {
   const [shell, script] = installStartScript(data);
   const file = path.join(data, 'run.log');
   const log = openSync(file, 'a', 0o600);
-  const child = spawn(shell, [script, ...args], { detached: true, stdio: ['ignore', log, log] });
+  const child = startProgram(shell, [script, ...args], { detached: true, stdio: ['ignore', log, log] });
   closeSync(log);
   let exit: string | undefined;
   child.on('error', ({ message }) => (exit = message));

@@ -2,12 +2,11 @@
  * `troupe init --from DIR`: migrates the cluster in a data directory to a new fleet. The directory keeps its data, so
  * the old cluster can still be started.
  */
-import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
 import { claimedVolumes } from '../../node-agent/volumes/volume-directories.js';
 import { ensureDirectory } from '../../runtime/process/make-directory.js';
+import { runProgram } from '../../runtime/programs/run-program.js';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { commandLine, displayPath } from '../../server/process/command-line.js';
@@ -24,7 +23,6 @@ import { createMigrationRewrite } from './migration-rewrite.js';
 import { type OldCluster, type OldClusterInfo, withOldCluster } from './old-cluster.js';
 import { copyUnclaimedData } from '../../server/node/unclaimed-data.js';
 
-const run = promisify(execFile);
 /**
  * The package's systemd unit starts the cluster in this directory, which would take the fleet's API port at the next
  * boot.
@@ -87,12 +85,12 @@ async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[],
     }
     if (volumes.size > 0)
       await progress.step('Copying volumes', () =>
-        run('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesDirectory]),
+        runProgram('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesDirectory]),
       );
     await copyUnclaimedData(directory, path.dirname(volumesDirectory));
     const rewrite = createMigrationRewrite({ nodes, volumesDirectory, volumes });
     const count = await progress.step('Copying the store', () => fillRedis(redis, old.store, rewrite));
-    await run('chown', ['-R', `${serviceUsers.redis}:`, redis.directory]);
+    await runProgram('chown', ['-R', `${serviceUsers.redis}:`, redis.directory]);
     progress.print(`Migrated ${count} objects.`);
   } catch (error) {
     emptyDirectory(data, [MANIFESTS_DIRECTORY]); // It had nothing else before, and may be a mount point.

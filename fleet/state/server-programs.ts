@@ -1,9 +1,10 @@
 /** Chooses the Redis, NATS and etcd programs of this machine. */
-import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { findExecutable } from '../../runtime/programs/find-executable.js';
+import { runProgramSync } from '../../runtime/programs/run-program.js';
 import { type Fleet, hasFailoverManagers, localControlPlaneNode } from '../../schemas/fleet/machines.js';
-import { inspectDependency, programPath, findExecutable } from '../../server/dependencies/inspect-dependency.js';
+import { inspectDependency, programPath } from '../../server/dependencies/inspect-dependency.js';
 import { readInstallManifest } from './install-manifest.js';
 
 export const SERVER_NAMES = ['redis', 'nats', 'etcd'] as const;
@@ -58,7 +59,7 @@ export function serverProblems(name: ServerName, state = inspectDependency(name)
   const missing = tools.filter((tool) => !path.isAbsolute(tool));
   if (missing.length > 0)
     return [`${state.path} lacks its tools: install ${missing.join(' and ')} in the same directory`];
-  const { stdout, stderr } = spawnSync(tools[0]!, ['--help'], { encoding: 'utf8', timeout: HELP_MS });
+  const { stdout, stderr } = runProgramSync(tools[0]!, ['--help'], { timeout: HELP_MS });
   return `${stdout}${stderr}`.includes('--tls')
     ? []
     : [`${tools[0]} does not support TLS: install a build of it and of the server that was made with BUILD_TLS=yes`];

@@ -2,10 +2,10 @@
  * The version of the RDB format that a Redis or Valkey server writes. A replica starts from a snapshot of the primary,
  * so each control-plane node must be able to read that of the others.
  */
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { runProgramSync } from '../../runtime/programs/run-program.js';
 import { inspectDependency, isAtLeast } from '../../server/dependencies/inspect-dependency.js';
 import { serverEnvironment } from '../../server/process/server-environment.js';
 
@@ -40,13 +40,7 @@ function probeSnapshotFormat(server: string): number | undefined {
     cwd = mkdtempSync(path.join(tmpdir(), 'troupe-rdb-'));
     writeFileSync(path.join(cwd, 'appendonly.aof'), '*1\r\n$4\r\nSAVE\r\n*1\r\n$4\r\nSTOP\r\n');
     const args = ['--port', '0', '--unixsocket', 'socket', '--appendonly', 'yes'];
-    spawnSync(server, args, {
-      cwd,
-      env: serverEnvironment(),
-      stdio: 'ignore',
-      timeout: PROBE_MS,
-      killSignal: 'SIGKILL',
-    });
+    runProgramSync(server, args, { cwd, env: serverEnvironment(), timeout: PROBE_MS, killSignal: 'SIGKILL' });
     const header = readFileSync(path.join(cwd, 'dump.rdb')).toString('latin1', 0, 9);
     return Number(/^(?:REDIS|VALKEY)(\d+)$/.exec(header)?.[1]) || undefined;
   } catch {

@@ -1,14 +1,12 @@
 /** Runs a command on one of the fleet's Redis servers as the admin user, using redis-cli or valkey-cli. */
-import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { type ProgramError, runProgram } from '../../runtime/programs/run-program.js';
 import { dialFirst } from '../../bus/dial/dial-first.js';
 import type { StoreEndpoint } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import type { FleetDirectory } from '../state/fleet-directory.js';
 import { redisTool, serverProgram } from '../state/server-programs.js';
 
-const run = promisify(execFile);
 /** Longer than a failover. */
 const FIND_PRIMARY_MS = 10_000;
 const REDIAL_MS = 100;
@@ -55,15 +53,18 @@ export async function runRedisCommand(
   timeoutMs = 0,
 ): Promise<string> {
   const connection = ['-h', host, '-p', String(port), '--tls', '--cacert', directory.path('ca')];
-  const options = { timeout: timeoutMs, env: { ...process.env, REDISCLI_AUTH: directory.secret('redisAdmin') } };
+  const options = {
+    deadlineMs: timeoutMs || undefined,
+    env: { ...process.env, REDISCLI_AUTH: directory.secret('redisAdmin') },
+  };
   try {
     // Without -e, redis-cli exits with 0 after an error reply.
     const flags = ['-e', '--no-auth-warning', '--user', 'troupe.admin'];
     const cli = redisTool(serverProgram(directory.directory, 'redis'), 'cli');
-    return (await run(cli, [...connection, ...flags, ...args], options)).stdout;
+    return await runProgram(cli, [...connection, ...flags, ...args], options);
   } catch (error) {
-    const { stdout, stderr, message, killed } = error as Error & { stdout?: string; stderr?: string; killed?: boolean };
-    if (killed) throw new Error(`Redis at ${host}:${port} did not respond within ${timeoutMs / 1000} s`);
+    const { stdout, stderr, message, isTimedOut } = error as Error & Partial<ProgramError>;
+    if (isTimedOut) throw new Error(`Redis at ${host}:${port} did not respond within ${timeoutMs / 1000} s`);
     const reason = `${stderr ?? ''}${stdout ?? ''}`.trim().split('\n').at(-1) || message;
     throw new Error(`Redis command failed at ${host}:${port}: ${reason}`);
   }

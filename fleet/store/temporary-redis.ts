@@ -1,8 +1,8 @@
 /** Runs a Redis server that only this process can access, to build the data files of a store. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { silentLogger } from '../../runtime/process/logger.js';
+import { startProgram } from '../../runtime/programs/start-program.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import type { StoreLimits } from '../../runtime/snapshots/store-limits.js';
 import { processPorts } from '../../server/process/process-ports.js';
@@ -35,7 +35,8 @@ export async function withTemporaryRedis<T>(
   const { executable, directory, port, cluster, durability, limits, database = 0 } = redis;
   const ports = processPorts(silentLogger, new Progress());
   const password = Buffer.from(ports.random.bytes(32)).toString('hex');
-  const server = spawn('setpriv', ['--pdeathsig', 'TERM', executable, '-'], {
+  const server = startProgram(executable, ['-'], {
+    parentDeathSignal: 'SIGTERM',
     cwd: directory,
     env: serverEnvironment(),
     stdio: ['pipe', 'pipe', 'ignore'],

@@ -1,5 +1,4 @@
 /** Starts processes as dedicated unprivileged users. The processes exit with this one, however it terminates. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chownSync,
@@ -15,8 +14,9 @@ import {
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { promisify } from 'node:util';
 import { type FileOwner, writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { runProgram } from '../../runtime/programs/run-program.js';
+import { type Child, startProgram } from '../../runtime/programs/start-program.js';
 import { BUS_URLS_FILE } from '../../server/process/machine-directories.js';
 import { setOomScore } from '../../server/process/oom-scores.js';
 import { serverEnvironment } from '../../server/process/server-environment.js';
@@ -25,7 +25,6 @@ import { holdConnections, releaseConnections } from '../failover/hold-connection
 import type { Launcher, ProcessSpec, RunningProcess } from './supervisor.js';
 import { STARTING } from '../state/process-status.js';
 
-const run = promisify(execFile);
 const reloadDeadlineMs = 10_000;
 
 export class ProcessLauncher implements Launcher {
@@ -59,15 +58,15 @@ export class ProcessLauncher implements Launcher {
       // A full disk must not stop the other processes. The supervisor retries this one.
       return { exited: Promise.resolve((error as Error).message), kill: () => {}, reload: async () => {} };
     }
-    const [command, ...args] = withUser(spec);
-    const child = spawn(command!, args, {
+    const child = startProgram(spec.command, [...spec.args, ...(spec.followed?.args ?? [])], {
+      ...(process.getuid?.() === 0 && { parentDeathSignal: 'SIGTERM', privileges: privilegesOf(spec) }),
       cwd: path.join(this.directory, spec.name),
       detached: true, // Ctrl-C must reach only this process, which stops the others in order.
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       env: serverEnvironment({ ...spec.environment, [READY_FD_VARIABLE]: '3' }),
     });
     if (spec.oomScore !== undefined) setOomScore(child.pid, spec.oomScore);
-    for (const stream of [child.stdout!, child.stderr!])
+    for (const stream of [child.stdout, child.stderr])
       createInterface(stream).on('line', (line) => this.log(`${spec.name}: ${line}`));
     createInterface(child.stdio[3] as Readable).on('line', (line) => {
       if (isReadyNotification(line)) this.onReady(spec.name);
@@ -101,16 +100,12 @@ function isWritten(file: string, text: string, owner: FileOwner | undefined): bo
   }
 }
 
-/** setpriv execs the command, so signals reach the process directly. */
-function withUser({ user, command, args: fixed, followed }: ProcessSpec): readonly string[] {
-  const args = [...fixed, ...(followed?.args ?? [])];
-  if (process.getuid?.() !== 0) return [command, ...args];
+function privilegesOf({ user }: ProcessSpec): readonly string[] {
   const fewer = ['--clear-groups', '--no-new-privs', '--inh-caps=-all', '--bounding-set=-all'];
-  const asUser = user === undefined ? [] : ['--reuid', user, '--regid', user, ...fewer];
-  return ['setpriv', ...asUser, '--pdeathsig', 'TERM', command, ...args];
+  return user === undefined ? [] : ['--reuid', user, '--regid', user, ...fewer];
 }
 
-async function waitForExit(child: ChildProcess): Promise<string> {
+async function waitForExit(child: Child): Promise<string> {
   try {
     const [code, signal] = await once(child, 'exit');
     return signal === null ? `code ${code}` : String(signal);
@@ -119,10 +114,11 @@ async function waitForExit(child: ChildProcess): Promise<string> {
   }
 }
 
-async function reload(child: ChildProcess, { reload: method }: ProcessSpec): Promise<void> {
+async function reload(child: Child, { reload: method }: ProcessSpec): Promise<void> {
   if (method === 'SIGHUP') return void child.kill(method);
   const [command, ...args] = method ?? [];
-  if (command !== undefined) await run(command, args, { env: serverEnvironment(), timeout: reloadDeadlineMs });
+  if (command !== undefined)
+    await runProgram(command, args, { env: serverEnvironment(), deadlineMs: reloadDeadlineMs });
 }
 
 /** Throws one line if the user does not exist. */

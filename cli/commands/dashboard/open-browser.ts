@@ -1,5 +1,5 @@
 /** Opens a login link in the user's browser. */
-import { spawn } from 'node:child_process';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import type { Progress } from '../../../server/process/progress.js';
 
 /** Without a graphical session, xdg-open would start a text browser, which cannot run the dashboard. */
@@ -18,5 +18,7 @@ export function openBrowser(link: string, progress: Progress): void {
     );
   const command = browserCommand();
   if (command === undefined) return explain();
-  spawn(command, [link], { stdio: 'ignore', detached: true }).once('error', explain).unref();
+  startProgram(command, [link], { stdio: ['ignore', 'ignore', 'ignore'], detached: true })
+    .once('error', explain)
+    .unref();
 }

@@ -1,10 +1,11 @@
 /** `troupe federation demo`: runs a hub and three members as child processes, with an application across them. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { awaitProgram } from '../../../runtime/programs/await-program.js';
+import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
 import type { HttpMemberApi } from '../../../features/federation/member-agent/transport/http-member-api.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { Progress } from '../../../server/process/progress.js';
@@ -22,7 +23,7 @@ const ROLLOUT_MS = 120_000;
 const POLL_MS = 250;
 
 class DemoClusters {
-  readonly processes = new Map<string, ChildProcess>();
+  readonly processes = new Map<string, Child>();
   #stopped: Promise<void> | undefined;
 
   constructor(readonly directory: string) {}
@@ -46,16 +47,13 @@ class DemoClusters {
       '--nodes',
       '2',
     ];
-    const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, 'up', ...flags, '--no-dashboard'], {
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-    });
+    const args = [...process.execArgv, process.argv[1]!, 'up', ...flags, '--no-dashboard'];
+    const child = startProgram(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
     this.processes.set(name, child);
-    let output = '';
-    child.stderr!.on('data', (chunk) => (output = (output + chunk).slice(-1_000)));
     return new Promise((resolve, reject) => {
-      child.once('message', () => resolve()).once('error', reject);
-      child.once('close', () =>
-        reject(new Error(`failed to start the cluster ${name}: ${output.trim().split('\n').at(-1)}`)),
+      child.once('message', () => resolve());
+      void awaitProgram(child).then(({ stderr, error }) =>
+        reject(error ?? new Error(`failed to start the cluster ${name}: ${stderr.trim().split('\n').at(-1)}`)),
       );
     });
   }

@@ -3,7 +3,6 @@
  * namespace, so the agent's data directory must have the same path in both, and mounts in it must propagate. Docker
  * Desktop supports neither for bind mounts, so the container mounts what it needs from that namespace itself.
  */
-import { execFile } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -15,46 +14,46 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
 import type { DockerInfo } from '../../../node-agent/containers/docker/host-info.js';
 import { performRootTask, type RootWork } from '../../../node-agent/root-work/root-tasks.js';
 import { isMounted, unmount } from '../../../node-agent/volumes/mounts.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
+import { perlArguments } from '../../../runtime/programs/perl-script.js';
+import { type ProgramError, runProgram } from '../../../runtime/programs/run-program.js';
 import { nodeContainerName } from '../../../server/node/container/container-record.js';
 import { ENGINE_SOCKET } from '../../../server/node/container/messages.js';
 import { findEngineProblem } from '../../../server/node/runtimes/docker-engine.js';
 
 /** Node cannot change its mount namespace. The arguments are a process in the engine's namespace, and an operation. */
-const MOUNTING = String.raw`
+export const MOUNTING = String.raw`
 use strict;
-my ($arch, $pid, $operation, $source, $target) = @ARGV;
-my ($setns, $mount, $umount) = $arch eq 'arm64' ? (268, 40, 39) : (308, 165, 166);
-my ($open_tree, $move_mount, $cwd, $none) = (428, 429, -100, '');
+my ($pid, $operation, $source, $target) = @ARGV;
+my ($cwd, $none) = (-100, '');
 my ($bind, $recursive, $private, $shared, $detach) = (0x1000, 0x4000, 0x40000, 0x100000, 2);
 sub check { $_[0] >= 0 or die "$_[1]: $!\n"; $_[0] }
 open(my $own, '<', '/proc/self/ns/mnt') or die "open the container's namespace: $!\n";
 open(my $engine, '<', "/proc/$pid/ns/mnt") or die "open the engine's namespace: $!\n";
-check(syscall($setns, fileno $engine, 0), "enter the engine's namespace");
+check(syscall($SYS{setns}, fileno $engine, 0), "enter the engine's namespace");
 if ($operation eq 'release') {
-  1 while syscall($umount, $source, $detach) == 0;
+  1 while syscall($SYS{umount2}, $source, $detach) == 0;
   rmdir $source;
   exit;
 }
 if ($operation eq 'share') {
   if (join(' ', (stat $source)[0, 1]) ne join(' ', (stat $target)[0, 1])) {
-    1 while syscall($umount, $target, $detach) == 0;
+    1 while syscall($SYS{umount2}, $target, $detach) == 0;
     mkdir $target, 0700;
-    check(syscall($mount, $source, $target, 0, $bind, 0), "mount $target");
-    check(syscall($mount, 0, $target, 0, $private, 0), "make $target private");
+    check(syscall($SYS{mount}, $source, $target, 0, $bind, 0), "mount $target");
+    check(syscall($SYS{mount}, 0, $target, 0, $private, 0), "make $target private");
   }
-  check(syscall($mount, 0, $target, 0, $shared, 0), "make $target shared");
+  check(syscall($SYS{mount}, 0, $target, 0, $shared, 0), "make $target shared");
   $source = $target;
 }
-my $tree = check(syscall($open_tree, $cwd, $source, $operation eq 'mount' ? 1 : 0x8001), "open $source");
-check(syscall($setns, fileno $own, 0), "return to the container's namespace");
-check(syscall($move_mount, $tree, $none, $cwd, $target, 4), "mount $target");
-check(syscall($mount, 0, $target, 0, $recursive | $private, 0), "make $target private") if $operation ne 'share';
+my $tree = check(syscall($SYS{open_tree}, $cwd, $source, $operation eq 'mount' ? 1 : 0x8001), "open $source");
+check(syscall($SYS{setns}, fileno $own, 0), "return to the container's namespace");
+check(syscall($SYS{move_mount}, $tree, $none, $cwd, $target, 4), "mount $target");
+check(syscall($SYS{mount}, 0, $target, 0, $recursive | $private, 0), "make $target private") if $operation ne 'share';
 `;
 
 /** `share` first mounts the source at the target in the engine's namespace. `mount` leaves out mounts below it. */
@@ -129,8 +128,8 @@ export class EngineMachine {
 
   async #run(operation: Operation, source: string, target = source): Promise<void> {
     if (!statSync(target, { throwIfNoEntry: false })) mkdirSync(target, { recursive: true });
-    const args = ['-e', MOUNTING, process.arch, this.pid, operation, source, target];
-    await promisify(execFile)('perl', args).catch(({ stderr }: { stderr: string }) => {
+    const args = perlArguments(MOUNTING, [this.pid, operation, source, target]);
+    await runProgram('perl', args).catch(({ stderr }: ProgramError) => {
       throw new Error(`failed to ${stderr.trim()} (the engine's machine needs Linux 5.2 or later)`);
     });
   }

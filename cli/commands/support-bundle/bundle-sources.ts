@@ -13,7 +13,7 @@ import { directorySource, fleetSources } from './data-sources.js';
 import { engineSource } from './engine-source.js';
 import type { KnownSecrets } from './known-secrets.js';
 import { machineSources, nodeContainerSources } from './machine-sources.js';
-import { runProgram } from './run-program.js';
+import { collectOutput } from './collect-output.js';
 import type { Source } from './source.js';
 
 export interface BundleTarget {
@@ -49,7 +49,7 @@ const doctorSource = (flags: readonly string[]): Source => ({
   name: 'doctor.json',
   async collect(collection) {
     const command = [process.execPath, ...process.execArgv, process.argv[1]!, 'doctor', ...flags, '--output', 'json'];
-    return { kind: 'json', value: JSON.parse(await runProgram(command, collection)) };
+    return { kind: 'json', value: JSON.parse(await collectOutput(command, collection)) };
   },
 });
 

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import os from 'node:os';
 import { troupeVersion } from '../../../server/process/version.js';
-import { runProgram } from './run-program.js';
+import { collectOutput } from './collect-output.js';
 import type { Source } from './source.js';
 
 const VERSIONS = [
@@ -60,7 +60,7 @@ const versionsSource: Source = {
 
 const commandSource = (name: string, command: string, kind: 'output' | 'log' = 'output'): Source => ({
   name,
-  collect: async (collection) => ({ kind, text: await runProgram(command.split(' '), collection) }),
+  collect: async (collection) => ({ kind, text: await collectOutput(command.split(' '), collection) }),
 });
 
 const fileSource = (name: string, file: string): Source => ({
@@ -76,7 +76,7 @@ export const nodeContainerSources = (container: string, dockerHost: string): Sou
       name: `node-container/${name}`,
       async collect(collection) {
         const words = ['docker', '--host', dockerHost, 'exec', container, ...command.split(' ')];
-        return { kind: 'output', text: await runProgram(words, collection) };
+        return { kind: 'output', text: await collectOutput(words, collection) };
       },
     }));
 

@@ -2,11 +2,11 @@
  * Owns a test cluster's directory. A shell in its own session waits for the end of a pipe from this process, and then
  * removes the cluster. The kernel closes the pipe too, so a normal exit, a crash and SIGKILL all take this one path.
  */
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { Readable, Writable } from 'node:stream';
+import { awaitProgram, type ProgramResult } from '../../../runtime/programs/await-program.js';
+import { type Child, startProgram } from '../../../runtime/programs/start-program.js';
 
 /**
  * The arguments are the directory and, with real containers, a command that removes them. The last line of the input is
@@ -28,24 +28,20 @@ rm -rf "$directory" || rm -rf "$directory"`;
 
 export class Watchdog {
   readonly directory = createDirectory();
-  readonly #shell: ChildProcessByStdio<Writable, null, Readable>;
-  readonly #exited: Promise<number | null>;
-  #output = '';
+  readonly #shell: Child<['pipe', 'ignore', 'pipe']>;
+  readonly #exited: Promise<ProgramResult>;
 
   constructor(hasContainers: boolean) {
     const troupe = [process.execPath, process.argv[1]!];
     const down = hasContainers ? [...troupe, 'down', '--purge', '--data', this.directory] : [];
-    this.#shell = spawn('/bin/sh', ['-c', SCRIPT, 'troupe-test-cluster', this.directory, ...down], {
+    this.#shell = startProgram('/bin/sh', ['-c', SCRIPT, 'troupe-test-cluster', this.directory, ...down], {
       cwd: '/',
       // PATH and NODE_OPTIONS are meant for the command, and a loader would not be found from this directory.
       env: { ...process.env, NODE_OPTIONS: '', PATH: `${process.env['PATH'] ?? '/bin'}:/usr/bin:/bin` },
       detached: true,
       stdio: ['pipe', 'ignore', 'pipe'],
     });
-    this.#shell.on('error', ({ message }) => (this.#output += message));
-    this.#shell.stdin.on('error', () => {}); // `cleanUp` reports a shell that has gone.
-    this.#shell.stderr.on('data', (chunk: Buffer) => (this.#output += chunk.toString()));
-    this.#exited = new Promise((resolve) => this.#shell.once('close', resolve));
+    this.#exited = awaitProgram(this.#shell);
   }
 
   /** Names the process that must not outlive this one. Call it with undefined when that process has exited. */
@@ -56,13 +52,10 @@ export class Watchdog {
   /** Call it after the cluster has stopped. Rejects with one line if something remains. */
   async cleanUp(): Promise<void> {
     this.#shell.stdin.end();
-    if ((await this.#exited) === 0) return;
-    const cause =
-      this.#output
-        .trim()
-        .split('\n')
-        .at(-1)
-        ?.replace(/^troupe: /, '') || 'its watchdog was killed';
+    const { code, stderr, error } = await this.#exited;
+    if (code === 0) return;
+    const lastLine = error?.message ?? stderr.trim().split('\n').at(-1);
+    const cause = lastLine?.replace(/^troupe: /, '') || 'its watchdog was killed';
     throw new Error(
       `failed to remove the test cluster: ${cause}. To try again, run \`troupe down --purge --data ${this.directory}\``,
     );

@@ -1,7 +1,7 @@
 /** `troupe up --detach`: starts the cluster in a background process, and exits once it is ready. */
-import { spawn } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { startProgram } from '../../../runtime/programs/start-program.js';
 import { commandLine, dataFlag, displayPath } from '../../../server/process/command-line.js';
 import { createDataDirectory } from '../../../server/node/data-directory.js';
 import type { Progress } from '../../../server/process/progress.js';
@@ -56,7 +56,7 @@ function spawnUntilReady(log: string, flags: readonly string[]): Promise<number 
   const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d' && word !== '--');
   // The configuration file may set `detach` too.
   line.push('--no-detach', ...flags);
-  const child = spawn(process.execPath, [...process.execArgv, ...line], {
+  const child = startProgram(process.execPath, [...process.execArgv, ...line], {
     detached: true,
     stdio: ['ignore', output, output, 'ipc'],
   });
