@@ -6,13 +6,13 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { SubscribedFeed } from '../../node-agent/feeds/subscribed-feed.js';
 import { FeedRecords } from '../../node-agent/dns/feed-records.js';
-import { findExecutable } from '../../node-agent/network/executables.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';
 import { NftServiceRules } from '../../node-agent/network/services/nft-service-rules.js';
 import { ServiceFollower } from '../../node-agent/network/services/service-follower.js';
 import type { ServiceRules } from '../../node-agent/network/services/service-rules.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
+import { findSystemExecutable } from '../../runtime/programs/find-executable.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
 import { endpointSliceFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
@@ -131,7 +131,7 @@ if (records.service('shop', 'web-5')?.endpoints.length !== 3)
   throw new Error('the DNS server did not receive the Services');
 await follower.stop();
 
-const nft = findExecutable('nft')!;
+const nft = findSystemExecutable('nft')!;
 const timed = (input: string): number => {
   const startedAt = performance.now();
   const { status, stderr } = spawnSync(nft, ['-f', '-'], { input });

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { searchedDirectories } from '../../server/dependencies/inspect-dependency.js';
+import { searchedDirectories } from '../../runtime/programs/find-executable.js';
 import { enginePackages } from '../../server/node/runtimes/docker-engine.js';
 
 /** In addition to those that every Debian system has. */

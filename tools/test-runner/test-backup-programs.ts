@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
+import { findExecutable } from '../../runtime/programs/find-executable.js';
 import { findRestic } from '../../features/backups/restic/find-restic.js';
-import { findExecutable } from '../../server/dependencies/inspect-dependency.js';
 import { machineSuite, unpackPackage } from '../debian-package.js';
 import { unpackServer } from './test-servers.js';
 import { Progress } from '../../server/process/progress.js';
