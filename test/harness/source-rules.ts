@@ -61,7 +61,7 @@ const portRooms =
   /^(schemas|networking|admission|actors|runtime|gateway|features|client\/transport|sdk\/(definitions|manifests|runner)|compose\/(load|convert)|node-agent\/(pod|node|feeds))\//;
 /** Exempt code: the ports' adapters, code that uses sockets, and code that runs only at build time. */
 const adapters =
-  /^(client\/transport\/api-connections|runtime\/process\/|gateway\/(http|streams)\/|features\/(helm\/runner\/|backups\/restic\/(find-restic|target-connection)|manifests\/|federation\/membership\/built-in-agent))/;
+  /^(client\/transport\/api-connections|runtime\/(process|programs)\/|gateway\/(http|streams)\/|features\/(helm\/runner\/|backups\/restic\/(find-restic|target-connection)|manifests\/|federation\/membership\/built-in-agent))/;
 const pastThePorts =
   /\b(Date\.now|new Date\(\)|performance\.now|setTimeout|setInterval|setImmediate|process\.nextTick|Math\.random|randomUUID|randomBytes|process\.env)\b/;
 

@@ -61,6 +61,16 @@ test('the agent and the control plane name Docker in no message outside its driv
   t.deepEqual(naming, []);
 });
 
+/** The directories whose code runs beside an open store, or in a fleet's supervisor. */
+const SERVERS = /^(schemas|networking|bus|runtime|admission|actors|node-agent|gateway|client|features|server|fleet)\//;
+
+test('the servers start programs only through runtime/programs', (t) => {
+  const importers = files.filter(
+    ({ name, text }) => SERVERS.test(name) && importsOf(text).some((target) => /^(node:)?child_process$/.test(target)),
+  );
+  t.deepEqual([...new Set(importers.map(({ name }) => path.posix.dirname(name)))], ['runtime/programs']);
+});
+
 test('there are no runtime import cycles between files or directories', (t) => {
   const product = files.filter(({ name }) => !/^(test|bench)\//.test(name));
   t.deepEqual(fileCycles(product), []);

@@ -11,11 +11,13 @@ import { sources } from './perl/sources.mjs';
 /** A holder that hangs must not block a start or a stop. */
 export const HOLDER_MS_MAX = 10_000;
 
+export const holderScript = (name: keyof typeof sources): string => sources['pass-sockets.pl'] + sources[name];
+
 /** Throws if this machine cannot run the script. */
 export async function perlCommand(script: keyof typeof sources, dataDirectory: string): Promise<[string, string[]]> {
   const perl = findSystemExecutable('perl');
   if (perl === undefined) throw new Error('perl is not installed');
-  return [perl, perlArguments(sources['pass-sockets.pl'] + sources[script], [await holderNameOf(dataDirectory)])];
+  return [perl, perlArguments(holderScript(script), [await holderNameOf(dataDirectory)])];
 }
 
 /**

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { SystemClock } from '../../../../runtime/process/clock.js';
+import { type Clock, pollUntil, SystemClock } from '../../../../runtime/process/clock.js';
 
 const DAY_MS = 86_400_000;
 
@@ -19,4 +19,25 @@ test('a wait longer than the setTimeout maximum lasts for its full duration', (t
     globalThis.setTimeout = real;
   }
   t.is(waits[0]!.ms + waits[1]!.ms, 30 * DAY_MS);
+});
+
+/** Its timers fire at once, and its wall clock jumps by a day at each. */
+function aJumpingClock(): Clock {
+  let monotonicMs = 0;
+  return {
+    now: () => monotonicMs * DAY_MS,
+    monotonic: () => monotonicMs,
+    after(ms, fn) {
+      monotonicMs += ms;
+      queueMicrotask(fn);
+      return { cancel() {} };
+    },
+  };
+}
+
+test('polling ends with the first result, or with a last check at the monotonic deadline', async (t) => {
+  const limits = { deadlineMs: 30, intervalMs: 10 };
+  const pollFor = (readyMs: number, clock = aJumpingClock()) =>
+    pollUntil(clock, limits, () => clock.monotonic() >= readyMs && `at ${clock.monotonic()}`);
+  t.deepEqual([await pollFor(0), await pollFor(30), await pollFor(31)], ['at 0', 'at 30', undefined]);
 });

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, realpathSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';
 import { startCopier } from '../../../../../features/backups/snapshot/scripts.js';
-import { startDetached } from '../../../../../runtime/process/root-script.js';
+import { startDetached } from '../../../../../runtime/programs/root-script.js';
 import { onLinux } from '../../../../harness/skip-if.js';
 
 async function setUp(t: ExecutionContext, script: string, paths: readonly string[]) {

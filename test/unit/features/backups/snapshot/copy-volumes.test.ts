@@ -3,7 +3,7 @@ import { mkdtempSync, statfsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { startCopier, withoutSymlinks } from '../../../../../features/backups/snapshot/scripts.js';
-import { RootScript, runShell, startDetached } from '../../../../../runtime/process/root-script.js';
+import { RootScript, runShell, startDetached } from '../../../../../runtime/programs/root-script.js';
 import { MAPPING_FUNCTIONS } from '../../../../harness/fixtures/mapped-writer.js';
 import { asRoot, onLinux } from '../../../../harness/skip-if.js';
 

@@ -11,7 +11,7 @@ import { takeSnapshots } from '../../../../../features/backups/snapshot/take-sna
 import type { CgroupFreezer } from '../../../../../node-agent/cgroups/cgroup-freezer.js';
 import type { StartAsRoot } from '../../../../../runtime/process/root-process.js';
 import type { AgentView } from '../../../../../node-agent/node/agent-features.js';
-import { startDetached } from '../../../../../runtime/process/root-script.js';
+import { startDetached } from '../../../../../runtime/programs/root-script.js';
 import { ForegroundClock, SystemClock } from '../../../../../runtime/process/clock.js';
 import type { BackupMethod } from '../../../../../schemas/backups/volume-backup.js';
 import { onLinux } from '../../../../harness/skip-if.js';

@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import path from 'node:path';
 import test from 'ava';
-import { open } from 'lmdb';
 import { type HelmInvocation, runHelmProcess } from '../../../../../features/helm/runner/helm-process.js';
+import { openLmdb } from '../../../../contract/lmdb-stage.js';
 import { onLinux } from '../../../../harness/skip-if.js';
 
 const run = (script: string, options: Partial<HelmInvocation> = {}) =>
@@ -25,9 +23,7 @@ test("Helm gets none of the process's environment", async (t) => {
 });
 
 onLinux('Helm inherits no descriptor of the store (needs /proc)', async (t) => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-store-'));
-  const store = open({ path: directory });
-  t.teardown(() => store.close().then(() => rmSync(directory, { recursive: true })));
+  t.teardown((await openLmdb({})).end);
   t.notRegex(String(await run('/bin/ls -l /proc/self/fd/')), /data\.mdb/);
 });
 
