@@ -8,6 +8,7 @@ const CASES = [
   'podman',
   'containerd',
   'containerd-debian-12',
+  'containerd-descriptors',
   'containerd-kills',
   'runtime-change',
   'containerd-fleet',
