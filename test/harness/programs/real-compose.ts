@@ -1,7 +1,7 @@
 /** Runs the real `docker compose config`, as the oracle. */
 import { spawnSync } from 'node:child_process';
+import { findExecutable } from '../../../runtime/programs/find-executable.js';
 import type { LoadOptions } from '../../../compose/project.js';
-import { findExecutable } from '../../../server/dependencies/inspect-dependency.js';
 
 /** The project with a literal `$` unescaped, or the reason for which it was rejected. */
 export type Answer = { readonly project: unknown } | { readonly error: string };

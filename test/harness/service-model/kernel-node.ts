@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { findExecutable } from '../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
 import type { PolicyCluster } from '../../reference/model/policy-cluster.js';
 import {
@@ -27,7 +27,7 @@ export const NOBODY = '192.0.2.77';
 /** Returns the reason to skip a test, or undefined if this machine can run it. */
 export function whyNoKernel(): string | undefined {
   if (process.geteuid?.() !== 0) return 'it takes root';
-  const missing = ['nft', 'ip', 'unshare', 'perl'].filter((name) => findExecutable(name) === undefined);
+  const missing = ['nft', 'ip', 'unshare', 'perl'].filter((name) => findSystemExecutable(name) === undefined);
   return missing.length > 0 ? `no ${missing.join(', ')}` : undefined;
 }
 

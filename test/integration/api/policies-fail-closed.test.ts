@@ -9,8 +9,8 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
 import Docker from 'dockerode';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import { labels } from '../../../node-agent/containers/identity.js';
-import { findExecutable } from '../../../node-agent/network/executables.js';
 import { policyTableOf, tableOf } from '../../../node-agent/network/node-network.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { ClusterProcesses, type RoleProcess } from '../../harness/cluster/cluster-processes.js';
@@ -79,7 +79,7 @@ async function loseContainersAndRules(): Promise<void> {
   await node.stop('SIGKILL');
   await Promise.all((await containers()).map(({ Id }) => docker.getContainer(Id).remove({ force: true })));
   for (const table of [tableOf(clusterId), policyTableOf(clusterId)])
-    execFileSync(findExecutable('nft')!, [`add table inet ${table}; delete table inet ${table}`]);
+    execFileSync(findSystemExecutable('nft')!, [`add table inet ${table}; delete table inet ${table}`]);
 }
 
 if (!why) {

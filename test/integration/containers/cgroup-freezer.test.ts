@@ -18,7 +18,7 @@ import { freezeCgroup } from '../../../features/pod-faults/freeze-cgroup.js';
 import { CgroupFreezer, FreezeExpiredError } from '../../../node-agent/cgroups/cgroup-freezer.js';
 import { CGROUP_MOUNT, isUnifiedMount } from '../../../node-agent/cgroups/cgroup-tree.js';
 import type { StartAsRoot } from '../../../runtime/process/root-process.js';
-import { startDetached } from '../../../runtime/process/root-script.js';
+import { startDetached } from '../../../runtime/programs/root-script.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { waitFor } from '../../harness/deadlines.js';
 import { asRoot } from '../../harness/skip-if.js';
@@ -67,7 +67,7 @@ function startAgent(t: ExecutionContext, mount: string, pod: ReturnType<typeof s
   const script = `
     import { writeFileSync } from 'node:fs';
     const { CgroupFreezer } = await import(${JSON.stringify(import.meta.resolve('../../../node-agent/cgroups/cgroup-freezer.js'))});
-    const { startDetached } = await import(${JSON.stringify(import.meta.resolve('../../../runtime/process/root-script.js'))});
+    const { startDetached } = await import(${JSON.stringify(import.meta.resolve('../../../runtime/programs/root-script.js'))});
     writeFileSync('${pod.top}/cgroup.procs', '0');
     const hang = () => { writeFileSync(1, 'frozen'); process.kill(process.pid, 'SIGSTOP'); };
     const freezer = new CgroupFreezer(startDetached, { monotonic: () => 0 }, '${pod.record}', '${mount}');

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import Docker from 'dockerode';
-import { findExecutable } from '../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { deadlineFor, waitFor } from '../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
@@ -19,7 +19,7 @@ async function runPod(run: TestClusterRun, { owner }: IsolatedMachine): Promise<
 onIsolatedMachine('two clusters run at once, and nothing remains after an exit or SIGKILL', async (t, machine) => {
   const { entering: [enter = '', ...args] = [], env = {} } = machine.owner;
   const docker = new Docker({ socketPath: env['DOCKER_HOST']!.replace('unix://', '') });
-  const nft = findExecutable('nft')!;
+  const nft = findSystemExecutable('nft')!;
   const observe = async () => ({
     containers: (await docker.listContainers({ all: true })).length,
     networks: (await docker.listNetworks()).map(({ Name }) => Name).toSorted(),

@@ -5,13 +5,13 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { findExecutable } from '../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import { hasIpvs } from '../../../node-agent/network/services/ipvs/ipvs-support.js';
 import { deadlineFor } from '../../harness/deadlines.js';
 import { whyNoKernel } from '../../harness/service-model/kernel-node.js';
 import { newDataDirectory } from '../../harness/cluster/troupe-process.js';
 
-const why = whyNoKernel() ?? (findExecutable('ipvsadm') && (await hasIpvs()) ? undefined : 'no IPVS');
+const why = whyNoKernel() ?? (findSystemExecutable('ipvsadm') && (await hasIpvs()) ? undefined : 'no IPVS');
 const withIpvs = why ? test.skip : test;
 const program = fileURLToPath(new URL('../../harness/host-network/new-node-network.js', import.meta.url));
 

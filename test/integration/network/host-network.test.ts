@@ -3,11 +3,11 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { findExecutable } from '../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import { deadlineFor } from '../../harness/deadlines.js';
 import { whyNoKernel } from '../../harness/service-model/kernel-node.js';
 
-const why = whyNoKernel() ?? (findExecutable('iptables') ? undefined : 'no iptables');
+const why = whyNoKernel() ?? (findSystemExecutable('iptables') ? undefined : 'no iptables');
 const withKernel = why ? test.skip : test.serial;
 const script = fileURLToPath(new URL('../../harness/host-network/main.js', import.meta.url));
 

@@ -6,12 +6,12 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { findExecutable } from '../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import { deadlineFor } from '../../harness/deadlines.js';
 import type { GivenRange, MachineFacts } from '../../harness/host-network/given-ranges.js';
 import { whyNoKernel } from '../../harness/service-model/kernel-node.js';
 
-const why = whyNoKernel() ?? (findExecutable('iptables') ? undefined : 'no iptables');
+const why = whyNoKernel() ?? (findSystemExecutable('iptables') ? undefined : 'no iptables');
 const withKernel = why ? test.skip : test;
 const script = fileURLToPath(new URL('../../harness/host-network/given-ranges.js', import.meta.url));
 

@@ -3,13 +3,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';
+import { findSystemExecutable } from '../../../runtime/programs/find-executable.js';
 import { applyInPod, faultRules, removalRules } from '../../../features/pod-faults/packet-rules.js';
-import { findExecutable, runExecutable } from '../../../node-agent/network/executables.js';
+import { runExecutable } from '../../../node-agent/network/executables.js';
 import { waitFor } from '../../harness/deadlines.js';
 import { skipIf } from '../../harness/skip-if.js';
 
 const canRun =
-  process.getuid?.() === 0 && ['nft', 'ip', 'busybox'].every(findExecutable) && existsSync('/proc/net/if_inet6');
+  process.getuid?.() === 0 && ['nft', 'ip', 'busybox'].every(findSystemExecutable) && existsSync('/proc/net/if_inet6');
 const test = skipIf(canRun ? undefined : 'needs root, nft, ip, busybox and IPv6');
 const LONG_MS = 600_000;
 const PINGS = 100;

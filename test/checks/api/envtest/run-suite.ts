@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { findExecutable } from '../../../../server/dependencies/inspect-dependency.js';
+import { findExecutable } from '../../../../runtime/programs/find-executable.js';
 import type { Progress } from '../../../../server/process/progress.js';
 import { deadlineFor } from '../../../harness/deadlines.js';
 import { readSpecs, type SuiteResult } from '../../../harness/programs/ginkgo-report.js';

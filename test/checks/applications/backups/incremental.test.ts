@@ -1,7 +1,7 @@
 /** Backups that skip unchanged files miss no change. With the real restic, and a real writer through `mmap`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
-import { RootScript, startDetached } from '../../../../runtime/process/root-script.js';
+import { RootScript, startDetached } from '../../../../runtime/programs/root-script.js';
 import { MAPPING_FUNCTIONS } from '../../../harness/fixtures/mapped-writer.js';
 import { skipIf } from '../../../harness/skip-if.js';
 import { BareNode, SETTLED_MS } from './methods/bare-node.js';

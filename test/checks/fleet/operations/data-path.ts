@@ -1,6 +1,6 @@
 /** The data path test and support bundles in a fleet: at `init` and `join`, on a worker, under RBAC, and offline. */
 import assert from 'node:assert/strict';
-import { findExecutable } from '../../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../../runtime/programs/find-executable.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
 import { eventually, shell } from '../../../harness/lab/machine-shell.js';
@@ -18,7 +18,7 @@ async function outputOf(machine: LabMachine, ...words: readonly string[]): Promi
 const block = (machine: LabMachine, rule: string) =>
   shell(
     machine,
-    `${findExecutable('nft')} 'table inet guard { chain check { type filter hook input priority 0; ${rule}; }; }'`,
+    `${findSystemExecutable('nft')} 'table inet guard { chain check { type filter hook input priority 0; ${rule}; }; }'`,
   );
 
 export const dataPath: Scenario = async (lab, progress) => {
@@ -55,7 +55,7 @@ export const dataPath: Scenario = async (lab, progress) => {
     block(m2, 'udp dport 53 reject');
     assert.match(await doctor(m2), /^bad .*on m2, a test pod cannot reach DNS .* table inet guard/);
     await eventually(async () => assert.match(await problems(), /DataPathBlocked/));
-    shell(m2, `${findExecutable('nft')} delete table inet guard`);
+    shell(m2, `${findSystemExecutable('nft')} delete table inet guard`);
     await eventually(async () => assert.doesNotMatch(await problems(), /DataPathBlocked/));
   });
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import Docker from 'dockerode';
-import { findExecutable } from '../../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../../runtime/programs/find-executable.js';
 import { cloudSubnet } from '../../../../tools/lab/cloud-network.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { ensureTestImage, TEST_IMAGE } from '../../../harness/cluster/images.js';
@@ -49,7 +49,7 @@ export const aBalancer = {
 
 export const publicAddress: Scenario = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
-  const [nft, ip] = [findExecutable('nft'), findExecutable('ip')];
+  const [nft, ip] = [findSystemExecutable('nft'), findSystemExecutable('ip')];
   const router = (script: string) =>
     execFileSync('nsenter', [`--net=/proc/${lab.network.pid}/ns/net`, 'sh', '-ec', script], { encoding: 'utf8' });
   const read = async (...words: string[]) => JSON.parse(await runClient(m1, 'get', ...words, '-o', 'json'));
@@ -111,7 +111,7 @@ export const publicAddress: Scenario = async (lab, progress) => {
   const table = /^table inet (troupe-\S+)(?<!-policies|-ports)$/m.exec(shell(m1, `${nft} list tables`))![1];
   await progress.step('strangers reach neither the overlay nor DNS', async () => {
     const podPrefix = (await read('node', 'm1')).spec.podCIDR.replace('0/24', '');
-    const sockets = shell(m1, `${findExecutable('ss')} -Htuln`).matchAll(/^(\w+)(?:\s+\S+){3}\s+(\S+):(\d+)\s/gm);
+    const sockets = shell(m1, `${findSystemExecutable('ss')} -Htuln`).matchAll(/^(\w+)(?:\s+\S+){3}\s+(\S+):(\d+)\s/gm);
     const open = [...sockets].flatMap(([, protocol, address, port]) =>
       ['127.', '[::1]', podPrefix].some((prefix) => address!.startsWith(prefix)) ? [] : `${port}/${protocol}`,
     );

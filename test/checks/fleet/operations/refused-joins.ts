@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { findExecutable } from '../../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../../runtime/programs/find-executable.js';
 import { sharedApiAddress, sharedStoreAddress } from '../../../../tools/lab/addresses.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
@@ -15,7 +15,7 @@ export function dropInNetwork({ network, isCloud }: BareLab, matches: readonly s
   const table = `table ${isCloud ? 'ip' : 'bridge'} groups`;
   const rules = matches.map((match) => `${match} drop;`).join(' ');
   const input = `${table}\ndelete ${table}\n${table} { chain forward { type filter hook forward priority 0; ${rules} }; }\n`;
-  execFileSync('nsenter', ['-n', '-t', String(network.pid), findExecutable('nft')!, '-f', '-'], { input });
+  execFileSync('nsenter', ['-n', '-t', String(network.pid), findSystemExecutable('nft')!, '-f', '-'], { input });
 }
 
 export const refusedJoins: Scenario = async (lab) => {

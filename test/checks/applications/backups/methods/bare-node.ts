@@ -10,7 +10,7 @@ import { takeSnapshots } from '../../../../../features/backups/snapshot/take-sna
 import { type Clock, SystemClock } from '../../../../../runtime/process/clock.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../../runtime/process/random.js';
-import { startDetached } from '../../../../../runtime/process/root-script.js';
+import { startDetached } from '../../../../../runtime/programs/root-script.js';
 import type { BackupMethod } from '../../../../../schemas/backups/volume-backup.js';
 import type { RepositoryAccess } from '../../../../../schemas/messages/backup-jobs.js';
 
