@@ -4,7 +4,7 @@ import { type ProgramError, runProgram } from '../../runtime/programs/run-progra
 
 const LIMITS = { deadlineMs: 20_000, outputBytesMax: 16 * 1_024 * 1_024 };
 
-/** Resolves with the tool's stdout. Rejects with its stderr (in the C locale); `code` is ENOENT if it is not installed. */
+/** Resolves with the tool's stdout. Rejects with its stderr (in the C locale); `code` is ENOENT if it is missing. */
 export function runExecutable(
   name: string,
   args: readonly string[],

@@ -32,11 +32,11 @@ export async function mountNfs({ source, options, path }: NfsTask): Promise<void
   if (await isMounted(path)) return;
   await mkdir(path, { recursive: true, mode: 0o750 });
   const named = options.length > 0 ? ['-o', options.join(',')] : [];
-  await runProgram('mount', ['-t', 'nfs', ...named, source, path], {
-    deadlineMs: MOUNT_MS,
-    killSignal: 'SIGKILL',
-  }).catch(({ stderr, message }: ProgramError) => {
-    const hint = /helper program|bad option/.test(stderr) ? ' (is nfs-common installed on this node?)' : '';
-    throw new VolumeError(`mount failed: ${(stderr || message).trim()}${hint}`);
-  });
+  const limits = { deadlineMs: MOUNT_MS, killSignal: 'SIGKILL' } as const;
+  await runProgram('mount', ['-t', 'nfs', ...named, source, path], limits).catch(
+    ({ stderr, message }: ProgramError) => {
+      const hint = /helper program|bad option/.test(stderr) ? ' (is nfs-common installed on this node?)' : '';
+      throw new VolumeError(`mount failed: ${(stderr || message).trim()}${hint}`);
+    },
+  );
 }

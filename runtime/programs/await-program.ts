@@ -44,9 +44,10 @@ export function awaitProgram(child: Child, limits: ProgramLimits = {}, input?: R
   const stop = (reason: NonNullable<typeof cause>): void => {
     if (cause) return;
     cause = reason;
+    const isSignalled = child.pid !== undefined && child.kill(killSignal);
     // The program's own children may keep the pipes open.
     for (const stream of [child.stdout, child.stderr]) stream?.destroy();
-    if (child.pid === undefined || !child.kill(killSignal)) finish();
+    if (!isSignalled) finish();
   };
   // A program that has exited and left a daemon behind has met its deadline.
   const expire = (): void => stop(child.exitCode === null ? { exceeded: 'deadline' } : {});

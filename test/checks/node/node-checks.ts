@@ -16,6 +16,7 @@ export const nodeChecks: readonly Check[] = [
     ],
     programs: [...CLUSTER_PROGRAMS, 'haproxy'],
     needs: ['root', 'Debian'],
+    partsNeed: ['micromamba'],
     covers: ['node-agent/cri', 'runtime/programs', 'server/node', 'test/checks/node/containerd'],
     minutes: 20,
   },
@@ -71,7 +72,7 @@ export const nodeChecks: readonly Check[] = [
     run: ['test/checks/node/platforms/main.ts'],
     programs: [...CLUSTER_PROGRAMS, 'haproxy'],
     needs: ['root', 'Debian'],
-    partsNeed: ['Go'],
+    partsNeed: ['Go', 'micromamba'],
     covers: [
       'node-agent/cgroups',
       'node-agent/containers',

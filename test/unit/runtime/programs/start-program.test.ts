@@ -15,6 +15,7 @@ onLinux('no program inherits a descriptor of a store, also of one that opens aft
   const { end } = await openLmdb({});
   t.teardown(end);
   t.regex(await runProgram('ls', listing(process.pid)), /data\.mdb/);
+  await t.throwsAsync(runProgram('/missing', []), { code: 'ENOENT' });
   const outputs = [
     await runProgram('ls', listing('self')),
     runProgramSync('ls', listing('self'), {}).stdout,
