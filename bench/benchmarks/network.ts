@@ -6,9 +6,11 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { whyNoCluster } from '../../test/harness/cluster/cluster-processes.js';
+import { buildGoProgram } from '../../test/harness/programs/build-go-program.js';
+import { hasGo } from '../../test/harness/programs/go-modules.js';
+import { buildKubeProxy } from '../../test/harness/programs/kubernetes/programs.js';
 import { whyNoKernel } from '../../test/harness/service-model/kernel-node.js';
 import { distributionOf, median } from '../harness/distribution.js';
-import { goProgram } from '../../test/harness/programs/go-program.js';
 import { type Figure, ms } from '../harness/report.js';
 import type { KubeProxyTimes } from '../network/beside-kube-proxy.js';
 import type { DnsSpeeds } from '../network/dns-speed.js';
@@ -27,10 +29,8 @@ export async function network(say: (text: string) => void): Promise<readonly Fig
   say(noCluster ?? 'propagation of Service changes to nodes');
   const followed = noCluster === undefined ? await alone<Followed>('following-nodes.js') : undefined;
   say('building CoreDNS and kube-proxy from Go modules, which takes minutes the first time');
-  const [coreDns, kubeProxy] = [
-    goProgram('coredns', 'bench/network/coredns'),
-    goProgram('kube-proxy', 'test/reference/oracle/kubernetes/go', 'k8s.io/kubernetes/cmd/kube-proxy'),
-  ];
+  const coreDns = hasGo() ? await buildGoProgram({ name: 'coredns', from: 'bench/network/coredns' }) : undefined;
+  const kubeProxy = hasGo() ? await buildKubeProxy() : undefined;
   say('DNS');
   const names = await alone<DnsSpeeds>('dns-speed.js', coreDns);
   if (kubeProxy !== undefined) say('kube-proxy');

@@ -25,6 +25,7 @@ export function makeCertificates(group = 'bench'): { server: TlsCredentials; cli
       use,
       serial: randomBytes(16),
       dnsNames: ['localhost'],
+      addresses: ['127.0.0.1'],
       ...times,
     };
     const { certificatePem, keyPem } = makeCertificate(request, ca);

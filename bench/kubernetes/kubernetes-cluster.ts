@@ -2,48 +2,35 @@
  * Runs the upstream Kubernetes control plane on 127.0.0.1 from binaries on the PATH, with stand-in kubelets and a
  * temporary data directory.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { onPath } from '../../server/dependencies/inspect-dependency.js';
+import { waitFor } from '../../test/harness/deadlines.js';
+import type { Component, ComponentFlags } from '../../test/harness/programs/kubernetes/control-plane.js';
+import { LoopbackHost } from '../../test/harness/programs/kubernetes/loopback-host.js';
+import { makeCertificates } from '../harness/certificate.js';
 import { Subprocess } from '../harness/subprocess.js';
 import type { Target } from '../harness/target.js';
 import { newDataDirectory } from '../harness/troupe-server.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { answerOf } from '../load/request.js';
-import {
-  envtestFlagsOf,
-  etcdUrlOf,
-  flagsOf,
-  type KubernetesBinary,
-  kubernetesBinaries,
-  type Ports,
-  prepareDirectory,
-} from './kubernetes-flags.js';
+import { ENVTEST_FLAGS, THROUGHPUT_FLAGS } from './kubernetes-flags.js';
 import type { KubeletsRun } from './stand-in-kubelets.js';
 
-const START_MAX_MS = 300_000;
-const LOOK_MS = 500;
+const COMPONENTS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 /** envtest's own interval. */
-const ENVTEST_LOOK_MS = 100;
+const LOOK_MS = 100;
 
 /** Returns the required binaries that are not on the PATH. */
-export function missingBinaries(wanted: readonly KubernetesBinary[] = kubernetesBinaries): readonly string[] {
-  const folders = (process.env['PATH'] ?? '').split(path.delimiter);
-  return wanted.filter((name) => !folders.some((folder) => existsSync(path.join(folder, name))));
-}
+export const missingBinaries = (wanted: readonly Component[] = COMPONENTS): readonly string[] =>
+  wanted.filter((name) => !onPath(name));
 
 export class KubernetesCluster {
-  readonly #children = new Map<KubernetesBinary, ChildProcess>();
   #kubelets: Subprocess | undefined;
 
   private constructor(
-    private readonly folder: string,
+    private readonly host: LoopbackHost,
     readonly target: Target,
-    private readonly ports: Ports,
-    private readonly flags: Readonly<Record<KubernetesBinary, readonly string[]>>,
   ) {}
 
   /**
@@ -51,35 +38,26 @@ export class KubernetesCluster {
    * rejects with the tail of its log.
    */
   static start(nodes: number): Promise<KubernetesCluster> {
-    return KubernetesCluster.#create(flagsOf, (cluster) => cluster.#start(nodes));
+    return KubernetesCluster.#create(THROUGHPUT_FLAGS, (cluster) => cluster.#startKubelets(nodes));
   }
 
   /** Runs only etcd and kube-apiserver, and waits for what envtest waits for. */
   static startAsEnvtest(): Promise<KubernetesCluster> {
-    return KubernetesCluster.#create(envtestFlagsOf, async (cluster) => {
-      cluster.#run('etcd');
-      const health = `${etcdUrlOf(cluster.ports)}/health`;
-      await cluster.#until(
-        'healthy etcd',
-        async () => (await fetch(health).catch(() => undefined))?.ok,
-        ENVTEST_LOOK_MS,
-      );
-      cluster.#run('kube-apiserver');
-      await cluster.#until('healthy API server', () => isHealthy(cluster.target), ENVTEST_LOOK_MS);
-      await cluster.#untilThereIs('/api/v1/namespaces/default', ENVTEST_LOOK_MS);
-    });
+    return KubernetesCluster.#create(ENVTEST_FLAGS, (cluster) => cluster.#untilThereIs('/api/v1/namespaces/default'));
   }
 
   static async #create(
-    flags: typeof flagsOf,
-    start: (cluster: KubernetesCluster) => Promise<void>,
+    flags: ComponentFlags,
+    finish: (cluster: KubernetesCluster) => Promise<void>,
   ): Promise<KubernetesCluster> {
     const folder = newDataDirectory();
-    const [api = 0, etcd = 0, peer = 0] = await freePorts(3);
-    const ports = { api, etcd, peer };
-    const cluster = new KubernetesCluster(folder, prepareDirectory(folder, api), ports, flags(folder, ports));
+    const { server, client } = makeCertificates('system:masters');
+    const files = { 'ca.crt': server.ca, 'apiserver.crt': server.cert + server.ca, 'apiserver.key': server.key };
+    for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text, { mode: 0o600 });
+    const host = await LoopbackHost.start(process.env['PATH'] ?? '', folder, flags);
+    const cluster = new KubernetesCluster(host, { host: host.address, port: host.ports.api, ...client });
     try {
-      await start(cluster);
+      await finish(cluster);
       return cluster;
     } catch (error) {
       await cluster.stop();
@@ -89,59 +67,30 @@ export class KubernetesCluster {
 
   /** Excludes the stand-in kubelets. */
   get pids(): readonly number[] {
-    return [...this.#children.values()].map(({ pid }) => pid!);
+    return this.host.pids;
   }
 
-  async #start(nodes: number): Promise<void> {
-    this.#run('etcd');
-    this.#run('kube-apiserver');
-    await this.#untilThereIs('/api/v1/namespaces/default');
-    this.#run('kube-controller-manager');
-    this.#run('kube-scheduler');
+  async #startKubelets(nodes: number): Promise<void> {
     await this.#untilThereIs('/api/v1/namespaces/default/serviceaccounts/default');
     this.#kubelets = Subprocess.start('kubernetes/stand-in-kubelets');
     const run: KubeletsRun = { target: this.target, nodes };
     await this.#kubelets.ask(run);
   }
 
-  #run(name: KubernetesBinary): void {
-    const log = openSync(this.#logOf(name), 'w');
-    const child = spawn(name, this.flags[name], { stdio: ['ignore', log, log] });
-    closeSync(log);
-    const kill = () => child.kill('SIGKILL');
-    process.once('exit', kill);
-    child.once('exit', () => process.off('exit', kill));
-    this.#children.set(name, child);
-  }
-
-  #logOf(name: KubernetesBinary): string {
-    return path.join(this.folder, `${name}.log`);
-  }
-
-  #untilThereIs(object: string, lookMs = LOOK_MS): Promise<void> {
-    return this.#until(object, () => exists(this.target, object), lookMs);
-  }
-
-  async #until(what: string, isReached: () => Promise<boolean | undefined>, lookMs: number): Promise<void> {
-    const endMs = performance.now() + START_MAX_MS;
-    while (!(await isReached())) {
-      for (const [name, child] of this.#children)
-        if (hasEnded(child)) throw new Error(`${name} exited: ${readFileSync(this.#logOf(name), 'utf8').slice(-600)}`);
-      if (performance.now() > endMs) throw new Error(`Kubernetes has no ${what} after ${START_MAX_MS} ms`);
-      await pause(lookMs);
-    }
+  #untilThereIs(object: string): Promise<void> {
+    const isThere = (): Promise<boolean> => {
+      this.host.assertRunning();
+      return exists(this.target, object);
+    };
+    return waitFor(isThere, object, { everyMs: LOOK_MS });
   }
 
   async stop(): Promise<void> {
     await this.#kubelets?.stop();
-    const running = [...this.#children.values()].filter((child) => !hasEnded(child));
-    for (const child of running) child.kill('SIGKILL');
-    await Promise.all(running.map((child) => once(child, 'exit')));
-    rmSync(this.folder, { recursive: true, force: true });
+    await this.host.stop();
+    rmSync(this.host.directory, { recursive: true, force: true });
   }
 }
-
-const hasEnded = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
 
 async function exists(target: Target, object: string): Promise<boolean> {
   const connection = await H2Connection.open(target).catch(() => undefined);
@@ -149,21 +98,4 @@ async function exists(target: Target, object: string): Promise<boolean> {
   const answer = await answerOf(connection, object).catch(() => undefined);
   connection.close();
   return answer !== undefined;
-}
-
-async function isHealthy(target: Target): Promise<boolean> {
-  const connection = await H2Connection.open(target).catch(() => undefined);
-  if (!connection) return false;
-  let body = '';
-  await new Promise<void>((end) => connection.get('/healthz', { data: (bytes) => (body += bytes.toString()), end }));
-  connection.close();
-  return body === 'ok';
-}
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const addresses = servers.map((server) => server.address());
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return addresses.map((address) => (typeof address === 'object' && address ? address.port : 0));
 }

@@ -1,4 +1,4 @@
-import { until } from '../harness/cluster/kubectl-session.js';
+import { until } from '../harness/deadlines.js';
 import { lossesOf } from './changes.js';
 import { objectsOf } from '../harness/releases/release.js';
 import { replay } from '../harness/releases/replay.js';

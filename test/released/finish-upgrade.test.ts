@@ -3,10 +3,10 @@ import test from 'ava';
 import { Redis } from 'ioredis';
 import { release } from '../../schemas/release.js';
 import { openRedisStore } from '../contract/redis-stage.js';
-import { until } from '../harness/cluster/kubectl-session.js';
 import { whyNoRedis } from '../harness/cluster/redis-server.js';
 import { runTroupe } from '../harness/cluster/troupe-process.js';
 import { releasedRedis } from '../contract/released-stores.js';
+import { until } from '../harness/deadlines.js';
 
 const why = whyNoRedis();
 const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;

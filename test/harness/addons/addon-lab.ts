@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Progress } from '../../../server/process/progress.js';
 import { balancerAddresses } from '../../../tools/lab/addresses.js';
 import { BareLab } from '../../../tools/lab/bare-lab.js';
 import type { LabMachine, LabRuntime } from '../../../tools/lab/lab-machine.js';
 import { KubectlSession } from '../cluster/kubectl-session.js';
+import { eventually } from '../deadlines.js';
 import { mustRunOn, parseJoinToken } from '../lab/machine-commands.js';
 import { loadStandInImages, type StandInImage } from '../lab/stand-in-images.js';
 import { clientOf, cutPower } from '../lab/scenario.js';
@@ -24,16 +24,9 @@ const AUDIT_POLICY = {
   rules: [{ level: 'Metadata' }],
 };
 
-/** Repeats a check until it passes, and rejects with its last error if it never does. */
-export async function patiently<T>(check: () => Promise<T> | T): Promise<T> {
-  for (const deadlineMs = performance.now() + PATIENCE_MS; ; await pause(3_000)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-  }
-}
+/** `eventually`, with the time that a large add-on needs. */
+export const patiently = <T>(check: () => Promise<T> | T): Promise<T> =>
+  eventually(check, { withinMs: PATIENCE_MS, everyMs: 3_000 });
 
 /** Runs `kubectl wait` or `kubectl rollout status`, also for an object that does not exist yet. */
 export const waitFor = (k: KubectlSession, line: string): Promise<string> =>

@@ -1,10 +1,11 @@
 /** CloudNativePG from its release manifest, with Debian's PostgreSQL. */
 import path from 'node:path';
 import type { Progress } from '../../../server/process/progress.js';
-import { buildGoProgram, goModuleSource, goModuleVersion } from '../programs/build-go-program.js';
+import { buildGoProgram } from '../programs/build-go-program.js';
 import type { KubectlSession } from '../cluster/kubectl-session.js';
 import type { StandInImage } from '../lab/stand-in-images.js';
 import { debianRoot } from '../platforms/debian-root.js';
+import { goModuleSource, goModuleVersion } from '../programs/go-modules.js';
 import { installManifests } from './addon-lab.js';
 import { isWorkload, readManifests } from './manifests.js';
 

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parse } from 'yaml';
+import { eventually } from '../deadlines.js';
 
 export interface Endpoint {
   readonly url: string;
@@ -158,3 +159,14 @@ function parsed(text: string): Json {
     return text;
   }
 }
+
+/** Retries the request until it succeeds. */
+export const succeeded = (send: () => Promise<Answer>): Promise<{ readonly body: Json }> =>
+  eventually(
+    async () => {
+      const answer = await send();
+      if (answer.kind === 'answered' && answer.code < 300) return answer;
+      throw new Error(`no answer: ${JSON.stringify(answer)}`);
+    },
+    { withinMs: 60_000, everyMs: 200 },
+  );

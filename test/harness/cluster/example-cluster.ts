@@ -3,9 +3,9 @@
  * Ingress, the Deployments `web` and `api`, and the StatefulSet `db`) and the Deployment `mailer`. `analytics` and
  * `monitoring` have further workloads.
  */
+import { until } from '../deadlines.js';
 import { type DashboardCluster, type DashboardClusterOptions, type Manifest, pathOf } from './dashboard-cluster.js';
 import { aNamespace, anIngress, aService, aWorkload, type ExampleOptions } from '../fixtures/example-applications.js';
-import { until } from './kubectl-session.js';
 
 const zones = ['zone-a', 'zone-b', 'zone-c'];
 

@@ -27,8 +27,6 @@ const defaultTimeoutMs = 70_000;
 const expectedTimeoutSecondsMax = 9;
 /** kubectl runs thousands of times, each for a fraction of a second. These settings save a quarter of its CPU time. */
 const goRuntime = { GOGC: 'off', GOMEMLIMIT: '256MiB', GOMAXPROCS: '1' };
-const pollMsMin = 100;
-const pollMsMax = 500;
 
 export class KubectlSession {
   constructor(
@@ -147,23 +145,6 @@ function withLongTimeout(line: readonly string[]): string[] {
   return [...line, ...(hasDefault ? ['--timeout=30s'] : [])].map((word) =>
     word.replace(/^--timeout=(\d+)s$/, (_, seconds: string) => `--timeout=${stretch(Number(seconds))}s`),
   );
-}
-
-/** Polls until the result satisfies the condition. Rejects with the last result after `deadlineFor(deadlineMs)`. */
-export async function until<T>(
-  ask: () => Promise<T>,
-  satisfies: (answer: T) => boolean,
-  deadlineMs = 30_000,
-): Promise<T> {
-  const end = Date.now() + deadlineFor(deadlineMs);
-  // Most polls start a kubectl, which takes CPU from the cluster that they wait for.
-  for (let pollMs = pollMsMin; ; pollMs = Math.min(pollMs * 1.5, pollMsMax)) {
-    const answer = await ask();
-    if (satisfies(answer)) return answer;
-    if (Date.now() > end)
-      throw new Error(`still not as expected: ${typeof answer === 'string' ? answer : JSON.stringify(answer)}`);
-    await pause(pollMs);
-  }
 }
 
 let found: ReturnType<typeof findKubectl> | undefined;

@@ -1,8 +1,8 @@
 /** A container whose output is hard to capture, for an agent with and without root. */
 import type { ExecutionContext } from 'ava';
+import { until } from '../deadlines.js';
 import { aPod } from '../fixtures/a-workload.js';
 import { TEST_IMAGE } from './images.js';
-import { until } from './kubectl-session.js';
 import { runTroupe, type TroupeProcess } from './troupe-process.js';
 
 const SCRIPT = `

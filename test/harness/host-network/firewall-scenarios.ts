@@ -5,7 +5,7 @@ import { removeFirewallRules } from '../../../node-agent/network/firewall/host-f
 import { NodeFirewall, nodeOwner } from '../../../node-agent/network/firewall/node-firewall.js';
 import type { NodeNeeds } from '../../../node-agent/network/firewall/node-rules.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
-import { until } from '../cluster/kubectl-session.js';
+import { until } from '../deadlines.js';
 import { ManualClock } from '../stage/manual-clock.js';
 import { dataDirectory, type Scenarios, shell } from './shell.js';
 

@@ -16,7 +16,7 @@ import { type PodRangeItem, podRangesFeed } from '../../../schemas/messages/pod-
 import { serviceRangeFeed } from '../../../schemas/messages/service-range-feed.js';
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.js';
-import { until } from '../cluster/kubectl-session.js';
+import { until } from '../deadlines.js';
 import { ManualClock } from '../stage/manual-clock.js';
 
 export interface GivenRange extends PodRangeItem {

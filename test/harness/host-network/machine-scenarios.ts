@@ -16,7 +16,7 @@ import { interfacesOf, PodLinks } from '../../../node-agent/network/pod-links.js
 import { ensureIpvsRouting, removeIpvsRouting } from '../../../node-agent/network/services/ipvs/ipvs-routing.js';
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
 import { keepMachineAddress, machineAddress, presetMachineAddress } from '../../../server/process/machine-address.js';
-import { until } from '../cluster/kubectl-session.js';
+import { until } from '../deadlines.js';
 import { ManualClock } from '../stage/manual-clock.js';
 import { dataDirectory, type Scenarios, shell } from './shell.js';
 

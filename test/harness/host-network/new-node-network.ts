@@ -15,7 +15,7 @@ import type { FeedName } from '../../../schemas/messages/node-link-feeds.js';
 import { endpointSliceFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { openDataPath } from '../../../server/node/machine-data-path.js';
 import { openNetwork } from '../../../server/node/machine-network.js';
-import { until } from '../cluster/kubectl-session.js';
+import { until } from '../deadlines.js';
 
 const [clock, bus, api] = [new SystemClock(), new MemoryBus(), apiServiceOf(DEFAULT_SERVICE_RANGE)];
 const progress = { print: (line: string) => void process.stdout.write(`${line}\n`) };

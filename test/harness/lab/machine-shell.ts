@@ -1,11 +1,8 @@
-/** Helpers for scenarios: shell scripts on a lab machine, commands that must fail, and retries. */
+/** Helpers for scenarios: shell scripts on a lab machine, and commands that must fail. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';
 import { runOn } from './machine-commands.js';
-
-const eventuallyMs = 120_000;
 
 /** Runs a shell script in the machine's namespaces and returns its output. Throws if it fails. */
 export const shell = (machine: LabMachine, script: string): string =>
@@ -15,15 +12,4 @@ export async function assertRefused(machine: LabMachine, reason: RegExp, ...word
   const { code, stderr } = await runOn(machine, ...words);
   assert.match(stderr, reason);
   assert.equal(code, 1, stderr);
-}
-
-/** Repeats a check until it passes, and rejects with its last error if it never does. */
-export async function eventually(check: () => Promise<void> | void): Promise<void> {
-  for (const deadlineMs = performance.now() + eventuallyMs; ; await pause(1_000)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-  }
 }

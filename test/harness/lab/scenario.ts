@@ -2,33 +2,32 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { sharedApiAddress, sharedStoreAddress } from '../../../tools/lab/addresses.js';
 import type { BareLab } from '../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../tools/lab/lab-machine.js';
 import type { Progress } from '../../../server/process/progress.js';
+import { eventually, waitFor } from '../deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from './machine-commands.js';
 
 /** Rejects if a check fails. */
 export type Scenario = (lab: BareLab, progress: Progress) => Promise<void>;
 
 export const simulated = ['--runtime', 'simulated'];
-const readyMs = 90_000;
+const PATIENCE = { withinMs: 90_000, everyMs: 500 };
 
 /**
  * Waits until the cluster has exactly these machines and all their nodes are ready. Entries look like `m1 control` or
  * `m2 pods`.
  */
 export async function sees(machine: LabMachine, wanted: readonly string[]): Promise<void> {
-  let seen: readonly string[] = [];
-  for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500)) {
+  const assertSeen = async (): Promise<void> => {
     const { stdout } = await runOn(machine, 'machines', '-o', 'json');
     const rows: readonly { name: string; role: string; node: string }[] = stdout === '' ? [] : JSON.parse(stdout);
-    seen = rows.map(({ name, role, node }) => (node === 'Ready' ? `${name} ${role}` : `${name} ${role} ${node}`));
-    if (seen.join() === wanted.join()) return;
-  }
-  assert.deepEqual(seen, wanted);
+    const seen = rows.map(({ name, role, node }) => (node === 'Ready' ? `${name} ${role}` : `${name} ${role} ${node}`));
+    assert.deepEqual(seen, wanted);
+  };
+  await eventually(assertSeen, PATIENCE);
 }
 
 /** Creates three control-plane nodes, with virtual IPs unless the network is a cloud's. */
@@ -54,9 +53,8 @@ export async function clientOf({ directory, network, machines }: BareLab): Promi
 
 /** Waits until the machine's log since power-on matches `words`. */
 export async function waitForLog(machine: LabMachine, words: RegExp): Promise<void> {
-  for (const endMs = Date.now() + readyMs; Date.now() < endMs; await pause(500))
-    if (words.test(readFileSync(path.join(machine.directory, 'log'), 'utf8'))) return;
-  throw new Error(`${machine.plan.name} never said ${words}`);
+  const hasSaid = (): boolean => words.test(readFileSync(path.join(machine.directory, 'log'), 'utf8'));
+  await waitFor(hasSaid, `${words} in the log of ${machine.plan.name}`, PATIENCE);
 }
 
 /** Runs `troupe k` as the administrator on a control-plane node. */

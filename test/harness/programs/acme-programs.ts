@@ -5,8 +5,9 @@ import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { findAddon } from '../../../cli/commands/addon/catalogue.js';
 import type { Progress } from '../../../server/process/progress.js';
-import { buildGoProgram, type GoProgram, goModuleSource, goModuleVersion } from './build-go-program.js';
+import { buildGoProgram, type GoProgram } from './build-go-program.js';
 import { root } from '../source-rules.js';
+import { goModuleSource, goModuleVersion } from './go-modules.js';
 
 const PEBBLE: GoProgram = { module: 'github.com/letsencrypt/pebble/v2@v2.10.3', directory: 'cmd/pebble' };
 

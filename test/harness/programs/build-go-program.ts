@@ -1,20 +1,36 @@
-/** Builds large third-party programs from their Go modules, once for all checkouts. */
-import { execFile } from 'node:child_process';
+/** Builds every Go program that tests and benchmarks run. The first build of a large one takes minutes. */
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
-import type { Progress } from '../../../server/process/progress.js';
+import { Progress } from '../../../server/process/progress.js';
 import { cachedDirectory } from '../platforms/debian-root.js';
 import { root } from '../source-rules.js';
+import {
+  goModulePath,
+  goModuleSource,
+  goModuleVersion,
+  kubernetesReplacements,
+  runGo,
+  SHARED_MODULE,
+  withVersion,
+} from './go-modules.js';
 
-const SHARED_MODULE = readFileSync(path.join(root, 'test/harness/programs/go.mod'), 'utf8');
 /** Go downloads this toolchain if it is not the installed one. The compiler is faster if it rarely collects garbage. */
-const ENVIRONMENT = { GOTOOLCHAIN: 'go1.27.3', CGO_ENABLED: '0', GOGC: 'off', GOMEMLIMIT: '3GiB' };
+const SHARED_ENVIRONMENT = { GOTOOLCHAIN: 'go1.27.3', GOGC: 'off', GOMEMLIMIT: '3GiB' };
 /** Only the standard library is optimized, because the builds take much longer than the programs run. */
-const FLAGS = ['-mod=mod', '-trimpath', '-gcflags=all=-N -l -dwarf=false', '-gcflags=std=-dwarf=false'];
+const SHARED_FLAGS = ['-trimpath', '-gcflags=all=-N -l -dwarf=false', '-gcflags=std=-dwarf=false'];
 
-export interface GoProgram {
+type Steps = Pick<Progress, 'step'>;
+
+interface Linking {
+  /** Builds the package's tests instead. */
+  readonly isTest?: boolean;
+  /** String variables that the linker sets, by their qualified names. */
+  readonly variables?: Readonly<Record<string, string>>;
+}
+
+/** A program of a published module. It is built once for all checkouts. */
+export interface GoProgram extends Linking {
   /** A module that go.mod in this directory requires, or `PATH@VERSION` for one that needs its own libraries. */
   readonly module: string;
   /** Builds `PATH@VERSION` with the shared libraries. The few that it needs newer change for no other program. */
@@ -23,47 +39,65 @@ export interface GoProgram {
   readonly directory?: string;
   /** The text of a main package, for a module that is published without one. It may import internal packages. */
   readonly launcher?: string;
-  /** Builds the package's tests instead. */
-  readonly isTest?: boolean;
-  /** String variables that the linker sets, by their qualified names. */
-  readonly variables?: Readonly<Record<string, string>>;
   /** Flags of `go mod edit`. */
   readonly edits?: readonly string[];
 }
 
-async function go(cwd: string, ...args: readonly string[]): Promise<string> {
-  const env = { ...process.env, ...ENVIRONMENT };
-  return (await promisify(execFile)('go', args, { cwd, env, maxBuffer: 2 ** 24 })).stdout;
+/** A program of a module on disk, or of one that it requires. Go builds it again if it has changed. */
+export interface LocalGoProgram extends Linking {
+  /** The executable's path below `build/`. */
+  readonly name: string;
+  /** The directory of go.mod, relative to the checkout. It needs no go.sum, and is not changed. */
+  readonly from: string;
+  /** The main package, if it is not that directory. */
+  readonly main?: string;
+  /**
+   * Uses Kubernetes' own version of every library that Kubernetes has, except for the listed ones. Programs then share
+   * the compiled libraries in Go's build cache, which saves several minutes each.
+   */
+  readonly kubernetesLibraries?: { readonly except: readonly string[] };
 }
 
-export function goModuleVersion(module: string): string {
-  const line = SHARED_MODULE.split('\n').find((one) => one.startsWith(`\t${module} v`));
-  const version = module.split('@')[1] ?? line?.split(' ')[1];
-  if (version === undefined) throw new Error(`test/harness/programs/go.mod does not require ${module}`);
-  return version;
+/** Returns the path of the static executable. Rejects without Go. */
+export const buildGoProgram = (
+  program: GoProgram | LocalGoProgram,
+  progress: Steps = new Progress(),
+): Promise<string> =>
+  'from' in program
+    ? progress.step(`Building ${program.name}`, () => buildLocal(program))
+    : buildPublished(program, progress);
+
+function buildCommand({ isTest, variables = {} }: Linking, output: string): string[] {
+  const stamps = Object.entries(variables).map(([name, value]) => ` -X ${name}=${value}`);
+  const verb = isTest ? ['test', '-c', '-vet=off'] : ['build'];
+  return [...verb, '-mod=mod', '-buildvcs=false', `-ldflags=-s -w${stamps.join('')}`, '-o', output];
 }
 
-const pathOf = (module: string): string => module.split('@')[0]!;
-const withVersion = (module: string): string => `${pathOf(module)}@${goModuleVersion(module)}`;
+async function buildLocal(program: LocalGoProgram): Promise<string> {
+  const { name, from, main = '.', kubernetesLibraries } = program;
+  const executable = path.join(root, 'build', name);
+  const moduleFile = `${executable}.mod`;
+  const cwd = path.resolve(root, from);
+  mkdirSync(path.dirname(executable), { recursive: true });
+  copyFileSync(path.join(cwd, 'go.mod'), moduleFile);
+  if (kubernetesLibraries)
+    await runGo(cwd, ['mod', 'edit', ...(await kubernetesReplacements(kubernetesLibraries.except)), moduleFile]);
+  await runGo(cwd, [...buildCommand(program, executable), `-modfile=${moduleFile}`, main]);
+  return executable;
+}
 
-/** Downloads a module, and returns its read-only directory. */
-export const goModuleSource = async (module: string): Promise<string> =>
-  JSON.parse(await go(root, 'mod', 'download', '-json', withVersion(module))).Dir;
-
-/** Returns the path of the static executable. */
-export async function buildGoProgram(program: GoProgram, progress: Progress): Promise<string> {
-  const { module, directory = '', launcher, isTest, variables = {}, edits = [] } = program;
-  const main = path.join(pathOf(module), directory);
+async function buildPublished(program: GoProgram, progress: Steps): Promise<string> {
+  const { module, directory = '', launcher, edits = [] } = program;
+  const main = path.join(goModulePath(module), directory);
   const key = createHash('sha256').update(JSON.stringify([program, goModuleVersion(module)]));
   const build = async (into: string): Promise<void> => {
+    const go = (...args: readonly string[]): Promise<string> => runGo(into, args, SHARED_ENVIRONMENT);
     const hasOwn = module.includes('@') && !program.sharesLibraries;
     const own = hasOwn && readFileSync(path.join(await goModuleSource(module), 'go.mod'), 'utf8');
     writeFileSync(path.join(into, 'go.mod'), own || SHARED_MODULE);
-    await go(into, 'mod', 'edit', `-module=${pathOf(module)}/launcher`, `-require=${withVersion(module)}`, ...edits);
+    await go('mod', 'edit', `-module=${goModulePath(module)}/launcher`, `-require=${withVersion(module)}`, ...edits);
     if (launcher) writeFileSync(path.join(into, 'main.go'), launcher);
-    const stamps = Object.entries(variables).map(([name, value]) => ` -X ${name}=${value}`);
-    const verb = isTest ? ['test', '-c', '-vet=off'] : ['build'];
-    await go(into, ...verb, ...FLAGS, `-ldflags=-s -w${stamps.join('')}`, '-o', 'program', launcher ? '.' : main);
+    await go(...buildCommand(program, 'program'), ...SHARED_FLAGS, launcher ? '.' : main);
   };
   const cached = await cachedDirectory(`go-${path.basename(main)}-${key.digest('hex').slice(0, 12)}`, (into) =>
     progress.step(`Building ${main}`, () => build(into)),

@@ -1,8 +1,8 @@
 /**
  * A cluster created by an older version only reports what RBAC and admission would deny, until `troupe access enforce`.
  */
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { type RoleName, RoleProcess, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { freePort } from '../../harness/cluster/nats-server.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 import { AclStage } from './acl-stage.js';
 
 const why = whyNoCluster();

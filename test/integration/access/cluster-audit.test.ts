@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
-import { deadlineFor } from '../../harness/deadlines.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { root } from '../../harness/source-rules.js';
 

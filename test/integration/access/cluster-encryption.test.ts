@@ -6,9 +6,9 @@ import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses, RoleProcess } from '../../harness/cluster/cluster-processes.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { newDataDirectory, runTroupe } from '../../harness/cluster/troupe-process.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 
 process.env['TROUPE_TEST_SETTING'] = 'cluster';
 const why = await findSkipReason({});

@@ -1,8 +1,8 @@
 /** The gateway of a new cluster enforces the roles and bindings that the hosts store. */
 import test from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { ClusterProcesses } from '../../harness/cluster/cluster-processes.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 
 process.env['TROUPE_TEST_SETTING'] = 'cluster';

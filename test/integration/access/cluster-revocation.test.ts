@@ -5,8 +5,7 @@
 import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
-import { deadlineFor } from '../../harness/deadlines.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { freePort } from '../../harness/cluster/nats-server.js';
 import { type RawApi, rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';

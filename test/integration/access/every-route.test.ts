@@ -12,8 +12,8 @@ import { parse } from 'yaml';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { issueCertificate } from '../../../cli/commands/users/issue-certificate.js';
 import { everyRoute, titleOf, type RouteProbe, findWrongResponses } from '../../harness/cluster/every-route.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster, type RunningTroupe } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 import { OtherApiServer } from '../../harness/servers/other-api-server.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 

@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster, type ClusterTestContext } from '../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
+import { until } from '../../harness/deadlines.js';
 
 /**
  * A requested token is valid for at least ten minutes, so a second cluster accepts tokens that the test signs with its

@@ -8,8 +8,9 @@ import { text } from 'node:stream/consumers';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { makeSigningRequest } from '../../../gateway/access/signing-request.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 
 const check = await onCluster();
 

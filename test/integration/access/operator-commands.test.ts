@@ -2,11 +2,10 @@
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import anyTest, { type TestFn } from 'ava';
 import type { RunReport } from '../../../cli/commands/chaos/report.js';
 import { ClusterProcesses, RoleProcess, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
-import { deadlineFor, waitFor } from '../../harness/deadlines.js';
+import { until, waitFor } from '../../harness/deadlines.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe, troupeEntryPoint } from '../../harness/cluster/troupe-process.js';
 
@@ -33,13 +32,8 @@ async function troupe(cluster: ClusterProcesses, ...args: string[]): Promise<str
 }
 
 /** Repeats the command until its output matches, which may require a shard handover. */
-async function prints(pattern: RegExp, command: () => Promise<string>): Promise<string> {
-  for (const end = Date.now() + deadlineFor(); ; ) {
-    const text = await command();
-    if (pattern.test(text) || Date.now() > end) return text;
-    await pause(250);
-  }
-}
+const prints = (pattern: RegExp, command: () => Promise<string>): Promise<string> =>
+  until(command, (text) => pattern.test(text));
 
 function planIn(cluster: ClusterProcesses, name: string, text: string): string {
   const file = path.join(cluster.dataDirectory, name);

@@ -8,8 +8,7 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { certificatesIn } from '../../../schemas/custom/ca-bundle.js';
 import { ClusterProcesses, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
-import { deadlineFor } from '../../harness/deadlines.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 

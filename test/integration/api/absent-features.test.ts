@@ -3,9 +3,9 @@ import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { features } from '../../../server/features.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { newDataDirectory, type ProcessOwner, runTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 
 function without(name: string): ProcessOwner {
   const preload = `import { features } from ${JSON.stringify(import.meta.resolve('../../../server/features.js'))};

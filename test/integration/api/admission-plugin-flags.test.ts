@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
-import { deadlineFor } from '../../harness/deadlines.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { removeTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
 

@@ -1,8 +1,8 @@
 import test from 'ava';
 import type { Pod } from '../../../schemas/meta/object.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { startTroupe } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 
 const DEFAULT = '/api/v1/namespaces/default';
 

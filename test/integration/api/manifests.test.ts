@@ -2,8 +2,7 @@
 import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync, writeSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { waitFor } from '../../harness/deadlines.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
+import { until, waitFor } from '../../harness/deadlines.js';
 import { ManifestsDirectory } from '../../harness/stage/manifests-directory.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { newDataDirectory, removeTroupe, runTroupe, TroupeProcess } from '../../harness/cluster/troupe-process.js';

@@ -1,7 +1,7 @@
 /** Service discovery and scraping through the gateway. `check:monitoring` tests them with a real Prometheus. */
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
+import { until } from '../../harness/deadlines.js';
 
 const check = await onCluster({ nodes: 2 });
 

@@ -12,10 +12,10 @@ import Docker from 'dockerode';
 import { labels } from '../../../node-agent/containers/identity.js';
 import { findExecutable } from '../../../node-agent/network/executables.js';
 import { policyTableOf, tableOf } from '../../../node-agent/network/node-network.js';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { ClusterProcesses, type RoleProcess } from '../../harness/cluster/cluster-processes.js';
 import { TEST_IMAGE as image } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 
 const why =

@@ -2,6 +2,7 @@
 import type { ExecutionContext } from 'ava';
 import type { ResourceClaim } from '../../../schemas/kinds/devices/resource-claim.js';
 import type { Pod } from '../../../schemas/meta/object.js';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import {
   aClaim,
@@ -13,7 +14,6 @@ import {
   claiming,
   selecting,
 } from '../../harness/fixtures/device-objects.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { type ClusterTestContext, onCluster } from '../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';

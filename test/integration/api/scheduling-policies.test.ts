@@ -1,6 +1,6 @@
 /** ScoringPolicies and fair shares as the manual describes them, with the real kubectl and RBAC. */
+import { until } from '../../harness/deadlines.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 

@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 import { webhookServer } from '../../harness/servers/webhook-server.js';
 
 const check = await onCluster();

@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import { ClusterProcesses, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
-import { waitFor } from '../../harness/deadlines.js';
+import { until, waitFor } from '../../harness/deadlines.js';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import {
   pathsToContainers,
   type ReceivedSpan,

@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { NoResponderError } from '../../../bus/bus.js';
 import { BusUnusableError } from '../../../bus/nats/connect.js';
@@ -10,7 +9,7 @@ import type { NatsBus } from '../../../bus/nats-bus.js';
 import { Certificates } from '../../../gateway/access/certificates.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { waitFor } from '../../harness/deadlines.js';
 import { findServer } from '../../harness/programs/debian-binary.js';
 import { freePort, NatsServer } from '../../harness/cluster/nats-server.js';
 import { memoryRecords } from '../../harness/fixtures/tls-files.js';
@@ -135,8 +134,7 @@ async function answered(bus: NatsBus): Promise<void> {
       () => true,
       () => false,
     );
-  for (const end = Date.now() + deadlineFor(); !(await isAnswered()); await pause(20))
-    if (Date.now() > end) throw new Error('no server answers');
+  await waitFor(isAnswered, 'a server that answers', { everyMs: 20 });
 }
 
 test('a closed port and an unresolvable name are temporary failures', async (t) => {

@@ -4,9 +4,8 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { findDocker } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { newDataDirectory, runTroupe } from '../../harness/cluster/troupe-process.js';
 import { skipIf } from '../../harness/skip-if.js';
 

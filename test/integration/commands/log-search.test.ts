@@ -3,7 +3,6 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import type { SearchItem } from '../../../schemas/logs/log-search.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { type RawApi, rawApi } from '../../harness/cluster/raw-api.js';
 import {
   newDataDirectory,
@@ -12,6 +11,7 @@ import {
   startTroupe,
   type TroupeProcess,
 } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 
 const files = newDataDirectory();
 const [policy, auditLog] = [path.join(files, 'policy.json'), path.join(files, 'audit.log')];

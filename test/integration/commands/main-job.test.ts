@@ -1,8 +1,8 @@
 /** The main job on separate processes over NATS and Redis, with real containers. */
 import '../../harness/cluster/in-cluster-setting.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const withContainers = await onCluster({ runtime: 'docker' });

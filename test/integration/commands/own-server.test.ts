@@ -2,9 +2,8 @@
 import test from 'ava';
 import { Resolver } from 'node:dns/promises';
 import { OwnServer } from '../../../node-agent/dns/own-server.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
-import { waitFor } from '../../harness/deadlines.js';
+import { until, waitFor } from '../../harness/deadlines.js';
 
 const why = process.getuid?.() === 0 ? await findSkipReason({ runtime: 'docker' }) : 'only root adds addresses';
 const check = why ? test.skip : test;

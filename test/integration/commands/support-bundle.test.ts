@@ -15,10 +15,9 @@ import { createServer } from 'node:net';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { aConfigMap, aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
 import { onIsolatedMachine } from '../../harness/cluster/isolated-machine.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { newDataDirectory, type ProcessOwner, runTroupe } from '../../harness/cluster/troupe-process.js';
 
 /** No pattern recognizes these, so only their place can keep them out. */

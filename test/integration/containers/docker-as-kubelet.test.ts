@@ -1,8 +1,9 @@
 /** Kubelet behaviour that pods can observe, on a real Docker Engine. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ runtime: 'docker' });

@@ -6,9 +6,10 @@ import { text } from 'node:stream/consumers';
 import Docker from 'dockerode';
 import { type ContainerOptions, containerOptionsAnnotation } from '../../../schemas/stacks/container-options.js';
 import { DNS_ALIASES } from '../../../schemas/stacks/dns-aliases.js';
+import { until } from '../../harness/deadlines.js';
 import { aPod, type WorkloadOptions } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ runtime: 'docker', flags: ['--dns-upstream', '127.0.0.1:1'] });

@@ -2,9 +2,10 @@
  * Probes and lifecycle hooks on a real Docker Engine run in the kubelet's order, and their results are interpreted as
  * it does.
  */
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ runtime: 'docker' });

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { aConfigMap, aPod } from '../../harness/fixtures/a-workload.js';
 import { serveEditedEngine } from '../../harness/cluster/edited-engine.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 import { runTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
 

@@ -9,11 +9,12 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { SystemClock } from '../../../runtime/process/clock.js';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { DRIVER } from '../../harness/servers/csi/directory-driver.js';
 import { TestDevicePlugin } from '../../harness/servers/device-plugin.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 import { runTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
 

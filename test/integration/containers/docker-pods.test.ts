@@ -2,9 +2,10 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import Docker from 'dockerode';
+import { until } from '../../harness/deadlines.js';
 import { aConfigMap, aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 

@@ -10,9 +10,9 @@ import { text } from 'node:stream/consumers';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { openWebSocket } from '../../../client/transport/open-web-socket.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, RunningCommand, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession, RunningCommand } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ runtime: 'docker' });

@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import path from 'node:path';
 import test from 'ava';
 import { type DeletedVolumeList, UNDELETE } from '../../../schemas/messages/deleted-volumes.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 import { runTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 
 const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test;

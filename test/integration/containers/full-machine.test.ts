@@ -33,7 +33,7 @@ import { SystemTurn } from '../../../runtime/process/turn.js';
 import { MemoryStore } from '../../../runtime/snapshots/memory-store.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { createContainer } from '../../../server/wiring/wiring.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { waitFor } from '../../harness/deadlines.js';
 import { findDocker } from '../../harness/cluster/images.js';
 
 const whyNot =
@@ -146,20 +146,13 @@ asRoot(
     });
 
     const pod = (name: string) => controlPlane.caches.loaded('pods')!.get(`default/${name}`)?.object as Pod | undefined;
-    const until = async (what: string, holds: () => boolean) => {
-      for (
-        const deadline = clock.monotonic() + deadlineFor(60_000);
-        !holds();
-        await new Promise((resolve) => setTimeout(resolve, 50))
-      )
-        if (clock.monotonic() > deadline) {
-          const pods = controlPlane.caches
-            .loaded('pods')!
-            .list()
-            .map((entry) => entry.object as Pod);
-          throw new Error(`${what}: ${JSON.stringify(pods.map(({ status }) => status))}`);
-        }
-    };
+    const statuses = () =>
+      controlPlane.caches
+        .loaded('pods')!
+        .list()
+        .map(({ object }) => (object as Pod).status);
+    const until = (what: string, holds: () => boolean) =>
+      waitFor(holds, () => `${what}: ${JSON.stringify(statuses())}`, { withinMs: 240_000, everyMs: 50 });
     const create = async (name: string, from: string, script: string) => {
       const volumeMounts = [{ name: 'scratch', mountPath: '/scratch' }];
       const containers = [

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Locator } from 'playwright-core';
 import { type DashboardCluster, EDITOR, pathOf } from '../../harness/cluster/dashboard-cluster.js';
 import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
+import { until } from '../../harness/deadlines.js';
 import {
   aNamespace,
   anIngress,
@@ -11,7 +12,6 @@ import {
   HOSTILE_TEXT,
 } from '../../harness/fixtures/example-applications.js';
 import { aCrashingWorkload, CRASH_LINE, rollOut } from '../../harness/cluster/example-cluster.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
 
 const on = await onDashboard({ nodes: 2 });

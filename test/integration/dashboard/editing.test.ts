@@ -2,9 +2,9 @@
 import type { Locator } from 'playwright-core';
 import { dashboardPaths } from '../../../schemas/dashboard/protocol.js';
 import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
+import { until } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload, HOSTILE_TEXT } from '../../harness/fixtures/example-applications.js';
 import { rollOut } from '../../harness/cluster/example-cluster.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
 
 const SETTINGS = '/api/v1/namespaces/shop/configmaps/settings';

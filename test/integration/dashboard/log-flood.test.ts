@@ -3,10 +3,10 @@
  * covers the charts, because simulated nodes record no usage.
  */
 import test from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload } from '../../harness/fixtures/example-applications.js';
 import { rollOut } from '../../harness/cluster/example-cluster.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
 
 const TITLE = 'a flooded log stays small, stands still for a reader and survives a restart, and its pods have charts';

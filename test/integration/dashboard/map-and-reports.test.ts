@@ -1,5 +1,6 @@
 /** The Map, Network, Events, Access and Cluster screens on simulated nodes, for an administrator and an editor. */
 import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
+import { until } from '../../harness/deadlines.js';
 import {
   aNamespace,
   anIngress,
@@ -8,7 +9,6 @@ import {
   HOSTILE_TEXT,
 } from '../../harness/fixtures/example-applications.js';
 import { exampleNodes, rollOut } from '../../harness/cluster/example-cluster.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
 
 const on = await onDashboard(exampleNodes, async (cluster) => {

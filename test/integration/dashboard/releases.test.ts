@@ -3,9 +3,9 @@ import { gzipSync } from 'node:zlib';
 import type { Locator, Page } from 'playwright-core';
 import { type DashboardCluster, pathOf } from '../../harness/cluster/dashboard-cluster.js';
 import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
+import { until } from '../../harness/deadlines.js';
 import { aNamespace, aWorkload, HOSTILE_TEXT } from '../../harness/fixtures/example-applications.js';
 import { aReleaseSecret } from '../../harness/fixtures/example-releases.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
 

@@ -2,10 +2,10 @@
 import path from 'node:path';
 import type { DashboardCluster } from '../../harness/cluster/dashboard-cluster.js';
 import type { DashboardTab } from '../../harness/cluster/dashboard-tab.js';
+import { until } from '../../harness/deadlines.js';
 import { findServer } from '../../harness/programs/debian-binary.js';
 import { aNamespace, anIngress, aService } from '../../harness/fixtures/example-applications.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { freePort } from '../../harness/cluster/nats-server.js';
 import { onDashboard } from '../../harness/cluster/on-dashboard.js';
 

@@ -2,9 +2,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import ava from 'ava';
-import { waitFor } from '../../harness/deadlines.js';
+import { until, waitFor } from '../../harness/deadlines.js';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import {
   removeTroupe,

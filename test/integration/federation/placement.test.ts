@@ -2,10 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import ava from 'ava';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { findHelms, runHelm } from '../../harness/programs/helm.js';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { removeTroupe, runTroupe, startTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
 
 const [kubectl, [helm]] = [findKubectl(), findHelms()];

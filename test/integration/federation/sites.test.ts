@@ -2,8 +2,9 @@
 import ava from 'ava';
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { ClusterProcesses, type RoleProcess, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
+import { until } from '../../harness/deadlines.js';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { noUpstream, runTroupe } from '../../harness/cluster/troupe-process.js';
 
 const found = findKubectl();

@@ -2,8 +2,9 @@
 import { spawn } from 'node:child_process';
 import ava from 'ava';
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
+import { until } from '../../harness/deadlines.js';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { RunningCommand, until } from '../../harness/cluster/kubectl-session.js';
+import { RunningCommand } from '../../harness/cluster/kubectl-session.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
 import {
   removeTroupe,

@@ -11,9 +11,9 @@ import { aPod } from '../../harness/fixtures/a-workload.js';
 import { requestApiFromPod } from '../../harness/cluster/request-api-from-pod.js';
 import { ClusterProcesses } from '../../harness/cluster/cluster-processes.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 
 const why = await findSkipReason({ runtime: 'docker' });
 const check = why ? test.skip : test.serial;

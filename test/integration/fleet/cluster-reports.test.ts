@@ -1,9 +1,9 @@
 /** The read-only reports: machines, findings, nodes/network and nodes/edge, on simulated nodes. */
 import test from 'ava';
 import type { FindingList } from '../../../schemas/findings/finding-list.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 const BUS_KEY = `U${'A'.repeat(55)}`;

@@ -6,10 +6,11 @@ import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { ipText, parseIpRange } from '../../../schemas/go/ip-address.js';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { whyNoCluster } from '../../harness/cluster/cluster-processes.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { KubectlSession, RunningCommand, until } from '../../harness/cluster/kubectl-session.js';
+import { KubectlSession, RunningCommand } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 
 const program = fileURLToPath(new URL('../../../tools/lab/main.js', import.meta.url));

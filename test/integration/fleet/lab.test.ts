@@ -7,10 +7,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, utimesS
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { aDatabase, aDeployment } from '../../harness/fixtures/a-workload.js';
 import { whyNoCluster } from '../../harness/cluster/cluster-processes.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { KubectlSession, RunningCommand, until } from '../../harness/cluster/kubectl-session.js';
+import { KubectlSession, RunningCommand } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 
 const program = fileURLToPath(new URL('../../../tools/lab/main.js', import.meta.url));

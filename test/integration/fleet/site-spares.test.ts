@@ -1,7 +1,7 @@
 /** Dormant spares as kubectl sees them, on simulated nodes. */
 import test, { type ExecutionContext } from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { runTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
 
 const found = findKubectl();

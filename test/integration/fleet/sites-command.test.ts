@@ -2,8 +2,8 @@
 import test from 'ava';
 import type { SiteReport } from '../../../schemas/sites/site-report.js';
 import { ClusterProcesses, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
+import { until } from '../../harness/deadlines.js';
 import { findKubectl } from '../../harness/programs/kubectl.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 
 const found = findKubectl();

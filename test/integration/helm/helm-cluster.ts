@@ -1,8 +1,8 @@
 /** One namespace of a running cluster, in which the service account `installer` has the role `admin`. */
 import { findHelm } from '../../../features/helm/runner/find-helm.js';
 import type { HelmChartSpec, HelmCondition } from '../../../schemas/helm/helm-chart.js';
+import { until } from '../../harness/deadlines.js';
 import { helmChartOf, helmRollbackOf } from '../../harness/fixtures/helm-charts.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { type RawAnswer, type RawApi, type RawOptions, rawApi } from '../../harness/cluster/raw-api.js';
 
 type Body = RawAnswer['body'];

@@ -1,8 +1,8 @@
 /** Roles, bindings, certificates and reviews, created and displayed with the real kubectl. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { until } from '../../harness/deadlines.js';
 import { aCertificateRequest } from '../../harness/fixtures/certificate-request.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 

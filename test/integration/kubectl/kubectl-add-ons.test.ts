@@ -1,6 +1,6 @@
 /** What the charts of common add-ons need from a cluster of simulated nodes, with the real kubectl. */
+import { until } from '../../harness/deadlines.js';
 import { aPod, type WorkloadOptions } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 1 });

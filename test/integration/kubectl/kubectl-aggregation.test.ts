@@ -1,6 +1,7 @@
 /** Aggregated APIs, as a kubectl user sees them. */
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 import { type RequestHandler, OtherApiServer } from '../../harness/servers/other-api-server.js';
 
 const check = await onCluster({ nodes: 1 });

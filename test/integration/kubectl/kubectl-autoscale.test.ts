@@ -1,6 +1,7 @@
 /** Horizontal pod autoscaling, as a user sees it. */
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 import { OtherApiServer } from '../../harness/servers/other-api-server.js';
 
 const check = await onCluster({ nodes: 2 });

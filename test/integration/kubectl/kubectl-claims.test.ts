@@ -1,6 +1,6 @@
 /** PersistentVolumeClaims on a new cluster, whose default StorageClass creates directories on the nodes' disks. */
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });

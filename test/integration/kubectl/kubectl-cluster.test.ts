@@ -1,6 +1,6 @@
 /** API queries and node operations with the real kubectl: discovery, explain, whoami, cordon, drain, taint. */
+import { until } from '../../harness/deadlines.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 3 });

@@ -1,6 +1,6 @@
 /** Custom resources as the user of an operator sees them, with the real kubectl. */
 import { onCluster } from '../../harness/cluster/on-cluster.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
+import { until } from '../../harness/deadlines.js';
 
 const onTroupe = await onCluster();
 

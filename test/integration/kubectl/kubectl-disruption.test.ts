@@ -1,6 +1,6 @@
 /** Disruptions with the real kubectl: PodDisruptionBudgets that a drain respects, and preemption. */
+import { until } from '../../harness/deadlines.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });

@@ -1,7 +1,7 @@
 /** Reading a cluster with the real kubectl: every output format of get, describe, events and watches. */
+import { until } from '../../harness/deadlines.js';
 import { aConfigMap, aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 
 const check = await onCluster({ nodes: 2 });
 

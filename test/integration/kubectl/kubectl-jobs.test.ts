@@ -1,6 +1,6 @@
 /** Jobs and CronJobs, operated with kubectl. */
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 
 const check = await onCluster({ nodes: 2 });
 

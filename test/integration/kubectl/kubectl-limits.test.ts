@@ -2,8 +2,8 @@
  * Namespace limits with the real kubectl: a ResourceQuota under concurrent creates, and a LimitRange that applies to
  * containers.
  */
+import { until } from '../../harness/deadlines.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });

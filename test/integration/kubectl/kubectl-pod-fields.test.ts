@@ -1,6 +1,6 @@
 /** Users are warned about pod settings that Troupe does not apply, however the settings are written. */
+import { until } from '../../harness/deadlines.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster();

@@ -1,6 +1,6 @@
 /** In a new cluster, RBAC limits users and pods, while the cluster's own components keep working. */
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';

@@ -1,6 +1,7 @@
 /** Rollouts, operated with kubectl: set image, status, history, undo, pause, resume, restart, wait. */
+import { until } from '../../harness/deadlines.js';
 import { aDeployment } from '../../harness/fixtures/a-workload.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });

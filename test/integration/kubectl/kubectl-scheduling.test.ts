@@ -1,6 +1,6 @@
 /** How users see scheduling decisions, with the real kubectl and with `troupe explain-placement`. */
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 

@@ -1,6 +1,6 @@
 /** Services with their cluster IPs and ports, and other networking resources, with the real kubectl. */
+import { until } from '../../harness/deadlines.js';
 import { aDeployment } from '../../harness/fixtures/a-workload.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 1 });

@@ -2,8 +2,9 @@
  * DaemonSets and StatefulSets, operated with kubectl: rollout status, history, undo and restart, and adoption of
  * orphaned pods by a recreated set.
  */
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 
 const check = await onCluster({ nodes: 2 });
 

@@ -1,6 +1,6 @@
 /** Resource usage of nodes and pods on a new cluster, as `kubectl top` and other clients of metrics.k8s.io see it. */
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
+import { until } from '../../harness/deadlines.js';
 
 const check = await onCluster({ nodes: 2 });
 

@@ -1,9 +1,9 @@
 /** Every way in which the real kubectl changes an object, and what is stored afterwards. */
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { until } from '../../harness/deadlines.js';
 import { aConfigMap, aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
 import type { KubectlSession } from '../../harness/cluster/kubectl-session.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster, type ClusterTestContext } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ nodes: 2 });

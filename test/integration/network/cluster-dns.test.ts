@@ -3,12 +3,13 @@
  * runs.
  */
 import test from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { DnsServer } from '../../../node-agent/dns/dns-server.js';
 import { writeAnswer } from '../../../node-agent/dns/message-writer.js';
 import { readQuery } from '../../../node-agent/dns/query.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const asked: string[] = [];

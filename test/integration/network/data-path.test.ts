@@ -7,8 +7,8 @@ import type { ExecutionContext } from 'ava';
 import type { Finding } from '../../../schemas/findings/finding.js';
 import { requestDataPathReport } from '../../../server/node/data-path-file.js';
 import { type IsolatedMachine, onIsolatedMachine } from '../../harness/cluster/isolated-machine.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { runTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 
 const PASSED = 'a test pod reached another pod, a Service, DNS and the API';
 

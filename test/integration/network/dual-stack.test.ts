@@ -1,8 +1,8 @@
 /** A dual-stack cluster, on a real Docker Engine and a real kernel. */
 import { isIPv6 } from 'node:net';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const flags = ['--service-cidr', '10.96.0.0/12,fd00:10:96::/112'];

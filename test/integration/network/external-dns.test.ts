@@ -1,7 +1,7 @@
 /** `--dns external` on a real Docker Engine: only the pods behind kube-dns serve its address. */
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onIsolatedMachine } from '../../harness/cluster/isolated-machine.js';
 
 const image = TEST_IMAGE;

@@ -4,9 +4,10 @@
  */
 import net from 'node:net';
 import { Writable } from 'node:stream';
+import { until } from '../../harness/deadlines.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
 import { findDocker, TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 

@@ -1,8 +1,9 @@
 /** NetworkPolicies on a real Docker Engine and a real kernel, tested with connections from pods. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
 

@@ -8,9 +8,9 @@ import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 import { startTroupe, type TroupeProcess } from '../../harness/cluster/troupe-process.js';
 

@@ -6,9 +6,9 @@ import path from 'node:path';
 import { runExecutable } from '../../../node-agent/network/executables.js';
 import { aDeployment, aPod } from '../../harness/fixtures/a-workload.js';
 import { requestApiFromPod } from '../../harness/cluster/request-api-from-pod.js';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 
 const check = await onCluster({ runtime: 'docker' });

@@ -2,11 +2,12 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { requestApiFromPod } from '../../harness/cluster/request-api-from-pod.js';
 import { ClusterProcesses, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
 import { TEST_IMAGE } from '../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 import { type IsolatedMachine, onIsolatedMachine } from '../../harness/cluster/isolated-machine.js';
 import { whyNoKernel } from '../../harness/service-model/kernel-node.js';

@@ -3,9 +3,9 @@ import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import test from 'ava';
 import type { ProblemList } from '../../../schemas/problems/problem.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { rawApi } from '../../harness/cluster/raw-api.js';
 import { runTroupe, startTroupe } from '../../harness/cluster/troupe-process.js';
+import { until } from '../../harness/deadlines.js';
 
 const PROBLEMS = '/troupe/v1/problems';
 

@@ -3,9 +3,9 @@ import { networkInterfaces } from 'node:os';
 import test from 'ava';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../node-agent/containers/docker/local-image.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster, type OnCluster } from '../../harness/cluster/on-cluster.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
+import { until } from '../../harness/deadlines.js';
 
 const check: OnCluster =
   process.geteuid?.() === 0

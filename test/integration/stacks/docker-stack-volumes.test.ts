@@ -3,9 +3,10 @@ import { globSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../node-agent/containers/docker/local-image.js';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
+import { until } from '../../harness/deadlines.js';
 
 const check = await onCluster({ runtime: 'docker' });
 

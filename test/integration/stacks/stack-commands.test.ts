@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parse, stringify } from 'yaml';
 import type { ContainerSummary } from '../../../compose/deploy/stack-status.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
 import { aProject } from '../../harness/cluster/stack-project.js';
+import { until } from '../../harness/deadlines.js';
 
 const on = await onCluster({ nodes: 1 });
 

@@ -1,7 +1,7 @@
 /** What the cluster decides about a stack's services, on simulated nodes. */
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
+import { until } from '../../harness/deadlines.js';
 
 const on = await onCluster({ nodes: 2 });
 

@@ -1,8 +1,9 @@
 /** Failed updates, rollbacks and concurrent deployments of stacks, on simulated nodes. */
 import { randomBytes } from 'node:crypto';
-import { type KubectlSession, until } from '../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../harness/cluster/on-cluster.js';
 import { StackCli } from '../../harness/cluster/stack-cli.js';
+import { until } from '../../harness/deadlines.js';
 
 const on = await onCluster({ nodes: 2 });
 

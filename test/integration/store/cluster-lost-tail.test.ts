@@ -4,9 +4,9 @@
  */
 import '../../harness/cluster/in-cluster-setting.js';
 import test from 'ava';
+import { until } from '../../harness/deadlines.js';
 import { aPod } from '../../harness/fixtures/a-workload.js';
 import { ClusterProcesses } from '../../harness/cluster/cluster-processes.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 
 const why = await findSkipReason({});

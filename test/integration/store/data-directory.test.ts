@@ -15,9 +15,9 @@ import { createServer } from 'node:net';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { deletionOrder } from '../../../server/node/data-directory.js';
+import { until } from '../../harness/deadlines.js';
 import { aConfigMap, aDeployment } from '../../harness/fixtures/a-workload.js';
 import { RoleProcess } from '../../harness/cluster/cluster-processes.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../harness/cluster/on-cluster.js';
 import {
   newDataDirectory,

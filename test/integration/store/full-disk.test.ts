@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { deadlineFor } from '../../harness/deadlines.js';
+import { deadlineFor, until } from '../../harness/deadlines.js';
 import { type RawApi, rawApi } from '../../harness/cluster/raw-api.js';
 import { removeTroupe, type TroupeOptions, TroupeProcess } from '../../harness/cluster/troupe-process.js';
 
@@ -43,13 +43,7 @@ const aConfigMap = (name: string, bytes: number): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { x: 'x'.repeat(bytes) } });
 
 /** Retries until the response has this status, because free space is checked only once a second. */
-async function untilStatus(status: number, ask: () => ReturnType<RawApi>) {
-  for (const end = Date.now() + deadlineFor(); ; await pause(200)) {
-    const answer = await ask();
-    if (answer.status === status) return answer;
-    if (Date.now() > end) throw new Error(`still ${answer.status}, not ${status}: ${JSON.stringify(answer.body)}`);
-  }
-}
+const untilStatus = (status: number, ask: () => ReturnType<RawApi>) => until(ask, (answer) => answer.status === status);
 
 /** Waits until the store has preallocated space beyond the end of its file, which happens within seconds of a start. */
 async function untilReserved(api: RawApi, file: string): Promise<void> {

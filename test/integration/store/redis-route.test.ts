@@ -12,8 +12,8 @@ import { RedisLink } from '../../../runtime/snapshots/redis/redis-link.js';
 import { Replicas } from '../../../runtime/snapshots/redis/replicas.js';
 import type { StoreRoute } from '../../../runtime/snapshots/redis/store-route.js';
 import { UnknownOutcomeError } from '../../../runtime/snapshots/snapshot-store.js';
-import { until } from '../../harness/cluster/kubectl-session.js';
 import { RedisServer, whyNoRedis } from '../../harness/cluster/redis-server.js';
+import { until } from '../../harness/deadlines.js';
 
 const why = whyNoRedis();
 const title = 'a connection follows the number of replicas at once, and a new address once that accepts connections';

@@ -4,9 +4,8 @@ import { aDeployment } from '../../harness/fixtures/a-workload.js';
 import { ClusterProcesses, whyNoCluster } from '../../harness/cluster/cluster-processes.js';
 import { RedisServer } from '../../harness/cluster/redis-server.js';
 import { runTroupe } from '../../harness/cluster/troupe-process.js';
-import { ApiClient, endpointOf, type Json } from '../../harness/cluster/api-client.js';
+import { ApiClient, endpointOf, type Json, succeeded } from '../../harness/cluster/api-client.js';
 import { readyPods } from '../../harness/cluster/ready-pods.js';
-import { succeeded } from '../../checks/faults/chaos/traffic/traffic.js';
 
 const why = whyNoCluster();
 const real = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { until } from '../../harness/cluster/kubectl-session.js';
+import { until } from '../../harness/deadlines.js';
 import { parseJoinToken } from '../../harness/lab/machine-commands.js';
 import { root } from '../../harness/source-rules.js';
 import { noUpstream } from '../../harness/cluster/troupe-process.js';

@@ -1,5 +1,6 @@
 /** The Go programs that run Kubernetes' specs. */
-import { type GoProgram, goModuleVersion } from '../../../harness/programs/build-go-program.js';
+import { type GoProgram } from '../../../harness/programs/build-go-program.js';
+import { goModuleVersion } from '../../../harness/programs/go-modules.js';
 
 export const KUBERNETES = 'k8s.io/kubernetes';
 

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import type { ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { type OnCluster, onCluster } from '../../../harness/cluster/on-cluster.js';
+import { until } from '../../../harness/deadlines.js';
 import { convertQueues, queueDefinition } from '../../../harness/fixtures/versioned-type.js';
 import { webhookServer } from '../../../harness/servers/webhook-server.js';
 

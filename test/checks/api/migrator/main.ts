@@ -5,19 +5,17 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { Progress } from '../../../../server/process/progress.js';
-import { goProgram } from '../../../harness/programs/go-program.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { root } from '../../../harness/source-rules.js';
 
 const DIRECTORY = 'test/checks/api/migrator';
 const SOURCE = 'knative.dev/pkg/apiextensions/storageversion/cmd/migrate';
 
 const progress = new Progress();
-progress.print("Building Knative's migrator");
-const program = goProgram('knative-migrator', DIRECTORY, SOURCE, {
-  flags: ['-buildvcs=false', '-ldflags', '-s -w'],
-  kubernetesLibraries: { except: [] },
-});
-if (!program) throw new Error("cannot build Knative's migrator: Go is not installed");
+const program = await buildGoProgram(
+  { name: 'knative-migrator', from: DIRECTORY, main: SOURCE, kubernetesLibraries: { except: [] } },
+  progress,
+);
 
 const runner = path.join(root, 'build', 'tools', 'test-runner', 'run-tests.js');
 for (const setting of ['embedded', 'cluster']) {

@@ -2,7 +2,7 @@
 import { Crd } from '../../../../cli/commands/extension/extension-cluster.js';
 import { ConfigMap, Deployment, kind, Node, Pod, Service } from '../../../../sdk/index.js';
 import { ScoringPolicy } from '../../../../sdk/manifests/names.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import { scriptOf } from '../../../harness/manual.js';
 import { type ExtensionStage, kubernetesPrograms, onExtensionStage } from './extension-stage.js';
 import { exampleText, Project, TUTORIAL } from '../../../harness/fixtures/sdk-project.js';

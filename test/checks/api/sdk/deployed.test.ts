@@ -2,7 +2,7 @@
 import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../../node-agent/containers/docker/local-image.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import { scriptOf } from '../../../harness/manual.js';
 import { removeTroupe, startTroupe, type TroupeProcess } from '../../../harness/cluster/troupe-process.js';
 import { exampleText, installedProject, Project, TUTORIAL } from '../../../harness/fixtures/sdk-project.js';

@@ -18,9 +18,9 @@ import { accessManifests } from '../../../../sdk/manifests/extension-manifests.j
 import { EXTENSION_NAMESPACE } from '../../../../sdk/manifests/names.js';
 import { validateExtension } from '../../../../sdk/manifests/validate-extension.js';
 import { type RunningExtension, startExtension } from '../../../../sdk/runner/start-extension.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { newDataDirectory, removeTroupe, startTroupe } from '../../../harness/cluster/troupe-process.js';
-import { startKubeApiserver } from '../../../harness/programs/kube-apiserver.js';
+import { until } from '../../../harness/deadlines.js';
+import { API_ONLY, LoopbackHost } from '../../../harness/programs/kubernetes/loopback-host.js';
 
 export const kubernetesPrograms = process.env['TROUPE_TEST_KUBERNETES'];
 
@@ -122,8 +122,13 @@ export function onExtensionStage() {
   let stop: (() => Promise<void>) | undefined;
   let count = 0;
   test.before(async () => {
-    const troupe = kubernetesPrograms ? undefined : await startTroupe(undefined, { data, nodes: 3 });
-    stop = troupe ? () => removeTroupe(troupe) : await startKubeApiserver(kubernetesPrograms!, data, kubeconfig);
+    if (kubernetesPrograms) {
+      const kubernetes = await LoopbackHost.start(kubernetesPrograms, data, API_ONLY);
+      stop = () => kubernetes.stop();
+    } else {
+      const troupe = await startTroupe(undefined, { data, nodes: 3 });
+      stop = () => removeTroupe(troupe);
+    }
   });
   test.after.always(async () => {
     await stop?.();

@@ -2,8 +2,7 @@
 import { ConfigMap, kind, Namespace, operator, resource, Secret, ServiceAccount, s } from '../../../../sdk/index.js';
 import type { ApiTransport } from '../../../../client/transport/api-transport.js';
 import { controllerRef } from '../../../../schemas/meta/object.js';
-import { waitFor } from '../../../harness/deadlines.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until, waitFor } from '../../../harness/deadlines.js';
 import { type ExtensionStage, onExtensionStage } from './extension-stage.js';
 
 const check = onExtensionStage();

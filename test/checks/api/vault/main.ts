@@ -7,9 +7,9 @@ import { promisify } from 'node:util';
 import { Progress } from '../../../../server/process/progress.js';
 import { fromCondaForge } from '../../../../tools/test-runner/test-backup-programs.js';
 import { freePort } from '../../../harness/cluster/nats-server.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { root } from '../../../harness/source-rules.js';
 import { newDataDirectory, removeTroupe, TroupeProcess } from '../../../harness/cluster/troupe-process.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
 
 const progress = new Progress();
 const program = fromCondaForge('vault', 'vault=2.0.1');

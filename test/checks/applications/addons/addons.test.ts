@@ -12,8 +12,8 @@ import test from 'ava';
 import { addonObjects } from '../../../../cli/commands/addon/addon-chart.js';
 import { type Addon, findAddon } from '../../../../cli/commands/addon/catalogue.js';
 import { findHelm } from '../../../../features/helm/runner/find-helm.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { newDataDirectory, removeTroupe, runTroupe, TroupeProcess } from '../../../harness/cluster/troupe-process.js';
+import { until } from '../../../harness/deadlines.js';
 import { simulatedAddons } from './simulated-addons.js';
 
 const archives = process.env['TROUPE_ADDON_CHARTS'];

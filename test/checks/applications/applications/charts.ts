@@ -4,11 +4,12 @@ import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import Docker from 'dockerode';
 import type { Lab } from '../../../../tools/lab/lab.js';
+import { until } from '../../../harness/deadlines.js';
 import { CURL_IMAGE, makeCurlImage } from '../../../harness/fixtures/server-images.js';
 import { aPod } from '../../../harness/fixtures/a-workload.js';
 import { findHelms, runHelm } from '../../../harness/programs/helm.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
 import { manifest, PATIENCE_S, patiently } from './manifests.js';
 
 const PATIENCE_MS = PATIENCE_S * 1_000;

@@ -5,11 +5,12 @@
  */
 import Docker from 'dockerode';
 import type { Lab } from '../../../../tools/lab/lab.js';
+import { until } from '../../../harness/deadlines.js';
 import { reportSkip, selectParts } from '../../runner/parts.js';
 import { makeServerImages, whyNoServers } from '../../../harness/fixtures/server-images.js';
 import { checkInLab } from '../../../harness/lab/check-in-lab.js';
 import { ensureTestImage } from '../../../harness/cluster/images.js';
-import { KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { KubectlSession } from '../../../harness/cluster/kubectl-session.js';
 import { checkLogCollector, replicatedRedis, whyNoCollector, whyNoHelm } from './charts.js';
 import { manifest, patiently } from './manifests.js';
 import { metricsAdapter, whyNoAdapter } from './metrics-adapter.js';

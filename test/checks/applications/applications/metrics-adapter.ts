@@ -7,8 +7,8 @@ import Docker from 'dockerode';
 import { onPath } from '../../../../server/dependencies/inspect-dependency.js';
 import type { Lab } from '../../../../tools/lab/lab.js';
 import { buildBusyboxImage } from '../../../../node-agent/containers/docker/local-image.js';
-import { goProgram } from '../../../harness/programs/go-program.js';
 import type { KubectlSession } from '../../../harness/cluster/kubectl-session.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { manifest, patiently } from './manifests.js';
 
 const SOURCE = 'sigs.k8s.io/custom-metrics-apiserver/test-adapter';
@@ -18,7 +18,8 @@ export const whyNoAdapter = (): string | undefined => (onPath('go') ? undefined 
 
 /** Each metric type in turn scales the Deployment up further. The first build takes minutes. */
 export async function metricsAdapter(k: KubectlSession, { machines }: Lab): Promise<void> {
-  const content = readFileSync(goProgram('metrics-adapter', 'test/checks/applications/applications/adapter', SOURCE)!);
+  const from = 'test/checks/applications/applications/adapter';
+  const content = readFileSync(await buildGoProgram({ name: 'metrics-adapter', from, main: SOURCE }));
   const files = { '/usr/bin/adapter': { content, executable: true } };
   for (const { docker } of machines)
     await buildBusyboxImage(new Docker(docker), 'troupe/test-metrics-adapter:1', { files });

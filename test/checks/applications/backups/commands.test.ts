@@ -6,9 +6,9 @@ import { gunzipSync } from 'node:zlib';
 import test from 'ava';
 import Docker from 'dockerode';
 import { shellWord } from '../../../../schemas/text/shell-word.js';
+import { until } from '../../../harness/deadlines.js';
 import { aDatabase } from '../../../harness/fixtures/a-workload.js';
 import { ensureTestImage, TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { skipIf } from '../../../harness/skip-if.js';
 import {
   commandOf,

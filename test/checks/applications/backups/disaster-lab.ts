@@ -8,9 +8,9 @@ import Docker from 'dockerode';
 import { routerAddress } from '../../../../tools/lab/addresses.js';
 import { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { makeServerImages } from '../../../harness/fixtures/server-images.js';
 import { installCommand, promptedCommandsOf } from '../../../harness/manual.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
 import { provideEtcd, provideRestic } from '../../../harness/programs/backup-programs.js';
 import { S3Server } from './s3-server.js';
 

@@ -5,9 +5,9 @@ import test, { type ExecutionContext } from 'ava';
 import { ClusterSnapshot, openClusterRepository } from '../../../../cli/commands/backup/cluster-snapshot.js';
 import { readRecoveryFile } from '../../../../cli/commands/backup/recovery-file.js';
 import { requirePolicy, withOwnClient } from '../../../../features/backups/cluster/stored-policy.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { skipIf } from '../../../harness/skip-if.js';
 import { newDataDirectory, runTroupe, startTroupe } from '../../../harness/cluster/troupe-process.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
 import { provideRestic, whyNoBackupCheck } from '../../../harness/programs/backup-programs.js';
 
 const check = skipIf(whyNoBackupCheck, test.serial);

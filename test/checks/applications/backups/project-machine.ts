@@ -5,8 +5,8 @@ import { promisify } from 'node:util';
 import Docker from 'dockerode';
 import { shellWord } from '../../../../schemas/text/shell-word.js';
 import { ensureTestImage } from '../../../harness/cluster/images.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { newDataDirectory, noUpstream, troupeEntryPoint } from '../../../harness/cluster/troupe-process.js';
+import { until } from '../../../harness/deadlines.js';
 import { provideRestic } from '../../../harness/programs/backup-programs.js';
 
 const WAIT_MS = 180_000;

@@ -1,7 +1,7 @@
 /** Takes one case through its life on one platform, and collects the answers. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { deadlineFor } from '../../../harness/deadlines.js';
-import { eventually, once } from './cases/questions.js';
+import { soon, once } from './cases/questions.js';
 import { DeployedStack } from './deployed-stack.js';
 import type { Platform } from './platform.js';
 import type { Question, StackCase } from './stack-case.js';
@@ -44,7 +44,7 @@ async function exercise(
   stack: DeployedStack,
   ask: (question: Question) => Promise<void>,
 ): Promise<void> {
-  const readData = (when: string) => ask(eventually(`the data is there ${when}`, data.read, data.expected));
+  const readData = (when: string) => ask(soon(`the data is there ${when}`, data.read, data.expected));
   await stack.deploy();
   for (const question of questions) await ask(question);
   await data.write(stack);
@@ -61,7 +61,7 @@ async function exercise(
   await stack.deploy();
   await ask(once(`${crash ? 'kill -9 and ' : ''}a second deployment keep the containers`, compare, 'all kept'));
   await stack.recreate();
-  await ask(eventually('--force-recreate replaces the containers', compare, 'all replaced'));
+  await ask(soon('--force-recreate replaces the containers', compare, 'all replaced'));
   await readData('in new containers');
 }
 

@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 import type { Pod } from '../../../../schemas/meta/object.js';
-import { waitFor } from '../../../harness/deadlines.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until, waitFor } from '../../../harness/deadlines.js';
 import { assertExit, type FaultLab, IMAGE } from './fault-lab.js';
 
 const PINGS = 60;

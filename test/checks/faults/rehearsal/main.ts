@@ -2,8 +2,8 @@
  * The check `rehearsal`: rehearses a step on each generated cluster, performs it on Kubernetes, and compares the harm.
  * The arguments are the number of clusters and the first seed.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { formatCopy } from '../../../../cli/commands/chaos/rehearse/copy-file.js';
@@ -12,9 +12,9 @@ import { ClusterClient } from '../../../../client/cluster-client.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { isOutage, type Report } from '../../../../simulator/rehearsal/model/report.js';
+import { API_ONLY, LoopbackHost } from '../../../harness/programs/kubernetes/loopback-host.js';
 import { findApiServer } from '../../../harness/programs/kubernetes/programs.js';
 import { waitFor } from '../../../harness/deadlines.js';
-import { startKubeApiserver } from '../../../harness/programs/kube-apiserver.js';
 import { type Case, generateCase } from './generate-case.js';
 import { anObject, aPriorityClass } from '../../../harness/fixtures/rehearsal-manifests.js';
 import { RealCluster } from './real-cluster.js';
@@ -31,7 +31,7 @@ async function enterNamespaces(): Promise<number> {
   const programs = await findApiServer(progress);
   if (!programs) throw new Error("Kubernetes' programs need Debian and micromamba");
   const cwd = mkdtempSync(path.join(tmpdir(), 'troupe-rehearsal-'));
-  const env = { ...process.env, [INSIDE]: programs, INIT_CWD: cwd, KUBECONFIG: path.join(cwd, 'kubeconfig') };
+  const env = { ...process.env, [INSIDE]: programs, INIT_CWD: cwd, KUBECONFIG: path.join(cwd, 'admin.kubeconfig') };
   const args = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc', ...process.argv];
   const { status } = spawnSync('unshare', args, { cwd, env, stdio: 'inherit' });
   if (status === 0) rmSync(cwd, { recursive: true });
@@ -42,24 +42,23 @@ async function enterNamespaces(): Promise<number> {
 /** Only intervals and rates differ from the defaults. The processes end with the PID namespace. */
 async function startKubernetes(programs: string): Promise<RealCluster> {
   execFileSync('ip', ['link', 'set', 'lo', 'up']);
-  const kubeconfig = path.resolve('kubeconfig');
-  await startKubeApiserver(programs, process.cwd(), kubeconfig);
+  const kubeconfig = path.resolve('admin.kubeconfig');
   const type = { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration' };
   writeFileSync(
     'scheduler.json',
     JSON.stringify({ ...type, clientConnection: { kubeconfig }, podMaxBackoffSeconds: 1 }),
   );
-  const flags = {
-    'kube-scheduler': '--config scheduler.json',
-    'kube-controller-manager': `--kubeconfig kubeconfig --node-monitor-grace-period 12s --node-monitor-period 1s
-      --node-eviction-rate 10 --kube-api-qps 200 --pvclaimbinder-sync-period 2s --flex-volume-plugin-dir plugins`,
-  };
-  for (const [name, line] of Object.entries(flags)) {
-    const [log, args] = [openSync(`${name}.log`, 'w'), `${line} --leader-elect=false --secure-port 0`.split(/\s+/)];
-    spawn(name, args, { env: { PATH: programs }, stdio: ['ignore', log, log] }).on('exit', () => {
-      throw new Error(`${name} exited`);
-    });
-  }
+  await LoopbackHost.start(programs, process.cwd(), {
+    ...API_ONLY,
+    'kube-scheduler': ['--config=scheduler.json'],
+    'kube-controller-manager': [
+      '--node-monitor-grace-period=12s',
+      '--node-monitor-period=1s',
+      '--node-eviction-rate=10',
+      '--kube-api-qps=200',
+      '--pvclaimbinder-sync-period=2s',
+    ],
+  });
   const client = await ClusterClient.connect({ kubeconfig }, { isDirect: true, onWarning: undefined });
   const cluster = new RealCluster(client);
   for (const object of [anObject('v1', 'Namespace', { name: 'shop' }), aPriorityClass()]) await cluster.apply(object);

@@ -10,6 +10,7 @@ import { SystemClock } from '../../../../runtime/process/clock.js';
 import { storeLocation } from '../../../../runtime/snapshots/redis/store-url.js';
 import { primaryConnector } from '../../../../runtime/snapshots/redis/primary-connector.js';
 import { type Fleet, type StoreEndpoint, storeEndpoint } from '../../../../schemas/fleet/machines.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { allMutations } from '../../../simulation/all-mutations.js';
 import { type Fault, storeFaults } from './faults.js';
 import { type Done, longestPauseMs, setKey, staleReads, WRITERS } from './history.js';
@@ -207,14 +208,8 @@ class FaultScenario {
 }
 
 /** Retries, because the primary may still be moving. */
-async function patiently<T>(store: StoreEndpoint, ask: (redis: Redis) => Promise<T>): Promise<T> {
-  for (const untilMs = performance.now() + WELL_WITHIN_MS; ; await pause(200))
-    try {
-      return await asked(store, ask);
-    } catch (error) {
-      if (performance.now() > untilMs) throw error;
-    }
-}
+const patiently = <T>(store: StoreEndpoint, ask: (redis: Redis) => Promise<T>): Promise<T> =>
+  eventually(() => asked(store, ask), { withinMs: WELL_WITHIN_MS, everyMs: 200 });
 
 async function asked<T>({ hosts, port }: StoreEndpoint, ask: (redis: Redis) => Promise<T>): Promise<T> {
   const Connector = primaryConnector(hosts, new SystemClock());

@@ -1,12 +1,9 @@
 /** A fleet with one control-plane node, and workers at a remote site behind an uplink that the scenario controls. */
-import Docker from 'dockerode';
 import type { Progress } from '../../../../server/process/progress.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import type { Uplink } from '../../../../tools/lab/uplink.js';
-import { ensureTestImage } from '../../../harness/cluster/images.js';
 import { mustRunOn, parseJoinToken } from '../../../harness/lab/machine-commands.js';
-import { eventually } from '../../../harness/lab/reboot.js';
 
 export interface EdgeLab {
   readonly lab: BareLab;
@@ -44,13 +41,4 @@ export async function createFleet({ hub, remote, progress }: EdgeLab, flags: Fle
   await progress.step('join', () =>
     Promise.all(remote.map((machine) => mustRunOn(machine, 'join', parseJoinToken(printed), ...join))),
   );
-}
-
-/** Builds the BusyBox test image in each machine's engine, and returns its name. */
-export async function loadTestImage(machines: readonly LabMachine[]): Promise<string> {
-  const load = async (docker: Docker) => {
-    await eventually(() => docker.ping());
-    return ensureTestImage(docker);
-  };
-  return (await Promise.all(machines.map((machine) => load(new Docker(machine.docker)))))[0]!;
 }

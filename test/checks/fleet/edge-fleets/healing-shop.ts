@@ -4,8 +4,8 @@ import Docker from 'dockerode';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import type { SiteReport } from '../../../../schemas/sites/site-report.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn } from '../../../harness/lab/machine-commands.js';
-import { eventually } from '../../../harness/lab/reboot.js';
 import { create, runClient } from '../../../harness/lab/scenario.js';
 import { webPodSpec } from './web-workloads.js';
 

@@ -10,9 +10,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
-import { eventually, reboot } from '../../../harness/lab/reboot.js';
+import { eventually } from '../../../harness/deadlines.js';
+import { loadTestImage } from '../../../harness/lab/load-test-image.js';
+import { reboot } from '../../../harness/lab/reboot.js';
 import { create, runClient } from '../../../harness/lab/scenario.js';
-import { createFleet, type EdgeLab, type EdgeScenario, loadTestImage } from './edge-lab.js';
+import { createFleet, type EdgeLab, type EdgeScenario } from './edge-lab.js';
 import { SHOP_HOST, shopManifests } from './shop-manifests.js';
 import { containerOf, curlOn, killContainer, killSandbox, runInPod, runningContainers } from './site-pods.js';
 

@@ -7,6 +7,7 @@ import type { describeRollout } from '../../../../cli/commands/fleet/rollout-vie
 import { InstalledVersions } from '../../../../fleet/versions/installed-versions.js';
 import { release } from '../../../../schemas/release.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { waitFor } from '../../../harness/deadlines.js';
 import { anotherVersion } from '../../../harness/lab/another-version.js';
 import { mustRunOn, runVersionOn } from '../../../harness/lab/machine-commands.js';
 
@@ -47,7 +48,5 @@ export async function waitForRollout(hub: LabMachine, wanted: string): Promise<R
 }
 
 /** Polls often enough to interrupt a machine at a certain step. */
-export async function waitUntil(what: string, condition: () => boolean): Promise<void> {
-  for (const endMs = performance.now() + DEADLINE_MS; !condition(); await pause(50))
-    assert.ok(performance.now() < endMs, `timed out waiting until ${what}`);
-}
+export const waitUntil = (what: string, condition: () => boolean): Promise<void> =>
+  waitFor(condition, what, { withinMs: DEADLINE_MS, everyMs: 50 });

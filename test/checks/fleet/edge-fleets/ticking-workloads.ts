@@ -8,9 +8,10 @@ import type { Pod } from '../../../../schemas/meta/object.js';
 import type { SiteSpec } from '../../../../schemas/sites/site.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { eventually } from '../../../harness/lab/reboot.js';
+import { eventually } from '../../../harness/deadlines.js';
+import { loadTestImage } from '../../../harness/lab/load-test-image.js';
 import { create, runClient } from '../../../harness/lab/scenario.js';
-import { createFleet, type EdgeLab, loadTestImage } from './edge-lab.js';
+import { createFleet, type EdgeLab } from './edge-lab.js';
 import { addLabel } from './web-workloads.js';
 
 export const SLOW = { kilobitsPerSecond: 64, roundTripMs: 600, loss: 0.02 };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { create, runClient } from '../../../harness/lab/scenario.js';
 
 const SERVE = 'mkdir /www; hostname > /www/index.html; exec httpd -f -p 80 -h /www';

@@ -4,7 +4,8 @@ import type { Progress } from '../../../../server/process/progress.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
 import { parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { KubernetesCluster, type KubernetesParts } from './kubernetes/kubernetes-cluster.js';
+import { type KubernetesParts } from '../../../harness/programs/kubernetes/programs.js';
+import { KubernetesCluster } from './kubernetes/kubernetes-cluster.js';
 import { type ClusterPlan, type LabCluster, runScript, workstationOf } from './lab-cluster.js';
 import { TroupeCluster } from './troupe-cluster.js';
 

@@ -7,8 +7,7 @@ import { Progress } from '../../../../server/process/progress.js';
 import { BareLab } from '../../../../tools/lab/bare-lab.js';
 import { selectParts } from '../../runner/parts.js';
 import { Federation, type Part } from './federation.js';
-import type { KubernetesParts } from './kubernetes/kubernetes-cluster.js';
-import { findKubernetes, parseSource } from '../../../harness/programs/kubernetes/programs.js';
+import { findKubernetes, type KubernetesParts, parseSource } from '../../../harness/programs/kubernetes/programs.js';
 
 /** The files in parts/, in the order in which they run. */
 const PARTS = [

@@ -1,7 +1,8 @@
 /** The members and the application that most parts use: a web server that answers with its version and settings. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import type { Federation } from './federation.js';
 import type { ClusterPlan, LabCluster } from './lab-cluster.js';
 

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterClient } from '../../../../client/cluster-client.js';
+import { eventually, waitFor } from '../../../harness/deadlines.js';
 import type { TransportName } from './transports.js';
 
 /**
@@ -193,9 +194,8 @@ export class LifecycleClients {
 
   async #acknowledged(): Promise<void> {
     const sinceMs = Number(process.hrtime.bigint()) / 1e6;
-    for (const endMs = Date.now() + PATIENCE_MS; !this.#outside().some(({ fromMs }) => fromMs > sinceMs); )
-      if (Date.now() > endMs) throw new Error(`no write was acknowledged for ${PATIENCE_MS / 1_000} s`);
-      else await pause(50);
+    const isAcknowledged = () => this.#outside().some(({ fromMs }) => fromMs > sinceMs);
+    await waitFor(isAcknowledged, 'an acknowledged write', { withinMs: PATIENCE_MS, everyMs: 50 });
   }
 
   async #there(client: ClusterClient): Promise<ReadonlySet<string>> {
@@ -204,10 +204,7 @@ export class LifecycleClients {
       return JSON.parse(await text(answer)).items;
     };
     // The last connection may point to a dead machine, and the virtual IP may still be moving.
-    for (const endMs = Date.now() + PATIENCE_MS; ; await pause(500)) {
-      const items = await list().catch((error: Error) => error);
-      if (!(items instanceof Error)) return new Set(items.map(({ metadata }) => metadata.name));
-      if (Date.now() > endMs) throw items;
-    }
+    const items = await eventually(list, { withinMs: PATIENCE_MS, everyMs: 500 });
+    return new Set(items.map(({ metadata }) => metadata.name));
   }
 }

@@ -10,7 +10,7 @@ import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../../../harness/lab/machine-commands.js';
 import { root } from '../../../harness/source-rules.js';
 import type { SeededRandom } from '../../../../simulator/world/seeded-random.js';

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { freeze } from '../../../harness/freeze.js';
 
 export interface MachineFault {
@@ -87,7 +88,7 @@ REDISCLI_AUTH=$(cat /etc/troupe/redis-admin.password) redis-cli --no-auth-warnin
  * would amount to losing two machines.
  */
 export async function wellAgain(machines: readonly LabMachine[]): Promise<LabMachine> {
-  for (const endMs = Date.now() + WELL_WITHIN_MS; Date.now() < endMs; await pause(500)) {
+  const findPrimary = (): LabMachine => {
     const reports = machines.map(({ pid }) => {
       const line = ['-a', '-t', pid ?? '', 'sh', '-c', COPIES];
       return pid === undefined ? '' : spawnSync('nsenter', line, { encoding: 'utf8', timeout: 5_000 }).stdout;
@@ -96,7 +97,8 @@ export async function wellAgain(machines: readonly LabMachine[]): Promise<LabMac
     const at = reports.findIndex(
       (report) => /role:master/.test(report) && copies(report).length === machines.length - 1,
     );
-    if (at >= 0) return machines[at]!;
-  }
-  throw new Error(`the Redis replicas are not in sync after ${WELL_WITHIN_MS / 1_000} s`);
+    if (at < 0) throw new Error('the Redis replicas are not in sync');
+    return machines[at]!;
+  };
+  return eventually(findPrimary, { withinMs: WELL_WITHIN_MS, everyMs: 500 });
 }

@@ -7,7 +7,6 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { Command } from 'commander';
 import { sharedApiAddress, sharedStoreAddress } from '../../../../tools/lab/addresses.js';
 import { BareLab } from '../../../../tools/lab/bare-lab.js';
@@ -15,8 +14,8 @@ import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { ClusterClient } from '../../../../client/cluster-client.js';
 import { Progress } from '../../../../server/process/progress.js';
 import { ensureServer } from '../../../../tools/test-runner/test-servers.js';
+import { until, waitFor } from '../../../harness/deadlines.js';
 import { anotherVersion } from '../../../harness/lab/another-version.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { mustRunOn, parseJoinToken } from '../../../harness/lab/machine-commands.js';
 import { type LifecycleOrders, runStepOrders } from './lifecycle-orders.js';
 import { fleetUpgrade, stepsOf } from './lifecycle-steps.js';
@@ -152,19 +151,19 @@ function outside({ directory, network }: BareLab, m1: LabMachine): string {
 
 /** Waits until the kubeconfig points to the virtual IP, which happens once the third control-plane node has joined. */
 async function namingShared(kubeconfig: string): Promise<string> {
-  for (const endMs = Date.now() + READY_MS; Date.now() < endMs; await pause(200))
-    if (readFileSync(kubeconfig, 'utf8').includes(sharedApiAddress)) return kubeconfig;
-  throw new Error(`${kubeconfig} does not name ${sharedApiAddress}`);
+  const namesShared = () => readFileSync(kubeconfig, 'utf8').includes(sharedApiAddress);
+  await waitFor(namesShared, `${sharedApiAddress} in ${kubeconfig}`, { withinMs: READY_MS, everyMs: 200 });
+  return kubeconfig;
 }
 
 async function allReady(client: ClusterClient, count: number): Promise<void> {
-  for (const endMs = Date.now() + READY_MS; ; await pause(500)) {
+  const areReady = async (): Promise<boolean> => {
     const { items } = await client.get<NodeList>('/api/v1/nodes').catch((): NodeList => ({ items: [] }));
     const isReady = ({ status }: NodeList['items'][0]) =>
       status.conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True');
-    if (items.length === count && items.every(isReady)) return;
-    if (Date.now() > endMs) throw new Error(`fewer than ${count} nodes are ready after ${READY_MS / 1000} s`);
-  }
+    return items.length === count && items.every(isReady);
+  };
+  await waitFor(areReady, `${count} ready nodes`, { withinMs: READY_MS, everyMs: 500 });
 }
 
 process.exitCode = (await main()) ? 0 : 1;

@@ -1,6 +1,7 @@
 /** Continuously writes to the API and records which writes were acknowledged. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterClient } from '../../../../client/cluster-client.js';
+import { waitFor } from '../../../harness/deadlines.js';
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const EVERY_MS = 50;
@@ -45,8 +46,7 @@ export class Writer {
    */
   async look(): Promise<{ written: number; lost: readonly string[]; pauseMs: number }> {
     const before = this.#acknowledged.size;
-    for (const endMs = Date.now() + PATIENCE_MS; this.#acknowledged.size === before; await pause(EVERY_MS))
-      if (Date.now() > endMs) throw new Error(`no write was acknowledged for ${PATIENCE_MS / 1000} s`);
+    await waitFor(() => this.#acknowledged.size > before, 'an acknowledged write', { withinMs: PATIENCE_MS });
     const known = [...this.#acknowledged];
     const { items } = await this.client.get<{ items: readonly { metadata: { name: string } }[] }>(CONFIG_MAPS);
     const there = new Set(items.map(({ metadata }) => metadata.name));

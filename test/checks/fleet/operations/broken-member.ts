@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import type { MachineList, MachineSummary } from '../../../../schemas/fleet/machine-summary.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, runOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { clientOf, createThreeControlPlaneNodes, type Scenario } from '../../../harness/lab/scenario.js';
 
 const REASON = /etcd on m2 does not respond/;

@@ -4,8 +4,9 @@ import { execFileSync } from 'node:child_process';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../../node-agent/containers/docker/local-image.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { create, runClient, type Scenario, sees, write } from '../../../harness/lab/scenario.js';
 import { switchOff, switchOn } from './verdicts.js';
 

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { findExecutable } from '../../../../node-agent/network/executables.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { shell } from '../../../harness/lab/machine-shell.js';
 import { create, type Scenario } from '../../../harness/lab/scenario.js';
 
 const PASSED = 'a test pod reached another pod, a Service, DNS and the API';

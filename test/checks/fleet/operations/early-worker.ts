@@ -1,8 +1,9 @@
 /** A worker that joined before the second and third control-plane node starts without the first one. */
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken } from '../../../harness/lab/machine-commands.js';
 import { runsPod } from '../../../harness/lab/clocks.js';
-import { eventually, reboot } from '../../../harness/lab/reboot.js';
+import { reboot } from '../../../harness/lab/reboot.js';
 import { cutPower, simulated, type Scenario, write } from '../../../harness/lab/scenario.js';
 
 export const earlyWorker: Scenario = async (lab, progress) => {

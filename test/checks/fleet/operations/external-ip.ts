@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { anotherVersion } from '../../../harness/lab/another-version.js';
 import { ensureTestImage } from '../../../harness/cluster/images.js';
 import { mustRunOn, runVersionOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { aBalancer, aPod } from './public-address.js';
 import { create, cutPower, runClient, type Scenario } from '../../../harness/lab/scenario.js';
 

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { type Scenario, sees, simulated } from '../../../harness/lab/scenario.js';
 
 const STEPS_MAX = 100;

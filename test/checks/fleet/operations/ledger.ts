@@ -8,8 +8,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { FleetHealth } from '../../../../schemas/fleet/fleet-health.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import type { LedgerQuestion } from './ledger-process.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
 
 /** One more acknowledgement could belong to a write that was sent earlier. */
 const FRESH_WRITES = 2;
@@ -50,17 +50,18 @@ export class Ledger {
 
   /** Waits until every node may be lost, and returns how long that took, in seconds. Cheaper than `troupe status`. */
   async waitUntilWhole(): Promise<number> {
-    for (const startMs = performance.now(); ; await pause(2_000)) {
+    const startMs = performance.now();
+    const assertWhole = async (): Promise<void> => {
       const { voters, faults } = await this.#ask<FleetHealth>('health', this.machines[0]!);
-      const tookMs = performance.now() - startMs;
-      if (Object.values(voters).every(({ verdict }) => verdict === 'safe')) return Math.round(tookMs / 1000);
-      assert.ok(tookMs < WHOLE_MAX_MS, `the cluster is not whole again: ${JSON.stringify(faults)}`);
-    }
+      const isWhole = Object.values(voters).every(({ verdict }) => verdict === 'safe');
+      assert.ok(isWhole, `the cluster is not whole again: ${JSON.stringify(faults)}`);
+    };
+    await eventually(assertWhole, { withinMs: WHOLE_MAX_MS, everyMs: 2_000 });
+    return Math.round((performance.now() - startMs) / 1000);
   }
 
   async assertNothingLost(machine: LabMachine): Promise<void> {
-    let lost: readonly string[] = [];
-    await eventually(async () => void (lost = await this.#ask('lost', machine)));
+    const lost = await eventually(() => this.#ask<readonly string[]>('lost', machine));
     assert.deepEqual(lost, [], 'acknowledged writes are lost');
   }
 

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { ownRoot } from '../../../harness/checkout.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { runOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { type Scenario, simulated, write } from '../../../harness/lab/scenario.js';
 
 const DATA = '/var/lib/troupe-machine';

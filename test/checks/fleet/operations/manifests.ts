@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
-import { eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { eventually } from '../../../harness/deadlines.js';
+import { shell } from '../../../harness/lab/machine-shell.js';
 import { createThreeControlPlaneNodes, runClient, type Scenario } from '../../../harness/lab/scenario.js';
 
 const DIRECTORY = 'var/lib/troupe-machine/manifests';

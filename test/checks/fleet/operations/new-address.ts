@@ -6,9 +6,9 @@ import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
 import { routerAddress } from '../../../../tools/lab/addresses.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
 import { runsPod } from '../../../harness/lab/clocks.js';
-import { eventually } from '../../../harness/lab/reboot.js';
 import {
   runClient,
   cutPower,

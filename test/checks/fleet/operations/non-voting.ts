@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { anotherVersion } from '../../../harness/lab/another-version.js';
 import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { cutPower, runClient, type Scenario, sees, simulated } from '../../../harness/lab/scenario.js';
 
 const DATA = 'var/lib/troupe-machine';

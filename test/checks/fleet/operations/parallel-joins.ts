@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { dropInNetwork } from './refused-joins.js';
 import { type Scenario, sees, simulated, write } from '../../../harness/lab/scenario.js';
 

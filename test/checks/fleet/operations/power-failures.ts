@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Progress } from '../../../../server/process/progress.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { runOn } from '../../../harness/lab/machine-commands.js';
 import { wellAgain } from '../lifecycle/machine-faults.js';
 import { Ledger } from './ledger.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
 import { createThreeControlPlaneNodes, type Scenario } from '../../../harness/lab/scenario.js';
 import { switchOff, switchOn } from './verdicts.js';
 

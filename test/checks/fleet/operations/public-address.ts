@@ -10,9 +10,10 @@ import { findExecutable } from '../../../../node-agent/network/executables.js';
 import { cloudSubnet } from '../../../../tools/lab/cloud-network.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { ensureTestImage, TEST_IMAGE } from '../../../harness/cluster/images.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
 import { ensureWireguard } from '../../../harness/programs/wireguard-programs.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { apply, create, runClient, type Scenario } from '../../../harness/lab/scenario.js';
 
 const [hub, remote] = [cloudSubnet(1), cloudSubnet(2)];

@@ -6,8 +6,9 @@ import { findExecutable } from '../../../../node-agent/network/executables.js';
 import { sharedApiAddress, sharedStoreAddress } from '../../../../tools/lab/addresses.js';
 import type { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { type Scenario, sees, simulated, write } from '../../../harness/lab/scenario.js';
 
 /** Replaces the rules by which the network drops packets between machines. */

@@ -7,14 +7,14 @@ import { copyFileSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { sharedApiAddress, sharedStoreAddress } from '../../../../tools/lab/addresses.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
-import { loadTestImage } from '../edge-fleets/edge-lab.js';
 import { buildOf, ownRoot } from '../../../harness/checkout.js';
+import { eventually } from '../../../harness/deadlines.js';
+import { loadTestImage } from '../../../harness/lab/load-test-image.js';
 import { parseJoinToken, runVersionOn } from '../../../harness/lab/machine-commands.js';
 import { runStepOrders } from '../lifecycle/lifecycle-orders.js';
 import type { LifecycleStep } from '../lifecycle/lifecycle-steps.js';
 import { machineFaults, wellAgain } from '../lifecycle/machine-faults.js';
 import { LAST_RELEASE } from '../../../harness/releases/release.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
 import { clientOf, create, runClient, type Scenario, sees } from '../../../harness/lab/scenario.js';
 
 const ALL = ['m1 control', 'm2 control', 'm3 control', 'm4 pods'];

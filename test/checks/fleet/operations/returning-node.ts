@@ -5,10 +5,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
-import { loadTestImage } from '../edge-fleets/edge-lab.js';
+import { eventually } from '../../../harness/deadlines.js';
+import { loadTestImage } from '../../../harness/lab/load-test-image.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
 import { runInterrupted } from './interrupted-setup.js';
-import { assertRefused, eventually } from '../../../harness/lab/machine-shell.js';
+import { assertRefused } from '../../../harness/lab/machine-shell.js';
 import { clientOf, create, cutPower, runClient, type Scenario, sees } from '../../../harness/lab/scenario.js';
 
 const DATA = 'var/lib/troupe-machine';

@@ -5,10 +5,11 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { anotherVersion } from '../../../harness/lab/another-version.js';
 import { encryptionConfig } from '../../../harness/fixtures/setting-samples.js';
 import { mustRunOn, parseJoinToken, runOn, runVersionOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { runClient, create, cutPower, sees, simulated, type Scenario } from '../../../harness/lab/scenario.js';
 
 const data = '/var/lib/troupe-machine';

@@ -4,8 +4,9 @@
 import assert from 'node:assert/strict';
 import type { Finding } from '../../../../schemas/findings/finding.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { assertRefused, eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { assertRefused, shell } from '../../../harness/lab/machine-shell.js';
 import { runClient, simulated, type Scenario } from '../../../harness/lab/scenario.js';
 
 async function findingsOn(machine: LabMachine): Promise<ReadonlyMap<string, Finding>> {

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, runOn } from '../../../harness/lab/machine-commands.js';
-import { eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { shell } from '../../../harness/lab/machine-shell.js';
 import { cutPower, runClient, type Scenario, sees, simulated, write } from '../../../harness/lab/scenario.js';
 
 const file = 'var/lib/cluster.backup';

@@ -4,11 +4,12 @@ import { copyFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { buildBusyboxImage } from '../../../../node-agent/containers/docker/local-image.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, runOn } from '../../../harness/lab/machine-commands.js';
 import { promptedCommandsOf } from '../../../harness/manual.js';
 import { wellAgain } from '../lifecycle/machine-faults.js';
 import { nginxFiles } from '../../../harness/fixtures/stack-images.js';
-import { eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { shell } from '../../../harness/lab/machine-shell.js';
 import { Terminals } from './manual.js';
 import { cutPower, runClient, type Scenario, sees, write } from '../../../harness/lab/scenario.js';
 

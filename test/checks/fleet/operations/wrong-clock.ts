@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
 import { runsPod, setAhead } from '../../../harness/lab/clocks.js';
-import { eventually, reboot } from '../../../harness/lab/reboot.js';
+import { reboot } from '../../../harness/lab/reboot.js';
 import { runClient, sees, simulated, type Scenario, write } from '../../../harness/lab/scenario.js';
 
 export const wrongClock: Scenario = async (lab, progress) => {

@@ -1,6 +1,6 @@
 /** A dual-stack node on a bridge, whose configuration a pod writes and extends, as the installers of Istio and Multus do. */
 import assert from 'node:assert/strict';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import type { PlatformContext } from '../../../harness/platforms/platform.js';
 import { referenceConfig, startCniMachine, WRITE_CONFIG } from './cni-machine.js';
 import { DEADLINE_MS, expectAnswers, onlyFrom, podOn, serviceOf, untilCondition } from './traffic-job.js';

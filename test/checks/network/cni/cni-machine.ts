@@ -1,8 +1,8 @@
 /** Prepares a machine of a check for CNI plug-ins, without touching the host's directories. */
 import path from 'node:path';
 import { startBareMachine } from '../../../harness/platforms/bare-machine.js';
-import { importTestImage } from '../../node/containerd/containerd-case.js';
 import { startTroupe } from '../../../harness/cluster/troupe-process.js';
+import { importTestImage } from '../../../harness/platforms/import-test-image.js';
 import type { PlatformContext } from '../../../harness/platforms/platform.js';
 import { referencePlugins } from './programs.js';
 

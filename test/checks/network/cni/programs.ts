@@ -6,8 +6,9 @@ import type { BusyboxOptions } from '../../../../node-agent/containers/busybox-a
 import { busyboxImage } from '../../../../node-agent/cri/import-images.js';
 import type { Progress } from '../../../../server/process/progress.js';
 import { machineSuite, unpackPackage } from '../../../../tools/debian-package.js';
-import { goModuleDirectory, goProgram } from '../../../harness/programs/go-program.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { cachedDirectory } from '../../../harness/platforms/debian-root.js';
+import { goModuleSource } from '../../../harness/programs/go-modules.js';
 
 const FLANNEL = 'github.com/flannel-io/flannel@v0.28.11';
 const PACKAGE = 'containernetworking-plugins';
@@ -28,15 +29,17 @@ export async function referencePlugins(progress: Progress, suite = machineSuite(
 }
 
 /** Leaves out the UDP backend, which needs cgo, and that of Tencent's cloud, which is slow to compile. */
-function buildProgram(source: string, name: string, directory: string): Buffer {
+async function buildProgram(source: string, name: string, directory: string): Promise<Buffer> {
   const [program, copy] = [path.join(buildDirectory, name), path.join(buildDirectory, 'flannel')];
   if (existsSync(program)) return readFileSync(program);
   rmSync(copy, { recursive: true, force: true });
   cpSync(source, copy, { recursive: true });
   const main = path.join(copy, 'main.go');
   writeFileSync(main, readFileSync(main, 'utf8').replaceAll(/^.*pkg\/backend\/(udp|tencentvpc)"\n/gm, ''));
-  goProgram(`cni-programs/${name}`, copy, directory, {
-    flags: ['-ldflags', '-s -w'],
+  await buildGoProgram({
+    name: `cni-programs/${name}`,
+    from: copy,
+    main: directory,
     kubernetesLibraries: { except: [] },
   });
   return readFileSync(program);
@@ -59,13 +62,13 @@ function iptablesFiles(): BusyboxOptions['files'] {
 export async function buildFlannel(progress: Progress): Promise<{ manifest: string; images: readonly Buffer[] }> {
   const plugin = readFileSync(path.join(await referencePlugins(progress, SUITE_WITH_FLANNEL), 'flannel'));
   progress.print('Building Flannel');
-  const source = goModuleDirectory(FLANNEL);
+  const source = await goModuleSource(FLANNEL);
   const manifest = readFileSync(path.join(source, 'Documentation', 'kube-flannel.yml'), 'utf8');
   const [pluginImage, daemonImage] = manifest.match(/(?<=image: )\S+/g)!;
   const files = {
     ...iptablesFiles(),
-    '/opt/bin/flanneld': executable(buildProgram(source, 'flanneld', '.')),
-    '/opt/bin/install-conf': executable(buildProgram(source, 'install-conf', './cmd/install_conf')),
+    '/opt/bin/flanneld': executable(await buildProgram(source, 'flanneld', '.')),
+    '/opt/bin/install-conf': executable(await buildProgram(source, 'install-conf', './cmd/install_conf')),
   };
   const images = [
     busyboxImage(pluginImage, { files: { '/flannel': executable(plugin) } }),

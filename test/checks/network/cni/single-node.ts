@@ -1,10 +1,11 @@
 /** `troupe up` with an external network whose addresses are outside the node's pod CIDR, as Calico's are. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { goProgram } from '../../../harness/programs/go-program.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import { runTroupe } from '../../../harness/cluster/troupe-process.js';
 import type { PlatformContext } from '../../../harness/platforms/platform.js';
+import { hasGo } from '../../../harness/programs/go-modules.js';
+import { buildKubeProxy } from '../../../harness/programs/kubernetes/programs.js';
 import { reportSkip } from '../../runner/parts.js';
 import { referenceConfig, startCniMachine, WRITE_CONFIG } from './cni-machine.js';
 import { expectAnswers, onlyFrom, podOn, runTrafficJob, untilCondition } from './traffic-job.js';
@@ -17,7 +18,7 @@ const KUBE_PROXY_FLAGS = ['--proxy-mode=iptables', '--conntrack-max-per-core=0',
 export async function checkSingleNode(context: Omit<PlatformContext, 'note'>, setUp = ''): Promise<void> {
   const { progress } = context;
   progress.print('Building kube-proxy');
-  const kubeProxy = goProgram('kube-proxy', 'test/reference/oracle/kubernetes/go', 'k8s.io/kubernetes/cmd/kube-proxy');
+  const kubeProxy = hasGo() ? await buildKubeProxy() : undefined;
   const { machine, troupe, node, up, data, as } = await startCniMachine(
     context,
     ['--network-plugin', 'external'],

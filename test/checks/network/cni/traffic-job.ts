@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import type { Progress } from '../../../../server/process/progress.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 
 export const DEADLINE_MS = 120_000;
 const [HOST_PORT, NODE_PORT] = [8090, 30_080];

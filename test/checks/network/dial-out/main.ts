@@ -7,9 +7,10 @@ import { spawnSync } from 'node:child_process';
 import Docker from 'dockerode';
 import type { Lab } from '../../../../tools/lab/lab.js';
 import { Progress } from '../../../../server/process/progress.js';
+import { until } from '../../../harness/deadlines.js';
 import { checkInLab } from '../../../harness/lab/check-in-lab.js';
 import { ensureTestImage, TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { KubectlSession } from '../../../harness/cluster/kubectl-session.js';
 import { ensureWireguard } from '../../../harness/programs/wireguard-programs.js';
 
 /** On the PATH that npm sets, `nft` is an unrelated tool. */

@@ -1,7 +1,8 @@
 /** Probes a load balancer address from outside the cluster while the node that holds it is partitioned. */
 import { spawnSync } from 'node:child_process';
 import type { Lab } from '../../../../tools/lab/lab.js';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import { plug } from '../../../harness/lab/lab-faults.js';
 
 export interface Move {

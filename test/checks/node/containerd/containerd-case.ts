@@ -1,11 +1,9 @@
 /** The driver's checks, then a cluster with `--runtime containerd` from its first start to its removal. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { busyboxImage } from '../../../../node-agent/cri/import-images.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { runTroupe, startTroupe, type TroupeProcess } from '../../../harness/cluster/troupe-process.js';
+import { runTroupe, startTroupe } from '../../../harness/cluster/troupe-process.js';
+import { importTestImage } from '../../../harness/platforms/import-test-image.js';
 import { runEngineJob } from '../platforms/engine-job.js';
 import { runMainJob } from '../platforms/main-job.js';
 import type { PlatformContext } from '../../../harness/platforms/platform.js';
@@ -23,13 +21,6 @@ export async function runDriverChecks(context: PlatformContext, machine: BareMac
   } finally {
     await driver.stop();
   }
-}
-
-/** Imports the test image from a gzipped archive. */
-export async function importTestImage({ dataDirectory, owner }: TroupeProcess, directory: string): Promise<void> {
-  const file = path.join(directory, 'image.tar.gz');
-  writeFileSync(file, gzipSync(await busyboxImage(TEST_IMAGE)));
-  await runTroupe(['image', 'import', file, '--data', dataDirectory], owner);
 }
 
 export async function runClusterJobs(context: PlatformContext, machine: BareMachine): Promise<void> {

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import type { V1Node, V1Pod } from '@kubernetes/client-node';
 import type { Progress } from '../../../../server/process/progress.js';
+import { until } from '../../../harness/deadlines.js';
 import { aPod, type WorkloadOptions } from '../../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { runTroupe, type TroupeProcess } from '../../../harness/cluster/troupe-process.js';
 import type { BareMachine } from '../../../harness/platforms/bare-machine.js';
 import { HOST_PORT } from './leftovers.js';

@@ -2,13 +2,14 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { until } from '../../../harness/deadlines.js';
 import {
   KUBERNETES_DRIVER as DRIVER,
   KubernetesDriver,
   csiBinariesDirectory,
 } from '../../../harness/servers/csi/kubernetes-driver.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../../harness/cluster/on-cluster.js';
 import type { TroupeProcess } from '../../../harness/cluster/troupe-process.js';
 

@@ -5,8 +5,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { Progress } from '../../../../server/process/progress.js';
-import { goModuleDirectory, goProgram } from '../../../harness/programs/go-program.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
+import { goModuleSource } from '../../../harness/programs/go-modules.js';
 import { root } from '../../../harness/source-rules.js';
 
 const MODULE = 'test/checks/node/csi/driver';
@@ -23,7 +23,7 @@ const SIDECARS = {
 };
 /** The sidecars need a newer CSI specification than Kubernetes has. */
 const BUILD = {
-  flags: ['-ldflags', '-s -w'],
+  from: MODULE,
   kubernetesLibraries: { except: ['github.com/container-storage-interface/spec'] },
 };
 /** Each list is one run. The two clusters cannot share a run, because each needs /var/lib/kubelet for itself. */
@@ -34,20 +34,17 @@ const RUNS = [
 
 const programs = path.join(root, 'build', 'csi-programs');
 
-const progress = new Progress();
 for (const [program, module] of Object.entries(SIDECARS)) {
   if (existsSync(path.join(programs, program))) continue;
-  progress.print(`Building ${program}`);
-  goProgram(`csi-programs/${program}`, MODULE, `${VENDOR}/${module}/cmd/${program}`, BUILD);
+  await buildGoProgram({ ...BUILD, name: `csi-programs/${program}`, main: `${VENDOR}/${module}/cmd/${program}` });
 }
-progress.print('Building the driver');
-goProgram('csi-programs/driver', MODULE, '.', BUILD);
+await buildGoProgram({ ...BUILD, name: 'csi-programs/driver' });
 for (const name of ['csi-provisioner', 'csi-attacher', 'csi-resizer'] as const)
-  writeManifest(name, [`${sourceOf(SIDECARS[name])}/deploy/kubernetes/rbac.yaml`]);
+  writeManifest(name, [`${await sourceOf(SIDECARS[name])}/deploy/kubernetes/rbac.yaml`]);
 writeManifest('snapshots', [
-  ...globSync(`${sourceOf('external-snapshotter/client/v8')}/config/crd/*snapshot*.yaml`),
+  ...globSync(`${await sourceOf('external-snapshotter/client/v8')}/config/crd/*snapshot*.yaml`),
   ...globSync(
-    `${sourceOf('external-snapshotter/v8')}/deploy/kubernetes/*/rbac-{csi-snapshotter,snapshot-controller}.yaml`,
+    `${await sourceOf('external-snapshotter/v8')}/deploy/kubernetes/*/rbac-{csi-snapshotter,snapshot-controller}.yaml`,
   ),
 ]);
 const requested = process.argv.slice(2);
@@ -56,9 +53,9 @@ const env = { ...process.env, TROUPE_CSI_PROGRAMS: programs };
 for (const tests of requested.length > 0 ? [requested] : RUNS)
   execFileSync(process.execPath, [runner, '--timeout=15m', ...tests], { stdio: 'inherit', env });
 
-function sourceOf(module: string): string {
+function sourceOf(module: string): Promise<string> {
   const [, after] = readFileSync(path.join(root, MODULE, 'go.mod'), 'utf8').split(`${VENDOR}/${module} `);
-  return goModuleDirectory(`${VENDOR}/${module}@${after!.split('\n')[0]}`);
+  return goModuleSource(`${VENDOR}/${module}@${after!.split('\n')[0]}`);
 }
 
 /** Joins upstream manifests. */

@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { startTroupe } from '../../../harness/cluster/troupe-process.js';
+import { until } from '../../../harness/deadlines.js';
 import { check, claim, isGone, KUBELET, startDriver, user, volumeOf } from './driver-pods.js';
 
 const mountsOf = (volume: string): number =>

@@ -1,6 +1,6 @@
 /** Takes and restores a snapshot and clones a claim, with external-snapshotter's CRDs, controller and sidecar. */
+import { until } from '../../../harness/deadlines.js';
 import { KUBERNETES_DRIVER } from '../../../harness/servers/csi/kubernetes-driver.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { startTroupe } from '../../../harness/cluster/troupe-process.js';
 import { check, claim, isGone, startDriver, user } from './driver-pods.js';
 

@@ -5,13 +5,13 @@ import { listPodResources } from '../../../../node-agent/devices/pod-resources-m
 import { GrpcClient } from '../../../../runtime/grpc/grpc-client.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
 import type { ResourceClaim } from '../../../../schemas/kinds/devices/resource-claim.js';
+import { until } from '../../../harness/deadlines.js';
 import { aPod, type WorkloadOptions } from '../../../harness/fixtures/a-workload.js';
 import { claiming } from '../../../harness/fixtures/device-objects.js';
-import { goProgram } from '../../../harness/programs/go-program.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { runTroupe, type TroupeProcess } from '../../../harness/cluster/troupe-process.js';
 import type { PlatformContext } from '../../../harness/platforms/platform.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { driverDaemonSet, driverObjects } from './driver-manifests.js';
 
 const SLEEP = ['sh', '-c', 'trap exit TERM; sleep 10000 & wait'];
@@ -19,13 +19,8 @@ const SLEEP = ['sh', '-c', 'trap exit TERM; sleep 10000 & wait'];
 const DRIVER = 'k8s.io/kubernetes/test/e2e/dra/test-driver';
 
 /** Returns the path of the program. */
-export async function buildDriver({ progress }: PlatformContext): Promise<string> {
-  const program = await progress.step('Build the driver', async () =>
-    goProgram('dra-test-driver', 'test/checks/node/dra/driver', DRIVER),
-  );
-  if (!program) throw new Error('this case requires Go');
-  return program;
-}
+export const buildDriver = ({ progress }: PlatformContext): Promise<string> =>
+  buildGoProgram({ name: 'dra-test-driver', from: 'test/checks/node/dra/driver', main: DRIVER }, progress);
 
 /** `pid` is a process in the mount namespace of the node. */
 export async function runDriverJob(context: PlatformContext, troupe: TroupeProcess, pid: number, program: string) {

@@ -4,8 +4,8 @@ import { globSync } from 'node:fs';
 import type { V1Pod } from '@kubernetes/client-node';
 import type { Progress } from '../../../../server/process/progress.js';
 import { aPod } from '../../../harness/fixtures/a-workload.js';
-import { waitFor } from '../../../harness/deadlines.js';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { until, waitFor } from '../../../harness/deadlines.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
 
 const script = 'echo started; while [ ! -e /tmp/go ]; do sleep 0.5; done; exec tail /dev/zero';
 

@@ -5,9 +5,9 @@ import { promisify } from 'node:util';
 import type { V1PodList } from '@kubernetes/client-node';
 import type { Progress } from '../../../../server/process/progress.js';
 import { aDeployment, aPod } from '../../../harness/fixtures/a-workload.js';
-import { deadlineFor, slowness } from '../../../harness/deadlines.js';
+import { deadlineFor, slowness, until } from '../../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
 import { runTroupe } from '../../../harness/cluster/troupe-process.js';
 
 export interface MainJobTarget {

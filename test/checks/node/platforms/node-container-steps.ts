@@ -6,9 +6,9 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { V1Pod, V1PodList } from '@kubernetes/client-node';
 import { tarArchive } from '../../../../node-agent/containers/tar-archive.js';
+import { until } from '../../../harness/deadlines.js';
 import { aPod } from '../../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { startImageRegistry } from '../../../harness/servers/start-image-registry.js';
 import type { User, UserMachine } from '../../../harness/platforms/user-machine.js';
 

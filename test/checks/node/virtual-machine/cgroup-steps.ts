@@ -5,7 +5,7 @@ import type { V1Job, V1Pod } from '@kubernetes/client-node';
 import { aPod } from '../../../harness/fixtures/a-workload.js';
 import { deadlineFor } from '../../../harness/deadlines.js';
 import { TEST_IMAGE as image } from '../../../harness/cluster/images.js';
-import { eventually, type Step, type StepContext, untilPrints } from './systemd-step.js';
+import { untilInMachine, type Step, type StepContext, untilPrints } from './systemd-step.js';
 
 const MiB = 1_048_576;
 const BURSTABLE = '/sys/fs/cgroup/troupe.slice/troupe-burstable.slice';
@@ -75,12 +75,12 @@ export const statistics: Step = async (context) => {
   // The container sleeps, so its counter hardly moves.
   const isRight = (figures?: Figures) =>
     figures !== undefined && Math.abs(figures.cpu.usageCoreNanoSeconds / 1_000 / kernelMicros - 1) < 0.1;
-  const pod = (await eventually(read, (found) => isRight(found?.containers[0])))!;
+  const pod = (await untilInMachine(read, (found) => isRight(found?.containers[0])))!;
   for (const { memory } of [pod, pod.containers[0]!]) {
     const mebibytes = memory.workingSetBytes / MiB;
     assert.ok(mebibytes >= HELD_MIB && mebibytes < HELD_MIB + 8, `${mebibytes} MiB reported, ${HELD_MIB} MiB held`);
   }
-  await eventually(
+  await untilInMachine(
     () => k.run('top pod limited --no-headers'),
     ({ stdout }) => /\s(1[6-9]|2[0-3])Mi/.test(stdout),
   );

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
 import { runMainJob } from '../platforms/main-job.js';
 import { assertKeepsContainers, assertRestoresPods, untilServiceAnswers } from './recovery.js';
-import { eventually, fetchKubeconfig, type Step, type StepContext } from './systemd-step.js';
+import { untilInMachine, fetchKubeconfig, type Step, type StepContext } from './systemd-step.js';
 
 const build = path.resolve(import.meta.dirname, '../../../..');
 const IMAGE_ARCHIVE = '/var/tmp/image.tar';
@@ -109,11 +109,11 @@ export const reboot: Step = async (context) => {
 /** As Raspberry Pi OS boots. */
 export const withoutMemoryCgroup: Step = async ({ server, k }) => {
   await server.reboot('cgroup_disable=memory');
-  await eventually(
+  await untilInMachine(
     () => k.run(`get node vm -o jsonpath={.status.conditions[?(@.type=="ResourceLimitsUnenforced")]}`),
     ({ stdout }) => stdout.includes('"True"') && stdout.includes('cgroup_enable=memory'),
   );
-  await eventually(
+  await untilInMachine(
     () => k.run('get events --field-selector involvedObject.name=limited,reason=LimitNotEnforced -o name'),
     ({ stdout }) => stdout !== '',
   );

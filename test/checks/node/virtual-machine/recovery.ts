@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { assertResized } from './cgroup-steps.js';
-import { eventually, type StepContext } from './systemd-step.js';
+import { untilInMachine, type StepContext } from './systemd-step.js';
 
 type Interruption = () => Promise<unknown>;
 
 export async function untilServiceAnswers({ k }: StepContext): Promise<void> {
-  await eventually(
+  await untilInMachine(
     () => k.in('main-job').run('exec client -- timeout 20 wget -qO- http://web'),
     ({ stdout }) => stdout.startsWith('web-'),
   );
@@ -18,7 +18,7 @@ async function untilIngressAnswers({ server }: StepContext): Promise<void> {
   const ingress = ['wget', '-qO-', '-Y', 'off', '--header', 'Host: web.example'];
   const request = () =>
     promisify(execFile)('busybox', [...ingress, `http://127.0.0.1:${server.ports.ingress}/`], { timeout: 60_000 });
-  await eventually(
+  await untilInMachine(
     () => request().catch((error: Error) => ({ stdout: error.message })),
     ({ stdout }) => stdout.startsWith('web-'),
   );
@@ -44,12 +44,12 @@ export async function assertRestoresPods(context: StepContext, interrupt: Interr
     'get pod limited -o jsonpath={.status.containerStatuses[0].restartCount},{.status.containerStatuses[0].ready}';
   const restarts = Number.parseInt(await k.ok(status), 10);
   await interrupt();
-  await eventually(
+  await untilInMachine(
     () => job.run('exec client -- cat /data/word'),
     ({ stdout }) => stdout === word,
   );
   await untilServiceAnswers(context);
-  await eventually(
+  await untilInMachine(
     () => k.run(status),
     ({ stdout }) => Number.parseInt(stdout, 10) > restarts && stdout.endsWith(',true'),
   );

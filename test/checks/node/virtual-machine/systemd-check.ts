@@ -8,7 +8,7 @@ import { freePort } from '../../../harness/cluster/nats-server.js';
 import { debianDisk } from './debian-disk.js';
 import { DebianServer } from './debian-server.js';
 import { type SetupName, setups } from './setups.js';
-import { eventually, kubectlFor } from './systemd-step.js';
+import { untilInMachine, kubectlFor } from './systemd-step.js';
 
 const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', mke2fs: 'e2fsprogs', busybox: 'busybox-static' };
 
@@ -38,7 +38,7 @@ async function runSteps(server: DebianServer, names: readonly string[]): Promise
 }
 
 const untilReady = (k: KubectlSession) =>
-  eventually(
+  untilInMachine(
     () => k.run('get --raw /readyz'),
     ({ code }) => code === 0,
   );

@@ -1,9 +1,9 @@
 /** What the steps of the `virtual-machine` cases of `check:platforms` share. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Progress } from '../../../../server/process/progress.js';
-import { KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { KubectlSession } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 import type { DebianServer } from './debian-server.js';
 
 const POLL_MS = 4_000;
@@ -48,14 +48,12 @@ export async function fetchKubeconfig(server: DebianServer, file = '/etc/troupe/
 }
 
 /** Like the harness's `until`, but it polls seldom, because each request takes time from the emulated machine. */
-export function eventually<T>(ask: () => Promise<T>, satisfies: (answer: T) => boolean): Promise<T> {
-  let polls = 0;
-  return until(() => pause(polls++ === 0 ? 0 : POLL_MS).then(ask), satisfies);
-}
+export const untilInMachine = <T>(ask: () => Promise<T>, satisfies: (answer: T) => boolean): Promise<T> =>
+  until(ask, satisfies, undefined, POLL_MS);
 
 /** Repeats a script in the machine until it prints `expected`. */
 export const untilPrints = (server: DebianServer, script: string, expected: string): Promise<string> =>
-  eventually(
+  untilInMachine(
     () => server.run(script).catch((error: Error) => error.message),
     (output) => output === expected,
   );

@@ -7,9 +7,10 @@ import { Progress } from '../../../../server/process/progress.js';
 import { BareLab } from '../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
 import { KubectlSession } from '../../../harness/cluster/kubectl-session.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { lastLogLines, mustRunOn, parseJoinToken } from '../../../harness/lab/machine-commands.js';
 import { serversPath, unpackServers } from '../monitoring/monitored-fleet.js';
-import { eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { shell } from '../../../harness/lab/machine-shell.js';
 import { clientOf } from '../../../harness/lab/scenario.js';
 
 const PATHS = ['/metrics', '/metrics/cadvisor', '/metrics/resource', '/metrics/probes'];

@@ -6,8 +6,9 @@ import type { LogSink, LogSinkStatus } from '../../../../schemas/log-sinks/log-s
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import { ClusterProcesses, type RoleProcess } from '../../../harness/cluster/cluster-processes.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../../harness/cluster/on-cluster.js';
+import { until } from '../../../harness/deadlines.js';
 import { pathsToContainers, stepsOfApply } from '../../../harness/servers/otlp-receiver.js';
 import { TcpProxy } from '../../../harness/servers/tcp-proxy.js';
 import { noUpstream } from '../../../harness/cluster/troupe-process.js';

@@ -5,7 +5,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { goProgram } from '../../../harness/programs/go-program.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
+import { hasGo } from '../../../harness/programs/go-modules.js';
 
 const buildDirectory = path.resolve(import.meta.dirname, '../../../..');
 const opensearch = path.join(buildDirectory, 'opensearch');
@@ -16,12 +17,12 @@ if (!existsSync(path.join(opensearch, 'bin', 'opensearch'))) {
     stdio: 'inherit',
   });
 }
-const hasCollector =
-  existsSync(collector) || goProgram('otel-collector', 'test/checks/observability/log-sinks/collector') !== undefined;
+if (!existsSync(collector) && hasGo())
+  await buildGoProgram({ name: 'otel-collector', from: 'test/checks/observability/log-sinks/collector' });
 const env = {
   ...process.env,
   TROUPE_OPENSEARCH: opensearch,
-  ...(hasCollector && { TROUPE_OTEL_COLLECTOR: collector }),
+  ...(existsSync(collector) && { TROUPE_OTEL_COLLECTOR: collector }),
 };
 const runner = path.join(buildDirectory, 'tools', 'test-runner', 'run-tests.js');
 const line = [runner, '--timeout=20m', ...process.argv.slice(2), 'test/checks/observability/log-sinks'];

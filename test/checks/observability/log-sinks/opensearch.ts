@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { freePort } from '../../../harness/cluster/nats-server.js';
+import { until } from '../../../harness/deadlines.js';
 
 /** OpenSearch does not run as root, so this user must be able to read the build directory. */
 const NOBODY = 65_534;

@@ -10,7 +10,6 @@ import test, { type ExecutionContext } from 'ava';
 import { ClusterProcesses } from '../../../harness/cluster/cluster-processes.js';
 import { engineForGroup } from '../../../harness/cluster/engine-proxy.js';
 import { TEST_IMAGE } from '../../../harness/cluster/images.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { findSkipReason } from '../../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../../harness/cluster/raw-api.js';
 import {
@@ -20,6 +19,7 @@ import {
   troupeEntryPoint,
 } from '../../../harness/cluster/troupe-process.js';
 import { checkOddOutput, checkShutdownOutput } from '../../../harness/cluster/odd-output.js';
+import { until } from '../../../harness/deadlines.js';
 
 const pods = Number(process.env['TROUPE_LOG_PODS'] ?? 0);
 const check = (title: string, body: (t: ExecutionContext) => Promise<void>) =>

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { alertRules } from '../../../../features/monitoring/host/alert-rules.js';
-import { eventually } from '../../../harness/lab/machine-shell.js';
+import { eventually } from '../../../harness/deadlines.js';
 import type { Fault } from '../../../harness/problems/faults.js';
 import type { RuleGroup } from './mixin.js';
 import type { MonitoredFleet } from './monitored-fleet.js';

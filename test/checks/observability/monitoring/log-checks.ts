@@ -1,6 +1,7 @@
 /** Log searches across the monitored fleet, whose third machine only dials out. */
 import assert from 'node:assert/strict';
-import { eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { eventually } from '../../../harness/deadlines.js';
+import { shell } from '../../../harness/lab/machine-shell.js';
 import { GREETING, SHOP } from './healthy-shop.js';
 import type { MonitoredFleet } from './monitored-fleet.js';
 

@@ -5,11 +5,18 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Progress } from '../../../../server/process/progress.js';
 import { machineSuite, unpackPackage } from '../../../../tools/debian-package.js';
-import { goProgram } from '../go-program.js';
 import { root } from '../../source-rules.js';
 import { cachedDirectory } from '../../platforms/debian-root.js';
 import { reportSkip } from '../../../checks/runner/parts.js';
-import type { KubernetesParts } from '../../../checks/fleet/federation-lab/kubernetes/kubernetes-cluster.js';
+import { buildGoProgram } from '../build-go-program.js';
+import { hasGo } from '../go-modules.js';
+
+export interface KubernetesParts {
+  /** The directories with etcd and Kubernetes' programs, in the format of PATH. */
+  readonly path: string;
+  readonly cniPlugins: string;
+  readonly progress: Progress;
+}
 
 const SOURCES = ['conda-forge', 'go', 'none'] as const;
 type Source = (typeof SOURCES)[number];
@@ -20,8 +27,7 @@ const COMMANDS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler',
 
 const runs = (program: string, word: string): boolean => spawnSync(program, [word]).status === 0;
 
-const quickestSource = (): Source =>
-  runs('micromamba', '--version') ? 'conda-forge' : runs('go', 'version') ? 'go' : 'none';
+const quickestSource = (): Source => (runs('micromamba', '--version') ? 'conda-forge' : hasGo() ? 'go' : 'none');
 
 /** Parses the value of `--kubernetes`. */
 export function parseSource(text: string | undefined): Source | undefined {
@@ -45,18 +51,26 @@ export async function buildWithGo(progress: Progress, commands: readonly string[
   const [, version, minor] = /kubernetes (v1\.(\d+)\.\d+)/.exec(
     readFileSync(path.join(root, MODULE, 'go.mod'), 'utf8'),
   )!;
-  const stamps = Object.entries({ gitVersion: version, gitMajor: '1', gitMinor: minor }).map(
-    ([name, value]) => `-X k8s.io/component-base/version.${name}=${value}`,
-  );
-  const flags = ['-buildvcs=false', `-ldflags=-s -w ${stamps.join(' ')}`];
+  const variables = {
+    'k8s.io/component-base/version.gitVersion': version!,
+    'k8s.io/component-base/version.gitMajor': '1',
+    'k8s.io/component-base/version.gitMinor': minor!,
+  };
   progress.print(`Building Kubernetes ${version} with Go. The first time takes up to half an hour on two cores.`);
   for (const name of commands)
-    await progress.step(`Building ${name}`, async () => {
-      if (!goProgram(`kubernetes/${name}`, MODULE, `k8s.io/kubernetes/cmd/${name}`, { flags }))
-        throw new Error('go is not on the PATH');
-    });
+    await buildGoProgram(
+      { name: `kubernetes/${name}`, from: MODULE, main: `k8s.io/kubernetes/cmd/${name}`, variables },
+      progress,
+    );
   return path.join(root, 'build', 'kubernetes');
 }
+
+export const buildKubeProxy = (): Promise<string> =>
+  buildGoProgram({
+    name: 'kube-proxy',
+    from: 'test/reference/oracle/kubernetes/go',
+    main: 'k8s.io/kubernetes/cmd/kube-proxy',
+  });
 
 const unpack = (name: string, suite: string, progress: Progress): Promise<string> =>
   cachedDirectory(`${suite}-${name}`, (into) =>

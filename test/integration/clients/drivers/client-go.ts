@@ -1,15 +1,13 @@
 /** Tests client-go, which kubectl, Helm and operators are built on. Skipped without a Go version that can build it. */
 import { execFile, spawnSync } from 'node:child_process';
-import path from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { deadlineFor } from '../../../harness/deadlines.js';
 import { onCluster } from '../../../harness/cluster/on-cluster.js';
-import { root } from '../../../harness/source-rules.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 
 const run = promisify(execFile);
 const [, minor] = /go1\.(\d+)/.exec(spawnSync('go', ['version'], { encoding: 'utf8' }).stdout ?? '') ?? [];
-const program = path.join(root, 'build', 'test/integration/clients/go-program');
 
 const expected = `add before red
 add after blue
@@ -24,9 +22,8 @@ error: configmaps "after" already exists
 if (Number(minor) >= 24) {
   const check = await onCluster();
   check('a client-go program writes, watches and lists', async (t, { namespace, troupe }) => {
-    await run('go', ['build', '-o', program, '.'], {
-      cwd: path.join(root, 'test/integration/clients/drivers/go-program'),
-    });
+    const client = { name: 'client-go-program', from: 'test/integration/clients/drivers/go-program' };
+    const program = await buildGoProgram(client, { step: (_title, build) => build() });
     const { stdout } = await run(program, [troupe.kubeconfig, namespace], { timeout: deadlineFor(60_000) });
     t.is(stdout, expected);
   });

@@ -12,8 +12,8 @@ import {
   type V1ConfigMap,
   type V1Status,
 } from '@kubernetes/client-node';
+import { until } from '../../../harness/deadlines.js';
 import { aConfigMap, aPod } from '../../../harness/fixtures/a-workload.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { onCluster, type ClusterTestContext } from '../../../harness/cluster/on-cluster.js';
 
 const check = await onCluster();

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';
+import { until } from '../../../harness/deadlines.js';
 import { aConfigMap, aDeployment } from '../../../harness/fixtures/a-workload.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
 import { onCluster } from '../../../harness/cluster/on-cluster.js';
 import { rawApi } from '../../../harness/cluster/raw-api.js';
 

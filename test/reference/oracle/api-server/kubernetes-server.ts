@@ -3,8 +3,8 @@ import { symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { KUBERNETES_MINOR } from '../../../../schemas/kubernetes-version.js';
 import type { Progress } from '../../../../server/process/progress.js';
+import { API_ONLY, LoopbackHost } from '../../../harness/programs/kubernetes/loopback-host.js';
 import { buildWithGo, withEtcd } from '../../../harness/programs/kubernetes/programs.js';
-import { startKubeApiserver } from '../../../harness/programs/kube-apiserver.js';
 import { type ApiClient, apiClient, type Json } from './api-client.js';
 import { subjects } from './subjects.js';
 
@@ -41,11 +41,9 @@ export async function startKubernetes(
 ): Promise<{ api: ApiClient; stop: () => Promise<void> }> {
   if (program) symlinkSync(path.resolve(program), path.join(directory, 'kube-apiserver'));
   const programs = await withEtcd(program ? directory : await buildWithGo(progress, ['kube-apiserver']), progress);
-  const kubeconfig = path.join(directory, 'kubeconfig');
-  const stop = await progress.step('Starting kube-apiserver', () =>
-    startKubeApiserver(programs, directory, kubeconfig),
-  );
-  const api = apiClient(kubeconfig);
+  const host = await progress.step('Starting kube-apiserver', () => LoopbackHost.start(programs, directory, API_ONLY));
+  const stop = (): Promise<void> => host.stop();
+  const api = apiClient(host.kubeconfig);
   await checkServer(api).catch(async (error: unknown) => {
     await stop();
     throw error;

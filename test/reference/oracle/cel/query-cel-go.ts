@@ -4,9 +4,9 @@
  * first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { root } from '../../../harness/source-rules.js';
 import { type Answer, answerOf, answerText, fingerprint } from './answer.js';
 import { generatedCase, schema } from './generated-expression.js';
@@ -14,20 +14,15 @@ import { generatedCase, schema } from './generated-expression.js';
 const RECORDED = 5000;
 const home = path.join(root, 'test/reference/oracle/cel');
 
+const celGo = await buildGoProgram({ name: 'cel-go-answers', from: path.join(home, 'cel-go') });
+
 function ask(numbers: readonly number[]): Answer[] {
-  const folder = mkdtempSync(path.join(tmpdir(), 'cel-go-'));
-  try {
-    cpSync(path.join(home, 'cel-go'), folder, { recursive: true });
-    execFileSync('go', ['mod', 'tidy'], { cwd: folder, stdio: 'inherit' });
-    const input = [schema, ...numbers.map(generatedCase)].map((line) => JSON.stringify(line)).join('\n');
-    const output = execFileSync('go', ['run', '.'], { cwd: folder, input, maxBuffer: 2 ** 30, encoding: 'utf8' });
-    return output
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line) as Answer);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const input = [schema, ...numbers.map(generatedCase)].map((line) => JSON.stringify(line)).join('\n');
+  const output = execFileSync(celGo, { input, maxBuffer: 2 ** 30, encoding: 'utf8' });
+  return output
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Answer);
 }
 
 /** cel-go has internal errors on a few expressions. Those results are ignored. */

@@ -3,24 +3,18 @@
  * build/test/reference/oracle/cron/query-robfig.js`. Requires Node 24, Go ≥ 1.24 and, on the first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import { root } from '../../../harness/source-rules.js';
 import { lineOf, question } from './questions.js';
 
 const RECORDED = 600;
 const home = path.join(root, 'test/reference/oracle/cron');
 
-const folder = mkdtempSync(path.join(tmpdir(), 'robfig-'));
-try {
-  cpSync(path.join(home, 'robfig'), folder, { recursive: true });
-  execFileSync('go', ['mod', 'tidy'], { cwd: folder, stdio: 'inherit' });
-  const questions = Array.from({ length: RECORDED }, (_, seed) => lineOf(question(seed)));
-  const input = questions.join('\n');
-  const answers = execFileSync('go', ['run', '.'], { cwd: folder, input, encoding: 'utf8' }).trim().split('\n');
-  const lines = questions.map((line, i) => `${line} → ${answers[i]}`);
-  writeFileSync(path.join(home, 'answers.txt'), `${lines.join('\n')}\n`);
-} finally {
-  rmSync(folder, { recursive: true });
-}
+const robfig = await buildGoProgram({ name: 'robfig-answers', from: path.join(home, 'robfig') });
+const questions = Array.from({ length: RECORDED }, (_, seed) => lineOf(question(seed)));
+const input = questions.join('\n');
+const answers = execFileSync(robfig, { input, encoding: 'utf8' }).trim().split('\n');
+const lines = questions.map((line, i) => `${line} → ${answers[i]}`);
+writeFileSync(path.join(home, 'answers.txt'), `${lines.join('\n')}\n`);

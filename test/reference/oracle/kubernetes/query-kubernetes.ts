@@ -4,31 +4,17 @@
  * 1.26 and, on the first run, the Go module proxy.
  */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '../../../harness/source-rules.js';
+import { buildGoProgram } from '../../../harness/programs/build-go-program.js';
 import type { Mechanism } from './mechanism.js';
 import { mechanisms } from './mechanisms.js';
 import { fingerprintsOf, home } from './recorded.js';
 
-const built = new Set<string>();
-
-/** Returns the executable's path. It uses `-mod=mod` because go.sum is not committed: only this script needs it. */
-function build(folder: string): string {
-  const program = path.join(root, 'build', `${folder}-answers`);
-  if (built.has(folder)) return program;
-  built.add(folder);
-  mkdirSync(path.dirname(program), { recursive: true });
-  const sums = `${program}.mod`;
-  copyFileSync(path.join(home, folder, 'go.mod'), sums);
-  const line = ['build', '-mod=mod', `-modfile=${sums}`, '-o', program, '.'];
-  execFileSync('go', line, { cwd: path.join(home, folder), stdio: 'inherit' });
-  return program;
-}
-
-function ask({ name, program = 'go' }: Mechanism, questions: readonly unknown[]): string[] {
+async function ask({ name, program = 'go' }: Mechanism, questions: readonly unknown[]): Promise<string[]> {
+  const executable = await buildGoProgram({ name: `${program}-answers`, from: path.join(home, program) });
   const input = questions.map((question) => JSON.stringify({ mechanism: name, question })).join('\n');
-  const output = execFileSync(build(program), { input, maxBuffer: 2 ** 30, encoding: 'utf8' });
+  const output = execFileSync(executable, { input, maxBuffer: 2 ** 30, encoding: 'utf8' });
   return output
     .trim()
     .split('\n')
@@ -40,7 +26,7 @@ for (const mechanism of mechanisms.filter(({ name }) => name.startsWith(wanted))
   const [first, end] =
     task === 'record' ? [0, mechanism.cases] : [Number(from), Number(from) + Number(count ?? 10_000)];
   const questions = Array.from({ length: end - first }, (_, i) => mechanism.ask(first + i));
-  const theirs = ask(mechanism, questions);
+  const theirs = await ask(mechanism, questions);
   if (task === 'record') writeFileSync(path.join(home, 'answers', `${mechanism.name}.txt`), fingerprintsOf(theirs));
   let different = 0;
   for (const [i, answer] of theirs.entries()) {

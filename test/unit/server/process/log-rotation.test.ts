@@ -17,7 +17,7 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { fileLogger } from '../../../../server/process/file-logger.js';
 import { rotateLog, rotateOutput } from '../../../../server/process/log-rotation.js';
-import { until } from '../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../harness/deadlines.js';
 
 const limits = { bytesMax: 4, oldFilesMax: 2 };
 

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { type Backup, hasEnded } from '../../../../../schemas/backups/backup.js';
 import { TEST_IMAGE } from '../../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 
 /** Runs `troupe`, and returns its output. Rejects if it fails. */
 export type Troupe = (...args: string[]) => Promise<string>;

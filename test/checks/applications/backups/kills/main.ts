@@ -12,7 +12,7 @@ import { routerAddress } from '../../../../../tools/lab/addresses.js';
 import { BareLab } from '../../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
 import { ensureTestImage } from '../../../../harness/cluster/images.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import { lastLogLines, mustRunOn, parseJoinToken } from '../../../../harness/lab/machine-commands.js';
 import { clientOf, create, sees } from '../../../../harness/lab/scenario.js';
 import { provideEtcd, provideRestic } from '../../../../harness/programs/backup-programs.js';

@@ -10,7 +10,7 @@ import { hasEnded } from '../../../../../schemas/backups/backup.js';
 import { BACKUP_API_VERSION } from '../../../../../schemas/backups/backup-policy.js';
 import type { VolumeBackup } from '../../../../../schemas/backups/volume-backup.js';
 import type { BareLab } from '../../../../../tools/lab/bare-lab.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import { provideRestic } from '../../../../harness/programs/backup-programs.js';
 import { acknowledgedRows, assertHasRows, CLAIM, findEntries, rowsIn } from './writer.js';
 

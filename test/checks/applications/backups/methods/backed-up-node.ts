@@ -10,8 +10,9 @@ import { type Backup, type BackupStatus, hasEnded } from '../../../../../schemas
 import { BACKUP_METHOD, type BackupMethod, type VolumeSnapshot } from '../../../../../schemas/backups/volume-backup.js';
 import type { Pod } from '../../../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../../../schemas/meta/pod-phase.js';
-import { type KubectlSession, until } from '../../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../../harness/cluster/kubectl-session.js';
 import { runTroupe } from '../../../../harness/cluster/troupe-process.js';
+import { until } from '../../../../harness/deadlines.js';
 import type { PlatformContext } from '../../../../harness/platforms/platform.js';
 import { provideRestic } from '../../../../harness/programs/backup-programs.js';
 import { S3Server } from '../s3-server.js';

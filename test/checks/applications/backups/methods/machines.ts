@@ -6,9 +6,9 @@ import { CGROUP_MOUNT, isUnifiedMount } from '../../../../../node-agent/cgroups/
 import { dockerHostOf, dockerOptions } from '../../../../../node-agent/containers/docker-address.js';
 import { startTestEngine } from '../../../../../tools/test-runner/test-engine.js';
 import { startBareMachine } from '../../../../harness/platforms/bare-machine.js';
-import { importTestImage } from '../../../node/containerd/containerd-case.js';
 import { ensureTestImage } from '../../../../harness/cluster/images.js';
 import { startTroupe, type TroupeProcess } from '../../../../harness/cluster/troupe-process.js';
+import { importTestImage } from '../../../../harness/platforms/import-test-image.js';
 import type { PlatformContext } from '../../../../harness/platforms/platform.js';
 
 export interface MachineKind {

@@ -1,6 +1,6 @@
 /** What an operator does, or what happens to one. An action whose subject is missing does nothing. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import { DATA } from './machine.js';
 import { removeWorkload, shouldRun, volumesOf, workloadsOf } from './model.js';
 import type { Operator } from './operator.js';

@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type Backup, hasEnded } from '../../../../../schemas/backups/backup.js';
 import type { BackupPolicy } from '../../../../../schemas/backups/backup-policy.js';
 import type { BareLab } from '../../../../../tools/lab/bare-lab.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import { type BackupList, namedSnapshotOf } from './backup-list.js';
 import { DATA, Machine, type Programs } from './machine.js';
 import { addWorkload, belongsToRun, changeVolumes, EMPTY_MODEL, type Model, shouldRun, volumesOf } from './model.js';

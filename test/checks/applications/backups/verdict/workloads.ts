@@ -1,6 +1,6 @@
 /** The workloads of a sequence. Each has one pod, and each of its volumes has one file. */
 import { TEST_IMAGE } from '../../../../harness/cluster/images.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import type { Machine } from './machine.js';
 
 export interface Volume {

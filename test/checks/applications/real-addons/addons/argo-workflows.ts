@@ -1,10 +1,11 @@
 /** A workflow passes an output from one step to the next, which fails once and is retried. */
 import assert from 'node:assert/strict';
 import { cpSync, symlinkSync } from 'node:fs';
-import { buildGoProgram, goModuleSource, goModuleVersion } from '../../../../harness/programs/build-go-program.js';
+import { buildGoProgram } from '../../../../harness/programs/build-go-program.js';
 import { cachedDirectory } from '../../../../harness/platforms/debian-root.js';
 import { installManifests, waitFor } from '../../../../harness/addons/addon-lab.js';
 import { anObject, BUSYBOX, kustomize, type Manifest, readManifests } from '../../../../harness/addons/manifests.js';
+import { goModuleSource, goModuleVersion } from '../../../../harness/programs/go-modules.js';
 import type { AddonScenario } from '../scenario.js';
 
 const PATH = 'github.com/argoproj/argo-workflows/v4';

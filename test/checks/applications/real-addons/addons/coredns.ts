@@ -1,10 +1,11 @@
 /** With the built-in DNS server off, CoreDNS resolves Service, headless, SRV and reverse names for a pod. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { buildGoProgram, goModuleSource, goModuleVersion } from '../../../../harness/programs/build-go-program.js';
+import { buildGoProgram } from '../../../../harness/programs/build-go-program.js';
 import { mustRunOn } from '../../../../harness/lab/machine-commands.js';
 import { installManifests, patiently } from '../../../../harness/addons/addon-lab.js';
 import { anObject, aServer, containersOf, parseManifests } from '../../../../harness/addons/manifests.js';
+import { goModuleSource, goModuleVersion } from '../../../../harness/programs/go-modules.js';
 import type { AddonScenario } from '../scenario.js';
 
 const module = 'github.com/coredns/coredns';

@@ -1,7 +1,7 @@
 /** An Ingress host appears in BIND, and goes with the Ingress. */
 import assert from 'node:assert/strict';
-import { goModuleSource } from '../../../../harness/programs/build-go-program.js';
 import { installManifests, patiently } from '../../../../harness/addons/addon-lab.js';
+import { goModuleSource } from '../../../../harness/programs/go-modules.js';
 import { goImage } from '../go-image.js';
 import { aServer, containersOf, renderManifests } from '../../../../harness/addons/manifests.js';
 import type { AddonScenario } from '../scenario.js';

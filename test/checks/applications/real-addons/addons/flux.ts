@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { goModuleSource, goModuleVersion } from '../../../../harness/programs/build-go-program.js';
 import { type AddonLab, installManifests, patiently, waitFor } from '../../../../harness/addons/addon-lab.js';
+import { goModuleSource, goModuleVersion } from '../../../../harness/programs/go-modules.js';
 import { goImage } from '../go-image.js';
 import { anObject, aServer, BUSYBOX, kustomize, type Manifest } from '../../../../harness/addons/manifests.js';
 import type { AddonScenario } from '../scenario.js';

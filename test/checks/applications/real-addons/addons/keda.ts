@@ -1,7 +1,7 @@
 /** A Redis list scales a Deployment from 0 to 3 and back. */
 import assert from 'node:assert/strict';
-import { goModuleSource } from '../../../../harness/programs/build-go-program.js';
 import { installManifests, patiently, waitFor } from '../../../../harness/addons/addon-lab.js';
+import { goModuleSource } from '../../../../harness/programs/go-modules.js';
 import { goImage } from '../go-image.js';
 import { anObject, aServer, kustomize } from '../../../../harness/addons/manifests.js';
 import type { AddonScenario } from '../scenario.js';

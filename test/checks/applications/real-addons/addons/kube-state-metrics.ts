@@ -1,7 +1,7 @@
 /** Scaling a Deployment changes its series, and no list or watch fails. */
 import assert from 'node:assert/strict';
-import { goModuleSource } from '../../../../harness/programs/build-go-program.js';
 import { installManifests, patiently } from '../../../../harness/addons/addon-lab.js';
+import { goModuleSource } from '../../../../harness/programs/go-modules.js';
 import { goImage } from '../go-image.js';
 import { aServer, containersOf, readManifests } from '../../../../harness/addons/manifests.js';
 import type { AddonScenario } from '../scenario.js';

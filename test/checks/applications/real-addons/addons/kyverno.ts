@@ -1,7 +1,7 @@
 /** One policy each refuses, mutates and generates, and reports appear. */
 import assert from 'node:assert/strict';
-import { goModuleSource } from '../../../../harness/programs/build-go-program.js';
 import { installManifests, patiently, waitFor } from '../../../../harness/addons/addon-lab.js';
+import { goModuleSource } from '../../../../harness/programs/go-modules.js';
 import { goImage } from '../go-image.js';
 import { anObject, readManifests } from '../../../../harness/addons/manifests.js';
 import type { AddonScenario } from '../scenario.js';

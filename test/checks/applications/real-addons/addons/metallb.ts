@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { buildGoProgram, goModuleSource, goModuleVersion } from '../../../../harness/programs/build-go-program.js';
+import { buildGoProgram } from '../../../../harness/programs/build-go-program.js';
 import { installManifests, patiently, waitFor } from '../../../../harness/addons/addon-lab.js';
 import { anObject, aServer, containersOf, readManifests } from '../../../../harness/addons/manifests.js';
+import { goModuleSource, goModuleVersion } from '../../../../harness/programs/go-modules.js';
 import type { AddonScenario } from '../scenario.js';
 
 const module = 'go.universe.tf/metallb';

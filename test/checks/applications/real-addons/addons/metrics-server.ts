@@ -1,7 +1,7 @@
 /** metrics-server replaces Troupe's own metrics API. `kubectl top` and an autoscaler then work for every node. */
 import assert from 'node:assert/strict';
-import { goModuleSource } from '../../../../harness/programs/build-go-program.js';
 import { installManifests, patiently, waitFor } from '../../../../harness/addons/addon-lab.js';
+import { goModuleSource } from '../../../../harness/programs/go-modules.js';
 import { goImage } from '../go-image.js';
 import { aServer, containersOf, kustomize } from '../../../../harness/addons/manifests.js';
 import type { AddonScenario } from '../scenario.js';

@@ -1,8 +1,8 @@
 /** A ServiceMonitor gives a target that is up, and a rule fires. */
 import assert from 'node:assert/strict';
 import { fromCondaForge } from '../../../../../tools/test-runner/test-backup-programs.js';
-import { goModuleSource, goModuleVersion } from '../../../../harness/programs/build-go-program.js';
 import { installManifests, patiently } from '../../../../harness/addons/addon-lab.js';
+import { goModuleSource, goModuleVersion } from '../../../../harness/programs/go-modules.js';
 import { goImage } from '../go-image.js';
 import { anObject, aServer, containersOf, readManifests } from '../../../../harness/addons/manifests.js';
 import type { AddonScenario } from '../scenario.js';

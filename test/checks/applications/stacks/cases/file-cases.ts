@@ -2,12 +2,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { RunningStack, StackCase } from '../stack-case.js';
-import { API, eventually, get, once, post, sh, variable, write } from './questions.js';
+import { API, soon, get, once, post, sh, variable, write } from './questions.js';
 
 export const uploads: StackCase = {
   name: 'uploads',
   questions: [
-    eventually(
+    soon(
       "nginx serves a volume that was filled from another service's image",
       get(8104, '/static/site.css'),
       'body { margin: 0 }',
@@ -33,8 +33,8 @@ export const development: StackCase = {
   name: 'development',
   environment: { DEBUG: 'on' },
   questions: [
-    eventually('the override file mounts and serves the working copy', get(8105, '/'), 'the working copy'),
-    eventually('an edit on the host shows at once', editAndGet, 'edited'),
+    soon('the override file mounts and serves the working copy', get(8105, '/'), 'the working copy'),
+    soon('an edit on the host shows at once', editAndGet, 'edited'),
     once('a read-only bind mount refuses writes', write('web', '/workspace/src/new'), 'refused'),
     once('a single file is mounted', sh('web', 'tail -n 1 /etc/app/settings.ini'), 'reload = true'),
     once('the environments are merged', sh('web', 'echo $MODE $REGION'), 'development north'),
@@ -47,7 +47,7 @@ export const development: StackCase = {
     once('a variable without a value is not set', variable('web', 'NEVER_SET'), 'not set'),
     once('working_dir is set', sh('web', 'pwd'), '/workspace'),
     once('extra_hosts is in /etc/hosts', sh('web', "awk '/payments.test/ { print $1 }' /etc/hosts"), '192.0.2.10'),
-    eventually('the active profile runs', get(8115, `${API}/name`), 'mail catcher'),
+    soon('the active profile runs', get(8115, `${API}/name`), 'mail catcher'),
     once('the other profile does not', get(8125, `${API}/name`), 'no response'),
   ],
   data: {
@@ -69,7 +69,7 @@ export const monorepo: StackCase = {
   name: 'monorepo',
   files: ['compose.yaml', 'compose.production.yaml'],
   questions: [
-    eventually('an included service is interpolated from its own .env', get(8106, `${API}/upstream`), 'billing in EUR'),
+    soon('an included service is interpolated from its own .env', get(8106, `${API}/upstream`), 'billing in EUR'),
     once('its paths are relative to its own file', sh('billing', 'head -n 1 /etc/rates.csv'), 'standard,23'),
     once(
       "an extended service's env_file is relative to its own file",
@@ -77,7 +77,7 @@ export const monorepo: StackCase = {
       'Europe/Lisbon',
     ),
     once('the later file wins', variable('storefront', 'TIER'), 'production'),
-    eventually(
+    soon(
       'extends is resolved before the files are merged',
       sh('admin', 'echo $APP_NAME $TIER $DEBUG'),
       'admin staging 1',

@@ -1,11 +1,11 @@
 /** Cases about how containers are built, ordered, limited and replicated. */
 import type { RunningStack, StackCase } from '../stack-case.js';
-import { API, eventually, get, once, post, posted, reach, sh, variable, write } from './questions.js';
+import { API, soon, get, once, post, posted, reach, sh, variable, write } from './questions.js';
 
 export const blog: StackCase = {
   name: 'blog',
   questions: [
-    eventually('the build argument comes from .env', get(8101, '/release'), '2.4.1'),
+    soon('the build argument comes from .env', get(8101, '/release'), '2.4.1'),
     once('the build stops at its target', variable('web', 'WRONG_STAGE'), 'not set'),
     once('.dockerignore applies', sh('web', 'ls -A /app'), 'start\nwww'),
     once('the application starts after the migration', sh('web', 'cat /tmp/at-start'), 'migrated'),
@@ -19,7 +19,7 @@ export const blog: StackCase = {
     ),
     once('environment overrides env_file', variable('web', 'LOG_LEVEL'), 'warn'),
     once('.env does not reach the container', variable('web', 'WEB_PORT'), 'not set'),
-    eventually('a service without a health check has started', sh('cache', 'redis-cli ping'), 'PONG'),
+    soon('a service without a health check has started', sh('cache', 'redis-cli ping'), 'PONG'),
     once('shm_size is the size of /dev/shm', sh('db', "df -m /dev/shm | awk 'NR == 2 { print $2 }'"), '128'),
   ],
   data: posted(8101, '/cgi-bin/posts', "It's kept", "Hello\nIt's kept"),
@@ -28,7 +28,7 @@ export const blog: StackCase = {
 export const hardened: StackCase = {
   name: 'hardened',
   questions: [
-    eventually('the service answers on loopback', get(8107, `${API}/health`), 'ok'),
+    soon('the service answers on loopback', get(8107, `${API}/health`), 'ok'),
     once('a user is found by name, with the added group', sh('vault', 'id -u; id -G'), '1500\n1500 2000'),
     once(
       'it has no capabilities and gains none',
@@ -44,11 +44,7 @@ export const hardened: StackCase = {
     once('a secret has its target', sh('vault', 'cat /etc/keys/signing.key'), 'first line\nsecond line'),
     once('a config is in the root directory', sh('vault', 'cat /banner'), 'Authorised use only'),
     once('nothing else is in /run/secrets', sh('vault', 'ls -A /run/secrets; ls -A /var/run/secrets'), 'api_token'),
-    eventually(
-      'a secret comes from the environment',
-      sh('client', 'cat /run/secrets/session_key'),
-      'example-session-key',
-    ),
+    soon('a secret comes from the environment', sh('client', 'cat /run/secrets/session_key'), 'example-session-key'),
     once(
       'an inline config is interpolated',
       sh('client', 'cat /etc/app/settings.ini'),
@@ -72,16 +68,16 @@ export const swarm: StackCase = {
   files: ['docker-stack.yml'],
   runsOnLab: true,
   questions: [
-    eventually('the gateway reaches the replicated service', get(8108, `${API}/upstream`), 'votes'),
-    eventually(
+    soon('the gateway reaches the replicated service', get(8108, `${API}/upstream`), 'votes'),
+    soon(
       'its name resolves to both replicas',
       sh('gateway', "nslookup -type=a votes | awk '/^Name:/ { getline; print $2 }' | sort -u | wc -l"),
       '2',
     ),
     once('the memory limit applies', sh('votes', memoryLimit), String(64 * 1_024 * 1_024)),
     once('the CPU limit applies', sh('votes', cpuLimit), '50000'),
-    eventually('the global service runs', reach('gateway', 'agent', 8000), 'open'),
-    eventually('the constrained service runs', reach('gateway', 'tally', 6379), 'open'),
+    soon('the global service runs', reach('gateway', 'agent', 8000), 'open'),
+    soon('the constrained service runs', reach('gateway', 'tally', 6379), 'open'),
   ],
   data: posted(8108, `${API}/items`, 'one vote'),
 };

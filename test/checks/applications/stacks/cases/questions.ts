@@ -7,7 +7,7 @@ type Ask = Question['ask'];
 export const API = '/cgi-bin/api';
 
 /** Repeated until the answer is `expected`. */
-export const eventually = (title: string, ask: Ask, expected: string): Question => ({ title, ask, expected });
+export const soon = (title: string, ask: Ask, expected: string): Question => ({ title, ask, expected });
 
 /** The first answer counts. */
 export const once = (title: string, ask: Ask, expected: string): Question => ({ title, ask, expected, once: true });

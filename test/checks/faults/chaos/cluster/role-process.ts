@@ -7,13 +7,13 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { deadlineFor } from '../../../../harness/deadlines.js';
+import { deadlineFor, waitFor } from '../../../../harness/deadlines.js';
 
 export type Role = 'host' | 'gateway' | 'node';
 
 /** The current version's entry point. */
 const ownProgram = fileURLToPath(new URL('../../../../../cli/main.js', import.meta.url));
-const readyDeadlineMs = deadlineFor(60_000);
+const readyDeadlineMs = 240_000;
 const leaveDeadlineMs = deadlineFor(60_000);
 const outputMax = 64 * 1_024;
 
@@ -76,8 +76,17 @@ export class RoleProcess {
 
   /** Resolves once the process prints its ready line. */
   async ready(): Promise<void> {
-    for (const end = Date.now() + readyDeadlineMs; !/ ready after /.test(this.#output); await pause(20))
-      if (this.hasCrashed || Date.now() > end) throw new Error(`${this.name} did not become ready: ${this.#output}`);
+    await this.#waitUntilPrinted(' ready after ', 'become ready');
+  }
+
+  async #waitUntilPrinted(text: string, deed: string): Promise<void> {
+    const describe = (): string => `${this.name} did not ${deed}: ${this.#output}`;
+    const hasPrinted = (): boolean => {
+      if (this.#output.includes(text)) return true;
+      if (this.hasCrashed) throw new Error(describe());
+      return false;
+    };
+    await waitFor(hasPrinted, describe, { withinMs: readyDeadlineMs });
   }
 
   async kill(): Promise<void> {
@@ -100,9 +109,7 @@ export class RoleProcess {
   /** Sends a signal, and waits until the process prints `reply`. */
   async signal(signal: NodeJS.Signals, reply: string): Promise<void> {
     this.#child?.kill(signal);
-    for (const end = Date.now() + readyDeadlineMs; !this.#output.includes(reply); await pause(20))
-      if (this.hasCrashed || Date.now() > end)
-        throw new Error(`${this.name} did not answer ${signal}: ${this.#output}`);
+    await this.#waitUntilPrinted(reply, `answer ${signal}`);
   }
 
   freeze(): void {

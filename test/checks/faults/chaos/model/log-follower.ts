@@ -8,7 +8,7 @@ import { RedisStore } from '../../../../../runtime/snapshots/redis-store.js';
 import { routeWhenNeeded } from '../../../../../runtime/snapshots/servers/route-when-needed.js';
 import type { LogEntry } from '../../../../../runtime/snapshots/snapshot-store.js';
 import { encodeResourceVersion } from '../../../../../schemas/meta/resource-version.js';
-import { deadlineFor } from '../../../../harness/deadlines.js';
+import { deadlineFor, waitFor } from '../../../../harness/deadlines.js';
 import { type Commit, TypeHistory } from './history.js';
 
 const pageEntries = 1_000;
@@ -46,8 +46,7 @@ export class LogFollower {
   /** Resolves when a poll that started after this call has reached the end of the log. */
   async caughtUp(deadlineMs = deadlineFor(30_000)): Promise<void> {
     const until = this.#round + 2;
-    for (const end = Date.now() + deadlineMs; this.#round < until; await pause(50))
-      if (Date.now() > end) throw new Error('the log of the store could not be read');
+    await waitFor(() => this.#round >= until, 'the log of the store', { withinMs: deadlineMs, everyMs: 50 });
   }
 
   /**

@@ -3,10 +3,10 @@
  * throughout.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import { aConfigMap } from '../../../../harness/fixtures/a-workload.js';
 import type { IssuedOnce } from '../check/issued-once.js';
 import type { ApiClient, Json } from '../../../../harness/cluster/api-client.js';
-import { succeeded } from '../traffic/traffic.js';
 
 export const itemsPath = '/api/v1/namespaces/default/configmaps';
 const thinkMs = 20;

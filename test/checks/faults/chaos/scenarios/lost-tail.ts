@@ -3,10 +3,10 @@
  * `npm run check:chaos-lost-tail`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import { IssuedOnce } from '../check/issued-once.js';
 import type { RunScene } from '../chaos-run.js';
 import type { ApiClient, Json } from '../../../../harness/cluster/api-client.js';
-import { succeeded } from '../traffic/traffic.js';
 import { ItemTraffic, itemsPath, type Written } from './item-traffic.js';
 import { type Scenario, usualSize } from './scenario.js';
 import { cutAppendFile, frozenReplica, sameBackup, type TailLoss } from './tail-losses.js';

@@ -4,10 +4,10 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { setTimeout as pause } from 'node:timers/promises';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import { aDeployment } from '../../../../harness/fixtures/a-workload.js';
 import type { RunScene } from '../chaos-run.js';
 import type { Answer } from '../../../../harness/cluster/api-client.js';
-import { succeeded } from '../traffic/traffic.js';
 import { podsPath, readyPods } from '../../../../harness/cluster/ready-pods.js';
 import { tainted } from './silence.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';

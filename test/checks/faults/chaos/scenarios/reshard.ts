@@ -3,13 +3,13 @@
  * run check:chaos-reshard`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import { aDeployment } from '../../../../harness/fixtures/a-workload.js';
 import { runTroupe } from '../../../../harness/cluster/troupe-process.js';
 import type { RunScene } from '../chaos-run.js';
 import { clusterName } from '../cluster/chaos-cluster.js';
 import { faultNamed } from '../faults/faults.js';
 import type { Json } from '../../../../harness/cluster/api-client.js';
-import { succeeded } from '../traffic/traffic.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
 const NAMESPACES = Array.from({ length: 12 }, (_, i) => `team-${i}`);

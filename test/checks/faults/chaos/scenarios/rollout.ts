@@ -3,9 +3,9 @@
  * check:chaos-rollout`.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import { aDeployment } from '../../../../harness/fixtures/a-workload.js';
 import type { RunScene } from '../chaos-run.js';
-import { succeeded } from '../traffic/traffic.js';
 import { type Scenario, usualSize } from './scenario.js';
 
 const path = '/apis/apps/v1/namespaces/default/deployments';

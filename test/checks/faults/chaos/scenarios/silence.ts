@@ -1,8 +1,8 @@
 /** Partitions four of twelve agents temporarily. Only their nodes may be tainted. `npm run check:chaos-silence`. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import type { RunScene } from '../chaos-run.js';
 import type { Json } from '../../../../harness/cluster/api-client.js';
-import { succeeded } from '../traffic/traffic.js';
 import { type Scenario, usualSize } from './scenario.js';
 
 const silentAgents = 4;

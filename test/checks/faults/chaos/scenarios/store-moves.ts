@@ -3,14 +3,14 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import { aDeployment } from '../../../../harness/fixtures/a-workload.js';
-import { deadlineFor } from '../../../../harness/deadlines.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { RedisServer } from '../../../../harness/cluster/redis-server.js';
 import { runTroupe, troupeEntryPoint } from '../../../../harness/cluster/troupe-process.js';
 import type { RunScene } from '../chaos-run.js';
 import { clusterName } from '../cluster/chaos-cluster.js';
 import { faultNamed } from '../faults/faults.js';
-import { succeeded } from '../traffic/traffic.js';
 import { readyPods } from '../../../../harness/cluster/ready-pods.js';
 import { type Scenario, usualSize, usualTraffic } from './scenario.js';
 
@@ -68,9 +68,5 @@ async function moveWithKill(scene: RunScene, type: string, to: string, victim: (
 }
 
 async function repeatUntilDone(words: readonly string[]): Promise<void> {
-  for (const endMs = Date.now() + deadlineFor(60_000); ; await pause(500)) {
-    const failure = await runTroupe(words).catch((error: Error) => error);
-    if (!(failure instanceof Error)) return;
-    if (Date.now() > endMs) throw failure;
-  }
+  await eventually(() => runTroupe(words), { withinMs: 240_000, everyMs: 500 });
 }

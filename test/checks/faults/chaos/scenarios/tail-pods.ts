@@ -4,10 +4,10 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { succeeded } from '../../../../harness/cluster/api-client.js';
 import { aDeployment, aPod } from '../../../../harness/fixtures/a-workload.js';
 import type { RunScene } from '../chaos-run.js';
 import type { Json } from '../../../../harness/cluster/api-client.js';
-import { succeeded } from '../traffic/traffic.js';
 import { identityOf, podsPath, readyPods } from '../../../../harness/cluster/ready-pods.js';
 
 const replicas = 20;

@@ -8,7 +8,7 @@ import { OperationCheck } from '../check/operation-check.js';
 import type { Verdict } from '../check/verdict.js';
 import { WatchCheck } from '../check/watch-check.js';
 import { LogFollower } from '../model/log-follower.js';
-import { type Answer, ApiClient, endpointOf, type Json } from '../../../../harness/cluster/api-client.js';
+import { ApiClient, endpointOf, succeeded } from '../../../../harness/cluster/api-client.js';
 import { AcknowledgedRevision } from './acknowledged-revision.js';
 import { namePerSlot } from './beacons.js';
 import { Watcher } from './watcher.js';
@@ -177,12 +177,3 @@ export class Traffic {
 }
 
 const aNamespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
-
-/** Retries the request until it succeeds. */
-export async function succeeded(send: () => Promise<Answer>): Promise<{ readonly body: Json }> {
-  for (const end = Date.now() + calmDeadlineMs; ; await pause(200)) {
-    const answer = await send();
-    if (answer.kind === 'answered' && answer.code < 300) return answer;
-    if (Date.now() > end) throw new Error(`no answer: ${JSON.stringify(answer)}`);
-  }
-}

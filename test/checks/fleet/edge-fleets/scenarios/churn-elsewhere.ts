@@ -1,8 +1,9 @@
 /** Pods that are replaced in another site cause no traffic on this site's uplink, even behind the same Service. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { create, runClient } from '../../../../harness/lab/scenario.js';
-import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { createFleet, type EdgeScenario } from '../edge-lab.js';
 import { addLabel, assertAnswers, createWebService, runWebPod, webPodSpec } from '../web-workloads.js';
 
 /** One heartbeat interval. */

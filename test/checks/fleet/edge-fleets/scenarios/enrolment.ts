@@ -6,9 +6,10 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { mustRunOn, runOn } from '../../../../harness/lab/machine-commands.js';
 import { runsPod } from '../../../../harness/lab/clocks.js';
-import { eventually, reboot } from '../../../../harness/lab/reboot.js';
+import { reboot } from '../../../../harness/lab/reboot.js';
 import { simulated, waitForLog } from '../../../../harness/lab/scenario.js';
 import type { EdgeScenario } from '../edge-lab.js';
 

@@ -5,7 +5,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { mallocSettings } from '../../../../../fleet/supervisor/machine-unit.js';
-import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
+import { createFleet, type EdgeScenario } from '../edge-lab.js';
 import { application, openShop, showSite, waitUntilProtected } from '../healing-shop.js';
 import { describeMemory } from '../machine-memory.js';
 import { LINK, MONTH_MB_MAX, NAMES, perMonthMb, SECONDS } from './idle-traffic.js';

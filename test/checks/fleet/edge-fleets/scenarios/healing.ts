@@ -5,9 +5,11 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
-import { eventually, reboot } from '../../../../harness/lab/reboot.js';
+import { eventually } from '../../../../harness/deadlines.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
+import { reboot } from '../../../../harness/lab/reboot.js';
 import { cutPower } from '../../../../harness/lab/scenario.js';
-import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { createFleet, type EdgeScenario } from '../edge-lab.js';
 import {
   application,
   openShop,

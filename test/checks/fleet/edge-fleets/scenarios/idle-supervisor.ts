@@ -7,8 +7,9 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RARE_KEEP_ALIVE } from '../../../../../fleet/join/update-feed.js';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken } from '../../../../harness/lab/machine-commands.js';
-import { eventually, reboot } from '../../../../harness/lab/reboot.js';
+import { reboot } from '../../../../harness/lab/reboot.js';
 import { createThreeControlPlaneNodes, simulated } from '../../../../harness/lab/scenario.js';
 import type { EdgeScenario } from '../edge-lab.js';
 

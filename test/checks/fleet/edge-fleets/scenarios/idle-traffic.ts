@@ -6,10 +6,11 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { mallocSettings } from '../../../../../fleet/supervisor/machine-unit.js';
 import type { SiteReport } from '../../../../../schemas/sites/site-report.js';
+import { eventually } from '../../../../harness/deadlines.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { mustRunOn } from '../../../../harness/lab/machine-commands.js';
-import { eventually } from '../../../../harness/lab/reboot.js';
 import { create, runClient } from '../../../../harness/lab/scenario.js';
-import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { createFleet, type EdgeScenario } from '../edge-lab.js';
 import { describeMemory } from '../machine-memory.js';
 
 export const SECONDS = Number(process.env['TROUPE_IDLE_SECONDS'] ?? 3_600);

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
-import { eventually } from '../../../../harness/lab/machine-shell.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { apply, runClient } from '../../../../harness/lab/scenario.js';
 import { createFleet, type EdgeLab, type EdgeScenario } from '../edge-lab.js';
 import { curlOn } from '../site-pods.js';

@@ -6,9 +6,10 @@
 import assert from 'node:assert/strict';
 import { globSync, statSync } from 'node:fs';
 import { readUpgradeState } from '../../../../../fleet/rollout/upgrade-state.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { mustRunOn } from '../../../../harness/lab/machine-commands.js';
 import { runsPod } from '../../../../harness/lab/clocks.js';
-import { eventually, reboot } from '../../../../harness/lab/reboot.js';
+import { reboot } from '../../../../harness/lab/reboot.js';
 import { simulated } from '../../../../harness/lab/scenario.js';
 import { createFleet, type EdgeScenario } from '../edge-lab.js';
 import { dataOf, selectedOn, startRollout, versionOf, waitForRollout, waitUntil } from '../rollout-checks.js';

@@ -6,11 +6,13 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import { eventually } from '../../../../harness/deadlines.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { findKubectl } from '../../../../harness/programs/kubectl.js';
 import { mustRunOn, parseJoinToken } from '../../../../harness/lab/machine-commands.js';
-import { eventually, reboot } from '../../../../harness/lab/reboot.js';
+import { reboot } from '../../../../harness/lab/reboot.js';
 import { apply, simulated } from '../../../../harness/lab/scenario.js';
-import { type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { type EdgeScenario } from '../edge-lab.js';
 import { runInPod } from '../site-pods.js';
 
 const SLOW = { allowedPorts: [443], kilobitsPerSecond: 256, roundTripMs: 600, loss: 0.02 };

@@ -4,9 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { eventually } from '../../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken, runOn } from '../../../../harness/lab/machine-commands.js';
 import { runsPod } from '../../../../harness/lab/clocks.js';
-import { eventually, reboot } from '../../../../harness/lab/reboot.js';
+import { reboot } from '../../../../harness/lab/reboot.js';
 import { simulated } from '../../../../harness/lab/scenario.js';
 import type { EdgeScenario } from '../edge-lab.js';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import { eventually } from '../../../../harness/deadlines.js';
 import { mustRunOn } from '../../../../harness/lab/machine-commands.js';
-import { eventually } from '../../../../harness/lab/reboot.js';
 import { sees, simulated } from '../../../../harness/lab/scenario.js';
 import { createFleet, type EdgeScenario } from '../edge-lab.js';
 

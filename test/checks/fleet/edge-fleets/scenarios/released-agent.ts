@@ -6,9 +6,10 @@
 import assert from 'node:assert/strict';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
 import { buildOf } from '../../../../harness/checkout.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { mustRunOn, parseJoinToken, runVersionOn } from '../../../../harness/lab/machine-commands.js';
 import { simulated } from '../../../../harness/lab/scenario.js';
-import { type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { type EdgeScenario } from '../edge-lab.js';
 import { waitForRollout } from '../rollout-checks.js';
 import { assertAnswers, assertUnknown, createWebService, runWebPod } from '../web-workloads.js';
 

@@ -1,7 +1,7 @@
 /** Under Replace, a pod is replaced only if another node fits. The old copy runs until its node returns. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../../../harness/lab/reboot.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { runClient } from '../../../../harness/lab/scenario.js';
 import type { EdgeScenario } from '../edge-lab.js';
 import { containerOf } from '../site-pods.js';

@@ -1,10 +1,11 @@
 /** Two sites keep no path to each other, and reach a Service on the control-plane node only once it is shared. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { mustRunOn, parseJoinToken } from '../../../../harness/lab/machine-commands.js';
 import { shell } from '../../../../harness/lab/machine-shell.js';
 import { runClient } from '../../../../harness/lab/scenario.js';
-import { type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { type EdgeScenario } from '../edge-lab.js';
 import { addLabel, assertAnswers, assertUnknown, createWebService, runWebPod } from '../web-workloads.js';
 
 /** Longer than the interval of path probes and of WireGuard keepalives. */

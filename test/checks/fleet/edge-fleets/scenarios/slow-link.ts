@@ -7,8 +7,9 @@ import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { create, runClient, sees } from '../../../../harness/lab/scenario.js';
-import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { createFleet, type EdgeScenario } from '../edge-lab.js';
 
 const CONFIG_BYTES = 900_000;
 /** 2 MB in Base64. */

@@ -8,12 +8,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import Docker from 'dockerode';
 import { release } from '../../../../../schemas/release.js';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { anotherVersion } from '../../../../harness/lab/another-version.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { mustRunOn, parseJoinToken, runVersionOn } from '../../../../harness/lab/machine-commands.js';
 import { assertRefused } from '../../../../harness/lab/machine-shell.js';
-import { eventually } from '../../../../harness/lab/reboot.js';
 import { create, cutPower, runClient, simulated } from '../../../../harness/lab/scenario.js';
-import { type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { type EdgeScenario } from '../edge-lab.js';
 import { dataOf, selectedOn, startRollout, versionOf, waitForRollout } from '../rollout-checks.js';
 import { runWebPod } from '../web-workloads.js';
 

@@ -5,9 +5,10 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../../../harness/lab/reboot.js';
+import { eventually } from '../../../../harness/deadlines.js';
+import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { apply } from '../../../../harness/lab/scenario.js';
-import { createFleet, type EdgeScenario, loadTestImage } from '../edge-lab.js';
+import { createFleet, type EdgeScenario } from '../edge-lab.js';
 import { runInPod } from '../site-pods.js';
 
 const SLOW = { kilobitsPerSecond: 512, roundTripMs: 600, loss: 0.02 };

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../../harness/deadlines.js';
 import { mustRunOn, parseJoinToken } from '../../../../harness/lab/machine-commands.js';
-import { eventually } from '../../../../harness/lab/reboot.js';
 import { createThreeControlPlaneNodes, cutPower, simulated } from '../../../../harness/lab/scenario.js';
 import type { EdgeScenario } from '../edge-lab.js';
 import { dataOf, selectedOn, startRollout, versionOf, waitForRollout, waitUntil } from '../rollout-checks.js';

@@ -1,11 +1,9 @@
 /** The files and command lines of a single-node Kubernetes cluster. Pure. */
-import { API_PORT } from '../lab-cluster.js';
+import { type ComponentFlags } from '../../../../harness/programs/kubernetes/control-plane.js';
 
 export const DIRECTORY = '/var/lib/cluster';
 export const RUNTIME_SOCKET = '/run/cri/containerd.sock';
 export const PAUSE_IMAGE = 'troupe/test-pause:1';
-/** kube-apiserver makes this file, which has its certificate and that certificate's CA. */
-export const CERTIFICATE = `${DIRECTORY}/apiserver.crt`;
 
 export interface NodeSettings {
   readonly address: string;
@@ -14,19 +12,6 @@ export interface NodeSettings {
   /** The parent cgroup of all containers. */
   readonly cgroup: string;
 }
-
-const KUBECONFIG = `--kubeconfig ${DIRECTORY}/admin.kubeconfig`;
-
-export const kubeconfigOf = (name: string, address: string, caPem: string, token: string): object => ({
-  apiVersion: 'v1',
-  kind: 'Config',
-  'current-context': name,
-  contexts: [{ name, context: { cluster: name, user: name } }],
-  clusters: [
-    { name, cluster: { server: `https://${address}:${API_PORT}`, 'certificate-authority-data': btoa(caPem) } },
-  ],
-  users: [{ name, user: { token } }],
-});
 
 /** By their names in DIRECTORY. */
 export function filesOf({ address, podCidr, cniPlugins, cgroup }: NodeSettings): Record<string, string> {
@@ -100,24 +85,15 @@ export const prepareMachine = ({ address, podCidr }: NodeSettings): string =>
     `nft add rule ip pods out ip saddr ${podCidr} ip daddr ${address.replace(/\d+\.\d+$/, '0.0/16')} masquerade`,
   ].join('\n');
 
-/** The flags of the programs that start first. */
-export const serverFlags = ({ address }: NodeSettings): Record<string, string> => ({
-  containerd: `--config ${DIRECTORY}/containerd.toml --log-level warn`,
-  etcd: `--data-dir ${DIRECTORY}/etcd --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379
-    --listen-peer-urls http://127.0.0.1:2380 --initial-advertise-peer-urls http://127.0.0.1:2380
-    --initial-cluster default=http://127.0.0.1:2380`,
-  'kube-apiserver': `--etcd-servers http://127.0.0.1:2379 --cert-dir ${DIRECTORY} --advertise-address ${address}
-    --secure-port ${API_PORT} --service-cluster-ip-range 10.96.0.0/16 --authorization-mode RBAC
-    --token-auth-file ${DIRECTORY}/tokens.csv --service-account-issuer https://kubernetes.default.svc
-    --service-account-key-file ${DIRECTORY}/accounts.key --service-account-signing-key-file ${DIRECTORY}/accounts.key
-    --kubelet-preferred-address-types InternalIP`,
-});
+export const CONTAINERD_FLAGS = `--config ${DIRECTORY}/containerd.toml --log-level warn`;
 
-/** The flags of the programs that need the API. */
-export const clientFlags = ({ address }: NodeSettings): Record<string, string> => ({
-  'kube-controller-manager': `${KUBECONFIG} --leader-elect=false --secure-port 0 --root-ca-file ${CERTIFICATE}
-    --service-account-private-key-file ${DIRECTORY}/accounts.key --flex-volume-plugin-dir ${DIRECTORY}/volume-plugins`,
-  'kube-scheduler': `${KUBECONFIG} --leader-elect=false --secure-port 0`,
-  kubelet: `${KUBECONFIG} --config ${DIRECTORY}/kubelet.yaml --node-ip ${address}`,
-  'kube-proxy': `--config ${DIRECTORY}/kube-proxy.yaml`,
-});
+export const CONTROL_PLANE_FLAGS: ComponentFlags = {
+  'kube-apiserver': ['--kubelet-preferred-address-types=InternalIP'],
+  'kube-controller-manager': [],
+  'kube-scheduler': [],
+};
+
+export const kubeletFlags = ({ address }: NodeSettings): string =>
+  `--kubeconfig ${DIRECTORY}/admin.kubeconfig --config ${DIRECTORY}/kubelet.yaml --node-ip ${address}`;
+
+export const KUBE_PROXY_FLAGS = `--config ${DIRECTORY}/kube-proxy.yaml`;

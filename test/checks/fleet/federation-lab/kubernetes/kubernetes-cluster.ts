@@ -1,42 +1,34 @@
 /** A single-node cluster of Kubernetes' own programs, whose kubelet runs containers in a containerd of its own. */
-import { generateKeyPairSync, randomUUID } from 'node:crypto';
-import { createWriteStream, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { createWriteStream, existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { BusyboxImageOptions } from '../../../../../node-agent/containers/docker/local-image.js';
-import type { Progress } from '../../../../../server/process/progress.js';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
 import type { LabNetwork } from '../../../../../tools/lab/lab-network.js';
-import { waitFor } from '../../../../harness/deadlines.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
-import { type ClusterPlan, LabCluster } from '../lab-cluster.js';
+import { until, waitFor } from '../../../../harness/deadlines.js';
+import { type ControlPlaneHost, startControlPlane } from '../../../../harness/programs/kubernetes/control-plane.js';
+import { type KubernetesParts } from '../../../../harness/programs/kubernetes/programs.js';
+import { API_PORT, type ClusterPlan, LabCluster } from '../lab-cluster.js';
 import {
-  CERTIFICATE,
-  clientFlags,
+  CONTAINERD_FLAGS,
+  CONTROL_PLANE_FLAGS,
   DIRECTORY,
   filesOf,
-  kubeconfigOf,
+  KUBE_PROXY_FLAGS,
+  kubeletFlags,
   type NodeSettings,
   PAUSE_IMAGE,
   prepareMachine,
   RUNTIME_SOCKET,
-  serverFlags,
 } from './configuration.js';
 import { buildTroupeImage } from './troupe-image.js';
-
-export interface KubernetesParts {
-  /** The directories with etcd and Kubernetes' programs, in the format of PATH. */
-  readonly path: string;
-  readonly cniPlugins: string;
-  readonly progress: Progress;
-}
 
 const CTR = `ctr --address ${RUNTIME_SOCKET} --namespace k8s.io`;
 const START_MS = 60_000;
 
 export class KubernetesCluster extends LabCluster {
   readonly kind = 'kubernetes';
-  readonly #token = randomUUID();
   readonly #settings: NodeSettings;
   readonly #imported = new Set<string>();
   #troupeImage: Promise<string> | undefined;
@@ -55,7 +47,7 @@ export class KubernetesCluster extends LabCluster {
   async start(): Promise<void> {
     if (!existsSync(this.kubeconfig)) this.#writeFiles();
     await this.shell(prepareMachine(this.#settings));
-    await this.#spawn(serverFlags(this.#settings));
+    await this.#spawn('containerd', CONTAINERD_FLAGS);
     const images = Promise.all([
       this.addImage(PAUSE_IMAGE, { changes: ['CMD ["sleep", "infinity"]'] }),
       this.addTroupeImage(),
@@ -95,31 +87,28 @@ export class KubernetesCluster extends LabCluster {
   }
 
   #writeFiles(): void {
-    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    const files = {
-      ...filesOf(this.#settings),
-      'accounts.key': privateKey.export({ type: 'sec1', format: 'pem' }),
-      'tokens.csv': `${this.#token},admin,admin,system:masters\n`,
-    };
     mkdirSync(this.machine.fileIn(DIRECTORY));
-    for (const [name, content] of Object.entries(files))
+    for (const [name, content] of Object.entries(filesOf(this.#settings)))
       writeFileSync(this.machine.fileIn(`${DIRECTORY}/${name}`), content);
   }
 
-  async #spawn(flags: Readonly<Record<string, string>>): Promise<void> {
-    const lines = Object.entries(flags).map(
-      ([name, line]) => `${name} ${line.replaceAll('\n', ' ')} < /dev/null >> ${DIRECTORY}/${name}.log 2>&1 &`,
+  #spawn(name: string, flags: string): Promise<string> {
+    return this.shell(
+      `cd ${DIRECTORY}; PATH='${this.parts.path}':$PATH; ${name} ${flags} < /dev/null >> ${name}.log 2>&1 &`,
     );
-    await this.shell([`PATH='${this.parts.path}':$PATH`, ...lines].join('\n'));
   }
 
   async #startNode(): Promise<void> {
-    // The key is written after the certificate.
-    await waitFor(() => existsSync(this.machine.fileIn(`${DIRECTORY}/apiserver.key`)), "kube-apiserver's certificate");
-    const caPem = readFileSync(this.machine.fileIn(CERTIFICATE), 'utf8');
-    writeFileSync(this.kubeconfig, JSON.stringify(kubeconfigOf(this.name, this.address, caPem, this.#token)));
-    await this.#waitUntilPrinted('get --raw /readyz', 'ok');
-    await this.#spawn(clientFlags(this.#settings));
+    const host: ControlPlaneHost = {
+      directory: this.machine.fileIn(DIRECTORY),
+      address: this.address,
+      ports: { api: API_PORT, etcd: 2379, peer: 2380 },
+      run: (component, flags) => this.#spawn(component, flags.join(' ')),
+      isApiHealthy: async () => (await this.kubectl.run('get --raw /readyz')).stdout === 'ok',
+    };
+    await startControlPlane(host, CONTROL_PLANE_FLAGS, this.name);
+    await this.#spawn('kubelet', kubeletFlags(this.#settings));
+    await this.#spawn('kube-proxy', KUBE_PROXY_FLAGS);
     // The controller manager removes the taint of a new node when that node is ready.
     await this.#waitUntilPrinted('get nodes -o jsonpath={..metadata.name}{..taints}', this.machine.plan.name);
   }

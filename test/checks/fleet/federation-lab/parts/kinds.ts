@@ -1,7 +1,7 @@
 /** Kubernetes accepts the common kinds with the defaults that the hub has added, and the hub understands their status. */
 import assert from 'node:assert/strict';
 import { TEST_IMAGE } from '../../../../harness/cluster/images.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import type { Part } from '../federation.js';
 import { MEMBERS } from '../shop.js';
 

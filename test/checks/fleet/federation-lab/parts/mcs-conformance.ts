@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { goProgram } from '../../../../harness/programs/go-program.js';
+import { buildGoProgram } from '../../../../harness/programs/build-go-program.js';
 import { root } from '../../../../harness/source-rules.js';
 import type { Part } from '../federation.js';
 import type { LabCluster } from '../lab-cluster.js';
@@ -56,10 +56,10 @@ export const part: Part = {
     { name: 'us', kind: 'troupe', podCidr: '10.202.0.0/22' },
   ],
   async run({ members, progress, workstation }) {
-    const program = await progress.step('Building the suite', async () =>
-      goProgram('mcs-conformance', 'test/checks/fleet/federation-lab/mcs'),
+    const program = await buildGoProgram(
+      { name: 'mcs-conformance', from: 'test/checks/fleet/federation-lab/mcs' },
+      progress,
     );
-    assert.ok(program, 'the conformance suite needs Go');
     const tools = await networkTools(progress);
     for (const image of IMAGES) await Promise.all(members.map((member) => member.addImage(image, tools)));
     rmSync(RESULTS, { recursive: true, force: true });

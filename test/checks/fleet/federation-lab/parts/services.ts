@@ -1,7 +1,8 @@
 /** Real traffic to exported Services between members with the same pod range, also while the hub has no power. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { type KubectlSession, until } from '../../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import type { Federation, Part } from '../federation.js';
 import { API_PORT, type LabCluster } from '../lab-cluster.js';
 import { networkTools } from '../mcs/network-tools.js';

@@ -1,6 +1,6 @@
 /** A new version reaches one ring after another. A bad image halts in the first ring, and `rollout undo` recovers. */
 import assert from 'node:assert/strict';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import type { Federation, Part } from '../federation.js';
 import type { LabCluster } from '../lab-cluster.js';
 import { MEMBERS, Shop } from '../shop.js';

@@ -1,9 +1,8 @@
 /** Two machines with different runtimes, of which the worker then changes to containerd and loses power. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { waitFor } from '../../../../harness/deadlines.js';
+import { until, waitFor } from '../../../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../../../harness/cluster/images.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
 import { lastLogLines, mustRunOn, parseJoinToken } from '../../../../harness/lab/machine-commands.js';
 import { noUpstream } from '../../../../harness/cluster/troupe-process.js';
 import { kubectlOn, startMachines } from '../firewalls/behind-firewalls.js';

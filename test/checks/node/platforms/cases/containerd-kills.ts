@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { networkFile } from '../../../../../server/node/machine-network.js';
+import { until } from '../../../../harness/deadlines.js';
 import { KillingProxy, TRAPPED_CALLS } from '../../containerd/killing-proxy.js';
 import { findLeftovers, HOST_PORT, LEFTOVER_KINDS } from '../../containerd/leftovers.js';
 import { newestContainerd, startMachineFor } from '../../../../harness/platforms/newest-containerd.js';
 import { startRemoteDriver } from '../../../../contract/remote-driver.js';
 import { aPod } from '../../../../harness/fixtures/a-workload.js';
 import { TEST_IMAGE } from '../../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../../harness/cluster/kubectl-session.js';
 import { startTroupe } from '../../../../harness/cluster/troupe-process.js';
 import type { Platform } from '../../../../harness/platforms/platform.js';
 

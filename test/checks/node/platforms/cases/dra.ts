@@ -1,6 +1,6 @@
 /** Kubernetes' own DRA test driver, as a DaemonSet on the newest containerd. */
 import path from 'node:path';
-import { importTestImage } from '../../containerd/containerd-case.js';
+import { importTestImage } from '../../../../harness/platforms/import-test-image.js';
 import { startMachineFor, newestContainerd } from '../../../../harness/platforms/newest-containerd.js';
 import { buildDriver, runDriverJob } from '../../dra/driver-job.js';
 import { startTroupe } from '../../../../harness/cluster/troupe-process.js';

@@ -1,5 +1,5 @@
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import { type DebianRoot, debianRoot } from '../../../../harness/platforms/debian-root.js';
 import { runFleet, runSingleNode, startMachines } from '../firewalls/behind-firewalls.js';
 import { type FirewalledMachine, iptablesRules, mountRoot } from '../firewalls/firewalled-machine.js';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
 import { noUpstream } from '../../../../harness/cluster/troupe-process.js';
+import { until } from '../../../../harness/deadlines.js';
 import { runMainJob } from '../main-job.js';
 import {
   checkLocalImageAndVolumes,

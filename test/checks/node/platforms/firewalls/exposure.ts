@@ -6,9 +6,9 @@ import type { V1PodList } from '@kubernetes/client-node';
 import type { BareLab } from '../../../../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../../../../tools/lab/lab-machine.js';
 import { aPod } from '../../../../harness/fixtures/a-workload.js';
-import { slowness } from '../../../../harness/deadlines.js';
+import { slowness, until } from '../../../../harness/deadlines.js';
 import { TEST_IMAGE } from '../../../../harness/cluster/images.js';
-import { type KubectlSession, until } from '../../../../harness/cluster/kubectl-session.js';
+import { type KubectlSession } from '../../../../harness/cluster/kubectl-session.js';
 
 /** A process of the machine listens here, which nobody asked Troupe to expose. */
 export const PRIVATE_PORT = 9_999;

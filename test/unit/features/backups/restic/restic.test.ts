@@ -13,7 +13,7 @@ import { Restic } from '../../../../../features/backups/restic/restic.js';
 import { locationOf, validateTarget } from '../../../../../features/backups/restic/target.js';
 import { onPath } from '../../../../../server/dependencies/inspect-dependency.js';
 import { Progress } from '../../../../../server/process/progress.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import { ManualClock } from '../../../../harness/stage/manual-clock.js';
 import { onLinux, skipIf } from '../../../../harness/skip-if.js';
 
