@@ -47,10 +47,9 @@ function forbiddenImports({ name, text }: SourceFile): [string, string][] {
   const file = name.slice('test/'.length);
   const targets = importsOf(text)
     .filter((target) => target.startsWith('.'))
-    .map((target) => path.posix.join(path.posix.dirname(file), target));
-  return targets.flatMap((target) =>
-    target.startsWith('../') || mayImport(file, target) ? [] : [[file, suiteOf(target)]],
-  );
+    .map((target) => path.posix.join(path.posix.dirname(file), target))
+    .filter((target) => DIRECTORIES.includes(target.split('/')[0]!));
+  return targets.filter((target) => !mayImport(file, target)).map((target) => [file, suiteOf(target)]);
 }
 
 const files = sourceFiles().filter(({ name }) => name.startsWith('test/'));
