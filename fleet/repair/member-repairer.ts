@@ -25,7 +25,7 @@ export interface RepairPorts {
 }
 
 const HEALTHY_PEERS: PeerState = { areOthersHealthy: true, isStoreElsewhere: true };
-const WORKING: Breakdown = { failingMs: 0, crashes: 0, restarts: 0, isRecopied: false };
+const WORKING: Breakdown = { failingMs: 0, crashes: 0, restarts: 0, recopies: 0 };
 
 export class MemberRepairer {
   readonly #breakdowns = new Map<string, Breakdown>();
@@ -113,7 +113,7 @@ export class MemberRepairer {
     await this.ports.repair(name, repair);
     this.#breakdowns.set(
       name,
-      repair === 'restart' ? { ...reset, restarts: reset.restarts + 1 } : { ...reset, isRecopied: true },
+      repair === 'restart' ? { ...reset, restarts: reset.restarts + 1 } : { ...reset, recopies: reset.recopies + 1 },
     );
   }
 }

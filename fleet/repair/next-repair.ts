@@ -19,7 +19,7 @@ export interface Breakdown {
   /** Exits since the last repair, or since the disk was last full. */
   readonly crashes: number;
   readonly restarts: number;
-  readonly isRecopied: boolean;
+  readonly recopies: number;
 }
 
 export interface Surroundings {
@@ -38,13 +38,15 @@ export type Repair = 'restart' | 'recopy';
 export function nextRepair(name: string, breakdown: Breakdown, around: Surroundings): Repair | undefined {
   const { isWorking, isAnswering, isCatchingUp } = around.parts[name]!;
   if (isWorking || isCatchingUp || isAnswering === undefined) return undefined;
-  const mayRecopy = !breakdown.isRecopied && !around.isDiskFull && hasOtherCopies(name, around);
-  if (!isAnswering && breakdown.crashes >= CRASHES_MIN && mayRecopy) return 'recopy';
+  const mayRecopy = !around.isDiskFull && hasOtherCopies(name, around);
+  // A new copy can be damaged before it is ever seen to work, so the repair is repeated, but ever more rarely.
+  const keepsExiting = !isAnswering && breakdown.crashes >= CRASHES_MIN * 2 ** breakdown.recopies;
+  if (keepsExiting && mayRecopy) return 'recopy';
   const patienceMs = isAnswering ? patienceWithFailing(name, around) : patienceWithHung(name, around);
   if (patienceMs === undefined) return undefined;
   if (breakdown.failingMs < Math.min(PATIENCE_MAX_MS, patienceMs * 2 ** breakdown.restarts)) return undefined;
   const mayBeFiles = name === 'voter' || !isAnswering;
-  return breakdown.restarts > 0 && mayBeFiles && mayRecopy ? 'recopy' : 'restart';
+  return breakdown.restarts > breakdown.recopies && mayBeFiles && mayRecopy ? 'recopy' : 'restart';
 }
 
 /** Whether another node runs the elected primary, so that this node's copy has no acknowledged write of its own. */

@@ -11,18 +11,19 @@ function repairOf(name: string, part: PartHealth, breakdown: Partial<Breakdown>,
   const parts = { redis: working, nats: working, voter: working, keeper: working, ...around.parts, [name]: part };
   return nextRepair(
     name,
-    { failingMs: 0, crashes: 0, restarts: 0, isRecopied: false, ...breakdown },
+    { failingMs: 0, crashes: 0, restarts: 0, recopies: 0, ...breakdown },
     { isDiskFull: false, areOthersHealthy: true, isStoreElsewhere: true, ...around, parts },
   );
 }
 
-test('a server that keeps exiting copies its data again, once, and only if the others have it and its disk has room', (t) => {
+test('a server that keeps exiting copies its data again, ever more rarely, and only if the others have it and its disk has room', (t) => {
   for (const name of ['redis', 'voter']) {
     t.is(repairOf(name, silent, { crashes: 3 }), 'recopy');
     t.is(repairOf(name, silent, { crashes: 2 }), undefined);
     t.is(repairOf(name, silent, { crashes: 3 }, alone), undefined);
     t.is(repairOf(name, silent, { crashes: 3 }, { isDiskFull: true }), undefined);
-    t.is(repairOf(name, silent, { crashes: 3, isRecopied: true }), undefined);
+    t.is(repairOf(name, silent, { crashes: 3, recopies: 1 }), undefined);
+    t.is(repairOf(name, silent, { crashes: 6, recopies: 1 }), 'recopy');
   }
   t.is(repairOf('nats', silent, { crashes: 3 }), undefined);
 });
@@ -42,6 +43,8 @@ test('a server that is loading or copying its data is left alone', (t) => {
 test('a Redis that responds keeps its files, and an etcd that stays behind after a restart does not', (t) => {
   t.is(repairOf('redis', behind, { failingMs: 40_000, restarts: 1 }), 'restart');
   t.is(repairOf('voter', behind, { failingMs: 40_000, restarts: 1 }), 'recopy');
+  t.is(repairOf('voter', behind, { failingMs: 40_000, restarts: 1, recopies: 1 }), 'restart');
+  t.is(repairOf('voter', behind, { failingMs: 80_000, restarts: 2, recopies: 1 }), 'recopy');
   t.is(repairOf('voter', behind, { failingMs: 3_600_000 }, alone), undefined);
 });
 
