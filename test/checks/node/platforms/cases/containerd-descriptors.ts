@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { OwnContainerd } from '../../../../../server/node/runtimes/own-containerd.js';
-import { until } from '../../../../harness/cluster/kubectl-session.js';
+import { until } from '../../../../harness/deadlines.js';
 import { runTroupe, startTroupe } from '../../../../harness/cluster/troupe-process.js';
 import { startMachineFor } from '../../../../harness/platforms/newest-containerd.js';
 import type { Platform } from '../../../../harness/platforms/platform.js';
 import { provideRestic } from '../../../../harness/programs/backup-programs.js';
-import { importTestImage } from '../../containerd/containerd-case.js';
+import { importTestImage } from '../../../../harness/platforms/import-test-image.js';
 import { accessOf, DescriptorWatch } from '../../containerd/descriptor-watch.js';
 import { runMainJob } from '../main-job.js';
 
