@@ -1,9 +1,10 @@
 /** The data path test and support bundles in a fleet: at `init` and `join`, on a worker, under RBAC, and offline. */
 import assert from 'node:assert/strict';
-import { findExecutable } from '../../../../node-agent/network/executables.js';
+import { findSystemExecutable } from '../../../../runtime/programs/find-executable.js';
 import type { LabMachine } from '../../../../tools/lab/lab-machine.js';
+import { eventually } from '../../../harness/deadlines.js';
 import { parseJoinToken, runOn } from '../../../harness/lab/machine-commands.js';
-import { eventually, shell } from '../../../harness/lab/machine-shell.js';
+import { shell } from '../../../harness/lab/machine-shell.js';
 import { create, type Scenario } from '../../../harness/lab/scenario.js';
 
 const PASSED = 'a test pod reached another pod, a Service, DNS and the API';
@@ -18,7 +19,7 @@ async function outputOf(machine: LabMachine, ...words: readonly string[]): Promi
 const block = (machine: LabMachine, rule: string) =>
   shell(
     machine,
-    `${findExecutable('nft')} 'table inet guard { chain check { type filter hook input priority 0; ${rule}; }; }'`,
+    `${findSystemExecutable('nft')} 'table inet guard { chain check { type filter hook input priority 0; ${rule}; }; }'`,
   );
 
 export const dataPath: Scenario = async (lab, progress) => {
@@ -55,7 +56,7 @@ export const dataPath: Scenario = async (lab, progress) => {
     block(m2, 'udp dport 53 reject');
     assert.match(await doctor(m2), /^bad .*on m2, a test pod cannot reach DNS .* table inet guard/);
     await eventually(async () => assert.match(await problems(), /DataPathBlocked/));
-    shell(m2, `${findExecutable('nft')} delete table inet guard`);
+    shell(m2, `${findSystemExecutable('nft')} delete table inet guard`);
     await eventually(async () => assert.doesNotMatch(await problems(), /DataPathBlocked/));
   });
 
