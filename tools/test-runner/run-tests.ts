@@ -16,7 +16,7 @@ import { installForTests } from './test-installations.js';
 import { ALL_PROGRAMS, providePrograms, QUICK_PROGRAMS } from './test-programs.js';
 import { TestProgress } from './test-progress.js';
 import { withTools } from './test-servers.js';
-import { findTests, needsFewPrograms, QUICK_TESTS, scheduleTests } from './test-suites.js';
+import { findTests, needsFewPrograms, quickTests, scheduleTests } from './test-suites.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildDirectory, '..');
@@ -35,8 +35,8 @@ try {
 async function main(args: readonly string[]): Promise<number> {
   const named = args.filter((arg) => !arg.startsWith('-'));
   const flags = args.filter((arg) => arg.startsWith('-'));
-  const unnamed = process.env['TROUPE_TEST_LONG'] ? ['test'] : QUICK_TESTS;
-  const files = [...new Set((named.length > 0 ? named : unnamed).flatMap(findTests))];
+  const isLong = Boolean(process.env['TROUPE_TEST_LONG']);
+  const files = named.length > 0 ? [...new Set(named.flatMap(findTests))] : isLong ? findTests('test') : quickTests();
   const progress = new Progress();
   // Downloads come first, because the tests' network namespace has no internet access.
   const hasFewPrograms = files.every(needsFewPrograms);
@@ -55,7 +55,7 @@ async function main(args: readonly string[]): Promise<number> {
     const { KUBECONFIG: _, ...inherited } = process.env;
     const bundle = { TROUPE_TEST_PROGRAM: path.join(buildDirectory, 'bundle', 'main.js') };
     const env = { ...inherited, ...bundle, ...programs.environment, ...installations, ...dockerHost };
-    const isWholeQuickRun = args.length === 0 && unnamed === QUICK_TESTS;
+    const isWholeQuickRun = args.length === 0 && !isLong;
     const tests = new TestProgress(files.length);
     const timer = setInterval(() => progress.print(tests.describe(performance.now())), progressEveryMs).unref();
     const setting = { root, entering, env, tests };

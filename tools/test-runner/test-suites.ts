@@ -4,8 +4,8 @@ import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..', '..', '..');
 
-/** What `npm test` runs without a path. */
-export const QUICK_TESTS = [
+/** What `npm test` runs without a path, except for `SLOW_EXCEPTIONS`. */
+const QUICK_TESTS = [
   'test/contract',
   'test/integration/commands/demo.test.ts',
   'test/integration/commands/main-job.test.ts',
@@ -20,11 +20,34 @@ export const QUICK_TESTS = [
   'test/unit',
 ];
 
+/** Unit tests that compare thousands of generated cases with a reference. */
+const MODEL_TESTS = [
+  'test/unit/actors/scheduler/model/model.test.ts',
+  'test/unit/admission/pod-security/pod-security-model.test.ts',
+  'test/unit/gateway/access/rbac/rbac-model.test.ts',
+  'test/unit/networking/policies/node-rules.test.ts',
+  'test/unit/networking/services/service-model.test.ts',
+  'test/unit/schemas/custom/against-ajv.test.ts',
+  'test/unit/schemas/kinds/quota/quota-model.test.ts',
+];
+
+const SLOW_EXCEPTIONS = [
+  ...MODEL_TESTS,
+  'test/contract/cri-runtime.test.ts',
+  'test/unit/simulator/rehearsal-gaps.test.ts',
+  'test/unit/simulator/rehearsal.test.ts',
+];
+
 /** These get only kubectl, NATS, Redis, libfaketime and Docker. */
 const TESTS_WITH_FEW_PROGRAMS = [...QUICK_TESTS, 'test/released', 'test/simulation', 'test/sweeps'];
 
 /** These only compute, so they can use the time that other tests spend waiting, and no delay makes them fail. */
-const BACKGROUND_TESTS = ['test/integration/clients/cli-page.test.ts', 'test/simulation', 'test/sweeps'];
+const BACKGROUND_TESTS = [
+  ...MODEL_TESTS,
+  'test/integration/clients/cli-page.test.ts',
+  'test/simulation',
+  'test/sweeps',
+];
 
 /** These take minutes. They start first, so that no run ends by waiting for one of them. */
 const LONGEST_TESTS = [
@@ -54,8 +77,12 @@ export function scheduleTests(files: readonly string[]): Schedule {
   return { foreground, background: ordered.filter((file) => isListed(file, BACKGROUND_TESTS)) };
 }
 
+const isQuickTest = (file: string): boolean => isListed(file, QUICK_TESTS) && !isListed(file, SLOW_EXCEPTIONS);
+
+export const quickTests = (): string[] => QUICK_TESTS.flatMap(findTests).filter(isQuickTest);
+
 /** Every other test file, so that a new one runs in CI without being listed. */
-export const slowTests = (): string[] => findTests('test').filter((file) => !isListed(file, QUICK_TESTS));
+export const slowTests = (): string[] => findTests('test').filter((file) => !isQuickTest(file));
 
 /** Returns the test sources that a file, directory or pattern names, also below `build/`. Throws if there are none. */
 export function findTests(name: string): string[] {

@@ -1,7 +1,7 @@
 import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { findTests, QUICK_TESTS } from '../../../tools/test-runner/test-suites.js';
+import { findTests, quickTests } from '../../../tools/test-runner/test-suites.js';
 import { CHECKS } from '../../checks/runner/catalogue.js';
 import { CHECKS_PAGE, renderChecksPage } from '../../checks/runner/checks-page.js';
 import { coveredPaths, coversAny, planRun, type Request } from '../../checks/runner/plan.js';
@@ -37,7 +37,7 @@ test('each check:NAME script runs the check of that name', (t) => {
 test('npm test and the integration check together run every test file once', (t) => {
   const files = readdirSync(path.join(root, 'test'), { recursive: true, encoding: 'utf8' });
   const all = files.filter((file) => file.endsWith('.test.ts')).map((file) => `test/${file}`);
-  t.deepEqual([...QUICK_TESTS, ...plan('integration').command.slice(1)].flatMap(findTests).sort(), all.sort());
+  t.deepEqual([...quickTests(), ...plan('integration').command.slice(1)].sort(), all.sort());
 });
 
 test('a test can be named by its source, its compiled file, its directory or a pattern', (t) => {
