@@ -50,11 +50,7 @@ const BACKGROUND_TESTS = [
 ];
 
 /** These take minutes. They start first, so that no run ends by waiting for one of them. */
-const LONGEST_TESTS = [
-  'test/integration/manual/manual.test.ts',
-  'test/released/after-controllers.test.ts',
-  'test/sweeps',
-];
+const LONGEST_TESTS = ['test/integration/manual/manual.test.ts', 'test/released', 'test/sweeps'];
 
 export const isWithin = (file: string, fileOrDirectory: string): boolean =>
   fileOrDirectory === '.' || `${file}/`.startsWith(`${fileOrDirectory}/`);
