@@ -22,6 +22,6 @@ function toSourceLocation(location: string, url: string, line: string, column: s
 }
 
 setSourceMapsSupport(false);
-const formatTrace = Error.prepareStackTrace;
+const formatTrace = Error.prepareStackTrace.bind(Error);
 Error.prepareStackTrace = (error, frames): string =>
   String(formatTrace(error, frames)).replace(LOCATION, toSourceLocation);

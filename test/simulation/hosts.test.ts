@@ -1,4 +1,4 @@
-/** A sample for `npm test`. test/sweeps has enough seeds to inject every fault. */
+/** A short sample. test/sweeps has enough seeds to inject every fault. */
 import test from 'ava';
 import { hostPromise } from './hosts/host-coverage.js';
 import { declareSimulationTests } from './simulation-suite.js';

@@ -15,7 +15,6 @@ const QUICK_TESTS = [
   'test/released/move-in.test.ts',
   'test/released/stored-data.test.ts',
   'test/simulation/clusters.test.ts',
-  'test/simulation/hosts.test.ts',
   'test/simulation/mutations.test.ts',
   'test/unit',
 ];
@@ -36,6 +35,7 @@ const SLOW_EXCEPTIONS = [
   'test/contract/cri-runtime.test.ts',
   'test/unit/simulator/rehearsal-gaps.test.ts',
   'test/unit/simulator/rehearsal.test.ts',
+  'test/unit/slow-regexes.test.ts',
 ];
 
 /** These get only kubectl, NATS, Redis, libfaketime and Docker. */
