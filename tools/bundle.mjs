@@ -1,4 +1,4 @@
-// Bundles tsc's output into few files, which halves start-up time and memory.
+// Bundles the sources into few files, which halves start-up time and memory. It checks no types, and needs no compiler.
 import { build } from 'esbuild';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,10 +7,12 @@ import { bundledComponents, npmComponent } from './licenses/components.ts';
 import { writeNotices } from './licenses/notices.ts';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
-/** tsc's output directory: `node tools/bundle.mjs [DIRECTORY]`. */
-const compiled = path.resolve(process.argv[2] ?? path.join(root, 'build'));
+const compiled = path.join(root, 'build');
 
-/** tsc does not copy scripts, so those of a directory become a module, which its sources.d.mts declares. */
+// esbuild is written in Go, whose collector takes a third of its time by default, for about the same peak memory.
+Object.assign(process.env, { GOGC: 'off', GOMEMLIMIT: '1GiB' });
+
+/** The scripts of a directory become a module, which its sources.d.mts declares. The compiled tests import it too. */
 function embedScripts(directory, extension) {
   const files = readdirSync(path.join(root, directory)).filter((name) => name.endsWith(extension));
   const sources = Object.fromEntries(
@@ -28,7 +30,8 @@ embedScripts('node-agent/dns/standby/perl', '.pl');
 
 // The standby DNS server is embedded too, because it may start after an upgrade has replaced the files.
 const standby = await build({
-  entryPoints: [path.join(compiled, 'node-agent/dns/standby/standby-main.js')],
+  absWorkingDir: root,
+  entryPoints: ['node-agent/dns/standby/standby-main.ts'],
   bundle: true,
   minify: true,
   platform: 'node',
@@ -40,15 +43,31 @@ writeFileSync(
   `export const program = ${JSON.stringify(standby.outputFiles[0].text)};\n`,
 );
 
+/** Finds the modules that were generated above. The sources have only their declarations. */
+const resolveGenerated = {
+  name: 'resolve-generated',
+  setup({ onResolve }) {
+    onResolve({ filter: /^\..*\/(sources|program)\.mjs$/ }, ({ path: name, resolveDir }) => ({
+      path: path.join(compiled, path.relative(root, resolveDir), name),
+    }));
+  },
+};
+
 /** The packages with which dockerode builds images and reaches Docker over SSH. Troupe does neither. */
 const unusedByDockerode = /^(@grpc\/grpc-js|@grpc\/proto-loader|protobufjs|tar-fs|@balena\/dockerignore|ssh2)$/;
 
-/** Replaces those packages with a module that throws when it is used. */
+/** Troupe uses only the auth providers of Kubernetes' client. Its API classes would be half of all the code to parse. */
+const unusedByAuthProviders = /^(\.\/gen\/index\.js|undici)$/;
+
+/** Replaces those imports with a module that throws when it is used. */
 const omitUnused = {
   name: 'omit-unused',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: unusedByDockerode }, ({ path: name, importer }) =>
       importer.includes('/node_modules/docker') ? { path: name, namespace: 'omitted' } : undefined,
+    );
+    onResolve({ filter: unusedByAuthProviders }, ({ path: name, importer }) =>
+      importer.endsWith('/@kubernetes/client-node/dist/config.js') ? { path: name, namespace: 'omitted' } : undefined,
     );
     onLoad({ filter: /.*/, namespace: 'omitted' }, ({ path: name }) => ({
       contents: `module.exports = { Client: class { constructor() { throw new Error('${name} is not part of this bundle'); } } };`,
@@ -89,7 +108,7 @@ const requireHttp = {
 const omitStartCluster = {
   name: 'omit-start-cluster',
   setup({ onLoad }) {
-    onLoad({ filter: /\/sdk\/start-cluster\.js$/ }, () => ({
+    onLoad({ filter: /\/sdk\/start-cluster\.ts$/ }, () => ({
       contents: `export async function startCluster() { throw new Error('startCluster is for tests, and is not available in a deployed extension'); }`,
     }));
   },
@@ -110,7 +129,7 @@ const options = {
   minifyWhitespace: true,
   sourcemap: false,
   logLevel: 'warning',
-  plugins: [omitUnused, trimPromClient, requireHttp],
+  plugins: [resolveGenerated, omitUnused, trimPromClient, requireHttp],
   alias: { 'readable-stream': 'node:stream' }, // That package is a copy of Node's streams.
   banner: { js: defineRequire },
   external: ['lmdb'], // Native code.
@@ -119,12 +138,12 @@ const options = {
 const { metafile } = await build({
   ...options,
   entryPoints: {
-    main: path.join(compiled, 'cli/main.js'),
-    'root-worker': path.join(compiled, 'node-agent/root-work/root-worker.js'),
-    'lease-worker': path.join(compiled, 'runtime/shards/lease-worker.js'),
-    'watchdog-worker': path.join(compiled, 'server/watchdog/watchdog-worker.js'),
-    'chart-worker': path.join(compiled, 'features/helm/runner/chart-worker.js'),
-    'log-worker': path.join(compiled, 'features/logs/archive/store/log-worker.js'),
+    main: 'cli/main.ts',
+    'root-worker': 'node-agent/root-work/root-worker.ts',
+    'lease-worker': 'runtime/shards/lease-worker.ts',
+    'watchdog-worker': 'server/watchdog/watchdog-worker.ts',
+    'chart-worker': 'features/helm/runner/chart-worker.ts',
+    'log-worker': 'features/logs/archive/store/log-worker.ts',
   },
   splitting: true,
 });
@@ -133,9 +152,17 @@ const { metafile } = await build({
 const simulator = await build({
   ...options,
   entryPoints: {
-    'simulator-worker': path.join(compiled, 'simulator/extension/simulator-worker.js'),
-    'rehearsal-worker': path.join(compiled, 'simulator/rehearsal/rehearsal-worker.js'),
+    'simulator-worker': 'simulator/extension/simulator-worker.ts',
+    'rehearsal-worker': 'simulator/rehearsal/rehearsal-worker.ts',
   },
+});
+
+// The next build step. Like its compiled form, it finds the checkout from this directory.
+await build({
+  ...options,
+  entryPoints: ['tools/openapi/generate.ts'],
+  outdir: path.join(compiled, 'tools/openapi'),
+  outExtension: { '.js': '.mjs' },
 });
 
 // `troupe/sdk` runs in users' own processes, and the runner in the pods of their extensions. Each is one file.
@@ -149,14 +176,14 @@ const sdkOptions = {
 };
 const sdk = await build({
   ...sdkOptions,
-  entryPoints: [path.join(compiled, 'sdk/index.js')],
+  entryPoints: ['sdk/index.ts'],
   outfile: path.join(compiled, 'sdk-package/sdk.js'),
   target: 'node18',
 });
 // Jest, and Node.js before 20.19, cannot require an ES module.
 const commonSdk = await build({
   ...sdkOptions,
-  entryPoints: [path.join(compiled, 'sdk/index.js')],
+  entryPoints: ['sdk/index.ts'],
   outfile: path.join(compiled, 'sdk-package/sdk.cjs'),
   target: 'node18',
   format: 'cjs',
@@ -165,7 +192,7 @@ const commonSdk = await build({
 });
 const runner = await build({
   ...sdkOptions,
-  entryPoints: [path.join(compiled, 'sdk/process/pod-main.js')],
+  entryPoints: ['sdk/process/pod-main.ts'],
   outfile: path.join(compiled, 'sdk-package/runner.mjs'),
   target: 'node24',
   minifySyntax: true,
@@ -177,7 +204,7 @@ const runner = await build({
 // An installed package runs this on the Node.js of the PATH, if that one is too old for the server.
 await build({
   ...sdkOptions,
-  entryPoints: [path.join(compiled, 'cli/provide-node/main.js')],
+  entryPoints: ['cli/provide-node/main.ts'],
   outfile: path.join(compiled, 'provide-node/main.mjs'),
   target: 'node18',
 });
