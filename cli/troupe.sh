@@ -39,7 +39,7 @@ export MALLOC_MMAP_THRESHOLD_=65536
 # By default the C library keeps a heap for each thread, most of which are idle. That costs 1 MB.
 export MALLOC_ARENA_MAX=2
 
-# In a checkout, any Node from 18 on installs the pinned one, which compiles what changed and then runs the command.
+# In a checkout, any Node from 18 on installs the pinned one, which builds what changed and then runs the command.
 if [ -e "$root/cli/bootstrap.cjs" ]; then
   if [ "$node" = node ]; then
     require_node_18

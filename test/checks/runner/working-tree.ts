@@ -62,7 +62,7 @@ export function readTreeState(root: string): TreeState {
  * built other source there, the state is dirty and matches no checkout.
  */
 export function followTreeState(root: string): () => TreeState {
-  const stamps = ['.built', '.built-dashboard'].map((name) => path.join(root, 'build', name));
+  const stamps = ['.built', '.built-bundle', '.built-dashboard'].map((name) => path.join(root, 'build', name));
   const readStamps = (): string => stamps.map((file) => existsSync(file) && readFileSync(file, 'utf8')).join();
   const tree = readTreeState(root);
   const built = readStamps();

@@ -34,6 +34,10 @@ interface Checkout {
   readonly log: string;
 }
 
+/** A statement that records the value of `expression` as a call. */
+const recordCall = (folder: string, expression: string): string =>
+  `process.getBuiltinModule('fs').appendFileSync(${JSON.stringify(`${folder}/calls`)}, (${expression}) + '\\n');`;
+
 function aCheckout(t: ExecutionContext): Checkout {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-checkout-'));
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
@@ -42,20 +46,26 @@ function aCheckout(t: ExecutionContext): Checkout {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
   };
-  const called = (name: string) => `require('node:fs').appendFileSync(${JSON.stringify(log)}, '${name}\\n');`;
+  const called = (name: string) => recordCall(folder, `'${name}'`);
   for (const name of ['bootstrap.cjs', 'node-flags', 'troupe.sh'])
     cpSync(path.join(root, 'cli', name), path.join(folder, 'cli', name));
-  for (const file of ['package-lock.json', 'tsconfig.json', 'cli/main.ts', 'tools/openapi/generate.ts']) put(file, '');
+  for (const file of ['package-lock.json', 'tsconfig.json', 'cli/main.ts']) put(file, '');
   // With HANG set, the install lasts until the process that started it is killed.
   const hang = 'while [ -n "$HANG" ] && kill -0 $PPID 2> /dev/null; do sleep 0.1; done';
-  put('path/npm', `#!/bin/sh\necho install >> ${log}\n${hang}\nsleep 0.5\nmkdir -p node_modules\n`);
+  const record = `case $2 in --workspace=*) echo install ;; *) echo install all ;; esac >> ${log}`;
+  put('path/npm', `#!/bin/sh\n${record}\n${hang}\nsleep 0.5\nmkdir -p node_modules\n`);
   chmodSync(path.join(folder, 'path', 'npm'), 0o755);
-  put('node_modules/typescript/bin/tsc', called('compile'));
-  put('build/tools/openapi/generate.js', '');
-  put('tools/sdk-declarations.mjs', '');
-  put('tools/bundle.mjs', '');
+  put(
+    'node_modules/typescript/bin/tsc',
+    recordCall(folder, `process.argv.includes('--noCheck') ? 'compile' : 'check types'`),
+  );
+  put('build/tools/openapi/generate.mjs', '');
+  put('tools/sdk-declarations.mjs', called('declare'));
+  put('tools/bundle.mjs', called('bundle'));
   put('tools/bundle-dashboard.mjs', '');
   put('build/bundle/main.js', called('run'));
+  put('tools/test-runner/run-tests.ts', '');
+  put('build/tools/test-runner/run-tests.js', called('test'));
   const output = path.join(folder, 'output');
   const printed = openSync(output, 'a');
   t.teardown(() => closeSync(printed));
@@ -63,7 +73,7 @@ function aCheckout(t: ExecutionContext): Checkout {
   return {
     folder,
     start: (command = 'up', more = {}) =>
-      spawn(process.execPath, [path.join(folder, 'cli', 'bootstrap.cjs'), command], {
+      spawn(process.execPath, [path.join(folder, 'cli', 'bootstrap.cjs'), ...command.split(' ')], {
         env: { ...env, ...more },
         stdio: ['ignore', 'ignore', printed],
       }),
@@ -74,47 +84,93 @@ function aCheckout(t: ExecutionContext): Checkout {
 
 const codeOf = async (child: ChildProcess) => (await once(child, 'exit'))[0] as number | null;
 
-test('of concurrent starts in a fresh checkout only one installs and compiles, also after one was killed', async (t) => {
+test('of concurrent starts in a fresh checkout only one installs and bundles, also after one was killed', async (t) => {
   const { start, calls } = aCheckout(t);
   const killed = start('up', { HANG: 'yes' });
   await waitFor(() => calls().includes('install'));
   killed.kill('SIGKILL');
   await once(killed, 'exit');
   t.deepEqual(await Promise.all([start(), start(), start()].map(codeOf)), [0, 0, 0]);
-  t.deepEqual(calls(), ['install', 'install', 'compile', 'run', 'run', 'run']);
+  t.deepEqual(calls(), ['install', 'install', 'bundle', 'run', 'run', 'run']);
 });
 
-test('a checkout is not recompiled after an archive truncates its timestamps to whole seconds', async (t) => {
+test('a checkout is not rebuilt after an archive truncates its timestamps to whole seconds', async (t) => {
   const { folder, start, calls } = aCheckout(t);
   const source = path.join(folder, 'cli', 'main.ts');
   utimesSync(source, 1_700_000_000.25, 1_700_000_000.25);
   await codeOf(start());
   utimesSync(source, 1_700_000_000, 1_700_000_000);
   await codeOf(start());
-  t.deepEqual(calls(), ['install', 'compile', 'run', 'run']);
+  t.deepEqual(calls(), ['install', 'bundle', 'run', 'run']);
   utimesSync(source, 1_700_000_001, 1_700_000_001);
   await codeOf(start());
-  t.deepEqual(calls().slice(4), ['compile', 'run'], 'a changed source file is recompiled');
+  t.deepEqual(calls().slice(4), ['bundle', 'run'], 'a changed source file is bundled again');
 });
 
 test('a change to the dashboard bundles only the dashboard, and only a build checks its types', async (t) => {
   const { folder, start, calls } = aCheckout(t);
-  const record = `process.getBuiltinModule('fs').appendFileSync(${JSON.stringify(`${folder}/calls`)}, 'dashboard\\n');`;
-  writeFileSync(path.join(folder, 'tools', 'bundle-dashboard.mjs'), record);
+  writeFileSync(path.join(folder, 'tools', 'bundle-dashboard.mjs'), recordCall(folder, `'dashboard'`));
   await codeOf(start());
   await codeOf(start());
-  t.deepEqual(calls(), ['install', 'compile', 'dashboard', 'run', 'run']);
+  t.deepEqual(calls(), ['install', 'bundle', 'dashboard', 'run', 'run']);
   mkdirSync(path.join(folder, 'dashboard'));
   writeFileSync(path.join(folder, 'dashboard', 'main.tsx'), '');
   await codeOf(start());
   t.deepEqual(calls().slice(5), ['dashboard', 'run']);
   await codeOf(start('build'));
-  t.deepEqual(calls().slice(7), ['compile', 'dashboard', 'compile']);
+  t.deepEqual(calls().slice(7), ['install all', 'check types', 'bundle', 'dashboard', 'declare', 'check types']);
   writeFileSync(path.join(folder, 'tools', 'bundle-dashboard.mjs'), 'process.exit(1);');
   t.deepEqual([await codeOf(start()), await codeOf(start('build'))], [0, 1], 'a failure stops only a build');
 });
 
-test('npm pack in a fresh checkout installs and compiles first, and npm install without a compiler does neither', async (t) => {
+test('the development tools and the compiler wait for the first command that needs them', async (t) => {
+  const { folder, start, calls } = aCheckout(t);
+  const callsOf = async (command: string): Promise<string[]> => {
+    const before = calls().length;
+    t.is(await codeOf(start(command)), 0);
+    return calls().slice(before);
+  };
+  t.deepEqual(await callsOf('up'), ['install', 'bundle', 'run']);
+  t.deepEqual(await callsOf('test'), ['install all', 'declare', 'compile', 'test']);
+  t.deepEqual(await callsOf('install --all'), []);
+  writeFileSync(path.join(folder, 'cli', 'main.ts'), '// Edited.');
+  t.deepEqual(await callsOf('up'), ['bundle', 'run']);
+  t.deepEqual(await callsOf('extension new mine'), ['declare', 'run']);
+  t.deepEqual(await callsOf('test'), ['compile', 'test']);
+  await callsOf('build');
+  t.deepEqual([await callsOf('test'), await callsOf('up')], [['test'], ['run']]);
+  writeFileSync(path.join(folder, 'package-lock.json'), '{}');
+  t.deepEqual(await callsOf('up'), ['install', 'bundle', 'run']);
+  t.deepEqual(await callsOf('install --all'), ['install all']);
+});
+
+test('a build step that was killed is repeated, although no source has changed', async (t) => {
+  const { folder, start, calls } = aCheckout(t);
+  const killsLauncher = `if (process.env.KILL) process.kill(process.ppid, 'SIGKILL');`;
+  writeFileSync(path.join(folder, 'build/tools/openapi/generate.mjs'), killsLauncher);
+  await codeOf(start());
+  t.is(await codeOf(start('build', { KILL: 'yes' })), null);
+  const before = calls().length;
+  await codeOf(start());
+  t.deepEqual(calls().slice(before), ['bundle', 'run']);
+});
+
+test('an installation first removes the packages that a killed npm left unfinished, and no others', async (t) => {
+  const { folder, start } = aCheckout(t);
+  const locations = ['node_modules/finished', 'node_modules/half-replaced', 'node_modules/half-added', 'tools/own'];
+  const lock = (...versions: string[]) =>
+    JSON.stringify({ packages: Object.fromEntries(versions.map((version, at) => [locations[at], { version }])) });
+  for (const location of locations) mkdirSync(path.join(folder, location));
+  writeFileSync(path.join(folder, 'package-lock.json'), lock('1', '2', '1', '1'));
+  writeFileSync(path.join(folder, 'node_modules/.package-lock.json'), lock('1', '1'));
+  t.is(await codeOf(start('install')), 0);
+  t.deepEqual(
+    locations.filter((location) => existsSync(path.join(folder, location))),
+    ['node_modules/finished', 'tools/own'],
+  );
+});
+
+test('npm pack in a fresh checkout installs and bundles first, and npm install without a compiler does neither', async (t) => {
   const { folder, start, calls } = aCheckout(t);
   const compiler = path.join(folder, 'node_modules', 'typescript');
   renameSync(compiler, path.join(folder, 'compiler'));
@@ -125,7 +181,7 @@ test('npm pack in a fresh checkout installs and compiles first, and npm install 
   t.is(await codeOf(start('prepare', { npm_command: 'install' })), 0);
   t.deepEqual(calls(), []);
   t.is(await codeOf(start('prepare', { npm_command: 'pack' })), 0);
-  t.deepEqual(calls(), ['install', 'compile']);
+  t.deepEqual(calls(), ['install', 'bundle', 'declare']);
 });
 
 test('npm install -g of a git URL, which npm cannot do, is refused', async (t) => {
@@ -190,7 +246,7 @@ test('on macOS, an older Node hands over to the Node 24 that npm installs', (t) 
     const install = `mkdir -p node_modules/${name}/bin; ln -s ${process.execPath} node_modules/${name}/bin/node`;
     writeFileSync(path.join(checkout.folder, 'path', 'npm'), `#!/bin/sh\n${install}\n`);
     const { stderr } = runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, '20.19.0', 'darwin', arch));
-    t.deepEqual(checkout.calls(), ['compile', 'run'], stderr);
+    t.deepEqual(checkout.calls(), ['bundle', 'run'], stderr);
     t.true(existsSync(path.join(checkout.folder, 'node_modules/.bin/node')), 'the link that npm 9 omits');
   }
 });
@@ -203,7 +259,7 @@ test("in a checkout without glibc, npm's Node is passed over for a recent one on
   const startWith = (version: string) => runScript(`${checkout.folder}/cli/troupe.sh`, pretending(checkout, version));
   t.regex(startWith('22.1.0').stderr, /\ntroupe: npm's Node 24 does not run .*glibc.*Alpine.*\n$/);
   t.is(startWith('24.21.0').status, 0);
-  t.deepEqual(checkout.calls(), ['install', 'compile', 'run']);
+  t.deepEqual(checkout.calls(), ['install', 'bundle', 'run']);
 });
 
 test('a later Node starts without the V8 flags if it rejects one, in a checkout and in a package', (t) => {

@@ -58,6 +58,17 @@ test('the bundles list each documented dependency with its version and license t
   }
 });
 
+test('the first start installs every direct dependency that is in a bundle', (t) => {
+  const dependenciesOf = (directory: string): string[] =>
+    Object.keys(JSON.parse(readFileSync(path.join(root, directory, 'package.json'), 'utf8')).devDependencies);
+  const [direct, forStart] = ['.', 'tools/start-packages'].map(dependenciesOf);
+  const bundled = ['bundle', 'dashboard', 'sdk-package'].flatMap((name) => readNotices(path.join(root, 'build', name)));
+  t.deepEqual(
+    bundled.map(({ name }) => name).filter((name) => direct!.includes(name) && !forStart!.includes(name)),
+    [],
+  );
+});
+
 test('a package lists the code that its dependencies have inlined or compiled in', (t) => {
   const staged = mkdtempSync(path.join(tmpdir(), 'troupe-licenses-'));
   t.teardown(() => rmSync(staged, { recursive: true }));
