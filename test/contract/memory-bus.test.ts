@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { Bus, EventHandler, GatherReply } from '../../bus/bus.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { SerializingBus } from '../../bus/serializing-bus.js';
+import { SerializingBus } from '../harness/stage/serializing-bus.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { busContract } from './bus.js';
 import { alone } from './bus-stages.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { MemoryHostLeases } from '../../runtime/shards/memory-host-leases.js';
+import { MemoryHostLeases } from '../harness/stage/memory-host-leases.js';
 import { ManualClock } from '../harness/stage/manual-clock.js';
 import { hostLeasesContract } from './host-leases.js';
 

@@ -3,7 +3,7 @@ import type { ExecutionContext } from 'ava';
 import { CustomNamesController } from '../../../actors/controllers/custom-types/custom-names-controller.js';
 import { memberLinkDefinition } from '../../../features/federation/links/member-link-definition.js';
 import { MemoryBus } from '../../../bus/memory-bus.js';
-import { SerializingBus } from '../../../bus/serializing-bus.js';
+import { SerializingBus } from '../../harness/stage/serializing-bus.js';
 import { relayMember } from '../../../features/federation/api/relay-member.js';
 import { MemberAgent } from '../../../features/federation/member-agent/member-agent.js';
 import { silentLogger } from '../../../runtime/process/logger.js';

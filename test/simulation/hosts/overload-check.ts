@@ -3,7 +3,7 @@
  * updates. A hung, frozen or dead host loses its lease.
  */
 import { hosts as limits } from '../../../schemas/limits.js';
-import type { MemoryHostLeases } from '../../../runtime/shards/memory-host-leases.js';
+import type { MemoryHostLeases } from '../../harness/stage/memory-host-leases.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { SimProcess } from '../../../simulator/world/sim-process.js';
 import type { World } from '../../../simulator/world/world.js';

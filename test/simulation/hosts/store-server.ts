@@ -2,7 +2,7 @@
  * The hosts' shared store, modelled as a server with connections. Calls take time in each direction, responses can be
  * lost, and a call can arrive long after its caller gave up.
  */
-import { MemoryHostLeases } from '../../../runtime/shards/memory-host-leases.js';
+import { MemoryHostLeases } from '../../harness/stage/memory-host-leases.js';
 import type { HostLeases } from '../../../runtime/shards/host-leases.js';
 import { type LeaseThread, renewWhileBusy } from '../../../runtime/shards/shared-lease.js';
 import { starved, STARVED_SHARE } from './overload-check.js';

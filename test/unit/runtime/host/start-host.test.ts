@@ -15,7 +15,7 @@ import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { done } from '../../../../runtime/reconcile/controller.js';
 import { ControllerShard } from '../../../../runtime/reconcile/controller-shard.js';
 import type { CacheEntry } from '../../../../runtime/views/resource-cache.js';
-import { MemoryHostLeases } from '../../../../runtime/shards/memory-host-leases.js';
+import { MemoryHostLeases } from '../../../harness/stage/memory-host-leases.js';
 import { type LeaseThread, renewWhileBusy } from '../../../../runtime/shards/shared-lease.js';
 import { slotsOf } from '../../../../runtime/snapshots/slots.js';
 import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';

@@ -6,7 +6,7 @@ import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { BusProbe } from '../../../../runtime/shards/bus-probe.js';
 import { HostMembership } from '../../../../runtime/shards/host-membership.js';
-import { MemoryHostLeases } from '../../../../runtime/shards/memory-host-leases.js';
+import { MemoryHostLeases } from '../../../harness/stage/memory-host-leases.js';
 import { renewWhileBusy, type SharedLease } from '../../../../runtime/shards/shared-lease.js';
 import { hosts as limits } from '../../../../schemas/limits.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';

@@ -2,8 +2,8 @@
  * In-memory host leases for the simulation and tests. `clock` stands for the store's clock, which decides when a lease
  * expires.
  */
-import type { Clock } from '../process/clock.js';
-import type { HostLeases } from './host-leases.js';
+import type { Clock } from '../../../runtime/process/clock.js';
+import type { HostLeases } from '../../../runtime/shards/host-leases.js';
 
 export class MemoryHostLeases implements HostLeases {
   /** Expiry times by incarnation. Expired entries are kept, so that an incarnation cannot be reused. */

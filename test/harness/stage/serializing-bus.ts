@@ -2,11 +2,11 @@
  * A bus decorator that encodes and decodes every message, so that tests on a MemoryBus detect values that would not
  * survive serialization.
  */
-import type { Ask, AskHandler, AskOptions, EventHandler, GatherReply, Subscription } from './bus.js';
-import { decode, encode } from './codec.js';
-import { decodeError, encodeError } from './error-record.js';
-import { ForwardingBus } from './forwarding-bus.js';
-import type { BusStream } from './stream.js';
+import type { Ask, AskHandler, AskOptions, EventHandler, GatherReply, Subscription } from '../../../bus/bus.js';
+import { decode, encode } from '../../../bus/codec.js';
+import { decodeError, encodeError } from '../../../bus/error-record.js';
+import { ForwardingBus } from '../../../bus/forwarding-bus.js';
+import type { BusStream } from '../../../bus/stream.js';
 
 export class SerializingBus extends ForwardingBus {
   override ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
