@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 /** How many times slower than a usual machine this one is, for example under emulation. */
 export const slowness = Number(process.env['TROUPE_SLOWNESS'] ?? 1);
 
-const BUSY_MACHINE_FACTOR = 4;
+export const BUSY_MACHINE_FACTOR = 4;
 const IDLE_MS = 30_000;
 
 /** Returns the deadline, in milliseconds, for something that takes at most `idleMs` on an idle machine. */
@@ -43,6 +43,20 @@ export async function waitFor(
 ): Promise<void> {
   if (await poll(condition, { everyMs: 10, ...patience })) return;
   throw new Error(`timed out waiting for: ${typeof what === 'string' ? what : what()}`);
+}
+
+interface Watched {
+  readonly hasEnded: () => boolean;
+  /** The failure's message, with the output so far. */
+  readonly describe: () => string;
+}
+
+/** Waits until `find` finds something in a process's output. Rejects at once if the process ends without it. */
+export async function waitForOutput<T>(find: () => T, watched: Watched, withinMs?: number): Promise<NonNullable<T>> {
+  await poll(() => find() || watched.hasEnded(), { withinMs, everyMs: 20 });
+  const found = find();
+  if (!found) throw new Error(watched.describe());
+  return found;
 }
 
 /** Repeats `attempt` until it does not throw, and returns its result. Rejects with its last error at the deadline. */

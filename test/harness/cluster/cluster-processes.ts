@@ -2,15 +2,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
-import { deadlineFor } from '../deadlines.js';
+import { deadlineFor, waitForOutput } from '../deadlines.js';
 import { findServer } from '../programs/debian-binary.js';
 import { KubectlSession } from './kubectl-session.js';
 import { freePort, NatsServer } from './nats-server.js';
 import { RedisServer } from './redis-server.js';
 import { newDataDirectory, noUpstream, runTroupe, troupeEntryPoint, type TroupeOptions } from './troupe-process.js';
 
-const readyDeadlineMs = deadlineFor(60_000);
+const readyDeadlineMs = 240_000;
 const stopDeadlineMs = deadlineFor();
 
 export type RoleName = 'host' | 'gateway' | 'node';
@@ -62,13 +61,9 @@ export class RoleProcess {
   /** Resolves once the output matches. Rejects with the output if the process exits first. */
   async prints(pattern: RegExp): Promise<RegExpExecArray> {
     const child = this.#child!;
-    for (const end = Date.now() + readyDeadlineMs; ; await pause(20)) {
-      const hasFailed = child.exitCode !== null || child.signalCode !== null || Date.now() > end;
-      const found = pattern.exec(this.#output);
-      if (found) return found;
-      if (hasFailed)
-        throw new Error(`troupe ${this.role} did not print ${pattern}, but: ${this.#output}\n${this.log()}`);
-    }
+    const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
+    const describe = () => `troupe ${this.role} did not print ${pattern}, but: ${this.#output}\n${this.log()}`;
+    return waitForOutput(() => pattern.exec(this.#output), { hasEnded, describe }, readyDeadlineMs);
   }
 
   /** Returns the end of the log file. */

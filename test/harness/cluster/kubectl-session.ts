@@ -1,9 +1,8 @@
 /** Runs the real kubectl against one cluster. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { findKubectl } from '../programs/kubectl.js';
-import { deadlineFor, slowness } from '../deadlines.js';
+import { BUSY_MACHINE_FACTOR, deadlineFor, slowness, waitForOutput } from '../deadlines.js';
 
 export interface CommandResult {
   readonly code: number | null;
@@ -123,12 +122,9 @@ export class RunningCommand {
    * Waits until stdout or stderr matches. Rejects with the output after the deadline, or if the command exits first.
    */
   async prints(pattern: RegExp, deadlineMs = 30_000): Promise<RegExpExecArray> {
-    for (const end = Date.now() + deadlineFor(deadlineMs); ; await pause(20)) {
-      const last = this.#gone || Date.now() > end;
-      const found = pattern.exec(this.#stdout) ?? pattern.exec(this.#stderr);
-      if (found) return found;
-      if (last) throw new Error(`${pattern} was not printed, but: ${this.#stdout}${this.#stderr}`);
-    }
+    const find = () => pattern.exec(this.#stdout) ?? pattern.exec(this.#stderr);
+    const describe = () => `${pattern} was not printed, but: ${this.#stdout}${this.#stderr}`;
+    return waitForOutput(find, { hasEnded: () => this.#gone, describe }, deadlineMs * BUSY_MACHINE_FACTOR);
   }
 
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<CommandResult> {

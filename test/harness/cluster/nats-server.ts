@@ -5,8 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
-import { deadlineFor } from '../deadlines.js';
+import { waitForOutput } from '../deadlines.js';
 import { findServer } from '../programs/debian-binary.js';
 import { freeze } from '../freeze.js';
 
@@ -19,7 +18,6 @@ export interface NatsServerOptions {
   readonly port?: number;
 }
 
-const startDeadlineMs = deadlineFor();
 const triesMax = 5;
 
 export class NatsServer {
@@ -75,9 +73,10 @@ export class NatsServer {
     for (const output of [child.stdout, child.stderr]) output.on('data', (bytes: Buffer) => this.#keep(bytes));
     process.once('exit', this.#killAtExit); // An aborted test must leave no process behind.
     // The log is checked instead of the port, where another process may be listening.
-    for (const end = Date.now() + startDeadlineMs; !this.#log.includes('Server is ready'); await pause(10)) {
-      if (child.exitCode !== null || Date.now() > end) throw new Error(`nats-server did not start: ${this.#log}`);
-    }
+    await waitForOutput(() => this.#log.includes('Server is ready'), {
+      hasEnded: () => child.exitCode !== null,
+      describe: () => `nats-server did not start: ${this.#log}`,
+    });
   }
 
   /** Reloads the configuration without a restart. */

@@ -3,12 +3,11 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { RuntimeName } from '../../../server/flags/runtime-name.js';
 import { KubectlSession } from './kubectl-session.js';
-import { deadlineFor } from '../deadlines.js';
+import { deadlineFor, waitForOutput } from '../deadlines.js';
 
 /**
  * `npm test` selects the bundle, which is what users run and starts in half the time. The default is the compiler's
@@ -18,7 +17,6 @@ export const troupeEntryPoint =
   process.env['TROUPE_TEST_PROGRAM'] ?? fileURLToPath(new URL('../../../cli/main.js', import.meta.url));
 /** Keeps the DNS queries of test pods from leaving the machine. */
 export const noUpstream = ['--dns-upstream', '127.0.0.1:9'] as const;
-const startDeadlineMs = deadlineFor();
 const stopDeadlineMs = deadlineFor(40_000);
 
 export interface TroupeOptions {
@@ -116,9 +114,10 @@ export class TroupeProcess {
   async ready(): Promise<this> {
     let gone = false;
     void this.#ended.then(() => (gone = true));
-    for (const end = Date.now() + startDeadlineMs; !/Try next/.test(this.#output); await pause(20)) {
-      if (gone || Date.now() > end) throw new Error(`Troupe did not become ready: ${this.#output}`);
-    }
+    await waitForOutput(() => this.#output.includes('Try next'), {
+      hasEnded: () => gone,
+      describe: () => `Troupe did not become ready: ${this.#output}`,
+    });
     return this;
   }
 

@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { deadlineFor, waitFor } from '../../../../harness/deadlines.js';
+import { deadlineFor, waitForOutput } from '../../../../harness/deadlines.js';
 
 export type Role = 'host' | 'gateway' | 'node';
 
@@ -81,12 +81,11 @@ export class RoleProcess {
 
   async #waitUntilPrinted(text: string, deed: string): Promise<void> {
     const describe = (): string => `${this.name} did not ${deed}: ${this.#output}`;
-    const hasPrinted = (): boolean => {
-      if (this.#output.includes(text)) return true;
-      if (this.hasCrashed) throw new Error(describe());
-      return false;
-    };
-    await waitFor(hasPrinted, describe, { withinMs: readyDeadlineMs });
+    await waitForOutput(
+      () => this.#output.includes(text),
+      { hasEnded: () => this.hasCrashed, describe },
+      readyDeadlineMs,
+    );
   }
 
   async kill(): Promise<void> {
