@@ -16,15 +16,18 @@ function run(directory: string, args: readonly string[], env: NodeJS.ProcessEnv 
 }
 
 test('an option that npm has taken as its own is refused, not ignored', (t) => {
-  t.regex(run('checks', ['--list', 'mutations'], { npm_config_short: 'true' }), /^1 troupe: npm took --short/);
+  t.regex(run('checks/runner', ['--list', 'mutations'], { npm_config_short: 'true' }), /^1 troupe: npm took --short/);
 });
 
 test('the operators check fails for a directory without manifests', (t) => {
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-manifests-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
-  t.regex(run('conformance/operators', [directory]), /^1 FAIL .*there is no manifest/s);
+  t.regex(run('integration/clients/operators', [directory]), /^1 FAIL .*there is no manifest/s);
 });
 
 test('a mistyped number of faults is refused', (t) => {
-  t.regex(run('chaos', ['kills'], { TROUPE_CHAOS_COUNT: '1O' }), /^1 .*TROUPE_CHAOS_COUNT must be a positive number/s);
+  t.regex(
+    run('checks/faults/chaos', ['kills'], { TROUPE_CHAOS_COUNT: '1O' }),
+    /^1 .*TROUPE_CHAOS_COUNT must be a positive number/s,
+  );
 });

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import test from 'ava';
 
 const root = new URL('../../../../', import.meta.url);
@@ -28,7 +28,8 @@ test('each command that the kubectl table lists as working occurs in the test th
   const seen = rows().filter(({ file }) => file);
   t.true(seen.length > 25);
   for (const { commands, file } of seen) {
-    const source = read(`test/integration/${file}.test.ts`).replaceAll(/', '/g, ' ');
+    const [found = ''] = globSync(`test/integration/*/${file}.test.ts`, { cwd: root });
+    const source = read(found).replaceAll(/', '/g, ' ');
     t.deepEqual(
       commands.filter((command) => !source.includes(command)),
       [],
