@@ -17,6 +17,7 @@ const STABLE_MS = 30_000;
 
 export class OwnHealth {
   #latest: { readonly startedMs: number; readonly record: Promise<Omit<MemberHealth, 'timeMs'>> } | undefined;
+  readonly #workedMs = new Map<string, number>();
 
   constructor(
     private readonly directory: FleetDirectory,
@@ -32,9 +33,15 @@ export class OwnHealth {
     return { ...(await this.#latest.record), timeMs: this.clock.now() };
   }
 
+  /** When the latest measurement began in which the part worked, whoever asked for it. On the monotonic clock. */
+  lastWorkedMs(name: string): number {
+    return this.#workedMs.get(name) ?? Number.NEGATIVE_INFINITY;
+  }
+
   async #probe(): Promise<Omit<MemberHealth, 'timeMs'>> {
     const { directory, clock } = this;
     const fleet = this.fleet();
+    const startedMs = clock.monotonic();
     // The clients of Redis and NATS are loaded on first use.
     const { probeMember } = await import('./probe-member.js');
     const [probed, freeDiskBytes] = await Promise.all([
@@ -45,6 +52,7 @@ export class OwnHealth {
     const parts = Object.entries(probed.parts).map(
       ([name, part]) => [name, withRestarts(part, exits[name] ?? [], clock.now())] as const,
     );
+    for (const [name, { isWorking }] of parts) if (isWorking) this.#workedMs.set(name, startedMs);
     return { ...probed, parts: Object.fromEntries(parts), freeDiskBytes };
   }
 }

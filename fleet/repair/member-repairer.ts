@@ -14,6 +14,8 @@ export type PeerState = Pick<Surroundings, 'areOthersHealthy' | 'isStoreElsewher
 export interface RepairPorts {
   /** Resolves with undefined while the node cannot be judged. */
   readonly measure: () => Promise<MemberHealth | undefined>;
+  /** Also from the measurements for peers and commands, on the monotonic clock. */
+  readonly lastWorkedMs: (name: string) => number;
   readonly askPeers: () => Promise<PeerState>;
   /** How often the process has exited by itself since the supervisor started it first. */
   readonly exitsOf: (name: string) => number;
@@ -75,10 +77,12 @@ export class MemberRepairer {
   #observe(health: MemberHealth): string[] {
     const nowMs = this.ports.clock.monotonic();
     const passedMs = Math.min(GAP_MAX_MS, nowMs - this.#observedMs);
+    // A part that has worked between two observations has a new fault, whose repair must not be delayed.
+    for (const name of this.#breakdowns.keys())
+      if (health.parts[name]?.isWorking !== false || this.ports.lastWorkedMs(name) > this.#observedMs)
+        this.#breakdowns.delete(name);
     this.#observedMs = nowMs;
     const exited: string[] = [];
-    for (const name of this.#breakdowns.keys())
-      if (health.parts[name]?.isWorking !== false) this.#breakdowns.delete(name);
     for (const [name, { isWorking, isCatchingUp, isAnswering }] of Object.entries(health.parts)) {
       const exits = this.#takeExits(name);
       if (isWorking) continue;

@@ -30,6 +30,7 @@ export function runRepairer(machine: RepairedMachine, signal: AbortSignal): Prom
   return new MemberRepairer({
     // Without its address, the node cannot reach its own servers, and `troupe change-address` needs their files.
     measure: async () => (describeLostAddress(machine.fleet()) === undefined ? health.measure() : undefined),
+    lastWorkedMs: (name) => health.lastWorkedMs(name),
     askPeers: () => askPeers(machine),
     exitsOf,
     trimLog: (name) => trimLog(name, machine),
