@@ -95,6 +95,7 @@ export class Outages {
     let exits = 0;
     const part = () => ({ isWorking: machine.redis !== undefined, isAnswering: machine.redis !== undefined });
     return new MemberRepairer({
+      lastWorkedMs: () => Number.NEGATIVE_INFINITY, // Nobody else measures a simulated node.
       measure: async () => ({ machine: machine.name, parts: { redis: part() }, routes: [], timeMs: 0 }),
       askPeers: async () => ({
         areOthersHealthy: false,
