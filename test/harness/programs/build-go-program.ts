@@ -1,6 +1,6 @@
 /** Builds every Go program that tests and benchmarks run. The first build of a large one takes minutes. */
 import { createHash } from 'node:crypto';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Progress } from '../../../server/process/progress.js';
 import { cachedDirectory } from '../platforms/debian-root.js';
@@ -80,6 +80,8 @@ async function buildLocal(program: LocalGoProgram): Promise<string> {
   const cwd = path.resolve(root, from);
   mkdirSync(path.dirname(executable), { recursive: true });
   copyFileSync(path.join(cwd, 'go.mod'), moduleFile);
+  // With checksums, Go builds from its cache without a network.
+  if (existsSync(path.join(cwd, 'go.sum'))) copyFileSync(path.join(cwd, 'go.sum'), `${executable}.sum`);
   if (kubernetesLibraries)
     await runGo(cwd, ['mod', 'edit', ...(await kubernetesReplacements(kubernetesLibraries.except)), moduleFile]);
   await runGo(cwd, [...buildCommand(program, executable), `-modfile=${moduleFile}`, main]);

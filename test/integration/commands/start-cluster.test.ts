@@ -67,6 +67,6 @@ test('bad options are rejected with their cause', async (t) => {
 
 test("the package contains startCluster, and the runner in an extension's pod does not", (t) => {
   const contains = (name: string) =>
-    readFileSync(new URL(`../../sdk-package/${name}`, import.meta.url), 'utf8').includes('--until-stdin-closes');
+    readFileSync(new URL(`../../../sdk-package/${name}`, import.meta.url), 'utf8').includes('--until-stdin-closes');
   t.deepEqual(['sdk.js', 'runner.mjs'].map(contains), [true, false]);
 });
