@@ -5,6 +5,7 @@ import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
+import { deadlineFor } from '../../harness/deadlines.js';
 import { root } from '../../harness/source-rules.js';
 import { newDataDirectory } from '../../harness/cluster/troupe-process.js';
 import { unsharedPssKb } from '../../harness/cluster/unshared-memory.js';
@@ -12,7 +13,7 @@ import { unsharedPssKb } from '../../harness/cluster/unshared-memory.js';
 /** The kernel's kB are 1,024 bytes. */
 const pssMaxKb = 105_000_000 / 1_024;
 /** V8 frees the memory that only startup needed, about 20 MB, 100 to 110 s after its last major collection. */
-const idleWithinMs = 180_000;
+const idleWithinMs = deadlineFor(120_000);
 const lookEveryMs = 5_000;
 
 interface Started {
