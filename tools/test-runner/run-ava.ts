@@ -1,7 +1,7 @@
-/** Runs one ava, and passes on its report. */
+/** Runs ava, and passes on its report. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import { availableParallelism, constants, getPriority, setPriority } from 'node:os';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestProgress } from './test-progress.js';
@@ -9,9 +9,7 @@ import type { TestProgress } from './test-progress.js';
 /** Enough for the lines of all passed tests, which are counted if one test fails. 1,300 lines take 170 kB. */
 const reportTailMax = 8 * 1_024 * 1_024;
 /** More files than processors, because tests of whole clusters spend half of their time waiting. */
-const foregroundFlags = ['--concurrency', String(2 + availableParallelism())];
-/** ava's timeout is for the time between two results, which a busy foreground stretches. */
-const backgroundFlags = ['--concurrency', String(availableParallelism()), '--timeout', '60m'];
+const concurrencyFlags = ['--concurrency', String(2 + availableParallelism())];
 
 export interface AvaSetting {
   readonly root: string;
@@ -28,8 +26,6 @@ export interface AvaRun extends AvaSetting {
   readonly hidesPassed?: boolean;
   /** Receives what the tests themselves print, instead of the standard error stream. */
   readonly outputFile?: string;
-  /** Runs the tests at a low priority. */
-  readonly isBackground?: boolean;
 }
 
 export interface AvaResult {
@@ -39,15 +35,14 @@ export interface AvaResult {
 
 /** A termination signal is forwarded to ava, so that the tests' processes exit before their engine does. */
 export function runAva(run: AvaRun): Promise<AvaResult> {
-  const { root, entering, env, tests, hidesPassed, outputFile, isBackground } = run;
+  const { root, entering, env, tests, hidesPassed, outputFile } = run;
   const ava = path.join(root, 'node_modules', 'ava', 'entrypoints', 'cli.js');
   const color = process.stdout.isTTY ? { FORCE_COLOR: '1' } : {};
-  const args = [...(isBackground ? backgroundFlags : foregroundFlags), ...run.args];
+  const args = [...concurrencyFlags, ...run.args];
   const [executable, ...line] = [...entering, process.execPath, ava, ...args];
   const output = outputFile === undefined ? 'inherit' : openSync(outputFile, 'w');
   const child = spawn(executable!, line, { cwd: root, stdio: ['inherit', 'pipe', output], env: { ...env, ...color } });
   if (output !== 'inherit') closeSync(output);
-  if (isBackground) child.on('spawn', () => lowerPriority(child.pid!));
   process.on('SIGINT', () => {}); // The terminal also sends it to ava.
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
   let report = '';
@@ -61,9 +56,4 @@ export function runAva(run: AvaRun): Promise<AvaResult> {
     child.on('error', reject);
     child.on('close', (code) => resolve({ code: code ?? 1, report }));
   });
-}
-
-/** Not the lowest priority, at which a test could starve until its deadline. Children inherit it. */
-function lowerPriority(pid: number): void {
-  setPriority(pid, Math.max(getPriority(pid), constants.priority.PRIORITY_BELOW_NORMAL));
 }

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { type AvaResult, type AvaSetting, runAva } from './run-ava.js';
-import { formatTotals, hasCrash } from './test-counts.js';
+import { countsOf, hasCrash } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
 import { compiledPathOf, groupTests } from './test-groups.js';
@@ -16,7 +16,7 @@ import { installForTests } from './test-installations.js';
 import { ALL_PROGRAMS, providePrograms, QUICK_PROGRAMS } from './test-programs.js';
 import { TestProgress } from './test-progress.js';
 import { withTools } from './test-servers.js';
-import { findTests, needsFewPrograms, quickTests, scheduleTests } from './test-suites.js';
+import { findTests, longestFirst, needsFewPrograms, quickTests } from './test-suites.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildDirectory, '..');
@@ -59,12 +59,13 @@ async function main(args: readonly string[]): Promise<number> {
     const tests = new TestProgress(files.length);
     const timer = setInterval(() => progress.print(tests.describe(performance.now())), progressEveryMs).unref();
     const setting = { root, entering, env, tests };
-    const results = isWholeQuickRun
-      ? [await runQuickTests(files, setting, progress)]
-      : await runSelectedTests(files, flags, setting);
+    const { code, report } = isWholeQuickRun
+      ? await runQuickTests(files, setting, progress)
+      : await runAva({ ...setting, args: [...flags, ...longestFirst(files).map(compiledPathOf)] });
     clearInterval(timer);
-    process.stdout.write(`${formatTotals(results.map(({ report }) => report))}\n`);
-    return Math.max(...results.map(({ code }) => code));
+    const { passed, failed, skipped } = countsOf(report);
+    process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
+    return code;
   } finally {
     await stop();
   }
@@ -79,17 +80,4 @@ async function runQuickTests(files: readonly string[], setting: AvaSetting, prog
       progress.print(`  ${line}`);
   if (!isCi) progress.print('The slower tests and simulations run with: npm run check -- integration');
   return result;
-}
-
-function runSelectedTests(
-  files: readonly string[],
-  flags: readonly string[],
-  setting: AvaSetting,
-): Promise<AvaResult[]> {
-  // Flags such as --match and --fail-fast need one ava that has all files.
-  const { foreground, background } = flags.length > 0 ? { foreground: files, background: [] } : scheduleTests(files);
-  const runs = [runAva({ ...setting, args: [...flags, ...foreground.map(compiledPathOf)] })];
-  if (background.length > 0)
-    runs.push(runAva({ ...setting, args: background.map(compiledPathOf), isBackground: true }));
-  return Promise.all(runs);
 }

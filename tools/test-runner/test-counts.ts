@@ -33,13 +33,6 @@ export function countsOf(report: string): TestCounts {
   };
 }
 
-/** The last line of a run, which `.ci/run` and the runner of checks read. */
-export function formatTotals(reports: readonly string[]): string {
-  const counts = reports.map(countsOf);
-  const total = (name: keyof TestCounts): number => counts.reduce((sum, one) => sum + one[name], 0);
-  return `${total('passed')} passed, ${total('failed')} failed, ${total('skipped')} skipped`;
-}
-
 /** Whether a test's process died, or ava itself did before its summary. */
 export const hasCrash = (report: string): boolean =>
   !report.includes('─') || /\.test\.m?js exited (?:with|due to) /.test(report);

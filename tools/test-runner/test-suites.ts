@@ -41,14 +41,6 @@ const SLOW_EXCEPTIONS = [
 /** These get only kubectl, NATS, Redis, libfaketime and Docker. */
 const TESTS_WITH_FEW_PROGRAMS = [...QUICK_TESTS, 'test/released', 'test/simulation', 'test/sweeps'];
 
-/** These only compute, so they can use the time that other tests spend waiting, and no delay makes them fail. */
-const BACKGROUND_TESTS = [
-  ...MODEL_TESTS,
-  'test/integration/clients/cli-page.test.ts',
-  'test/simulation',
-  'test/sweeps',
-];
-
 /** These take minutes. They start first, so that no run ends by waiting for one of them. */
 const LONGEST_TESTS = ['test/integration/manual/manual.test.ts', 'test/released', 'test/sweeps'];
 
@@ -59,19 +51,9 @@ const isListed = (file: string, list: readonly string[]): boolean => list.some((
 
 export const needsFewPrograms = (file: string): boolean => isListed(file, TESTS_WITH_FEW_PROGRAMS);
 
-export interface Schedule {
-  readonly foreground: readonly string[];
-  /** Runs at the same time as the foreground, at a low priority. */
-  readonly background: readonly string[];
-}
-
-export function scheduleTests(files: readonly string[]): Schedule {
-  const longest = files.filter((file) => isListed(file, LONGEST_TESTS));
-  const ordered = [...new Set([...longest, ...files])];
-  const foreground = ordered.filter((file) => !isListed(file, BACKGROUND_TESTS));
-  if (foreground.length === 0) return { foreground: ordered, background: [] };
-  return { foreground, background: ordered.filter((file) => isListed(file, BACKGROUND_TESTS)) };
-}
+export const longestFirst = (files: readonly string[]): string[] => [
+  ...new Set([...files.filter((file) => isListed(file, LONGEST_TESTS)), ...files]),
+];
 
 const isQuickTest = (file: string): boolean => isListed(file, QUICK_TESTS) && !isListed(file, SLOW_EXCEPTIONS);
 

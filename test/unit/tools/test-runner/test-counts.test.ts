@@ -1,5 +1,5 @@
 import test from 'ava';
-import { countsOf, formatTotals, hasCrash } from '../../../../tools/test-runner/test-counts.js';
+import { countsOf, hasCrash } from '../../../../tools/test-runner/test-counts.js';
 
 test('counts come from the summary of the ava report, and uncaught exceptions count as failures', (t) => {
   t.deepEqual(
@@ -10,11 +10,6 @@ test('counts come from the summary of the ava report, and uncaught exceptions co
   );
   t.deepEqual(countsOf('  ✔ a\n  ✔ b\n  ✘ [fail]: c\n  ─\n\n  1 test failed\n'), { passed: 2, failed: 1, skipped: 0 });
   t.deepEqual(countsOf('  No tests found'), { passed: 0, failed: 0, skipped: 0 });
-});
-
-test('the last line adds up the reports of the foreground and the background', (t) => {
-  const reports = ['  12 tests passed\n  3 tests skipped\n', '  ✔ a\n  ✘ [fail]: b\n  1 test failed\n'];
-  t.is(formatTotals(reports), '13 passed, 1 failed, 3 skipped');
 });
 
 test('a dead process and a missing summary are crashes, and a failed test is none', (t) => {

@@ -1,16 +1,8 @@
 import test from 'ava';
-import { scheduleTests } from '../../../../tools/test-runner/test-suites.js';
+import { longestFirst } from '../../../../tools/test-runner/test-suites.js';
 
-const REAL = ['test/contract/nats-bus.test.ts', 'test/released/after-controllers.test.ts'];
-const SIMULATED = ['test/simulation/full.test.ts', 'test/sweeps/hosts.test.ts'];
-
-test('simulations run in the background of other tests, and the longest files start first', (t) => {
-  t.deepEqual(scheduleTests([...REAL, ...SIMULATED]), {
-    foreground: REAL.toReversed(),
-    background: SIMULATED.toReversed(),
-  });
-});
-
-test('simulations alone run in the foreground', (t) => {
-  t.deepEqual(scheduleTests(SIMULATED), { foreground: SIMULATED.toReversed(), background: [] });
+test('the longest files start first, and the others keep their order', (t) => {
+  const usual = ['test/contract/nats-bus.test.ts', 'test/simulation/full.test.ts'];
+  const longest = ['test/released/after-controllers.test.ts', 'test/sweeps/hosts.test.ts'];
+  t.deepEqual(longestFirst([...usual, ...longest]), [...longest, ...usual]);
 });
