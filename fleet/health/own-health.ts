@@ -33,7 +33,7 @@ export class OwnHealth {
     return { ...(await this.#latest.record), timeMs: this.clock.now() };
   }
 
-  /** When the latest measurement began in which the part worked, whoever asked for it. On the monotonic clock. */
+  /** The monotonic start time of the latest measurement, by any caller, in which the part worked. */
   lastWorkedMs(name: string): number {
     return this.#workedMs.get(name) ?? Number.NEGATIVE_INFINITY;
   }
