@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
-import { type IpRange, ipRangeText, overlaps } from '../../schemas/go/ip-address.js';
+import { type IpRange, ipRangeText, overlaps, parseIpRange } from '../../schemas/go/ip-address.js';
 
 export interface MachineRoute {
   readonly device: string;
@@ -25,6 +25,12 @@ export function readUplinks(): string[] {
   const defaults = table.matchAll(/^(?!lo\t|en|eth|wl)([\w.@:+-]+)\t0{8}\t(?:\S+\t){5}0{8}\t/gm);
   return [...PHYSICAL_INTERFACES, ...new Set(Array.from(defaults, ([, device]) => device!))];
 }
+
+/** Returns each IPv4 address of the machine as a range of one address. */
+export const machineAddresses = (): IpRange[] =>
+  Object.values(networkInterfaces())
+    .flatMap((list) => list ?? [])
+    .flatMap(({ family, address }) => (family === 'IPv4' ? [parseIpRange(`${address}/32`)!] : []));
 
 export const hasAddress = (wanted: string): boolean =>
   Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === wanted));

@@ -17,7 +17,7 @@ import type { NodeFirewall } from './firewall/node-firewall.js';
 import { ensureMachineSettings, ensureSourceValidation } from './machine-settings.js';
 import { markOf } from './machines/peer-routes.js';
 import { hasTable } from './executables.js';
-import { type MachineRoute, machineRoutes, findOverlappingNetwork, readUplinks } from './machine-routes.js';
+import { findOverlappingNetwork, machineAddresses, type MachineRoute, machineRoutes, readUplinks } from './machine-routes.js';
 import { openGatewayPorts } from './firewall/gateway-ports.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks, type PodLinksOptions } from './pod-links.js';
@@ -262,7 +262,8 @@ export async function assertMachineFits(services: string): Promise<readonly Mach
  * pods.
  */
 function podRange({ clusterId, pods, services }: NodeNetworkOptions, routes: readonly MachineRoute[]): IpRange {
-  const taken = [parseIpRange(services)!, ...routes.map((route) => route.range)];
+  // Another cluster on this machine has no route while it has no pod, but it always has its gateway address.
+  const taken = [parseIpRange(services)!, ...routes.map((route) => route.range), ...machineAddresses()];
   const range = (pods && parseIpRange(pods)) ?? choosePodRange(clusterId, taken);
   if (range) return range;
   throw new NoNetworkError(`no pod CIDR is available: ${POD_POOLS.join(' and ')} are fully in use on this machine`);

@@ -63,8 +63,13 @@ export async function onCluster(options: TroupeOptions = {}): Promise<OnCluster>
     test.serial(title, async (t) => {
       const troupe = await running();
       await createNamespace(troupe, namespace);
+      const k = troupe.kubectl.in(namespace);
       try {
-        await body(t, { k: troupe.kubectl.in(namespace), namespace, troupe });
+        await body(t, { k, namespace, troupe });
+      } catch (error) {
+        // A wait that times out does not say why.
+        t.log((await k.run('get pods,events -o wide')).stdout);
+        throw error;
       } finally {
         await deleteNamespace(troupe, namespace);
       }

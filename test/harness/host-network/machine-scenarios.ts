@@ -11,10 +11,13 @@ import { knownSandboxOf } from '../../../node-agent/cri/sandbox-config.js';
 import { SandboxNetwork } from '../../../node-agent/cri/sandbox-network.js';
 import { ensureMachineSettings, ensureSourceValidation } from '../../../node-agent/network/machine-settings.js';
 import { Wireguard } from '../../../node-agent/network/machines/wireguard.js';
+import { NodeNetwork } from '../../../node-agent/network/node-network.js';
 import { PodAddresses } from '../../../node-agent/network/pod-addresses.js';
 import { interfacesOf, PodLinks } from '../../../node-agent/network/pod-links.js';
+import { choosePodRange } from '../../../node-agent/network/pod-range.js';
 import { ensureIpvsRouting, removeIpvsRouting } from '../../../node-agent/network/services/ipvs/ipvs-routing.js';
-import { parseIpRange } from '../../../schemas/go/ip-address.js';
+import { silentLogger } from '../../../runtime/process/logger.js';
+import { ipRangeText, parseIpRange } from '../../../schemas/go/ip-address.js';
 import { keepMachineAddress, machineAddress, presetMachineAddress } from '../../../server/process/machine-address.js';
 import { until } from '../deadlines.js';
 import { ManualClock } from '../stage/manual-clock.js';
@@ -89,6 +92,24 @@ export const machineScenarios: Scenarios = {
       await ensureMachineSettings(config);
       assert.equal(Number(shell(`cat ${closeWait}`)), after);
     }
+  },
+
+  async podRanges() {
+    const open = (clusterId: string) =>
+      NodeNetwork.open({
+        clusterId,
+        pods: undefined,
+        services: network.services,
+        driver: { current: 'nftables', isOnTrial: false },
+        firewall: { update: async () => {} },
+        clock,
+        logger: silentLogger,
+      });
+    const preferredBy = (clusterId: string) => ipRangeText(choosePodRange(clusterId, [])!);
+    const first = await open('first');
+    const names = Array.from({ length: 10_000 }, (_, index) => `second-${index}`);
+    const second = await open(names.find((name) => preferredBy(name) === first.pods)!);
+    assert.notEqual(second.pods, first.pods);
   },
 
   /** CRI-O reports only the file of such a sandbox's network namespace. */

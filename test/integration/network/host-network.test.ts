@@ -18,6 +18,7 @@ const titles = {
   problems: 'each firewall problem is named, with a command that fixes it',
   ipvsRouting: 'the routing rules of IPVS have the protocol that networkd spares, and return when deleted',
   settings: 'the gateway address, the Service routes and forwarding return when removed, and CLOSE_WAIT lasts an hour',
+  podRanges: 'a new cluster does not take the pod CIDR of another cluster on the machine that has no pod yet',
   sandboxWithoutProcess: 'a sandbox without a process is connected again, gets loopback DNS, and shows new clients',
   spoofing: "a pod cannot send with another pod's address under loose rp_filter, and a disabled filter is restored",
   address: "a new node takes the address of the default route's interface, and an existing node keeps its address",
