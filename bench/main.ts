@@ -65,7 +65,7 @@ Examples:
   npm run bench -- api watch
   npm run bench -- creates start --beside HEAD~1 --limit 3
 
-docs/development/running-benchmarks.md describes each benchmark and the BENCH_* environment variables.`,
+bench/README.md describes each benchmark and the BENCH_* environment variables.`,
   )
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse();

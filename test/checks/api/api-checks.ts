@@ -68,7 +68,7 @@ export const apiChecks: readonly Check[] = [
   {
     name: 'further-specs',
     about:
-      '[312 further specs of Kubernetes](test-results.md#further-specs-of-kubernetes) on containerd, against a list of expected failures. It takes the arguments of `conformance`; `--zones` runs the specs that need several zones, on six machines',
+      '[312 further specs of Kubernetes](../../test/checks/README.md#further-specs-of-kubernetes) on containerd, against a list of expected failures. It takes the arguments of `conformance`; `--zones` runs the specs that need several zones, on six machines',
     run: ['test/checks/api/kubernetes-specs/main.ts', 'further-specs'],
     ...KUBERNETES_SPECS,
     minutes: 25,

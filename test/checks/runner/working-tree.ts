@@ -12,7 +12,7 @@ export interface TreeState {
 }
 
 /** `npm run docs:checks -- --record` writes these, which must not invalidate the results that it records. */
-const RECORDS = ['docs/development/checks.md', 'test/checks/runner/results.json'];
+const RECORDS = ['test/checks/RESULTS.md', 'test/checks/runner/results.json'];
 
 const git = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 });

@@ -3,7 +3,7 @@ import path from 'node:path';
 import test from 'ava';
 import { findTests, quickTests } from '../../../tools/test-runner/test-suites.js';
 import { CHECKS } from '../../checks/runner/catalogue.js';
-import { CHECKS_PAGE, renderChecksPage } from '../../checks/runner/checks-page.js';
+import { CHECKS_PAGE, RESULTS_PAGE, renderChecksPage, renderResultsPage } from '../../checks/runner/checks-page.js';
 import { coveredPaths, coversAny, planRun, type Request } from '../../checks/runner/plan.js';
 import { readPublishedResults } from '../../checks/runner/results.js';
 import { root } from '../../harness/source-rules.js';
@@ -54,7 +54,8 @@ test('a test can be named by its source, its compiled file, its directory or a p
 });
 
 test("the manual's tables of checks and results are current", (t) => {
-  t.is(readFileSync(CHECKS_PAGE, 'utf8'), renderChecksPage(readPublishedResults()), 'run npm run docs:checks');
+  t.is(readFileSync(CHECKS_PAGE, 'utf8'), renderChecksPage(), 'run npm run docs:checks');
+  t.is(readFileSync(RESULTS_PAGE, 'utf8'), renderResultsPage(readPublishedResults()), 'run npm run docs:checks');
 });
 
 test('a change selects the checks that cover it or that it belongs to', (t) => {

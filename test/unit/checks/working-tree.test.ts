@@ -62,7 +62,7 @@ withGit('recording results does not change the state', (t) => {
   const { root, write } = newRepository(t);
   const before = readTreeState(root);
   write('test/checks/runner/results.json', '[]');
-  write('docs/development/checks.md', '# Checks');
+  write('test/checks/RESULTS.md', '# Results');
   t.deepEqual(readTreeState(root), before);
 });
 
