@@ -18,12 +18,12 @@ export const unenforcedPolicyWarning = (known: ObjectLookup): AdmissionPlugin =>
       const without = nodes.filter((node) => !enforcesPolicies(node) && !delegatesPolicies(node));
       if (without.length > 0)
         warnings.push(
-          `network policies are not enforced on ${namesOfNodes(without)} (docs/guides/network-policies.md)`,
+          `network policies are not enforced on ${namesOfNodes(without)} (docs/guides/services.md#network-policies)`,
         );
       const delegating = nodes.filter(delegatesPolicies);
       if (delegating.length > 0)
         warnings.push(
-          `network policies are enforced on ${namesOfNodes(delegating)} only if the CNI plug-in does that (docs/guides/cni-plugins.md)`,
+          `network policies are enforced on ${namesOfNodes(delegating)} only if the CNI plug-in does that (docs/install/runtimes.md#cni-plug-ins)`,
         );
       return undefined;
     });

@@ -1,4 +1,4 @@
-# A one-minute plan for `troupe chaos run` with several kinds of faults. See docs/operations/chaos-testing.md.
+# A one-minute plan for `troupe chaos run` with several kinds of faults. See docs/chaos/experiments.md.
 for: 60s
 calm: 20s
 load:

@@ -7,7 +7,7 @@ resources:
   - resources:
       - secrets
     providers:
-      # The first provider encrypts, and all decrypt. To rotate the key, see docs/security/encryption-at-rest.md.
+      # The first provider encrypts, and all decrypt. To rotate the key, see docs/security/hardening.md#encryption-at-rest.
       - aesgcm:
           keys:
             - name: key1

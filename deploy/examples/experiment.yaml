@@ -1,4 +1,4 @@
-# A chaos experiment for the demo application. It works on any cluster. See docs/operations/chaos-testing.md.
+# A chaos experiment for the demo application. It works on any cluster. See docs/chaos/experiments.md.
 #   troupe up --demo --detach
 #   troupe chaos run --plan deploy/examples/experiment.yaml
 name: hello survives the loss of a pod, its scheduler and its controller

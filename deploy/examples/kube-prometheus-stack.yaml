@@ -1,4 +1,4 @@
-# Values for the Helm chart kube-prometheus-stack on Troupe. See docs/operations/prometheus.md.
+# Values for the Helm chart kube-prometheus-stack on Troupe. See docs/operations/monitoring.md#run-prometheus-and-alertmanager.
 #   helm install monitoring prometheus-community/kube-prometheus-stack -n monitoring --create-namespace -f THIS_FILE
 
 # Troupe's components have no pods and no ports of their own. The scrape job below finds them through the API, with the

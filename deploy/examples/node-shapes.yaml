@@ -1,4 +1,4 @@
-# Simulated nodes of several sizes: troupe up --nodes 1000 --node-shapes FILE. See docs/guides/simulated-nodes.md.
+# Simulated nodes of several sizes: troupe up --nodes 1000 --node-shapes FILE. See docs/guides/test-clusters.md#simulated-nodes.
 seed: 7 # makes delays and failures reproducible
 shapes:
   - name: general

@@ -1,4 +1,4 @@
-# All that `troupe chaos rehearse` needs. Grant it with a ClusterRoleBinding. See docs/operations/rehearsal.md.
+# All that `troupe chaos rehearse` needs. Grant it with a ClusterRoleBinding. See docs/chaos/rehearsal.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

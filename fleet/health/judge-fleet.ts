@@ -37,7 +37,7 @@ export function judgeSurvivors(name: string, fleet: Fleet, records: MemberRecord
     return {
       verdict: 'unsafe',
       reasons: ['it runs the only Redis primary'],
-      fix: 'see docs/install/high-availability.md',
+      fix: 'see docs/install/multi-node.md#set-up-high-availability',
     };
   const survivors = hasFailover ? names.filter((other) => other !== name) : names.slice(0, 1);
   const faults = [

@@ -10,7 +10,7 @@ export function findMigrationProblems(old: OldClusterInfo, nodes: readonly strin
   const start = (...flags: readonly string[]) => commandLine('up', [...dataFlag(old.directory), ...flags]);
   return [
     old.isEncrypted
-      ? 'its store is encrypted and cannot be copied: decrypt it first (docs/security/encryption-at-rest.md), and pass --encryption-config to `init`'
+      ? 'its store is encrypted and cannot be copied: decrypt it first (docs/security/hardening.md#encryption-at-rest), and pass --encryption-config to `init`'
       : undefined,
     old.hasIdlePolicies
       ? `its network policies are not enforced now, but would be in a fleet: test them first with \`${start('--network', 'on')}\``

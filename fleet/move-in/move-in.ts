@@ -61,7 +61,7 @@ export function migrateToFleet(from: string, options: InitOptions): Promise<stri
 }
 
 function noticeOf({ directory, isOpen }: OldClusterInfo): string {
-  const open = `\nWarning: authorization is off, so every authenticated user and every pod has full access. See docs/security/rbac.md to enable RBAC.`;
+  const open = `\nWarning: authorization is off, so every authenticated user and every pod has full access. See docs/security/access.md#grant-access to enable RBAC.`;
   return `The objects, keys and volumes in ${displayPath(directory)} will be migrated, and their pods restarted.${isOpen ? open : ''}`;
 }
 

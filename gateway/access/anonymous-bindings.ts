@@ -5,7 +5,7 @@ import { ANONYMOUS } from './user.js';
 
 const ISSUER_ROLE = 'system:service-account-issuer-discovery';
 const ISSUER_PATHS = ['/.well-known/openid-configuration', '/openid/v1/jwks'];
-const WHERE = 'in --authentication-config (docs/security/authentication.md#anonymous-access)';
+const WHERE = 'in --authentication-config (docs/security/access.md#anonymous-access)';
 
 const isAnonymous = ({ kind, name }: { readonly kind: string; readonly name: string }): boolean =>
   kind === 'Group' ? ANONYMOUS.groups.includes(name) : kind === 'User' && name === ANONYMOUS.name;

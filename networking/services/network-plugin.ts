@@ -39,4 +39,4 @@ export function installsCniPlugin(spec: Partial<Pod['spec']> | undefined): boole
 }
 
 export const describeUnusedPlugin = (nodes: string): string =>
-  `CNI plug-ins are never called on ${nodes}: that requires --runtime containerd and --network-plugin external (docs/guides/cni-plugins.md)`;
+  `CNI plug-ins are never called on ${nodes}: that requires --runtime containerd and --network-plugin external (docs/install/runtimes.md#cni-plug-ins)`;

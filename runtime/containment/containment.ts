@@ -1,6 +1,6 @@
 /**
- * Keeps one request or object from stopping the control plane for good (docs/operations/set-aside.md). Components run
- * their work through it, so that a stall or crash can be attributed, and so that work which is set aside is refused.
+ * Keeps one request or object from stopping the control plane for good (docs/troubleshooting.md). Components run their
+ * work through it, so that a stall or crash can be attributed, and so that work which is set aside is refused.
  */
 import { StatusError } from '../../schemas/errors.js';
 import { splitKey } from '../../schemas/meta/object.js';

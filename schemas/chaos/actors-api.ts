@@ -1,4 +1,4 @@
-/** The responses of `/troupe/v1/hosts` and `/troupe/v1/actors` (docs/operations/chaos-testing.md). */
+/** The responses of `/troupe/v1/hosts` and `/troupe/v1/actors` (docs/chaos/experiments.md). */
 import type { ActorRow, HostOverview, HostReport, OwnedType, Transition } from '../messages/admin.js';
 
 /** GET /troupe/v1/hosts: the state of all hosts at one point in time. */

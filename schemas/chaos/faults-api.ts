@@ -1,4 +1,4 @@
-/** The requests and responses of `/troupe/v1/faults` (docs/operations/chaos-testing.md). */
+/** The requests and responses of `/troupe/v1/faults` (docs/chaos/experiments.md). */
 import { BadRequestError } from '../errors.js';
 import { type BusEffect, type BusFault, chaosLimits, type ProcessReport } from '../messages/chaos.js';
 

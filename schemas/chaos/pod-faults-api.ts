@@ -1,4 +1,4 @@
-/** The protocol of `/troupe/v1/pod-faults` (docs/operations/pod-faults.md), and of the node query behind it. */
+/** The protocol of `/troupe/v1/pod-faults` (features/pod-faults/README.md), and of the node query behind it. */
 export const POD_FAULTS_PATH = '/troupe/v1/pod-faults';
 
 export const podFaultActions = ['isolate', 'drop-packets', 'freeze'] as const;

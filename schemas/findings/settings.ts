@@ -15,5 +15,5 @@ export const encryptionIsOff = (start: Start): Finding =>
   warn(
     'encryption',
     'Secrets are not encrypted at rest: anyone with access to the disk, a backup or Redis can read them',
-    `${start('--encryption-config', 'FILE')} (see docs/security/encryption-at-rest.md)`,
+    `${start('--encryption-config', 'FILE')} (see docs/security/hardening.md#encryption-at-rest)`,
   );

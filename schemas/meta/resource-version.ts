@@ -1,6 +1,6 @@
 /**
  * resourceVersion = store generation × 10^12 + revision. Only this file encodes and decodes it. See
- * docs/concepts/architecture.md.
+ * docs/concepts/protocol.md, Revisions.
  */
 const REVISIONS_PER_GENERATION = 1_000_000_000_000;
 const GENERATIONS_MAX = 9_000; // Below this, a resourceVersion is a safe integer (2^53 ≈ 9.007 × 10^15).

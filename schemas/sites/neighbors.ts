@@ -1,4 +1,4 @@
-/** What the nodes of a site know of each other. docs/edge/healing.md has the rules. */
+/** What the nodes of a site know of each other. docs/edge/offline.md#survive-the-loss-of-a-machine has the rules. */
 import type { NodeFeed } from '../messages/node-link-feeds.js';
 import type { Node } from '../meta/object.js';
 import { siteOfNode } from './site.js';

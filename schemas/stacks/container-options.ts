@@ -1,4 +1,4 @@
-/** The pod annotation for container settings that a pod's spec cannot express. See docs/reference/pod-fields.md. */
+/** The pod annotation for container settings that a pod's spec cannot express. */
 
 /** A JSON object that maps the names of containers and init containers to their `ContainerOptions`. Immutable. */
 export const CONTAINER_OPTIONS = 'troupe.dev/container-options';

@@ -1,4 +1,4 @@
-/** The annotations that give a Service further DNS names. See docs/guides/services-and-dns.md. */
+/** The annotations that give a Service further DNS names. See docs/guides/services.md. */
 import { SHARED_NETWORK_PREFIX } from './stack-labels.js';
 
 /**

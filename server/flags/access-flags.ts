@@ -34,7 +34,7 @@ export function withAdmissionFlags(command: Command): Command {
 
 export function withBundlesFlag(command: Command): Command {
   const known: readonly string[] = BUNDLE_NAMES;
-  const help = `Comma-separated bundles of CRDs not to install: ${known.join(', ')} (see docs/reference/bundled-crds.md)`;
+  const help = `Comma-separated bundles of CRDs not to install: ${known.join(', ')} (see docs/reference/clients.md#bundled-crds)`;
   return command.option(`${BUNDLES_FLAG} <list>`, help, (text: string, before: string | undefined) => {
     if (before !== undefined && before !== text)
       throw new InvalidArgumentError(`Give the flag once, as ${BUNDLES_FLAG} ${before},${text}.`);
@@ -51,7 +51,7 @@ export function withTokenFlags(command: Command): Command {
   return command
     .option(
       '--service-account-issuer <url>',
-      'Issuer of service account tokens; repeat to accept others too (see docs/security/authentication.md)',
+      'Issuer of service account tokens; repeat to accept others too (see docs/security/access.md)',
       collectValues,
     )
     .option(
@@ -60,7 +60,7 @@ export function withTokenFlags(command: Command): Command {
     )
     .option(
       '--service-account-key-file <file>',
-      'Additional keys for verifying service account tokens; repeatable',
+      "Key that verifies service account tokens beside the signing key, in place of the cluster's own; repeatable",
       collectValues,
     )
     .option('--service-account-jwks-uri <url>', "Public URL of the token verification keys (default: the API server's)")
@@ -73,7 +73,7 @@ export function withTokenFlags(command: Command): Command {
 /** Adds the flags of processes that write objects or serve the API. */
 export function withAuditFlags(command: Command): Command {
   return command
-    .option('--audit-policy <file>', 'Enable audit logging with this audit Policy file (see docs/security/audit.md)')
+    .option('--audit-policy <file>', 'Enable audit logging with this audit Policy file (see docs/security/admission.md#audit-logging)')
     .addOption(new Option('--audit-policy-file <file>').hideHelp())
     .option('--audit-log-path <file>', 'Path of the audit log (default: audit.log in the data directory)')
     .option('--audit-log-maxage <days>', 'Days to keep rotated audit logs (default: 366)', parseCount)

@@ -1,4 +1,4 @@
-/** `--stall-limit` and `--no-controllers` (docs/operations/set-aside.md). */
+/** `--stall-limit` and `--no-controllers` (docs/troubleshooting.md#an-object-stalls-the-control-plane). */
 import { type Command, InvalidArgumentError } from 'commander';
 import { durationMs } from '../process/durations.js';
 

@@ -32,7 +32,7 @@ export function withTeamDashboardFlags(command: Command): Command {
   return command
     .option(
       '--dashboard-url <url>',
-      'Serve the dashboard to a team at this https URL (see docs/security/dashboard.md)',
+      'Serve the dashboard to a team at this https URL (see docs/security/access.md#serve-the-dashboard-to-a-team)',
       parseDashboardUrl,
     )
     .option(

@@ -9,7 +9,7 @@ const kubernetesName = 'encryption-provider-config';
  * running cluster.
  */
 export function addEncryptionFlag(command: Command, more = ''): Command {
-  const help = `EncryptionConfiguration file for encryption at rest (see docs/security/encryption-at-rest.md)${more}`;
+  const help = `EncryptionConfiguration file for encryption at rest (see docs/security/hardening.md#encryption-at-rest)${more}`;
   return command
     .option('--encryption-config <file>', help, (file) => path.resolve(file))
     .addOption(new Option(`--${kubernetesName} <file>`).hideHelp())

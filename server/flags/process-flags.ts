@@ -54,7 +54,7 @@ const rebalanceHelp = 'Evict pods from overloaded or no longer eligible nodes wh
 export const configOption = (): Option =>
   new Option(
     '--config <file>',
-    'YAML file with flag names as keys; flags override it (see docs/install/configuration.md)',
+    'YAML file with flag names as keys; flags override it (see docs/install/single-node.md#configuration-file)',
   );
 
 /** Defines `up` without an action. */

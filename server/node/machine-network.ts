@@ -115,7 +115,7 @@ export async function openNetwork(
   // If the network was on before, running pods still need their outbound rules, but stale Service rules must go.
   if (network === undefined || (network === 'off' && persisted?.pods === undefined)) return undefined;
   const without = (reason: string): undefined => {
-    progress.print(`Service routing is disabled: ${reason} (see docs/guides/services-and-dns.md).`);
+    progress.print(`Service routing is disabled: ${reason} (see docs/guides/services.md).`);
   };
   if (network === 'undecided')
     return without('an older version created this cluster; start with --network on to enable it');

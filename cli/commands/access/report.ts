@@ -74,6 +74,6 @@ export function formatReport(
     ...columnsOf([['WHO', 'WHAT', 'WHY', 'TIMES', 'LAST'], ...rows]),
     '',
     ...(dropped > 0 ? [`${dropped} more were not recorded because the report is full.`] : []),
-    `Grant roles to the users who need them (see docs/security/rbac.md). Then ${next}`,
+    `Grant roles to the users who need them (see docs/security/access.md#grant-access). Then ${next}`,
   ];
 }

@@ -21,7 +21,7 @@ const ABOUT = 'data path';
 const NODES_MAX = 100;
 /** No namespace has this name, so the node reports none of its Services. */
 const TEST_QUERY = { test: 'true', namespace: '-' };
-const GRANT = 'ask for the permissions in docs/security/rbac.md#permissions-for-diagnostics';
+const GRANT = 'ask for the permissions in docs/security/access.md#permissions-for-diagnostics';
 const NOT_ROUTED = 'Service addresses are not routed, so there is nothing to test';
 
 type Client = Pick<ClusterClient, 'get'>;

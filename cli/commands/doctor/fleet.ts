@@ -154,7 +154,7 @@ function availabilityFindings(fleet: Fleet, { voters }: FleetHealth): Finding[] 
   const warning = availabilityWarning(fleet, fleet.controlMachines.length);
   const tolerance = hasFailoverManagers(fleet) ? [toleranceFinding(voters)] : [];
   if (warning === undefined) return tolerance;
-  const ofSetup = warn('high availability', warning, 'see docs/install/high-availability.md');
+  const ofSetup = warn('high availability', warning, 'see docs/install/multi-node.md#set-up-high-availability');
   return [ofSetup, ...tolerance.filter(({ verdict }) => verdict !== 'ok')];
 }
 

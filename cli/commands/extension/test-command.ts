@@ -13,7 +13,7 @@ export function addTest(extension: Command, userPath: (file: string) => Promise<
     .command('test')
     .summary('Test an extension in a simulated cluster, under faults')
     .description(
-      'Test an extension in a simulated cluster, under crashes, lost responses and stale caches. It needs no running cluster. See docs/guides/testing-extensions.md',
+      'Test an extension in a simulated cluster, under crashes, lost responses and stale caches. It needs no running cluster. See docs/guides/extensions.md#test-an-extension-under-faults',
     )
     .argument('<file>', "The extension's file")
     .option('--seeds <n>', 'Run the seeds from 1 to this number', integerUpTo(SEED_MAX), SEEDS_DEFAULT)

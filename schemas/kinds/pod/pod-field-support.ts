@@ -1,7 +1,7 @@
 /**
  * How Troupe handles every stored field of a PodSpec. A field is either applied (by the node agent, the scheduler or a
  * controller) or has a limitation, which causes a warning on write and an event on the pod. A test compares this table
- * with the OpenAPI schema and with docs/reference/pod-fields.md.
+ * with the OpenAPI schema and with docs/reference/differences-from-kubernetes.md.
  */
 
 export interface Limitation {

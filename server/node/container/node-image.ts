@@ -48,7 +48,7 @@ export async function ensureNodeImage(engine: Engine, progress: Pick<Progress, '
     await build(engine, await baseImageOf(engine, progress), progress);
   } catch (error) {
     throw new Error(
-      `failed to build the node's image: ${(error as Error).message}. The engine must reach Docker Hub, or TROUPE_NODE_IMAGE_MIRROR, and Debian's packages once. Otherwise load ${NODE_IMAGE} from another machine (see docs/install/node-container.md), or start a new cluster with --node-container off, which has no Services`,
+      `failed to build the node's image: ${(error as Error).message}. The engine must reach Docker Hub, or TROUPE_NODE_IMAGE_MIRROR, and Debian's packages once. Otherwise load ${NODE_IMAGE} from another machine (see docs/install/laptop.md#the-nodes-container), or start a new cluster with --node-container off, which has no Services`,
     );
   }
 }

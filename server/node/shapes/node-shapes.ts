@@ -1,5 +1,5 @@
 /**
- * Parses a node shapes file (docs/guides/simulated-nodes.md): the sizes, zones, labels, taints, delays and failure
+ * Parses a node shapes file (docs/guides/test-clusters.md): the sizes, zones, labels, taints, delays and failure
  * rates of simulated nodes.
  */
 import type { Delay } from '../../../node-agent/containers/simulated-randomness.js';

@@ -126,7 +126,7 @@ export const apiChecks: readonly Check[] = [
     run: ['test/checks/api/vault/main.ts'],
     needs: ['micromamba'],
     programs: ['kubectl'],
-    covers: ['docs/security/authentication.md', 'gateway/access', 'gateway/discovery', 'server/auth'],
+    covers: ['docs/security/access.md', 'gateway/access', 'gateway/discovery', 'server/auth'],
     minutes: 1,
   },
 ];

@@ -169,7 +169,7 @@ export const faultChecks: readonly Check[] = [
   {
     name: 'soak',
     about:
-      'Objects of every kind churn, embedded and over NATS and Redis: memory, descriptors, actors and series [stay flat](testing.md#the-soak-check)',
+      'Objects of every kind churn, embedded and over NATS and Redis: memory, descriptors, actors and series [stay flat](../../test/checks/README.md#the-soak-check)',
     run: ['test/checks/faults/soak/main.ts'],
     needs: ['root', 'dockerd'],
     programs: CLUSTER_PROGRAMS,

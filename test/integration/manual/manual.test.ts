@@ -134,12 +134,11 @@ onIsolatedMachine("the Compose guide's stack is built, updated and removed, and 
 unless(whyNoKubectl, onIsolatedMachine)(
   'one node is installed, shared, restored and uninstalled',
   async (t, machine) => {
-    const [backUp, restore, deleteOldStore] = scriptOf('operations/backup-and-restore.md', 'Single-node cluster').split(
-      '\n',
-    );
+    const backUp = scriptOf('operations/backup.md', 'Back up to a file');
+    const [restore, deleteOldStore] = scriptOf('operations/restore.md', 'Restore from a file').split('\n');
     const script = [
-      scriptOf('install/single-node.md'),
-      scriptOf('security/rbac.md'),
+      scriptOf('install/single-node.md', 'Start and stop'),
+      scriptOf('security/access.md', 'Grant access'),
       'kubectl --kubeconfig jane.kubeconfig get secrets || true',
       'kubectl create configmap kept',
       backUp,
@@ -147,7 +146,7 @@ unless(whyNoKubectl, onIsolatedMachine)(
       restore,
       'kubectl get configmap kept',
       deleteOldStore,
-      scriptOf('install/uninstall.md'),
+      scriptOf('install/packages.md', 'Remove a single-node cluster'),
       'test ! -e .troupe',
     ];
     const output = await run(t, script.join('\n'), machine);
@@ -157,7 +156,7 @@ unless(whyNoKubectl, onIsolatedMachine)(
 );
 
 test.serial('flags override the configuration file', async (t) => {
-  const output = await run(t, scriptOf('install/configuration.md'));
+  const output = await run(t, scriptOf('install/single-node.md', 'Configuration file'));
   t.is(output.match(/^\S+ +(Not)?Ready /gm)?.length, 5);
 });
 

@@ -11,7 +11,7 @@ interface Row {
 }
 
 function rows(): Row[] {
-  const lines = read('docs/reference/kubectl.md')
+  const lines = read('test/integration/kubectl/README.md')
     .split('\n')
     .filter((line) => line.startsWith('| `'));
   return lines.map((line) => {

@@ -5,6 +5,7 @@ import { CHECKS } from '../../checks/runner/catalogue.js';
 import { root } from '../../harness/source-rules.js';
 
 const proseCharactersMax = 200;
+const generatedPages = /^docs\/(reference\/(cli|api|sdk)|development\/checks)\.md$/;
 const shipped =
   'actors,admission,bus,cli,client,compose,features,fleet,gateway,networking,node-agent,runtime,schemas,sdk,server,simulator';
 const directories = `${shipped},bench,test,tools`;
@@ -13,7 +14,7 @@ const namesOf = (pattern: string | readonly string[]): string[] => globSync(patt
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
 const exists = (file: string): boolean => existsSync(path.join(root, file));
 const withoutCode = (page: string): string => read(page).replaceAll(/^ *```[^]*?^ *```$/gm, '');
-const pages = namesOf(['*.md', `{${directories},deploy,docs}/**/*.md`]);
+const pages = namesOf(['*.md', `{${directories},dashboard,deploy,docs}/**/*.md`]);
 const packageJson = JSON.parse(read('package.json')) as { scripts: Record<string, string>; files: string[] };
 
 const headingsOf = (page: string): string[] =>
@@ -39,6 +40,23 @@ const linksOf = (page: string) =>
     return { page, file: file ? path.join(path.dirname(page), file) : page, anchor };
   });
 
+const leadsSomewhere = ({ file, anchor }: { file: string; anchor: string | undefined }): boolean =>
+  exists(file) && (!anchor || headingsOf(file).map(anchorOf).includes(anchor));
+
+const countWords = (text: string): number => text.trim().split(/\s+/).length;
+
+test('the manual has at most 60 written pages and 95,000 written words', (t) => {
+  const written = namesOf('docs/**/*.md').filter((page) => !generatedPages.test(page));
+  t.true(written.length <= 60, `${written.length} pages`);
+  const words = countWords(written.map(read).join('\n'));
+  t.true(words <= 95_000, `${words} words`);
+});
+
+test("each version's section of the changelog has at most 1,500 words", (t) => {
+  for (const section of read('CHANGELOG.md').split(/^## /m))
+    t.true(countWords(section) <= 1_500, `${section.split('\n')[0]}: ${countWords(section)} words`);
+});
+
 test('lines of prose have fewer than 200 characters', (t) => {
   t.true(pages.length > 50);
   const lines = pages.flatMap((page) => withoutCode(page).split('\n'));
@@ -49,9 +67,7 @@ test('lines of prose have fewer than 200 characters', (t) => {
 });
 
 test('links point to files and headings that exist', (t) => {
-  const broken = pages
-    .flatMap(linksOf)
-    .filter(({ file, anchor }) => !exists(file) || (anchor && !headingsOf(file).map(anchorOf).includes(anchor)));
+  const broken = pages.flatMap(linksOf).filter((link) => !leadsSomewhere(link));
   t.deepEqual(broken, []);
 });
 
@@ -70,12 +86,13 @@ test('every table starts with its header, so no blank line splits one', (t) => {
 });
 
 test('pages that help texts, messages, comments and units cite exist and are in the packages', (t) => {
-  const sources = namesOf([`{${directories}}/**/*.{ts,sh}`, 'deploy/**/*.{yaml,service,env,conf}']);
+  const sources = namesOf([`{${directories},dashboard}/**/*.{ts,tsx,cjs,sh}`, 'deploy/**/*.{yaml,service,env,conf}']);
   const isPackaged = (page: string) => packageJson.files.some((entry) => `${page}/`.startsWith(`${entry}/`));
-  t.deepEqual(
-    invalidMatches(sources, /\b(docs\/[\w/-]+\.md)/g, (page) => exists(page) && isPackaged(page)),
-    [],
-  );
+  const isValid = (citation: string) => {
+    const [page = '', anchor] = citation.split('#');
+    return isPackaged(page) && leadsSomewhere({ file: page, anchor });
+  };
+  t.deepEqual(invalidMatches(sources, /\b(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g, isValid), []);
 });
 
 test('comments that cite the protocol name one of its headings', (t) => {

@@ -21,14 +21,14 @@ test('the reference names everything that troupe/sdk exports', (t) => {
 });
 
 test("the tutorial's code is that of the examples, which tests run", (t) => {
-  const page = readFileSync(path.join(root, 'docs', TUTORIAL), 'utf8');
+  const [page] = readFileSync(path.join(root, 'docs', TUTORIAL), 'utf8').split('## Test an extension under faults');
   const withoutTests = (name: string) =>
     exampleText(name)
       .replace(/^\/\/.*\n/, '')
       .replace(/^const spec = [^]*?^};\n\n/m, '')
       .replace(/^ {2}test: [^]*(?=^}\);)/m, '');
   t.deepEqual(
-    [...page.matchAll(/^```ts\n([^]*?)^```/gm)].map(([, code]) => code),
+    [...page!.matchAll(/^```ts\n([^]*?)^```/gm)].map(([, code]) => code),
     EXAMPLES.map(withoutTests),
   );
 });

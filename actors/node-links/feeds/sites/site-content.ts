@@ -1,4 +1,4 @@
-/** Computes what the nodes of one site receive. docs/edge/services.md states the rules. */
+/** Computes what the nodes of one site receive. docs/edge/sites.md#services-in-a-site states the rules. */
 import { namespaceOf } from '../../../../networking/gateway-api/gateway-sources.js';
 import { aliasFeed, sharedNetworkFeed } from '../../../../schemas/messages/alias-feeds.js';
 import { ingressFeed } from '../../../../schemas/messages/ingress-feeds.js';

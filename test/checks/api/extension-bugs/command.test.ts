@@ -6,8 +6,9 @@ import test from 'ava';
 import { root } from '../../../harness/source-rules.js';
 import { createThread, testSource } from './planted-bugs.js';
 
-const page = readFileSync(path.join(root, 'docs/guides/testing-extensions.md'), 'utf8');
-const [backup, buckets] = [...page.matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code]) => code!);
+const page = readFileSync(path.join(root, 'docs/guides/extensions.md'), 'utf8');
+const section = page.slice(page.indexOf('## Test an extension under faults'));
+const [backup, buckets] = [...section.matchAll(/^```ts\n([^]*?)^```$/gm)].map(([, code]) => code!);
 const directory = mkdtempSync(path.join(tmpdir(), 'troupe-extension-'));
 writeFileSync(path.join(directory, 'backup.ts'), backup!);
 writeFileSync(path.join(directory, 'buckets.ts'), buckets!);

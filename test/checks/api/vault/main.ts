@@ -14,7 +14,7 @@ import { newDataDirectory, removeTroupe, TroupeProcess } from '../../../harness/
 const progress = new Progress();
 const program = fromCondaForge('vault', 'vault=2.0.1');
 const [api, vaultAddress] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-const manual = readFileSync(path.join(root, 'docs', 'security', 'authentication.md'), 'utf8');
+const manual = readFileSync(path.join(root, 'docs', 'security', 'access.md'), 'utf8');
 
 function blockWith(text: string): string {
   const block = manual.split(/```\w*\n/).find((part, index) => index % 2 === 1 && part.includes(text));

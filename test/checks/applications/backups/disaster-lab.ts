@@ -14,11 +14,11 @@ import { installCommand, promptedCommandsOf } from '../../../harness/manual.js';
 import { provideEtcd, provideRestic } from '../../../harness/programs/backup-programs.js';
 import { S3Server } from './s3-server.js';
 
-export const PAGE = 'operations/backup-and-restore.md';
+export const RESTORE_PAGE = 'operations/restore.md';
 const HOME = 'var/lib/operator';
-const commandsOf = (heading: string) => promptedCommandsOf(PAGE, heading).map(({ command }) => command);
-export const [ENABLE] = commandsOf('Schedule backups') as [string];
-export const [RESTORE, RESUME] = commandsOf('Disaster recovery') as [string, string];
+const commandsOf = (page: string, heading: string) => promptedCommandsOf(page, heading).map(({ command }) => command);
+export const [ENABLE] = commandsOf('operations/backup.md', 'Schedule backups') as [string];
+export const [RESTORE, RESUME] = commandsOf(RESTORE_PAGE, 'Disaster recovery') as [string, string];
 
 /** A root shell on one machine. */
 export class Operator {

@@ -10,7 +10,7 @@ import { scriptOf } from '../../../harness/manual.js';
 import { skipIf } from '../../../harness/skip-if.js';
 import { reboot } from '../../../harness/lab/reboot.js';
 import { sees } from '../../../harness/lab/scenario.js';
-import { PAGE, RESTORE, RESUME, startLab } from './disaster-lab.js';
+import { RESTORE, RESTORE_PAGE, RESUME, startLab } from './disaster-lab.js';
 import { whyNoBackupCheck } from '../../../harness/programs/backup-programs.js';
 
 const check = skipIf(whyNoBackupCheck, test.serial);
@@ -75,7 +75,7 @@ check(
       .snapshots;
     t.is(node, 'm2');
     const setUp = `set -a; . ./s3.env; TARGET=${access.target} KEY=${access.recoveryKey} REPOSITORY=${repository}`;
-    const plain = `${setUp}; ${scriptOf(PAGE, 'Restore without Troupe')} test -s restored/*/pg/PG_VERSION`;
+    const plain = `${setUp}; ${scriptOf(RESTORE_PAGE, 'Restore without Troupe')} test -s restored/*/pg/PG_VERSION`;
     t.regex(await m1.run(`${plain}; ! restic --repo $TARGET/cluster snapshots`), /wrong password/);
     const secrets = `-e ${access.recoveryKey} -e ${accessTo(access, 'cluster').password}`;
     t.is(await m2.run(`grep -rlsF ${secrets} /etc/troupe /var/lib/troupe-machine || true`), '');

@@ -19,7 +19,7 @@ export const manual: Scenario = async (lab, progress) => {
   const follow = (page: string, heading: string) =>
     progress.step(`${page}: ${heading}`, () => terminals.run(promptedCommandsOf(page, heading)));
   const uninstall = async () => {
-    await follow('install/uninstall.md', 'Remove a multi-node cluster');
+    await follow('install/packages.md', 'Remove a multi-node cluster');
     for (const machine of lab.machines)
       for (const name of ['etc/troupe', 'var/lib/troupe-machine']) assert.ok(!existsSync(machine.fileIn(name)), name);
   };
@@ -28,9 +28,10 @@ export const manual: Scenario = async (lab, progress) => {
 
   await follow('install/multi-node.md', 'Create the cluster');
   await sees(m1, ['m1 control', 'm2 pods', 'm3 pods']);
-  await follow('install/configuration.md', 'Change the settings of a fleet');
+  await follow('install/multi-node.md', 'Change the settings of a fleet');
 
-  const [backUp, restore] = promptedCommandsOf('operations/backup-and-restore.md', 'Multi-node cluster');
+  const [backUp] = promptedCommandsOf('operations/backup.md', 'Back up to a file');
+  const [restore] = promptedCommandsOf('operations/restore.md', 'Restore from a file');
   await write(m1, 'kept');
   await progress.step('back up, reset and restore', () =>
     terminals.run([backUp!, { machine: 'm1', command: 'troupe reset --yes' }, restore!]),
@@ -39,8 +40,8 @@ export const manual: Scenario = async (lab, progress) => {
   await sees(m1, ['m1 control', 'm2 pods', 'm3 pods']);
   await uninstall();
 
-  for (const heading of ['Create the cluster', 'Use virtual IPs']) {
-    await follow('install/high-availability.md', heading);
+  for (const heading of ['Set up high availability', 'Use virtual IPs']) {
+    await follow('install/multi-node.md', heading);
     await sees(m1, ['m1 control', 'm2 control', 'm3 control']);
     await uninstall();
   }

@@ -1,4 +1,4 @@
-/** A stack's domain from its first deployment to the add-on's removal. See docs/guides/domains.md. */
+/** A stack's domain from its first deployment to the add-on's removal. See docs/guides/compose.md. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -92,7 +92,7 @@ function bundleSection(definitions: readonly CustomResourceDefinition[], manual:
       ...rows,
     ].join('\n');
   });
-  const intro = `These custom resources are [bundled](bundled-crds.md). See ${manual}.`;
+  const intro = `These custom resources are [bundled](clients.md#bundled-crds). See ${manual}.`;
   return [`## ${definitions[0]!.spec.group}/v1`, intro, ...tables].join('\n\n');
 }
 
@@ -114,9 +114,9 @@ serves. ${rows.length - wanting} of ${rows.length} rows match Kubernetes. An emp
 
 ${sections.join('\n\n')}
 
-${bundleSection(helmDefinitions, '[HelmChart objects](../guides/helm-charts.md)')}
+${bundleSection(helmDefinitions, '[HelmChart objects](../guides/helm.md#helmchart-objects)')}
 
-${bundleSection(backupDefinitions, '[Backup and restore](../operations/backup-and-restore.md)')}
+${bundleSection(backupDefinitions, '[Back up a cluster](../operations/backup.md)')}
 
 ${openApiSection}
 `;

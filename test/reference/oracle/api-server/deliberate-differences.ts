@@ -61,7 +61,7 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   },
   {
     difference:
-      'These get a warning: an unsupported [pod field](pod-fields.md), an ignored `dataSource`, an Ingress without a controller, a NetworkPolicy that is not enforced, a CNI plugin that is not called, a binding that anonymous clients cannot use, and a write to a [bundled CRD](bundled-crds.md)',
+      'These get a warning: an unsupported [pod field](#unsupported-pod-fields), an ignored `dataSource`, an Ingress without a controller, a NetworkPolicy that is not enforced, a CNI plugin that is not called, a binding that anonymous clients cannot use, and a write to a [bundled CRD](clients.md#bundled-crds)',
     reason: 'No setting is ignored silently',
     matches: (one) => isOwnWarning(one, OWN_WARNINGS) || isAboutUnsupportedField(one),
   },

@@ -21,7 +21,7 @@ test('creating a NetworkPolicy warns about nodes that do not enforce it, but oth
   const made = await api.request('POST', path, policy);
   t.deepEqual(
     [made.status, made.headers['warning']],
-    [201, ['299 - "network policies are not enforced on node b (docs/guides/network-policies.md)"']],
+    [201, ['299 - "network policies are not enforced on node b (docs/guides/services.md#network-policies)"']],
   );
   const changed = await api.request('PUT', `${path}/deny-all`, policy);
   t.deepEqual([changed.status, changed.headers['warning']], [200, undefined]);

@@ -21,7 +21,7 @@ import {
 } from '../healing-shop.js';
 import { curlOn } from '../site-pods.js';
 
-/** The promise of docs/edge/healing.md. */
+/** The promise of docs/edge/offline.md#survive-the-loss-of-a-machine. */
 const ANSWER_SECONDS_MAX = 90;
 const LINK = { kilobitsPerSecond: 512, roundTripMs: 200, loss: 0.02 };
 const PORTS = { ingress: 80, balancer: 8_000, node: 30_080 };

@@ -75,7 +75,7 @@ test('supported values and empty settings are not reported', (t) => {
 });
 
 test('the manual names every limited field and annotation', (t) => {
-  const page = readFileSync(join(root, 'docs/reference/pod-fields.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/reference/differences-from-kubernetes.md'), 'utf8');
   const fields = Object.values(table).flatMap(({ limited = {} }) => Object.keys(limited));
   for (const name of [...fields, ...Object.keys(podAnnotationSupport)])
     t.regex(page, new RegExp(`[\`.]${name}(?:NAME)?\``), name);
