@@ -30,7 +30,10 @@ interface Dependencies {
 /** Messages that do not name their cause. */
 const HINTS: readonly (readonly [pattern: RegExp, hint: string])[] = [
   [/cni (plugin|config) not initialized|no address to this pod/, NO_NETWORK],
-  [/failed to find plugin/, 'install the reference CNI plug-ins in that directory: see docs/install/runtimes.md#cni-plug-ins'],
+  [
+    /failed to find plugin/,
+    'install the reference CNI plug-ins in that directory: see docs/install/runtimes.md#cni-plug-ins',
+  ],
   [
     /failed to mount rootfs.*overlay/,
     "the file system of the runtime's images must support overlayfs, as ext4 and XFS do",

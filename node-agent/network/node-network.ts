@@ -17,7 +17,13 @@ import type { NodeFirewall } from './firewall/node-firewall.js';
 import { ensureMachineSettings, ensureSourceValidation } from './machine-settings.js';
 import { markOf } from './machines/peer-routes.js';
 import { hasTable } from './executables.js';
-import { findOverlappingNetwork, machineAddresses, type MachineRoute, machineRoutes, readUplinks } from './machine-routes.js';
+import {
+  findOverlappingNetwork,
+  machineAddresses,
+  type MachineRoute,
+  machineRoutes,
+  readUplinks,
+} from './machine-routes.js';
 import { openGatewayPorts } from './firewall/gateway-ports.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks, type PodLinksOptions } from './pod-links.js';

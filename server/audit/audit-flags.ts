@@ -35,5 +35,7 @@ function assertNoAuditBackend({ auditLogPath, auditWebhookConfigFile }: AuditFla
   const backendFlag =
     auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';
   if (backendFlag)
-    throw new Error(`${backendFlag} requires an audit policy: add --audit-policy FILE (see docs/security/admission.md#audit-logging)`);
+    throw new Error(
+      `${backendFlag} requires an audit policy: add --audit-policy FILE (see docs/security/admission.md#audit-logging)`,
+    );
 }

@@ -73,7 +73,10 @@ export function withTokenFlags(command: Command): Command {
 /** Adds the flags of processes that write objects or serve the API. */
 export function withAuditFlags(command: Command): Command {
   return command
-    .option('--audit-policy <file>', 'Enable audit logging with this audit Policy file (see docs/security/admission.md#audit-logging)')
+    .option(
+      '--audit-policy <file>',
+      'Enable audit logging with this audit Policy file (see docs/security/admission.md#audit-logging)',
+    )
     .addOption(new Option('--audit-policy-file <file>').hideHelp())
     .option('--audit-log-path <file>', 'Path of the audit log (default: audit.log in the data directory)')
     .option('--audit-log-maxage <days>', 'Days to keep rotated audit logs (default: 366)', parseCount)

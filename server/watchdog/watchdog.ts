@@ -161,7 +161,12 @@ function currentStack(): string {
 
 function announceRestart(cause: string, stack: string): void {
   try {
-    writeSync(2, printableText(`\ntroupe: ${cause}; restarting. See docs/troubleshooting.md#an-object-stalls-the-control-plane\n${stack}\n`));
+    writeSync(
+      2,
+      printableText(
+        `\ntroupe: ${cause}; restarting. See docs/troubleshooting.md#an-object-stalls-the-control-plane\n${stack}\n`,
+      ),
+    );
   } finally {
     restartProcess();
   }

@@ -45,10 +45,7 @@ export function addChaos(program: Command): void {
   for (const effect of ['drop', 'delay', 'duplicate'] as const) addBusFault(chaos, effect);
   withOperatorFlags(chaos.command('run'))
     .description('Run an experiment or a fault plan, check the steady state and invariants, and print a report')
-    .requiredOption(
-      '--plan <file>',
-      'YAML file with faults and steady-state checks (see docs/chaos/experiments.md)',
-    )
+    .requiredOption('--plan <file>', 'YAML file with faults and steady-state checks (see docs/chaos/experiments.md)')
     .option('--seed <number>', "Random seed, to repeat a run (default: the plan's seed, or a random one)", parseSeed)
     .option('-o, --output <format>', 'Output format: json', parseJsonFormat)
     .addHelpText(
