@@ -1,7 +1,7 @@
 /** Opens the initial connection to NATS: authentication, TLS, and the error messages for a failed attempt. */
 import type { Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import type { Authenticator, NatsConnection } from '@nats-io/nats-core';
+import type { Authenticator, ConnectionOptions, NatsConnection, ReconnectToServerHandler } from '@nats-io/nats-core';
 import { credsAuthenticator, nkeyAuthenticator, tokenAuthenticator } from '@nats-io/transport-node';
 import { trustMachineCas } from '../dial/client-tls.js';
 import type { BusRandom } from '../ports.js';
@@ -86,6 +86,7 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
   if (isWebSocket && !servers.every((server) => server.isWebSocket))
     throw new BusUnusableError(`the NATS URLs for ${where} mix wss:// with other schemes: use one kind`, false);
   if (secure && !options.tls?.ca) trustMachineCas();
+  const agentOptions = options.reconnectPolicy?.clientOptions(options.connectTimeoutMs);
   const nats = await connect({
     servers: servers.map(({ address }) => address),
     name: options.name,
@@ -100,7 +101,8 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
     pingInterval: NEVER_MS,
     maxReconnectAttempts: -1,
     reconnectDelayHandler: () => natsLimits.reconnectMs * (1 + random.next()),
-    ...options.reconnectPolicy?.clientOptions(options.connectTimeoutMs),
+    ...agentOptions,
+    reconnectToServer: alternateServers(agentOptions?.reconnectToServer),
     ignoreAuthErrorAbort: true, // Keep reconnecting, because passwords are rotated while processes run.
     noAsyncTraces: true,
   }).catch((error: Error) => {
@@ -110,6 +112,20 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
   if (nats.getServers().length < servers.length) nats.setServers(servers.map(({ address }) => address));
   if (followedServers) followServers(nats, followedServers);
   return checkServerLimits(nats, where);
+}
+
+/**
+ * Never tries one of several servers twice in a row. The client may otherwise begin with the server that it has just
+ * lost, and if that one's machine is dead, wait for the whole connect timeout.
+ */
+function alternateServers(beforeAttempt: ReconnectToServerHandler | undefined): ReconnectToServerHandler {
+  let previous: string | undefined;
+  return function (this: ConnectionOptions, pool, info) {
+    beforeAttempt?.call(this, pool, info);
+    const next = pool.find(({ listen }) => listen !== previous) ?? null;
+    if (next) previous = next.listen;
+    return next;
+  };
 }
 
 /** Keeps the connection, unless its server has left the list. */

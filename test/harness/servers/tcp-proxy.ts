@@ -20,6 +20,8 @@ const UNCUT: Required<Cut> = { toServer: Number.POSITIVE_INFINITY, toClient: Num
 export class TcpProxy {
   readonly #pairs = new Set<Pair>();
   #held = false;
+  /** The number of connections that clients have opened. */
+  accepted = 0;
   /** Changes the bytes on their way to the client. */
   rewrite = (bytes: Buffer): Buffer => bytes;
 
@@ -51,6 +53,7 @@ export class TcpProxy {
   }
 
   #lead(client: Socket): void {
+    this.accepted++;
     const server = connect(this.targetPort, '127.0.0.1');
     const pair: Pair = { client, server, left: { ...UNCUT }, isSilent: false };
     this.#pairs.add(pair);

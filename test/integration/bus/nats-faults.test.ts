@@ -5,6 +5,7 @@ import { nodeStreamSubject } from '../../../bus/subjects.js';
 import { deadlineFor, waitFor } from '../../harness/deadlines.js';
 import { findServer } from '../../harness/programs/debian-binary.js';
 import { freePort, NatsServer } from '../../harness/cluster/nats-server.js';
+import { TcpProxy } from '../../harness/servers/tcp-proxy.js';
 import { anAsk, connectBus, settled } from './nats-stage.js';
 
 const found = findServer('nats-server');
@@ -192,4 +193,19 @@ realTest('objects of 3 MiB and long batches are delivered with the smallest acce
   caller.publish('changes.pods', event, () => ({ key: event.key }));
   await settled(caller, serving);
   t.deepEqual(seen, [event, { key: 'default/web' }]);
+});
+
+realTest('a process whose server falls silent tries the other servers first', async (t) => {
+  const server = await NatsServer.start({});
+  const proxies = await Promise.all([0, 1].map(() => TcpProxy.start(server.port)));
+  const servers = proxies.map(({ port }) => `nats://127.0.0.1:${port}`);
+  const bus = await connectBus(server.url, { servers, identity: { role: 'host', name: 'a' }, pingIntervalMs: 1_000 });
+  t.teardown(async () => {
+    await bus.close();
+    await Promise.all([...proxies.map((proxy) => proxy.end()), server.remove()]);
+  });
+  const [lost, other] = proxies.toSorted((a, b) => b.accepted - a.accepted) as [TcpProxy, TcpProxy];
+  lost.hold();
+  await waitFor(() => other.accepted > 0);
+  t.is(lost.accepted, 1);
 });

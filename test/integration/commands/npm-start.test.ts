@@ -37,7 +37,7 @@ async function npmStart(t: ExecutionContext): Promise<Started> {
   const flags = ['--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
   const npm = spawn('npm', ['start', '--', ...flags], {
     cwd: root,
-    env: { ...process.env, PATH: usersPath() },
+    env: { ...process.env, PATH: usersPath(), TROUPE_TEST_FREEZE: '0' }, // Frozen objects take more memory.
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
