@@ -13,6 +13,7 @@ import { respectExplicitHeapLimits } from './heap-limit.js';
 import { withHelpGroups } from './help-layout.js';
 import { helpAsFlag } from './help-word.js';
 import { handleOutputErrors } from './handle-output-errors.js';
+import { resolveChunksDirectly } from './resolve-chunks.js';
 import { stderr } from '../server/process/terminal.js';
 
 const buildDirectory = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
@@ -22,6 +23,7 @@ await main(process.argv);
 async function main(argv: readonly string[]): Promise<void> {
   respectExplicitHeapLimits();
   handleOutputErrors(argv[2] ?? 'up');
+  resolveChunksDirectly(import.meta.url);
   useCompileCache(buildDirectory, argv[2] ?? 'up');
   setGeneratedDirectory(path.join(buildDirectory, 'schemas', 'openapi', 'generated'));
   setStartCommand(commandLine('up'));

@@ -17,6 +17,8 @@ export const troupeEntryPoint =
   process.env['TROUPE_TEST_PROGRAM'] ?? fileURLToPath(new URL('../../../cli/main.js', import.meta.url));
 /** Keeps the DNS queries of test pods from leaving the machine. */
 export const noUpstream = ['--dns-upstream', '127.0.0.1:9'] as const;
+/** `troupe up` keeps no compiled code, which saves memory. Tests start it hundreds of times, so they give it a cache. */
+const compileCache = { NODE_COMPILE_CACHE: fileURLToPath(new URL('../../../.compile-cache', import.meta.url)) };
 const stopDeadlineMs = deadlineFor(40_000);
 
 export interface TroupeOptions {
@@ -61,6 +63,8 @@ export class TroupeProcess {
   readonly dataDirectory: string;
   readonly #flags: readonly string[];
   readonly owner: ProcessOwner | undefined;
+  /** A simulated cluster has nothing outside its data directory. */
+  readonly isSimulated: boolean;
   #child!: ChildProcess;
   #ended!: Promise<number | null>;
   #output = '';
@@ -72,13 +76,15 @@ export class TroupeProcess {
     const machine = options.asBefore ? [] : ['--runtime', runtime, '--nodes', String(nodes), ...dns];
     this.#flags = ['--data', this.dataDirectory, ...machine, ...flags];
     this.owner = options.as;
+    this.isSimulated = runtime === 'simulated' && !options.asBefore && !flags.includes('--runtime');
     this.#start(api);
   }
 
   #start(api: string): void {
     const command = commandOf(['up', ...this.#flags, ...(api ? ['--api', api] : [])], this.owner);
     this.#output = '';
-    this.#child = spawn(...command, { ...spawnOptions(this.owner), stdio: ['ignore', 'pipe', 'pipe'] });
+    const owner = { ...this.owner, env: { ...compileCache, ...this.owner?.env } };
+    this.#child = spawn(...command, { ...spawnOptions(owner), stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [this.#child.stdout!, this.#child.stderr!])
       stream.on('data', (chunk) => (this.#output += chunk));
     this.#ended = new Promise((resolve) => this.#child.once('close', resolve));
@@ -167,7 +173,8 @@ export async function startTroupe(
 /** Idempotent. */
 export async function removeTroupe(troupe: TroupeProcess): Promise<void> {
   await troupe.stop();
-  await runTroupe(['down', '--purge', '--data', troupe.dataDirectory], troupe.owner).catch(() => undefined);
+  if (!troupe.isSimulated)
+    await runTroupe(['down', '--purge', '--data', troupe.dataDirectory], troupe.owner).catch(() => undefined);
   rmSync(troupe.dataDirectory, { recursive: true, force: true });
 }
 
