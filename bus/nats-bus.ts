@@ -67,7 +67,9 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
 }
 
 async function connectProcess(options: NatsBusOptions & ConnectOptions, onProblem: ProblemListener) {
-  const { clock, random, pingIntervalMs = natsLimits.pingIntervalMs } = options;
+  const canFailOver = options.followedServers !== undefined || options.servers.length > 1;
+  const defaultIntervalMs = canFailOver ? natsLimits.failoverPingIntervalMs : natsLimits.pingIntervalMs;
+  const { clock, random, pingIntervalMs = defaultIntervalMs } = options;
   return new ServerConnection(await connectNats(options, random), clock, onProblem, { pingIntervalMs });
 }
 

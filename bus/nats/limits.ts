@@ -32,11 +32,10 @@ export const natsLimits = {
   connectTimeoutMs: 5_000,
   /** The handshake takes five round trips. This allows 3 s for each, and a few lost packets. */
   agentConnectTimeoutMaxMs: 30_000,
-  /**
-   * A server that sends nothing during two pings is considered down. Noticing that takes up to three intervals, which
-   * must not be longer than a failover of the store. Agents use liveness.ts instead.
-   */
-  pingIntervalMs: 1_500,
+  /** A server that sends nothing during two pings is considered down. Agents use liveness.ts instead. */
+  pingIntervalMs: 2_000,
+  /** The same if another server can take over. Three intervals are about as long as a failover of the store. */
+  failoverPingIntervalMs: 1_000,
   /** How long an agent waits for any response before it pings, and on a fast link for the pong. */
   agentProbeMs: 5_000,
   /** How long an agent waits for the pong on the slowest link. */

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { deadlineFor } from '../../harness/deadlines.js';
+import { whyNoKernel } from '../../harness/service-model/kernel-node.js';
 import { root } from '../../harness/source-rules.js';
 import { newDataDirectory } from '../../harness/cluster/troupe-process.js';
 import { unsharedPssKb } from '../../harness/cluster/unshared-memory.js';
@@ -31,11 +32,15 @@ function usersPath(): string {
   return folders.filter((folder) => !folder.includes('node_modules')).join(path.delimiter);
 }
 
+/** Another test's `troupe status` queries every cluster that it can reach, after which the server has not been idle. */
+const inOwnNetwork = whyNoKernel() ? [] : ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+
 /** Starts in a new process group, as a terminal does. */
 async function npmStart(t: ExecutionContext): Promise<Started> {
   const data = newDataDirectory();
   const flags = ['--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
-  const npm = spawn('npm', ['start', '--', ...flags], {
+  const [program, ...args] = [...inOwnNetwork, 'npm', 'start', '--', ...flags];
+  const npm = spawn(program!, args, {
     cwd: root,
     env: { ...process.env, PATH: usersPath(), TROUPE_TEST_FREEZE: '0' }, // Frozen objects take more memory.
     detached: true,
