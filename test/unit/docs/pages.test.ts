@@ -107,7 +107,7 @@ test('comments that cite the protocol name one of its headings', (t) => {
 });
 
 test('scripts, files and directories that the pages name exist', (t) => {
-  const files = namesOf(`{${directories},deploy}/**/*.*`);
+  const files = namesOf(`{${directories},dashboard,deploy}/**/*.*`);
   const isThere = (name: string, page: string) =>
     exists(name) || exists(path.join(path.dirname(page), name)) || files.some((file) => file.endsWith(`/${name}`));
   const missing = [

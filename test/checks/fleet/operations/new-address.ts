@@ -20,7 +20,7 @@ import {
 } from '../../../harness/lab/scenario.js';
 
 const ipIn = ({ pid }: LabMachine, words: string) =>
-  execFileSync('nsenter', ['-n', '-t', pid!, 'busybox', 'ip', ...words.split(' ')]);
+  execFileSync('nsenter', ['-n', '-t', pid!, 'ip', ...words.split(' ')]);
 
 /** Adds the address of the machine's subnet that ends in `number`, and returns it. */
 function addAddress(lab: BareLab, machine: LabMachine, number: number): string {

@@ -184,7 +184,7 @@ export const deliberateDifferences: readonly DeliberateDifference[] = [
   },
   {
     difference:
-      'Creating a [bundled CRD](bundled-crds.md) that is already installed takes it over, so its `generation` continues',
+      'Creating a [bundled CRD](clients.md#bundled-crds) that is already installed takes it over, so its `generation` continues',
     reason: 'Its objects are kept',
     matches: ({ subject, answers }) =>
       subject === '.metadata.generation' &&
