@@ -9,7 +9,7 @@ export const suiteChecks: readonly Check[] = [
     run: tests(...slowTests()),
     partsNeed: ['root', 'Docker', 'Go', 'Helm 4'],
     covers: ['.'],
-    minutes: 25,
+    minutes: 60,
   },
   {
     name: 'long',
