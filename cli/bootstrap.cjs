@@ -189,7 +189,8 @@ function buildAll() {
 /** Runs before anything is installed. */
 function checkPlatform() {
   const { platform, arch, versions } = process;
-  if (platform === 'win32') fail('Troupe does not run on Windows itself: use WSL2 (see docs/install/laptop.md#windows)');
+  if (platform === 'win32')
+    fail('Troupe does not run on Windows itself: use WSL2 (see docs/install/laptop.md#windows)');
   if (Number(versions.node.split('.')[0]) < 18)
     fail(`Node 18 or newer not found (this is ${versions.node}): install it from https://nodejs.org`);
   if (!nodePackages[`${platform}-${arch}`] && !isNewEnough())
