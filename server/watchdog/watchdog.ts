@@ -160,13 +160,9 @@ function currentStack(): string {
 }
 
 function announceRestart(cause: string, stack: string): void {
+  const page = 'docs/troubleshooting.md#an-object-stalls-the-control-plane';
   try {
-    writeSync(
-      2,
-      printableText(
-        `\ntroupe: ${cause}; restarting. See docs/troubleshooting.md#an-object-stalls-the-control-plane\n${stack}\n`,
-      ),
-    );
+    writeSync(2, printableText(`\ntroupe: ${cause}; restarting. See ${page}\n${stack}\n`));
   } finally {
     restartProcess();
   }
