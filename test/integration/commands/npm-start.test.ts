@@ -35,11 +35,11 @@ function usersPath(): string {
 /** Another test's `troupe status` queries every cluster that it can reach, after which the server has not been idle. */
 const inOwnNetwork = whyNoKernel() ? [] : ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
-/** Starts in a new process group, as a terminal does. */
-async function npmStart(t: ExecutionContext): Promise<Started> {
+/** Starts in a new process group, as a terminal does. `prefix` must exec the command. */
+async function npmStart(t: ExecutionContext, prefix: readonly string[] = []): Promise<Started> {
   const data = newDataDirectory();
   const flags = ['--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
-  const [program, ...args] = [...inOwnNetwork, 'npm', 'start', '--', ...flags];
+  const [program, ...args] = [...prefix, 'npm', 'start', '--', ...flags];
   const npm = spawn(program!, args, {
     cwd: root,
     env: { ...process.env, PATH: usersPath(), TROUPE_TEST_FREEZE: '0' }, // Frozen objects take more memory.
@@ -79,7 +79,7 @@ async function idleKb(pids: readonly number[]): Promise<number> {
 test.serial(
   'an idle `npm start` consists of only npm and the server, and the server uses less than 105 MB',
   async (t) => {
-    const { npm, data } = await npmStart(t);
+    const { npm, data } = await npmStart(t, inOwnNetwork);
     const { pid } = JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')) as { pid: number };
     t.deepEqual(treeOf(npm.pid!), [npm.pid, pid]);
     const kilobytes = await idleKb([pid]);
