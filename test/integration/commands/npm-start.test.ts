@@ -67,11 +67,14 @@ function treeOf(pid: number): number[] {
   return [pid, ...children.flatMap(treeOf)];
 }
 
-/** The memory use of an idle process tree, which keeps falling for a while after startup. */
+/**
+ * The median memory use of three idle servers, which keeps falling for a while after startup. Equal servers differ by
+ * up to 2.5 MB, depending on how the C library's heap has fragmented.
+ */
 async function idleKb(pids: readonly number[]): Promise<number> {
   for (let waitedMs = 0; ; waitedMs += lookEveryMs) {
     await pause(lookEveryMs);
-    const kilobytes = unsharedPssKb(pids);
+    const kilobytes = pids.map((pid) => unsharedPssKb([pid])).sort((a, b) => a - b)[1]!;
     if (kilobytes < pssMaxKb || waitedMs >= idleWithinMs) return kilobytes;
   }
 }
@@ -79,10 +82,11 @@ async function idleKb(pids: readonly number[]): Promise<number> {
 test.serial(
   'an idle `npm start` consists of only npm and the server, and the server uses less than 105 MB',
   async (t) => {
-    const { npm, data } = await npmStart(t, inOwnNetwork);
-    const { pid } = JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')) as { pid: number };
-    t.deepEqual(treeOf(npm.pid!), [npm.pid, pid]);
-    const kilobytes = await idleKb([pid]);
+    const servers = await Promise.all([1, 2, 3].map(() => npmStart(t, inOwnNetwork)));
+    const pids = servers.map(({ data }) => JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')).pid as number);
+    const { npm } = servers[0]!;
+    t.deepEqual(treeOf(npm.pid!), [npm.pid, pids[0]]);
+    const kilobytes = await idleKb(pids);
     t.log(`${kilobytes} kB`);
     t.true(kilobytes < pssMaxKb, `${kilobytes} kB`);
     npm.kill('SIGTERM');
