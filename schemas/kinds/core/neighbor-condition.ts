@@ -1,0 +1,46 @@
+/**
+ * What a node has found out about the nodes that it watches, as a condition of its own Node. The agent writes the
+ * message, and the control plane and other agents read it, so its clauses must keep their wording. Pure.
+ */
+import { conditionOf } from '../../meta/conditions.js';
+import type { Node } from '../../meta/object.js';
+import { NEIGHBOR_PORT, NEIGHBORS_CONDITION } from '../../sites/neighbors.js';
+
+/** The condition of a node that is in no site. In a site, it is NEIGHBORS_CONDITION. */
+export const PEERS_CONDITION = 'NeighborsReachable';
+
+export interface NeighborFindings {
+  /** The nodes whose pods do not answer, because the machine is dead, unreachable or frozen, or has lost its containers. */
+  readonly lost: readonly string[];
+  /** The nodes whose machine answers, but whose agent does not. */
+  readonly mute: readonly string[];
+  /** The node has lost most of its neighbors, so the fault is probably its own. */
+  readonly isCutOff: boolean;
+}
+
+const LOST = 'gets no answer from ';
+const MUTE = 'gets no reports from the agent of ';
+const MUTE_END = ` on TCP port ${NEIGHBOR_PORT}`;
+const CUT_OFF = 'may be cut off itself';
+
+/** Returns an empty string if there is nothing to say. */
+export function findingsText({ lost, mute, isCutOff }: NeighborFindings): string {
+  return [
+    ...(lost.length > 0 ? [`${LOST}${lost.join(', ')}`] : []),
+    ...(mute.length > 0 ? [`${MUTE}${mute.join(', ')}${MUTE_END}`] : []),
+    ...(isCutOff ? [CUT_OFF] : []),
+  ].join('; ');
+}
+
+/** Returns undefined if the node watches no other, as a simulated node or one of an earlier release outside sites. */
+export function findingsOf({ status }: Node): NeighborFindings | undefined {
+  const condition =
+    conditionOf(status?.conditions, NEIGHBORS_CONDITION) ?? conditionOf(status?.conditions, PEERS_CONDITION);
+  if (!condition) return undefined;
+  const clauses = (condition.message ?? '').split('; ');
+  const namesAfter = (start: string): string[] =>
+    clauses
+      .filter((clause) => clause.startsWith(start))
+      .flatMap((clause) => clause.slice(start.length).replace(MUTE_END, '').split(', '));
+  return { lost: namesAfter(LOST), mute: namesAfter(MUTE), isCutOff: clauses.includes(CUT_OFF) };
+}
