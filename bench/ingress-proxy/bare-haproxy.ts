@@ -31,7 +31,7 @@ export const proxyAt = (port: number, host: string, to: number): string =>
     'option idle-close-on-response',
     'option http-restrict-req-hdr-names delete',
     'option redispatch 1',
-    'retries 3',
+    'retries 5',
     'retry-on conn-failure empty-response',
     'frontend web',
     `bind 127.0.0.1:${port}`,

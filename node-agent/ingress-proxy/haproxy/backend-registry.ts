@@ -46,6 +46,9 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 /** The defaults of global-lines.ts. */
 const [SERVER_TIMEOUT_MS, TUNNEL_TIMEOUT_MS] = [60_000, 3_600_000];
 
+/** For a connect timeout that includes a TLS handshake, which needs the pod's CPU, or a path through the internet. */
+const SLOW_CONNECT_MS = 5_000;
+
 const NO_TARGET: DirectResponse = { status: 500, reason: 'no-target' };
 
 export class BackendRegistry {
@@ -163,8 +166,9 @@ export class BackendRegistry {
       server.kind === 'external'
         ? externalAuthBackend(this.shared, server, this.context.nameservers ?? [])
         : this.#backendOf(server.pool, this.pools[server.pool] ?? { source: '', protocol: 'http', ends: [] });
+    const patience = server.kind === 'external' ? timeoutLines({ connectMs: SLOW_CONNECT_MS }) : [];
     // Each authentication request is the first of its connection, which by default never reuses one to the server.
-    this.backends.set(name, { ...backend, lines: [...lines, 'http-reuse always'] });
+    this.backends.set(name, { ...backend, lines: [...lines, ...patience, 'http-reuse always'] });
     this.shared.sections.set(`frontend ${name}:in`, [
       `bind ${socket} accept-proxy`,
       'option accept-invalid-http-request',
@@ -175,13 +179,13 @@ export class BackendRegistry {
   }
 
   #backendOf(id: string, pool: BackendPool): ProxyBackend {
-    const { timeouts = {}, affinity, trust } = pool;
+    const { protocol, timeouts = {}, affinity, trust } = pool;
     if (trust?.authorities) this.cas.set(caFile(id), trust.authorities);
     return {
       pool: id,
       lines: [
         ...PLAIN_LINES,
-        ...timeoutLines(timeouts),
+        ...timeoutLines(protocol === 'https' ? { connectMs: SLOW_CONNECT_MS, ...timeouts } : timeouts),
         ...(affinity ? [cookieLine(affinity)] : []),
         ...(trust?.names ? [namesLine(trust.names)] : []),
       ],
@@ -221,7 +225,8 @@ function timeoutLines({ connectMs, readMs, sendMs, requestMs }: PoolTimeouts): s
 /** A stopping worker reports zero servers even though it has some. */
 const PLAIN_LINES = [`${answerLine(503, 'no-endpoints')} if { nbsrv eq 0 } !{ stopping }`];
 
-const isPlain = ({ timeouts, affinity, trust }: BackendPool): boolean => !timeouts && !affinity && !trust;
+const isPlain = ({ protocol, timeouts, affinity, trust }: BackendPool): boolean =>
+  protocol !== 'https' && !timeouts && !affinity && !trust;
 
 /** The DER tags of subject alternative names, which are encoded as tag, length and text (RFC 5280, GeneralName). */
 const NAME_KINDS = { host: 0x82, uri: 0x86 } as const;

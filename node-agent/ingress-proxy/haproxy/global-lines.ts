@@ -20,6 +20,13 @@ const ADDED_HEADER_BYTES = 16 * 1_024;
  */
 const OPEN_FILES_MAX = 262_144;
 
+/**
+ * A connection that is not open by then is tried on another endpoint. The kernel repeats a SYN after one second, so one
+ * lost packet does not fail an attempt. The attempts together give an only pod that is overloaded 7.5 s. More of them
+ * would also repeat a request that crashes its pod more often.
+ */
+const CONNECT_LINES = ['  timeout connect 1250ms', '  option redispatch 1', '  retries 5'];
+
 export interface GlobalNeeds {
   /** The backend for requests that match no rule. */
   readonly missing: string;
@@ -51,17 +58,15 @@ export const globalLines = (
   ...(requestsClientCertificates ? ['  tune.ssl.cachesize 0'] : []),
   'defaults tcp',
   '  mode tcp',
-  '  timeout connect 5s',
+  ...CONNECT_LINES,
   '  timeout client 1h',
   '  timeout server 1h',
-  '  option redispatch 1',
-  '  retries 3',
   '  balance roundrobin',
   'defaults',
   '  mode http',
   '  option dontlognull',
   `  log-format '${clientFormat(settings)} ${REQUEST_LINE}'`,
-  '  timeout connect 5s',
+  ...CONNECT_LINES,
   '  timeout client 60s',
   '  timeout server 60s',
   '  timeout http-request 10s',
@@ -69,8 +74,6 @@ export const globalLines = (
   '  timeout queue 5s',
   '  timeout tunnel 1h',
   '  option idle-close-on-response', // Close idle connections after a response, not at a reload.
-  '  option redispatch 1',
-  '  retries 3',
   '  retry-on conn-failure empty-response',
   '  balance roundrobin',
   `  default_backend ${missing}`,

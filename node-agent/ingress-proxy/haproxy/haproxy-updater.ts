@@ -6,9 +6,11 @@ import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { Haproxy } from './haproxy.js';
 import { NEWEST } from './map-changes.js';
-import { type RuntimeChange, runtimeChange } from './proxy-changes.js';
+import { removedEndpoints, type RuntimeChange, runtimeChange } from './proxy-changes.js';
 import { CONFIG_FILE, type ProxyFiles, textsOf } from './proxy-files.js';
 import { Fingerprints, ProxyDirectory } from './proxy-directory.js';
+import { StalledConnections } from './stalled-connections.js';
+import { KernelTcpSockets } from './tcp-sockets.js';
 import { trialTexts } from './trial-texts.js';
 
 export interface HaproxyUpdaterDependencies {
@@ -35,6 +37,7 @@ const isTaken = (answer: string): boolean =>
 export class HaproxyUpdater {
   readonly #directory: ProxyDirectory;
   readonly #haproxy: Haproxy;
+  readonly #stalled: StalledConnections;
   readonly #marks = new Fingerprints();
   /** What HAProxy is serving; undefined if that is unknown. */
   #running: ProxyFiles | undefined;
@@ -44,6 +47,7 @@ export class HaproxyUpdater {
   constructor(private readonly deps: HaproxyUpdaterDependencies) {
     this.#directory = new ProxyDirectory(deps.directory);
     this.#haproxy = new Haproxy(deps.executable, deps.directory, deps.clock);
+    this.#stalled = new StalledConnections(new KernelTcpSockets(), deps.clock, deps.logger);
   }
 
   /** Rejects with ProxyRefusedError, in which case the previous configuration keeps running. */
@@ -56,7 +60,8 @@ export class HaproxyUpdater {
       this.#running = files;
       return 'unchanged';
     }
-    const change = this.#running && runtimeChange(this.#running, files);
+    const change = this.#running && runtimeChange(this.#running, files, this.#gone);
+    const removed = this.#running ? removedEndpoints(this.#running, files) : [];
     const name = `${mark}-${this.deps.clock.now()}`; // Identifies the new worker.
     const described = new Map(texts).set(CONFIG_FILE, `${texts.get(CONFIG_FILE)}global\n  description ${name}\n`);
     if (!change) {
@@ -74,6 +79,7 @@ export class HaproxyUpdater {
     }
     this.#directory.applied = mark;
     this.#running = files;
+    this.#stalled.release(removed);
     if (!isPresent) return 'started';
     return isReported ? 'told' : 'reloaded';
   }
@@ -104,6 +110,7 @@ export class HaproxyUpdater {
   /** Releases timers and sockets. HAProxy keeps running. */
   stop(): void {
     this.#deletion?.cancel();
+    this.#stalled.stop();
     this.#haproxy.close();
   }
 

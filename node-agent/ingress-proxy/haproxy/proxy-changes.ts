@@ -10,12 +10,17 @@ export interface RuntimeChange {
   readonly gone: readonly string[];
 }
 
-export function runtimeChange(before: ProxyFiles, after: ProxyFiles): RuntimeChange | undefined {
+/** `disabled` has the servers that earlier changes removed and that HAProxy still has, as `BACKEND/SERVER`. */
+export function runtimeChange(
+  before: ProxyFiles,
+  after: ProxyFiles,
+  disabled: ReadonlySet<string> = new Set(),
+): RuntimeChange | undefined {
   if (!isEqual(before.lines, after.lines)) return undefined;
   if (!hasSameKeys(before.backends, after.backends) || !hasSameKeys(before.maps, after.maps)) return undefined;
   if (!hasSameKeys(before.lists, after.lists) || !keepsTexts(before.certificates, after.certificates)) return undefined;
   const backends = changedIn(before.backends, after.backends).map(([name, previous, next]) =>
-    serverChange(name, previous, next),
+    serverChange(name, previous, next, disabled),
   );
   const lists = changedIn(before.lists, after.lists).map(([file, previous, next]) => listChange(file, previous, next));
   if ([...backends, ...lists].some((part) => part === undefined)) return undefined;
@@ -32,6 +37,14 @@ export function runtimeChange(before: ProxyFiles, after: ProxyFiles): RuntimeCha
   ];
   if (commands.some(({ payload = '' }) => Buffer.byteLength(payload) > PAYLOAD_BYTES_MAX)) return undefined;
   return { commands, gone };
+}
+
+/** Returns the addresses, with ports, that a backend of `before` has and its successor lacks. */
+export function removedEndpoints(before: ProxyFiles, after: ProxyFiles): string[] {
+  return [...before.backends].flatMap(([name, { servers }]) => {
+    const remaining = after.backends.get(name)?.servers ?? new Map<string, ProxyServer>();
+    return remaining === servers ? [] : missingIn(remaining, servers).map(([, { place }]) => place);
+  });
 }
 
 const isEqual = (first: unknown, other: unknown): boolean =>
@@ -77,13 +90,19 @@ function listChange(
   ];
 }
 
-function serverChange(name: string, before: ProxyBackend, after: ProxyBackend): RuntimeChange | undefined {
+function serverChange(
+  name: string,
+  before: ProxyBackend,
+  after: ProxyBackend,
+  disabled: ReadonlySet<string>,
+): RuntimeChange | undefined {
   if (!isEqual(before.lines, after.lines)) return undefined;
   const stays = [...before.servers].filter(([server]) => after.servers.has(server));
   const isSame = ([server, { options }]: readonly [string, ProxyServer]) =>
     after.servers.get(server)!.options === options;
   const [added, gone] = [missingIn(before.servers, after.servers), missingIn(after.servers, before.servers)];
-  if (!stays.every(isSame) || (after.isFixed && added.length + gone.length > 0)) return undefined;
+  if (!stays.every(isSame)) return undefined;
+  if (after.isFixed && !added.every(([server]) => disabled.has(`${name}/${server}`))) return undefined;
   const weigh = ([server, { weight }]: readonly [string, ProxyServer]) => ({
     text: `set server ${name}/${server} weight ${weight}`,
   });
@@ -94,7 +113,7 @@ function serverChange(name: string, before: ProxyBackend, after: ProxyBackend): 
     commands: [
       // A recently removed server may still exist, in maintenance mode.
       ...added.flatMap((server) => [
-        { text: `add server ${name}/${serverLine(...server)}` },
+        ...(after.isFixed ? [] : [{ text: `add server ${name}/${serverLine(...server)}` }]),
         weigh(server),
         { text: `set server ${name}/${server[0]} state ready` },
       ]),
