@@ -19,11 +19,13 @@ import {
 import { ProbeSchedule } from './probe-schedule.js';
 import { hopsTo, wireguardPeers } from './wireguard-routing.js';
 import type { Tunnel } from './tunnel.js';
-import { TransportChoice } from './transport-choice.js';
-import { TransportProbes } from './transport-probes.js';
+import { type ReplyKind, TransportChoice } from './transport-choice.js';
+import { bindProbeSocket, type ProbeSocket, TransportProbes } from './transport-probes.js';
 import type { Wireguard } from './wireguard.js';
 
 const PROBE_INTERVAL_MS = 2_000;
+/** A reply that may change a path ends the round this soon, which leaves time for the other replies. */
+const NEWS_DELAY_MS = 1_000;
 /**
  * The probe interval when all paths are settled. Also bounds how long a route stays missing after an external removal.
  */
@@ -37,11 +39,17 @@ export interface MachinePathsOptions {
   readonly mtuBytes: number;
   readonly tunnel: Tunnel;
   /** Undefined if the machine has no WireGuard. */
-  readonly wireguard?: Wireguard | undefined;
+  readonly wireguard?: Pick<Wireguard, 'previousPeers' | 'setPeers'> | undefined;
   /** Seven hexadecimal digits that identify the cluster. */
   readonly mark: string;
   readonly clock: Clock;
   readonly logger: Logger;
+}
+
+/** The machine's routes and sockets, which tests replace. */
+export interface PathPorts {
+  readonly kernel: Pick<KernelPaths, 'routes' | 'putRoutes' | 'putTunnel' | 'putWireguard'>;
+  readonly bind: (address: string) => Promise<ProbeSocket>;
 }
 
 interface PeerState {
@@ -56,6 +64,7 @@ interface PeerState {
 /** WireGuard is not probed, because it reports whether it receives from a peer. */
 const probeEnds = { link: linkEnd, tunnel: tunnelEnd } as const;
 const PROBED = ['link', 'tunnel'] as const;
+type ProbedTransport = (typeof PROBED)[number];
 
 export class MachinePaths {
   /** Peers by link endpoint and by tunnel endpoint address. */
@@ -69,6 +78,8 @@ export class MachinePaths {
   /** A hub relays traffic between other machines, so it never routes through a relay itself. */
   #isHub = false;
   #timer: Timer | undefined;
+  /** When the current round ends. */
+  #roundEndMs = 0;
   #working: Promise<void> = Promise.resolve();
   /** The queued work. Undefined while nothing is queued. */
   #waiting: { updatesRoutes: boolean } | undefined;
@@ -78,14 +89,15 @@ export class MachinePaths {
 
   private constructor(
     private readonly options: MachinePathsOptions,
-    private readonly kernel: KernelPaths,
+    private readonly kernel: PathPorts['kernel'],
+    private readonly bind: PathPorts['bind'],
   ) {}
 
-  static async open(options: MachinePathsOptions): Promise<MachinePaths> {
+  static async open(options: MachinePathsOptions, ports?: PathPorts): Promise<MachinePaths> {
     const { mark, wireguard } = options;
     const own = { device: tunnelDevice(mark), wireguard: wireguardDevice(mark), metric: metricOf(mark) };
-    const kernel = new KernelPaths({ ...options, own });
-    const paths = new MachinePaths(options, kernel);
+    const { kernel, bind } = ports ?? { kernel: new KernelPaths({ ...options, own }), bind: bindProbeSocket };
+    const paths = new MachinePaths(options, kernel, bind);
     paths.#previousTransports = transportsIn(await kernel.routes(), own);
     paths.#previousHops = (await wireguard?.previousPeers()) ?? new Map();
     return paths;
@@ -176,21 +188,40 @@ export class MachinePaths {
     const peers = wireguardPeers(this.#peers, hopsTo(this.#peers, this.#isHub));
     const reached = await wireguard.setPeers(range.family, peers);
     if (peers.size > 0) await this.kernel.putWireguard();
-    for (const { peer, choice } of this.#peers) if (reached.has(peer.key ?? '')) choice.recordReply('wireguard');
+    for (const known of this.#peers)
+      if (reached.has(known.peer.key ?? '')) this.#recordReply(known, 'wireguard', 'plain');
   }
 
-  async #listen(transport: Transport, address: string): Promise<void> {
+  async #listen(transport: ProbedTransport, address: string): Promise<void> {
     if (this.#probes.has(transport)) return;
-    const isPeer = (from: string) => this.#known.has(from);
-    const onAnswer = (from: string, hasNoReplies: boolean) =>
-      this.#known.get(from)?.choice.recordReply(transport, hasNoReplies);
-    const receivesNoReplies = (from: string) => this.#known.get(from)?.choice.receivesNoReplies(transport) ?? false;
-    const { mtuBytes } = this.options;
-    this.#probes.set(transport, await TransportProbes.open({ address, mtuBytes, isPeer, onAnswer, receivesNoReplies }));
+    const probes = new TransportProbes(await this.bind(address), {
+      address,
+      mtuBytes: this.options.mtuBytes,
+      isPeer: (from) => this.#known.has(from),
+      onAnswer: (from, kind) => this.#recordReply(this.#known.get(from)!, transport, kind),
+      onProbe: (from) => this.#recordProbe(this.#known.get(from)!, transport),
+      replyTo: (from) => this.#known.get(from)!.choice.replyOn(transport),
+    });
+    this.#probes.set(transport, probes);
+  }
+
+  #recordReply({ choice }: PeerState, transport: Transport, kind: ReplyKind): void {
+    const isNews = choice.recordReply(transport, kind);
+    if (isNews && this.#roundEndMs > this.options.clock.monotonic() + NEWS_DELAY_MS) this.#nextRound(NEWS_DELAY_MS);
+  }
+
+  #recordProbe(known: PeerState, transport: ProbedTransport): void {
+    if (known.choice.recordProbe(transport)) this.#probe(known, transport, false);
+  }
+
+  #probe(known: PeerState, transport: ProbedTransport, isSmall: boolean): void {
+    this.#probes.get(transport)?.probe(probeEnds[transport](known.peer.range), isSmall);
+    known.skipped = known.skipped.filter((other) => other !== transport);
   }
 
   #nextRound(afterMs: number): void {
     this.#timer?.cancel();
+    this.#roundEndMs = this.options.clock.monotonic() + afterMs;
     if (!this.#isStopped) this.#timer = this.options.clock.after(afterMs, () => this.#round());
   }
 
@@ -209,7 +240,7 @@ export class MachinePaths {
         'changed the route to the pods of another node',
       );
     }
-    const isOpen = this.#peers.some(({ choice }) => choice.isOpen);
+    const isOpen = this.#peers.some(({ choice }) => choice.isOpen || choice.isSettling);
     const isDue = this.options.clock.monotonic() - this.#updatedMs >= SETTLED_PROBE_INTERVAL_MS;
     this.#work(changed.length > 0 || !isOpen || isDue);
     this.#nextRound(isOpen ? PROBE_INTERVAL_MS : SETTLED_PROBE_INTERVAL_MS);
@@ -217,14 +248,13 @@ export class MachinePaths {
 
   #sendProbes(): void {
     for (const known of this.#peers) {
-      const { peer, choice, schedule } = known;
+      const { choice, schedule } = known;
       const size = schedule?.next(this.options.clock.monotonic(), choice) ?? 'full';
       if (!choice.needsProbing || size === 'none') continue;
       const { setUp, transport } = choice.state;
       for (const path of PROBED) {
         if (!setUp.has(path) || (size === 'small' && path !== transport)) continue;
-        this.#probes.get(path)?.probe(probeEnds[path](peer.range), size === 'small');
-        known.skipped = known.skipped.filter((other) => other !== path);
+        this.#probe(known, path, size === 'small');
       }
     }
   }

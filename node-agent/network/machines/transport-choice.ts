@@ -2,7 +2,8 @@
  * Chooses the path to one peer. Direct routes on a shared subnet have no overhead, but some clouds and switches drop
  * packets with unknown addresses, and a firewall may allow only outbound connections. Both machines therefore probe
  * every configured path. A reply counts only if the peer also receives replies, so that both choose the same path.
- * Pure.
+ * The two do not choose at the same moment, so a machine that leaves WireGuard keeps receiving on it until the peer has
+ * left too. The other paths always receive. Pure.
  */
 import type { Transport, TransportState } from './peer-routes.js';
 
@@ -10,6 +11,16 @@ import type { Transport, TransportState } from './peer-routes.js';
 const SILENT_ROUNDS = 3;
 /** After this many unanswered rounds, the peer is probably down. */
 const PEER_DOWN_ROUNDS = 10;
+
+/** After a change of path, this many rounds follow each other quickly, so that a disagreement is short. */
+const SETTLING_ROUNDS = 5;
+
+/**
+ * What a reply says about its sender.
+ * - `no-replies`: it receives no replies itself on this path.
+ * - `off-wireguard`: another path than WireGuard works for it. Version 0.2.0 never says so.
+ */
+export type ReplyKind = 'plain' | 'no-replies' | 'off-wireguard';
 
 export interface PeerFacts {
   /** The peer is on one of this machine's subnets. */
@@ -35,6 +46,13 @@ export class TransportChoice {
   /** The number of rounds without a reply on the path that pod traffic takes. */
   #silentInUse = 0;
   #isAnswered = false;
+  /** WireGuard is configured only because the peer may still send through it. */
+  #isLeavingWireguard = false;
+  /** A reply of this round said that the peer does not need WireGuard. */
+  #isPeerOffWireguard = false;
+  #settlingRounds = 0;
+  /** The paths on which a probe of the peer has been answered with a probe in this round. */
+  readonly #probedBack = new Set<Transport>();
 
   constructor({ isOnLink, hasWireguard = false, previous, isRelayed = false }: PeerFacts) {
     this.#all = [...(isOnLink ? ['link' as const] : []), 'tunnel', ...(hasWireguard ? ['wireguard' as const] : [])];
@@ -66,13 +84,41 @@ export class TransportChoice {
     return this.needsProbing && !this.#isAnswered && this.#silentInUse < PEER_DOWN_ROUNDS;
   }
 
-  /** Records a reply. `receivesNoReplies` means that the peer receives no replies from this machine. */
-  recordReply(transport: Transport, receivesNoReplies = false): void {
-    this.#silentRounds.delete(transport);
-    if (!receivesNoReplies) this.#replied.add(transport);
+  /** Whether the path has just changed, so that the next round should come soon. */
+  get isSettling(): boolean {
+    return this.#settlingRounds > 0;
   }
 
-  /** Whether this machine receives no replies on the path. Sent to the peer in each reply. */
+  /** Records a reply. Returns whether it may change `state`, so that the round should end soon. */
+  recordReply(transport: Transport, kind: ReplyKind = 'plain'): boolean {
+    this.#silentRounds.delete(transport);
+    if (kind === 'no-replies') return false;
+    this.#replied.add(transport);
+    this.#isPeerOffWireguard ||= kind === 'off-wireguard';
+    if (this.#isLeavingWireguard && this.#isPeerOffWireguard) return true;
+    const isCheaper = this.#all.indexOf(transport) < this.#all.indexOf(this.#transport);
+    return !this.#responsive.has(transport) && (isCheaper || !this.#isAnswered);
+  }
+
+  /**
+   * Records a probe from the peer. Returns whether to probe it in return: the path was silent and may be back, which the
+   * next regular probe would show much later.
+   */
+  recordProbe(transport: Transport): boolean {
+    if (!this.needsProbing || !this.#silent.has(transport)) return false;
+    if (this.#responsive.has(transport) || this.#replied.has(transport) || this.#probedBack.has(transport))
+      return false;
+    this.#probedBack.add(transport);
+    return true;
+  }
+
+  /** What to tell the peer in a reply on this path. */
+  replyOn(transport: Transport): ReplyKind {
+    if (this.receivesNoReplies(transport)) return 'no-replies';
+    return this.#isAnswered && this.#transport !== 'wireguard' ? 'off-wireguard' : 'plain';
+  }
+
+  /** Whether this machine receives no replies on the path. */
   receivesNoReplies(transport: Transport): boolean {
     return (this.#silentRounds.get(transport) ?? 0) > SILENT_ROUNDS;
   }
@@ -82,8 +128,10 @@ export class TransportChoice {
     const responsive = new Set([...this.#replied, ...skipped.filter((transport) => this.#responsive.has(transport))]);
     this.#responsive = responsive;
     this.#replied.clear();
+    this.#probedBack.clear();
     if (!this.needsProbing) return false;
     const before = this.#text;
+    const transportBefore = this.#transport;
     for (const [transport, rounds] of this.#silent) {
       if (skipped.includes(transport)) continue;
       this.#silent.set(transport, responsive.has(transport) ? 0 : rounds + 1);
@@ -92,6 +140,10 @@ export class TransportChoice {
     this.#choose(responsive);
     this.#isAnswered = responsive.has(this.#transport);
     this.#silentInUse = this.#isAnswered ? 0 : this.#silentInUse + 1;
+    this.#settlingRounds =
+      this.#transport === transportBefore ? Math.max(0, this.#settlingRounds - 1) : SETTLING_ROUNDS;
+    if (this.#isLeavingWireguard && this.#mayDropWireguard) this.#dropWireguard();
+    this.#isPeerOffWireguard = false;
     return before !== this.#text;
   }
 
@@ -103,14 +155,33 @@ export class TransportChoice {
     for (const transport of this.#all) {
       const rounds = this.#silent.get(transport);
       if (rounds === undefined) return void this.#silent.set(transport, 0);
-      if (responsive.has(transport)) {
-        this.#transport = transport;
-        // Stop using WireGuard, which would otherwise keep sending keepalives.
-        if (transport !== 'wireguard') this.#silent.delete('wireguard');
-        return;
-      }
+      // WireGuard seems responsive for a while after the peer has dropped it.
+      if (transport === 'wireguard' && this.#isLeavingWireguard) return;
+      if (responsive.has(transport)) return this.#use(transport);
       if (rounds < SILENT_ROUNDS) return;
     }
+  }
+
+  #use(transport: Transport): void {
+    this.#transport = transport;
+    if (transport === 'wireguard' || !this.#silent.has('wireguard') || this.#isLeavingWireguard) return;
+    this.#isLeavingWireguard = true;
+    this.#silent.set('wireguard', 0); // The peer may have completed a handshake that is not yet known here.
+  }
+
+  /**
+   * A peer of version 0.2.0 confirms nothing, but its WireGuard falls silent. If the path in use fails instead, WireGuard
+   * is configured again in the next round, and a new handshake shows whether it works.
+   */
+  get #mayDropWireguard(): boolean {
+    const isSilent = this.#silent.get('wireguard')! >= SILENT_ROUNDS;
+    return this.#isPeerOffWireguard || isSilent || this.#silentInUse >= 2 * SILENT_ROUNDS;
+  }
+
+  /** Otherwise it would keep sending keepalives. */
+  #dropWireguard(): void {
+    this.#isLeavingWireguard = false;
+    this.#silent.delete('wireguard');
   }
 
   /**

@@ -2,17 +2,36 @@
  * Probes whether a path to another machine works, using UDP packets as large as the pod MTU. To prevent amplification,
  * a reply is no larger than its probe and is sent only to machines of the cluster.
  */
-import { createSocket, type Socket } from 'node:dgram';
+import { createSocket, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
 import { PROBE_PORT } from './peer-routes.js';
+import type { ReplyKind } from './transport-choice.js';
 
 /** The combined size of the IP and UDP headers. */
 const HEADER_BYTES = { udp4: 28, udp6: 48 };
 const [PROBE, REPLY] = [1, 2];
 /** The kind and the flags. */
 const SMALL_BYTES = 2;
-/** The second byte of a reply whose sender receives no replies itself. */
-const NO_REPLIES = 1;
+/** By the second byte of a reply. Version 0.2.0 takes every value but 1 for a plain reply. */
+const REPLY_KINDS: readonly ReplyKind[] = ['plain', 'no-replies', 'off-wireguard'];
+
+/** The port for a UDP socket that is bound to the probe port. */
+export interface ProbeSocket {
+  on(event: 'message', listener: (message: Buffer, from: Pick<RemoteInfo, 'address' | 'port'>) => void): unknown;
+  send(message: Buffer, port: number, address: string, onSent: () => void): void;
+  close(): void;
+}
+
+/** Rejects if the address or port cannot be bound. */
+export async function bindProbeSocket(address: string): Promise<ProbeSocket> {
+  const socket = createSocket(socketTypeOf(address));
+  socket.bind(PROBE_PORT, address);
+  await once(socket, 'listening');
+  socket.on('error', () => {}); // A failed send is treated as an unanswered probe.
+  return socket.unref();
+}
+
+const socketTypeOf = (address: string): 'udp4' | 'udp6' => (address.includes(':') ? 'udp6' : 'udp4');
 
 export interface TransportProbesOptions {
   /** This machine's endpoint address for the path. */
@@ -20,34 +39,27 @@ export interface TransportProbesOptions {
   readonly mtuBytes: number;
   /** Whether the address is a peer's endpoint of the same path. */
   readonly isPeer: (address: string) => boolean;
-  readonly onAnswer: (address: string, receivesNoReplies: boolean) => void;
-  /** Whether this machine receives no replies from the address. */
-  readonly receivesNoReplies: (address: string) => boolean;
+  readonly onAnswer: (address: string, kind: ReplyKind) => void;
+  /** Called after the probe has been answered. */
+  readonly onProbe: (address: string) => void;
+  readonly replyTo: (address: string) => ReplyKind;
 }
 
 export class TransportProbes {
-  private constructor(
-    private readonly socket: Socket,
-    private readonly messageBytes: number,
-    options: Omit<TransportProbesOptions, 'address' | 'mtuBytes'>,
+  private readonly messageBytes: number;
+
+  constructor(
+    private readonly socket: ProbeSocket,
+    options: TransportProbesOptions,
   ) {
+    this.messageBytes = options.mtuBytes - HEADER_BYTES[socketTypeOf(options.address)];
     socket.on('message', (message, { address, port }) => {
       if (port !== PROBE_PORT || !options.isPeer(address)) return;
-      if (message[0] === REPLY) options.onAnswer(address, message[1] === NO_REPLIES);
+      if (message[0] === REPLY) options.onAnswer(address, REPLY_KINDS[message[1] ?? 0] ?? 'plain');
       if (message[0] !== PROBE) return;
-      this.#send(REPLY, address, message.length <= SMALL_BYTES, options.receivesNoReplies(address) ? NO_REPLIES : 0);
+      this.#send(REPLY, address, message.length <= SMALL_BYTES, REPLY_KINDS.indexOf(options.replyTo(address)));
+      options.onProbe(address);
     });
-    socket.on('error', () => {}); // A failed send is treated as an unanswered probe.
-  }
-
-  /** Rejects if the address or port cannot be bound. */
-  static async open(options: TransportProbesOptions): Promise<TransportProbes> {
-    const type = options.address.includes(':') ? 'udp6' : 'udp4';
-    const socket = createSocket(type);
-    socket.bind(PROBE_PORT, options.address);
-    await once(socket, 'listening');
-    socket.unref();
-    return new TransportProbes(socket, options.mtuBytes - HEADER_BYTES[type], options);
   }
 
   /** A small probe and its reply test only whether the path still exists. */

@@ -45,7 +45,8 @@ const sealable = (rounds: string, left?: Transport) => {
   const choice = new TransportChoice({ isOnLink: true, hasWireguard: true, previous: left });
   const heard: Record<string, readonly Transport[]> = { l: ['link'], t: ['tunnel'], w: ['wireguard'], '-': [] };
   for (const round of rounds.split('')) {
-    for (const transport of heard[round]!) choice.recordReply(transport);
+    if (round === 'T') choice.recordReply('tunnel', 'off-wireguard');
+    else for (const transport of heard[round]!) choice.recordReply(transport);
     choice.endRound();
   }
   const { transport, setUp, isLost } = choice.state;
@@ -56,7 +57,11 @@ for (const [rounds, why, ...expected] of [
   ['------', 'is tried once no other transport replies', 'link', 'link,tunnel,wireguard', false],
   ['------w', 'is used once it replies', 'wireguard', 'link,tunnel,wireguard', false],
   ['------w--w', 'stays in use when a few replies are missed', 'wireguard', 'link,tunnel,wireguard', false],
-  ['------wt', 'is dropped as soon as the tunnel works', 'tunnel', 'link,tunnel', false],
+  ['------wt', 'is left as soon as the tunnel works, but still receives', 'tunnel', 'link,tunnel,wireguard', false],
+  ['------wtT', 'is dropped once the peer has left it too', 'tunnel', 'link,tunnel', false],
+  ['------wtttt', 'is dropped once it is silent', 'tunnel', 'link,tunnel', false],
+  ['------wtwww', 'is not used again without a new handshake', 'tunnel', 'link,tunnel,wireguard', false],
+  ['------wtwwwwww-w', 'is used again after a new handshake', 'wireguard', 'link,tunnel,wireguard', false],
   ['----------', 'can fail too, so that the peer needs a relay', 'link', 'link,tunnel,wireguard', true],
   ['----------w', 'replaces the relay as soon as it replies', 'wireguard', 'link,tunnel,wireguard', false],
 ] as const)
@@ -80,7 +85,7 @@ test('a restarted agent keeps the transport that the previous agent chose', (t) 
 test('a reply from a peer that receives no replies does not count, so both sides pick the same transport', (t) => {
   const choice = new TransportChoice({ isOnLink: true });
   const round = (...answers: readonly boolean[]) => {
-    for (const receivesNoReplies of answers) choice.recordReply('link', receivesNoReplies);
+    for (const receivesNoReplies of answers) choice.recordReply('link', receivesNoReplies ? 'no-replies' : 'plain');
     choice.endRound();
     return [choice.state.transport, choice.state.setUp.size, choice.receivesNoReplies('link')];
   };
