@@ -35,13 +35,14 @@ const benchmarks: Readonly<Record<string, () => Promise<Benchmark>>> = {
   neighbour: async () => (await import('./benchmarks/neighbour.js')).neighbour,
   'scale-out': async () => (await import('./benchmarks/scale-out.js')).scaleOut,
   reconnect: async () => (await import('./benchmarks/reconnect.js')).reconnect,
+  'node-failure': async () => (await import('./benchmarks/node-failure.js')).nodeFailure,
   federation: async () => (await import('./benchmarks/federation.js')).federation,
   rehearsal: async () => (await import('./benchmarks/rehearsal.js')).rehearsal,
   capacity: async () => (await import('./benchmarks/capacity.js')).capacity,
   dashboard: async () => (await import('./benchmarks/dashboard.js')).dashboard,
 };
 /** These need most of a machine's memory or CPU, and run only when they are named. */
-const optional = new Set(['capacity', 'dashboard', 'federation', 'rehearsal', 'runtimes', 'scale-out']);
+const optional = new Set(['capacity', 'dashboard', 'federation', 'node-failure', 'rehearsal', 'runtimes', 'scale-out']);
 
 interface Options {
   readonly write?: true;

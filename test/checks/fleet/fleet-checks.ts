@@ -94,7 +94,7 @@ export const fleetChecks: readonly Check[] = [
     needs: ['root'],
     partsNeed: ['dockerd'],
     covers: ['cli/commands/fleet', 'docs/install', 'features/manifests', 'fleet'],
-    minutes: 170,
+    minutes: 210,
     short: { minutes: 2, args: ['manifests'] },
   },
 ];

@@ -17,6 +17,7 @@ import { dataDirectory } from './data-directory.js';
 import { dataPath } from './data-path.js';
 import { earlyWorker } from './early-worker.js';
 import { externalIp } from './external-ip.js';
+import { falseAlarms } from './false-alarms.js';
 import { formats } from './formats.js';
 import { interruptedSetup } from './interrupted-setup.js';
 import { machineDefaults } from './machine-defaults.js';
@@ -56,6 +57,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'data-path': dataPath,
   'early-worker': earlyWorker,
   'external-ip': externalIp,
+  'false-alarms': falseAlarms,
   formats,
   'interrupted-setup': interruptedSetup,
   'machine-defaults': machineDefaults,
@@ -102,6 +104,7 @@ const machinesWithDocker: Readonly<Record<string, number>> = {
   clones: 3,
   'data-path': 2,
   'external-ip': 2,
+  'false-alarms': 3,
   manual: 3,
   'moving-volumes': 3,
   'public-address': 3,
