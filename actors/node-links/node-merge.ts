@@ -4,6 +4,7 @@ import {
   isProtectedFromAgents,
   REFUSED_LABELS_ANNOTATION,
 } from '../../schemas/kinds/core/node-labels.js';
+import { PEERS_CONDITION } from '../../schemas/sites/neighbor-condition.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
@@ -57,7 +58,7 @@ export function mergeNodeStatus(existing: Node, reported: Node['status']): Node[
     if (!before?.lastTransitionTime || before.status !== condition.status) return condition;
     return { ...condition, lastTransitionTime: before.lastTransitionTime };
   });
-  const types = new Set([...own.map(({ type }) => type), NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION]);
+  const types = new Set([...own.map(({ type }) => type), NEIGHBORS_CONDITION, PEERS_CONDITION, SITE_ADDRESS_CONDITION]);
   const conditions = [...own, ...current.filter(({ type }) => !types.has(type))];
   return { ...status, ...reported, conditions, ...resourcesOf(existing.status, reported) } as Node['status'];
 }

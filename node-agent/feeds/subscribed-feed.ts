@@ -43,6 +43,11 @@ export class SubscribedFeed<Item> {
     return this.#adjusted?.items ?? this.#copy.items;
   }
 
+  /** The items without adjustments. */
+  get received(): ReadonlyMap<string, Item> {
+    return this.#copy.items;
+  }
+
   /** The items are unknown, not absent: the copy on disk was damaged, and no snapshot has arrived. */
   get isDamaged(): boolean {
     return this.#wasDamaged && this.position === INITIAL_POSITION;

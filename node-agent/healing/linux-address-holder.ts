@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { NEIGHBOR_PORT } from '../../schemas/sites/neighbors.js';
+import { NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../schemas/sites/neighbors.js';
 import { peerAnswers } from '../network/balancers/peer-answers.js';
 import { LeasedAddresses } from '../network/leased-addresses/leased-addresses.js';
 import type { AddressHolder } from './site-network.js';
@@ -66,8 +66,10 @@ export class LinuxAddressHolder implements AddressHolder {
     return isAssigned;
   }
 
-  isInUse(ip: string): Promise<boolean> {
-    return peerAnswers(ip, NEIGHBOR_PORT, undefined, PROBE_MS);
+  /** A firewall that closes the port of the reports must not hide the neighbor that holds the address. */
+  async isInUse(ip: string): Promise<boolean> {
+    const answers = [NEIGHBOR_PORT, PATH_PROBE_PORT].map((port) => peerAnswers(ip, port, undefined, PROBE_MS));
+    return (await Promise.all(answers)).includes(true);
   }
 
   async hold(ip: string, untilMs: number): Promise<void> {

@@ -1,15 +1,16 @@
 /** The local network of simulated nodes in one process. */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
-import type { NeighborReport } from '../../schemas/sites/neighbors.js';
 import type { HealingAgent } from '../node/lazy-healing.js';
 import { type HealingPorts, SiteHealing } from './site-healing.js';
-import { CONNECT_MS } from './site-network.js';
+import { CONNECT_MS, type NeighborAnswer } from './site-network.js';
 
 export class SimulatedSiteNetwork {
   /** The running agents. */
-  readonly listeners = new Map<string, (asker: string) => NeighborReport | undefined>();
+  readonly listeners = new Map<string, (asker: string) => NeighborAnswer | Promise<NeighborAnswer>>();
   /** The address that each machine holds. */
   readonly leases = new Map<string, { readonly ip: string; readonly untilMs: number }>();
+  /** A firewall drops the requests for reports. */
+  isPortClosed = false;
 
   constructor(
     private readonly clock: Clock,
@@ -21,16 +22,16 @@ export class SimulatedSiteNetwork {
     return lease?.ip === ip && lease.untilMs > this.clock.monotonic();
   }
 
-  join(agent: HealingAgent, store?: HealingPorts['store']): Promise<SiteHealing> {
+  join(agent: HealingAgent, ports?: Pick<HealingPorts, 'store' | 'probes'>): Promise<SiteHealing> {
     const { nodeName: own, clock } = agent;
     let neighbors: readonly string[] = [];
     return SiteHealing.start(agent, {
-      store,
+      ...ports,
       link: {
         setNeighbors: (all) => void (neighbors = [...all.keys()]),
         listen: async (report) => void this.listeners.set(own, report),
         ask: async (node) => {
-          if (this.canConnect(own, node)) return this.listeners.get(node)?.(own) ?? 'machine';
+          if (!this.isPortClosed && this.canConnect(own, node)) return this.listeners.get(node)?.(own) ?? 'machine';
           await sleep(clock, CONNECT_MS);
           return 'silent';
         },

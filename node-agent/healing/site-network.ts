@@ -1,20 +1,48 @@
-/** The port through which an agent uses its site's local network. */
+/** The ports through which an agent reaches its neighbors, their pods, and its site's local network. */
 import type { NeighborItem, NeighborReport } from '../../schemas/sites/neighbors.js';
 
-/** `machine`: the kernel answered, but no agent with the neighbor's key sent a report. */
-export type NeighborAnswer = NeighborReport | 'machine' | 'silent';
+/** `no-runtime`: the agent runs, but does not know its pods, because its container runtime is down. */
+export type OwnAnswer = NeighborReport | 'no-runtime';
 
-/** How long `ask` waits for the neighbor's kernel. */
+/**
+ * - `machine`: the kernel answered, but no agent with the neighbor's key did.
+ * - `hung`: the kernel accepted the connection for an agent that did not read it.
+ */
+export type NeighborAnswer = OwnAnswer | 'machine' | 'hung' | 'silent';
+
+/** How long a probe or `ask` waits for the neighbor's kernel. */
 export const CONNECT_MS = 2_000;
+/** How long `ask` waits in all. Allows for a busy agent. */
+export const EXCHANGE_MS = 4_000;
 
 export interface NeighborLink {
-  /** Only these nodes can be asked, and get an answer. */
-  setNeighbors(neighbors: ReadonlyMap<string, NeighborItem>): void;
+  /** Only these nodes can be asked, and get an answer. `from` replaces the machine's address as this node's own. */
+  setNeighbors(neighbors: ReadonlyMap<string, NeighborItem>, from?: string): void;
   /** Idempotent. Rejects if the port is unavailable. */
-  listen(report: (asker: string) => NeighborReport | undefined): Promise<void>;
+  listen(answer: (asker: string) => OwnAnswer): Promise<void>;
   /** Never rejects. */
   ask(node: string): Promise<NeighborAnswer>;
   close(): void;
+}
+
+export interface TcpTarget {
+  readonly address: string;
+  readonly port: number;
+}
+
+/**
+ * - `answers`: a process sent something or closed the connection.
+ * - `hangs`: only the kernel accepted the connection.
+ * - `refuses`: nothing listens there.
+ * - `silent`: says little, because a NetworkPolicy may drop the probe.
+ */
+export type PodAnswer = 'answers' | 'hangs' | 'refuses' | 'silent';
+
+/** Neither method rejects. */
+export interface TcpProbes {
+  /** Whether a kernel accepts or refuses a connection. */
+  reaches(target: TcpTarget): Promise<boolean>;
+  probePod(target: TcpTarget): Promise<PodAnswer>;
 }
 
 export interface AddressHolder {

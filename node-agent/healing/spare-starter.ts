@@ -9,7 +9,7 @@ import type { Neighbor } from './neighbor.js';
 const START_AFTER_MS = 24_000;
 /** After a power cut, a site's machines boot at different speeds. */
 const BOOT_WAIT_MS = 120_000;
-/** Longer than an upgrade with its rollback. By then the machine may have rebooted, or lost its container runtime. */
+/** Longer than an upgrade with its rollback. By then, a primary that cannot be probed may have stopped. */
 const AGENT_WAIT_MS = 600_000;
 const STOP_AFTER_MS = 60_000;
 /** Neighbors stop sending connections to the spare in this time. */
@@ -33,7 +33,7 @@ export class SpareStarter {
       if (!standby || terminating) continue;
       const neighbor = neighbors.get(standby.primary.node);
       const [readyMs, downMs] = this.#observe(standby, neighbor);
-      const isNeeded = isGone(neighbor) || downMs >= START_AFTER_MS;
+      const isNeeded = isGone(neighbor, standby.primary.uid) || downMs >= START_AFTER_MS;
       const wasStarted = standby.isStarted || this.started.has(uid);
       if (isNeeded || (wasStarted && readyMs < STOP_AFTER_MS + DRAIN_MS)) {
         this.started.add(uid);
@@ -57,8 +57,13 @@ export class SpareStarter {
   }
 }
 
-function isGone(neighbor: Neighbor | undefined): boolean {
+function isGone(neighbor: Neighbor | undefined, primaryUid: string): boolean {
   if (!neighbor || neighbor.state === 'unreached') return false;
   const waitMs = neighbor.wasSeen ? START_AFTER_MS : BOOT_WAIT_MS;
-  return neighbor.silentMs >= waitMs || neighbor.unreportedMs >= AGENT_WAIT_MS;
+  return neighbor.silentMs >= waitMs || (neighbor.unreportedMs >= AGENT_WAIT_MS && !answers(neighbor, primaryUid));
+}
+
+function answers({ report, pods }: Neighbor, podUid: string): boolean {
+  const addresses = report?.pods.find(({ uid }) => uid === podUid)?.addresses ?? [];
+  return pods.withAnswer('answers').some((address) => addresses.includes(address));
 }

@@ -8,19 +8,16 @@ import { once } from 'node:events';
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
-import type { NeighborItem, NeighborReport } from '../../schemas/sites/neighbors.js';
-import { CONNECT_MS, type NeighborAnswer, type NeighborLink } from './site-network.js';
+import type { NeighborItem } from '../../schemas/sites/neighbors.js';
+import { CONNECT_MS, EXCHANGE_MS, type NeighborAnswer, type NeighborLink, type OwnAnswer } from './site-network.js';
+import { UNREACHABLE } from './socket-probes.js';
 
-/** Allows for a busy agent. */
-const EXCHANGE_MS = 4_000;
 const MAC_BYTES = 32;
 const NONCE_BYTES = 16;
 const REQUEST_BYTES_MAX = 512;
 /** 250 pods take about 40 kB. */
 const REPORT_BYTES_MAX = 1_000_000;
 const CONNECTIONS_MAX = 128;
-/** Other errors, such as a lack of file descriptors, say nothing about the neighbor. */
-const UNREACHABLE: readonly unknown[] = ['EHOSTUNREACH', 'ENETUNREACH', 'ENETDOWN', 'EHOSTDOWN', 'EADDRNOTAVAIL'];
 
 export interface TcpNeighborLinkOptions {
   readonly nodeName: string;
@@ -42,10 +39,15 @@ const startsWith = (message: Buffer, mac: Buffer): boolean =>
 export class TcpNeighborLink implements NeighborLink {
   readonly #peers = new Map<string, { readonly address: string; readonly secret: Buffer }>();
   #server: Server | undefined;
+  #address: string;
 
-  constructor(private readonly options: TcpNeighborLinkOptions) {}
+  constructor(private readonly options: TcpNeighborLinkOptions) {
+    this.#address = options.address;
+  }
 
-  setNeighbors(neighbors: ReadonlyMap<string, NeighborItem>): void {
+  setNeighbors(neighbors: ReadonlyMap<string, NeighborItem>, from = this.options.address): void {
+    if (from !== this.#address) this.close();
+    this.#address = from;
     this.#peers.clear();
     for (const [name, { address, key }] of neighbors) {
       const secret = secretWith(this.options.privateKey, key);
@@ -54,21 +56,21 @@ export class TcpNeighborLink implements NeighborLink {
     this.options.onNeighbors(Array.from(this.#peers.values(), ({ address }) => address));
   }
 
-  async listen(report: (asker: string) => NeighborReport | undefined): Promise<void> {
+  async listen(report: (asker: string) => OwnAnswer): Promise<void> {
     if (this.#server?.listening) return;
     const server = createServer({ allowHalfOpen: true }, (socket) => void this.#answer(socket, report));
     this.#server = server;
     server.maxConnections = CONNECTIONS_MAX;
     server.on('error', () => {}); // A connection that cannot be accepted counts as unanswered.
-    await once(server.listen(this.options.port, this.options.address), 'listening');
+    await once(server.listen(this.options.port, this.#address), 'listening');
   }
 
   async ask(node: string): Promise<NeighborAnswer> {
-    const { nodeName, address: localAddress, port, clock, random } = this.options;
+    const { nodeName, port, clock, random } = this.options;
     const peer = this.#peers.get(node);
     if (!peer) return 'machine';
     const request = Buffer.concat([random.bytes(NONCE_BYTES), Buffer.from(nodeName)]);
-    const socket = connect({ host: peer.address, port, localAddress });
+    const socket = connect({ host: peer.address, port, localAddress: this.#address });
     let isAlive = false;
     const timer = clock.after(CONNECT_MS, () => void (isAlive || socket.destroy()));
     socket.on('connect', () => (isAlive = true));
@@ -76,6 +78,7 @@ export class TcpNeighborLink implements NeighborLink {
     socket.end(Buffer.concat([macOf(peer.secret, 'request', request), request]));
     const reply = await this.#read(socket, REPORT_BYTES_MAX);
     timer.cancel();
+    if (!reply) return isAlive ? 'hung' : 'silent';
     const body = reply.subarray(MAC_BYTES);
     const isAuthentic = startsWith(reply, macOf(peer.secret, 'report', request, body));
     return (isAuthentic ? parseReport(body) : undefined) ?? (isAlive ? 'machine' : 'silent');
@@ -86,11 +89,11 @@ export class TcpNeighborLink implements NeighborLink {
     this.#server = undefined;
   }
 
-  async #answer(socket: Socket, report: (asker: string) => NeighborReport | undefined): Promise<void> {
+  async #answer(socket: Socket, report: (asker: string) => OwnAnswer): Promise<void> {
     // Strangers must not use up the connections.
     if (![...this.#peers.values()].some(({ address }) => address === socket.remoteAddress))
       return void socket.destroy();
-    const message = await this.#read(socket, REQUEST_BYTES_MAX);
+    const message = (await this.#read(socket, REQUEST_BYTES_MAX)) ?? Buffer.alloc(0);
     const request = message.subarray(MAC_BYTES);
     const asker = request.subarray(NONCE_BYTES).toString();
     const secret = this.#peers.get(asker)?.secret;
@@ -100,11 +103,14 @@ export class TcpNeighborLink implements NeighborLink {
     socket.end(Buffer.concat([macOf(secret!, 'report', request, body), body]));
   }
 
-  /** Resolves with all that the peer sends, or with nothing if that is too much or too late. */
-  #read(socket: Socket, bytesMax: number): Promise<Buffer> {
-    const timer = this.options.clock.after(EXCHANGE_MS, () => socket.destroy());
+  /** Resolves with all that the peer sends, with no bytes if that is too much, or with undefined if it is too late. */
+  #read(socket: Socket, bytesMax: number): Promise<Buffer | undefined> {
     const chunks: Buffer[] = [];
     return new Promise((resolve) => {
+      const timer = this.options.clock.after(EXCHANGE_MS, () => {
+        resolve(undefined);
+        socket.destroy();
+      });
       socket.on('data', (chunk: Buffer) => (socket.bytesRead > bytesMax ? socket.destroy() : chunks.push(chunk)));
       socket.on('end', () => resolve(Buffer.concat(chunks)));
       socket.on('error', () => {}); // `close` follows.
@@ -126,10 +132,11 @@ function secretWith(privateKey: KeyObject, key: string): Buffer | undefined {
   }
 }
 
-/** A faulty neighbor must not crash this agent. */
-function parseReport(body: Buffer): NeighborReport | undefined {
+/** A faulty neighbor must not crash this agent. Agents of release 0.2.0 take `no-runtime` for a malformed report. */
+function parseReport(body: Buffer): OwnAnswer | undefined {
   try {
-    const report = JSON.parse(body.toString()) as NeighborReport;
+    const report = JSON.parse(body.toString()) as OwnAnswer;
+    if (report === 'no-runtime') return report;
     const isValid = Array.isArray(report.unheard) && report.pods.every(({ addresses }) => Array.isArray(addresses));
     return isValid ? report : undefined;
   } catch {

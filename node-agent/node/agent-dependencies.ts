@@ -78,7 +78,9 @@ export interface NodeAgentDependencies extends AgentFeatures {
   readonly host?: HostAccess;
   /** Loads the node's housekeeping. Absent for simulated nodes. */
   readonly loadHousekeeping?: LoadHousekeeping;
-  /** Absent if the node cannot take part in its site's healing. */
+  /** Absent if the node cannot watch other nodes. */
   readonly loadHealing?: LoadHealing | undefined;
+  /** False if the node watches others, but cannot take part in its site's healing. */
+  readonly canHoldSpares?: boolean;
   readonly options?: NodeAgentOptions;
 }

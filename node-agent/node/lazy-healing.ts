@@ -1,6 +1,7 @@
-/** Loads `healing/` once the node's site has healing, or another node whose endpoints this one routes to. */
+/** Loads `healing/` once the node's site has healing, or there is another node whose endpoints this one routes to. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import { podRangesFeed } from '../../schemas/messages/pod-ranges-feed.js';
 import { neighborFeed } from '../../schemas/sites/neighbors.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { LocalEndpoints } from '../offline/local-endpoints.js';
@@ -30,8 +31,9 @@ export class LazyHealing {
   constructor(
     private readonly load: LoadHealing,
     private readonly agent: HealingAgent,
+    canHoldSpares: boolean,
   ) {
-    agent.machine.canHeal = true;
+    agent.machine.canHeal = canHoldSpares;
     agent.site.onChange(this.#check);
   }
 
@@ -50,16 +52,20 @@ export class LazyHealing {
   }
 
   readonly #check = (): void => {
-    const { site, feeds, endpoints, logger } = this.agent;
-    if (!site.settings || this.#healing || this.#isStopped) return;
-    if (!site.settings.healing) {
-      const nodes = endpoints.isRouted ? feeds.subscribe(neighborFeed) : undefined;
-      nodes?.onChange(this.#check);
-      if (!nodes || nodes.items.size < 2) return;
-    }
+    const { site, logger } = this.agent;
+    if (this.#healing || this.#isStopped) return;
+    if (!site.settings?.healing && !this.#hasOtherNodes()) return;
     this.#healing = this.load(this.agent).catch((error: Error) => {
       this.#healing = undefined;
-      logger.error({ error: error.message }, "failed to start following the site's other nodes");
+      logger.error({ error: error.message }, 'failed to start following the other nodes');
     });
   };
+
+  #hasOtherNodes(): boolean {
+    const { site, feeds, endpoints, machine } = this.agent;
+    if (!endpoints.isRouted) return false;
+    const nodes = site.settings && machine.canHeal ? feeds.subscribe(neighborFeed) : feeds.subscribe(podRangesFeed);
+    nodes.onChange(this.#check);
+    return nodes.items.size > 1;
+  }
 }

@@ -151,18 +151,22 @@ export class NodeAgent {
     const faults = (this.#faults = deps.createFaults?.(view));
     this.#healing =
       deps.loadHealing &&
-      new LazyHealing(deps.loadHealing, {
-        nodeName,
-        clock,
-        logger,
-        site,
-        feeds,
-        machine,
-        endpoints: this.#endpoints,
-        pods: view.pods,
-        isDesired: (uid) => desired.has(uid),
-        statusChanged: () => this.statusChanged(),
-      });
+      new LazyHealing(
+        deps.loadHealing,
+        {
+          nodeName,
+          clock,
+          logger,
+          site,
+          feeds,
+          machine,
+          endpoints: this.#endpoints,
+          pods: view.pods,
+          isDesired: (uid) => desired.has(uid),
+          statusChanged: () => this.statusChanged(),
+        },
+        deps.canHoldSpares ?? true,
+      );
     const reporter = (this.#reporter = new StatusReporter({
       clock,
       turn,
@@ -320,7 +324,7 @@ export class NodeAgent {
     if (saved) this.#desired.restore(saved, clock.now());
     this.#identity.start(saved?.pods ?? []);
     if (this.#identity.mayAct) this.#listen();
-    else await this.#healing?.setEnabled(false);
+    await this.#healing?.setEnabled(this.#identity.mayAct);
     // Earlier releases recorded no owners, and these pods may have been deleted since.
     if (volumes.unclaimed) for (const pod of saved?.pods ?? []) await this.#recordVolumeOwner(pod);
     // Thaws pods before their probes begin.

@@ -1,20 +1,17 @@
 /**
  * Corrects the EndpointSlices by what the node sees itself. Nothing updates them for a node that cannot reach the
- * control plane, and the control plane needs minutes to notice that a node in a site has died.
+ * control plane, and the control plane needs 20 s to notice that a node has died, or minutes in a site.
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
-import {
-  type EndpointItem,
-  endpointSliceFeed,
-  type EndpointSliceItem,
-  serviceFeed,
-} from '../../schemas/messages/service-feeds.js';
+import { endpointSliceFeed } from '../../schemas/messages/service-feeds.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { FeedSubscriptions } from '../feeds/feed-subscriptions.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import type { NeighborReport, PodReport } from '../../schemas/sites/neighbors.js';
-import { isInOwnSite, podRangesFeed } from '../../schemas/messages/pod-ranges-feed.js';
+import type { ServingPod } from '../healing/pod-probes.js';
+import type { Correction } from './correct-slice.js';
+import { CorrectedSlices } from './corrected-slices.js';
 
 /** After a reconnection, the control plane needs time to take the pods' statuses and update the EndpointSlices. */
 const CATCH_UP_MS = 30_000;
@@ -31,22 +28,27 @@ export interface LocalEndpointsDependencies {
   pods(): Iterable<LocalPod>;
 }
 
-interface NodeView {
+export interface NodeView {
   readonly node: string;
+  readonly machine?: string | undefined;
   readonly isLost: boolean;
   /** It was offline so recently that this node may have missed its return in the feed. */
   readonly hasReturned?: boolean;
   readonly report: Pick<NeighborReport, 'pods' | 'isDetached'> | undefined;
+  /** The addresses of its pods that have failed a probe. */
+  readonly gone?: readonly string[];
+  /** The addresses of its pods that answer, although the control plane has marked them as not ready. */
+  readonly answering?: readonly string[];
 }
 
-/** The pods of a node whose readiness overrides the feed, and whether the node has no others. */
-type Correction = readonly [node: string, pods: readonly PodReport[] | 'lost', isComplete?: boolean];
-
 export class LocalEndpoints {
+  isOffline = false;
   #isDetached = false;
   #ownPods: readonly PodReport[] | undefined;
   /** Undefined unless the node follows its neighbors. */
   #neighbors: readonly NodeView[] | undefined;
+  #ownGone: readonly string[] = [];
+  #slices: CorrectedSlices | undefined;
   #applied: readonly Correction[] = [];
   #batch: Timer | undefined;
   #catchUp: Timer | undefined;
@@ -71,13 +73,35 @@ export class LocalEndpoints {
       this.#isDetached = isOffline;
       this.#update();
     };
+    this.isOffline = isOffline;
     this.#catchUp?.cancel();
     if (isOffline && this.isRouted) set();
     else if (this.#isDetached) this.#catchUp = this.deps.clock.after(CATCH_UP_MS, set);
   }
 
-  setNeighbors(neighbors: readonly NodeView[]): void {
+  /** Returns the pods of a node that Services reach over TCP, as the control plane last described them. */
+  servingPodsOf(node: string): ServingPod[] {
+    const pods = new Map<string, ServingPod>();
+    for (const { ends, ports } of this.deps.feeds?.subscribe(endpointSliceFeed).received.values() ?? [])
+      for (const {
+        addresses: [address],
+        node: endNode,
+        ready,
+        serving = ready,
+      } of ends) {
+        if (endNode !== node || !address) continue;
+        const known = pods.get(address);
+        const added = ports.flatMap(({ protocol, port }) => (protocol === 'TCP' && port ? port : []));
+        const tcpPorts = [...new Set([...(known?.tcpPorts ?? []), ...added])];
+        if (tcpPorts.length > 0) pods.set(address, { address, tcpPorts, isReady: serving });
+      }
+    return [...pods.values()];
+  }
+
+  /** `ownGone` has the addresses of this node's pods that have failed a probe. */
+  setNeighbors(neighbors: readonly NodeView[], ownGone: readonly string[] = []): void {
     this.#neighbors = neighbors;
+    this.#ownGone = ownGone;
     this.#update();
   }
 
@@ -90,23 +114,31 @@ export class LocalEndpoints {
   stop(): void {
     this.#batch?.cancel();
     this.#catchUp?.cancel();
+    this.#slices?.stop();
     this.#isDetached = false;
     this.#neighbors = undefined;
   }
 
-  /** Between two online nodes the feed is the faster source. A spare may start before its node knows that it is offline. */
   #corrections(): Correction[] {
     const own: NodeView = {
       node: this.deps.nodeName,
       isLost: false,
+      gone: this.#ownGone,
       report: { pods: this.ownPods, isDetached: false },
     };
-    return [own, ...(this.#neighbors ?? [])].flatMap(({ node, isLost, hasReturned, report }): Correction[] => {
-      if (isLost) return [[node, 'lost']];
-      if (report && (this.#isDetached || report.isDetached)) return [[node, report.pods, node !== own.node]];
-      const known = report?.pods.filter(({ isSpare, state }) => isSpare || (hasReturned && state === 'ready'));
-      return known?.length ? [[node, known]] : [];
-    });
+    return [own, ...(this.#neighbors ?? [])].flatMap((view) => this.#correctionOf(view, view === own) ?? []);
+  }
+
+  /** Between two online nodes the feed is the faster source. A spare may start before its node knows that it is offline. */
+  #correctionOf(view: NodeView, isOwn: boolean): Correction | undefined {
+    const { node, machine, isLost, hasReturned, report, gone = [], answering = [] } = view;
+    const isOnlySource = report !== undefined && (this.#isDetached || report.isDetached);
+    const overrides = ({ isSpare, state }: PodReport): boolean =>
+      isOnlySource || isSpare === true || (hasReturned === true && state === 'ready');
+    const pods = report?.pods.filter(overrides) ?? [];
+    const isComplete = isOnlySource && !isOwn;
+    const isEmpty = !isLost && !isComplete && pods.length + gone.length + answering.length === 0;
+    return isEmpty ? undefined : { node, machine, pods, isComplete, isLost, gone, answering };
   }
 
   #update(): void {
@@ -116,16 +148,7 @@ export class LocalEndpoints {
     const corrections = feeds ? this.#corrections() : [];
     if (!feeds || deepEqual(corrections, this.#applied)) return;
     this.#applied = corrections;
-    const [services, slices] = [feeds.subscribe(serviceFeed), feeds.subscribe(endpointSliceFeed)];
-    if (corrections.length === 0) return slices.adjust(undefined);
-    const byNode = new Map(corrections.map((one) => [one[0], one]));
-    const isPodAddress = (address: string): boolean =>
-      isInOwnSite(feeds.subscribe(podRangesFeed).items.values(), address);
-    slices.adjust((slice): EndpointSliceItem => {
-      const isHeadless = services.items.get(slice.service)?.clusterIPs.length === 0;
-      const ends = slice.ends.map((end) => corrected(end, byNode.get(end.node ?? ''), isHeadless, isPodAddress));
-      return ends.every((end, i) => end === slice.ends[i]) ? slice : { ...slice, ends };
-    });
+    (this.#slices ??= new CorrectedSlices(feeds, this.deps.clock)).apply(corrections);
   }
 }
 
@@ -140,32 +163,4 @@ function reportOf(worker: LocalPod): PodReport {
     state: isReady ? 'ready' : isDown ? 'down' : 'unready',
     ...(standby && !stopped && { isSpare: true }),
   };
-}
-
-function corrected(
-  end: EndpointItem,
-  correction: Correction | undefined,
-  isHeadless: boolean,
-  isPodAddress: (address: string) => boolean,
-): EndpointItem {
-  if (!correction) return end;
-  const [[, pods, isComplete], [address = '']] = [correction, end.addresses];
-  // The peers of a StatefulSet's pod must still be able to resolve its name.
-  if (pods === 'lost') return isHeadless && end.hostname ? end : { ...end, ready: false, serving: undefined };
-  // A terminated pod's address may have been given to another pod.
-  const own = pods.filter(({ addresses }) => addresses.includes(address));
-  if (own.length === 0 && !(isComplete && isPodAddress(address))) return end;
-  const isReady = own.some(({ state }) => state === 'ready');
-  return withReadiness(end, isReady, isHeadless && !own.some(({ isSpare }) => isSpare));
-}
-
-/**
- * The feed does not say which Services set `publishNotReadyAddresses`. An endpoint shows it only while it is ready but
- * not serving. Headless Services often set it so that peers find each other before they are ready, so their endpoints
- * are never withdrawn.
- */
-function withReadiness(end: EndpointItem, isReady: boolean, isHeadless: boolean): EndpointItem {
-  const { ready, serving = ready, ...rest } = end;
-  if (isReady === serving || (ready && (isHeadless || !serving))) return end;
-  return { ...rest, ready: isReady && !end.terminating, ...(isReady && end.terminating && { serving: true }) };
 }

@@ -12,6 +12,7 @@ import {
   routeFeeds,
 } from './gateway-feeds.js';
 import { namespaceFeed } from './namespace-feed.js';
+import { peerFeed } from './peer-feed.js';
 import { podRangesFeed } from './pod-ranges-feed.js';
 import { endpointSliceFeed, serviceFeed } from './service-feeds.js';
 import { serviceRangeFeed } from './service-range-feed.js';
@@ -35,6 +36,7 @@ export const nodeFeeds: readonly NodeFeed<unknown>[] = [
   sharedNetworkFeed,
   zoneFeed,
   neighborFeed,
+  peerFeed,
   podRangesFeed,
   serviceRangeFeed,
   ingressFeed,

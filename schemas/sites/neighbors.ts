@@ -1,4 +1,4 @@
-/** What the nodes of a site know of each other. docs/edge/offline.md#survive-the-loss-of-a-machine has the rules. */
+/** What nodes that watch each other exchange. node-agent/healing/README.md has the rules. */
 import type { NodeFeed } from '../messages/node-link-feeds.js';
 import type { Node } from '../meta/object.js';
 import { siteOfNode } from './site.js';
@@ -6,7 +6,9 @@ import { HEALING_FEATURE } from '../kinds/pod/spares.js';
 
 /** TCP. */
 export const NEIGHBOR_PORT = 6_786;
-/** Each node asks all others, so the traffic grows with the square of this. */
+/** TCP, on the pod network. The kernel refuses connections to it, which shows that pod traffic passes. */
+export const PATH_PROBE_PORT = 6_784;
+/** Up to this size of a site or cluster, each node watches all others, so the traffic grows with its square. */
 export const SITE_NODES_MAX = 16;
 /** On a Node, the X25519 public key with which its agent authenticates to its neighbors. */
 export const NEIGHBOR_KEY_ANNOTATION = 'troupe.dev/neighbor-key';

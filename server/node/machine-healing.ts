@@ -1,4 +1,4 @@
-/** Connects a real node to its site's local network. */
+/** Connects a real node to its neighbors, and to its site's local network. */
 import { createPrivateKey, generateKeyPairSync, type JsonWebKey } from 'node:crypto';
 import path from 'node:path';
 import type { LoadHealing } from '../../node-agent/node/lazy-healing.js';
@@ -15,7 +15,7 @@ interface HealingParts {
   readonly onHeld: (ip: string | undefined) => void;
 }
 
-/** The key is registered with the Node at once, because a label can put the node into a site at any time. */
+/** The key is registered with the Node at once, because another node can join at any time. */
 export async function openHealing(
   { dataDirectory, clock, random, logger }: MachineDependencies,
   parts: HealingParts,
@@ -31,15 +31,17 @@ export async function openHealing(
   return {
     annotations: { [NEIGHBOR_KEY_ANNOTATION]: key.x! },
     async load(agent) {
-      const [{ SiteHealing }, { TcpNeighborLink }, { LinuxAddressHolder }] = await Promise.all([
+      const [{ SiteHealing }, { TcpNeighborLink }, { SocketProbes }, { LinuxAddressHolder }] = await Promise.all([
         import('../../node-agent/healing/site-healing.js'),
         import('../../node-agent/healing/tcp-neighbor-link.js'),
+        import('../../node-agent/healing/socket-probes.js'),
         import('../../node-agent/healing/linux-address-holder.js'),
       ]);
       const privateKey = createPrivateKey({ format: 'jwk', key });
       const { nodeName } = agent;
       return SiteHealing.start(agent, {
         link: new TcpNeighborLink({ ...parts, nodeName, port: NEIGHBOR_PORT, privateKey, clock, random }),
+        probes: new SocketProbes(clock),
         holder: new LinuxAddressHolder({ ...parts, clock, logger }),
         store: fileOf(HEALING_FILE),
       });

@@ -141,9 +141,8 @@ export async function startRealMachine(
   const dnsServer = isDnsExternal ? await externalDnsAddress(deps, network !== undefined) : dns?.address;
   const testedDns = { address: dnsServer, isExternal: isDnsExternal };
   const dataPath = network && (await openDataPath(network, testedDns, () => agent.statusChanged(), deps));
-  // An external plug-in would not apply NetworkPolicies to spares, which lack their workloads' labels.
   const healing =
-    network && deps.isMultiNode && !external
+    network && deps.isMultiNode
       ? await openHealing(deps, {
           address: addresses[0]!.address,
           reportDamage: damage.report,
@@ -243,6 +242,8 @@ export async function startRealMachine(
     ),
     ...agentFeatures,
     loadHealing: healing?.load,
+    // An external plug-in would not apply NetworkPolicies to spares, which lack their workloads' labels.
+    canHoldSpares: !external,
     loadHousekeeping: createHousekeeping(deps, {
       thresholds,
       shutdownSeconds,

@@ -22,6 +22,7 @@ interface Options {
   readonly keepers?: true;
   readonly sites?: true;
   readonly healing?: true;
+  readonly neighbors?: true;
   readonly stores?: true;
   readonly sinks?: true;
   readonly reconnects?: true;
@@ -65,6 +66,7 @@ const values = new Command('npm run simulate --')
   .option('--devices', 'Like --full, with pods that compete for devices through ResourceClaims')
   .option('--shares', 'Simulate fair shares, gang reservations and ScoringPolicies on three hosts')
   .option('--federation', 'Simulate a hub and its members under crashes, partitions and a restore from an old backup')
+  .option('--neighbors', 'Simulate nodes that watch each other through deaths, cuts, flapping and false alarms')
   .option('--healing', 'Simulate a site with spares, whose nodes die, reboot and lose each other')
   .option('--copies', 'Simulate a Placement whose sites lose their links before and during rollouts')
   .option('--mistakes', 'Simulate an operator who relabels, mistypes, deletes and recreates, leaves and rejoins')
@@ -99,6 +101,7 @@ const kind: SimulationKind =
       'keepers',
       'sites',
       'healing',
+      'neighbors',
       'stores',
       'sinks',
       'helm',

@@ -16,6 +16,7 @@ import { runReconnectSimulation } from './reconnects/run-reconnect-simulation.js
 import { runAgingSimulation } from './aging/run-aging-simulation.js';
 import { runStallSimulation } from './stalls/run-stall-simulation.js';
 import { runHealingSimulation } from './healing/run-healing-simulation.js';
+import { runNeighborSimulation } from './neighbors/run-neighbor-simulation.js';
 import { runBackupSimulation } from './backups/run-backup-simulation.js';
 
 export interface SeedReport {
@@ -37,6 +38,7 @@ export interface SeedReport {
  * - `keepers`: Redis failover on three control-plane nodes.
  * - `sites`: a single-process cluster with a site that loses its link.
  * - `healing`: a site whose nodes take over from each other.
+ * - `neighbors`: 3 to 200 nodes that watch each other, or a site with a half-dead node.
  * - `stores`: like `hosts`, with types that move between two store servers.
  * - `sinks`: a single-process cluster that ships logs to faulty engines.
  * - `helm`: a single-process cluster whose Helms are killed, paused and orphaned.
@@ -58,6 +60,7 @@ export type SimulationKind =
   | 'keepers'
   | 'sites'
   | 'healing'
+  | 'neighbors'
   | 'stores'
   | 'sinks'
   | 'helm'
@@ -79,6 +82,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   keepers: runFailoverSimulation,
   sites: runSiteSimulation,
   healing: (seed: number) => runHealingSimulation(seed),
+  neighbors: runNeighborSimulation,
   stores: (seed) => runHostSimulation(seed, true),
   sinks: runSinkSimulation,
   helm: runHelmSimulation,

@@ -5,6 +5,7 @@
  * rules. Pure.
  */
 import { parseIpRange } from '../../../schemas/go/ip-address.js';
+import { NEIGHBOR_PORT, PATH_PROBE_PORT } from '../../../schemas/sites/neighbors.js';
 import { linkEnd, tunnelEnd, tunnelNumber, VXLAN_PORT } from '../machines/peer-routes.js';
 import { frontendOf, type RuleFamily, ruleFamilies } from './rule-families.js';
 import type { ServiceDriver } from './service-driver.js';
@@ -71,6 +72,13 @@ export const dnsGuard = ({ uplinks = [] }: RuleTableConfig): string =>
     .flatMap((uplink) => ['@services4', FALLBACK_DNS_RANGE].map((range) => `iifname "${uplink}" ip daddr ${range}`))
     .map((match) => `${match} meta l4proto { tcp, udp } th dport 53 ct status & dnat == 0 ip saddr != @bridged4 drop`)
     .join('\n    ');
+
+/** Answers other nodes' probes of the path, whatever the agent does, and lets them ask the agent for its report. */
+const neighborRules = (gateway: string): string =>
+  [
+    `ip daddr ${gateway} tcp dport ${PATH_PROBE_PORT} goto refuse`,
+    `ip daddr ${gateway} tcp dport ${NEIGHBOR_PORT} ip saddr @elsewhere4 return`,
+  ].join('\n    ');
 
 /** VXLAN has no authentication. The network identifier follows the UDP header and four bytes, and spares other users. */
 const tunnelGuard = (pods: string): string =>
@@ -166,6 +174,7 @@ export function tableText(config: RuleTableConfig): string {
   }
   chain left_input {
     type filter hook input priority -5
+    ${neighborRules(config.gateway)}
     ${each(({ ip, digit, gateway }) => {
       const isStrange = `ct direction original ${ip} saddr != @pods${digit} ${ip} saddr != @bridged${digit}`;
       return [`${ip} daddr ${gateway} iifname != "lo" ${isStrange} drop`];

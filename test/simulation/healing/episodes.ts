@@ -21,8 +21,12 @@ async function death(shop: Shop): Promise<void> {
   shop.count(isDiskFull ? 'death beside a full disk' : 'death');
   victim.powerOff();
   await shop.within(10_000, 'Services avoid a dead node', () =>
-    survivors.every((one) =>
-      ['till', 'web'].every((app) => one.routesOf(app).every(({ node }) => node !== victim.name)),
+    survivors.every(
+      (one) =>
+        // Only a Service that has no other endpoint keeps those of the dead node.
+        ['till', 'web'].every((app) => new Set(one.routesOf(app).map(({ node }) => node === victim.name)).size === 1) &&
+        (!survivors.some(({ running }) => [...running.values()].some(({ name }) => name.startsWith('web'))) ||
+          one.routesOf('web').every(({ node }) => node !== victim.name)),
     ),
   );
   await shop.within(30_000, "a spare answers at the site's address", () => shop.answers('till'));

@@ -16,6 +16,8 @@ import type { SimHub } from '../federation/sim-hub.js';
 import { SimDisk } from '../sim-disk.js';
 import { SiteMachine } from '../sites/site-machine.js';
 import { SimulatedUsage } from '../../../node-agent/kubelet-api/simulated-usage.js';
+import { EXCHANGE_MS } from '../../../node-agent/healing/site-network.js';
+import type { SimPodNetwork } from './sim-pod-network.js';
 import { podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
 
 const PULL_MS = 4_000;
@@ -28,12 +30,21 @@ export class ShopMachine extends SiteMachine {
   isOld = false;
   shortOf: 'disk' | 'memory' | undefined;
   isProxyUp = true;
+  /** An agent has set up the pod network since the boot. */
+  hasRules = false;
+  /** No process runs, but the kernel answers. */
+  isFrozen = false;
+  /** Without it, the agent knows its neighbors only by their reports. */
+  podNetwork: SimPodNetwork | undefined;
   agent: NodeAgent | undefined;
   /** The pods with a running container, by its ID. */
   readonly running = new Map<string, { readonly name: string; readonly address: string }>();
   readonly #addresses = new Map<string, string>();
   readonly #files = { feeds: new Map<string, unknown>(), config: new Map<string, unknown>() };
   #record: HealingRecord | undefined;
+  #agentLife: SimProcess | undefined;
+  #hasLostContainers = false;
+  #thawListener: (() => void) | undefined;
 
   constructor(
     private readonly number: number,
@@ -43,13 +54,13 @@ export class ShopMachine extends SiteMachine {
     super(
       `shop-${number}`,
       { world: hub.world, busOf: (life) => hub.bus.of(life) },
-      { cpuCores: 8, rate: 0.98 + number / 100 },
+      { cpuCores: 8, rate: 0.98 + (number % 4) / 100 },
     );
     const { runtime } = this;
     const [createSandbox, pullImage] = [runtime.createSandbox.bind(runtime), runtime.pullImage.bind(runtime)];
     runtime.createSandbox = async (...request) => {
       const sandbox = await createSandbox(...request);
-      const address = this.#addresses.get(sandbox.pod.uid) ?? `10.65.${number}.${this.#addresses.size + 1}`;
+      const address = this.#addresses.get(sandbox.pod.uid) ?? `10.65.${number}.${this.#addresses.size + 2}`;
       this.#addresses.set(sandbox.pod.uid, address);
       Object.assign(sandbox.ips, [address]);
       return sandbox;
@@ -85,12 +96,42 @@ export class ShopMachine extends SiteMachine {
   override powerOff(): void {
     super.powerOff();
     this.lan.leases.delete(this.name);
-    this.isOn = false;
+    this.isOn = this.hasRules = false;
     this.agent = undefined;
   }
 
+  /** Suspends the agent, and with `withPods` all other processes too. */
+  freeze(withPods: boolean): void {
+    const { listeners } = this.lan;
+    const listener = listeners.get(this.name)!;
+    this.isFrozen = withPods;
+    this.#agentLife!.freeze();
+    listeners.set(this.name, () => sleep(this.hub.world.nature.clock, EXCHANGE_MS).then(() => 'hung'));
+    this.#thawListener = () => listeners.set(this.name, listener);
+  }
+
+  thaw(): void {
+    this.isFrozen = false;
+    this.#thawListener?.();
+    this.#agentLife!.thaw();
+  }
+
+  /** As with Docker, the containers stop too, unless `keepsContainers`. The agent hears of neither. */
+  stopEngine(keepsContainers = false): void {
+    this.runtime.setDown(true);
+    if (!keepsContainers) this.running.clear();
+    this.#hasLostContainers = !keepsContainers;
+  }
+
+  startEngine(): void {
+    this.runtime.setDown(false);
+    if (this.#hasLostContainers) this.runtime.reboot();
+  }
+
   protected override createAgent(deps: NodeAgentDependencies, life: SimProcess): NodeAgent {
-    this.isOn = true;
+    this.isOn = this.hasRules = true;
+    this.#agentLife = life;
+    const probes = this.podNetwork?.probesOf(this.name, deps.clock);
     const store = life.scoped({
       load: async () => this.#record,
       save: async (record: HealingRecord | undefined) => {
@@ -108,7 +149,7 @@ export class ShopMachine extends SiteMachine {
       dataStore: { load, save: (desired) => deps.dataStore.save(desired) },
       feedCache: cacheIn(this.#files.feeds),
       configCache: cacheIn(this.#files.config),
-      loadHealing: this.isOld ? undefined : (agent) => this.lan.join(agent, store),
+      loadHealing: this.isOld ? undefined : (agent) => this.lan.join(agent, { store, probes }),
       loadHousekeeping: async (agent) => this.#housekeeping(agent),
       options: {
         ...deps.options,

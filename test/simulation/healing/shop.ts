@@ -2,6 +2,7 @@
 import { SimulatedSiteNetwork } from '../../../node-agent/healing/simulated-site-network.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Pod } from '../../../schemas/meta/object.js';
+import { NEIGHBOR_PORT } from '../../../schemas/sites/neighbors.js';
 import { siteDefinition } from '../../../schemas/sites/site-definition.js';
 import { SITE_LABEL, SITE_TYPE, type Site } from '../../../schemas/sites/site.js';
 import { isSpare, NO_SPARE_ANNOTATION, SPARE_CONDITION, STANDBY } from '../../../schemas/kinds/pod/spares.js';
@@ -9,6 +10,7 @@ import type { SeededRandom } from '../../../simulator/world/seeded-random.js';
 import type { World } from '../../../simulator/world/world.js';
 import { ApiClient } from '../api-client.js';
 import { SimHub } from '../federation/sim-hub.js';
+import { SimPodNetwork } from './sim-pod-network.js';
 import { ShopMachine } from './shop-machine.js';
 
 const ADDRESS = '192.168.1.100';
@@ -56,6 +58,7 @@ export class Shop {
   readonly hub: SimHub;
   readonly random: SeededRandom;
   readonly machines: readonly ShopMachine[];
+  readonly podNetwork = new SimPodNetwork(() => this.machines);
   readonly faults = new Map<string, number>();
   isBlocked = (_from: string, _to: string): boolean => false;
   /** The invariant that the start of a spare would break now. */
@@ -74,7 +77,10 @@ export class Shop {
       world.nature.clock,
       (from, to) => this.#named(to).isOn && !this.isBlocked(from, to),
     );
+    this.podNetwork.connects = (from, to) => !this.isBlocked(from, to);
     this.machines = (world.seed % 4 === 0 ? [1, 2, 3] : [1, 2]).map((n) => new ShopMachine(n, this.hub, this.#lan));
+    // The other seeds are of nodes whose pod network has never answered a probe.
+    if (world.seed % 3 !== 0) for (const machine of this.machines) machine.podNetwork = this.podNetwork;
     for (const { runtime, name } of this.machines)
       runtime.watch(({ kind, pod }) => {
         if (kind !== 'started') return;
@@ -137,7 +143,8 @@ export class Shop {
 
   /** Whether the site's address is on one node, and every connection to the Service through it succeeds. */
   answers(service: string): boolean {
-    const addresses = new Set(this.machines.flatMap(({ running }) => [...running.values()].map((pod) => pod.address)));
+    const awake = this.machines.filter(({ isFrozen }) => !isFrozen);
+    const addresses = new Set(awake.flatMap(({ running }) => [...running.values()].map((pod) => pod.address)));
     const works = (machine: ShopMachine) => {
       const routes = machine.routesOf(service);
       return routes.length > 0 && routes.every((end) => addresses.has(end.addresses[0]!));
@@ -190,6 +197,11 @@ export class Shop {
       return steadySteps > 70; // Long enough for every agent to reconnect.
     });
     this.forbidsSpares = this.requiresTill = undefined;
+  }
+
+  setPortClosed(isClosed: boolean): void {
+    this.#lan.isPortClosed = isClosed;
+    this.podNetwork.closedPort = isClosed ? NEIGHBOR_PORT : undefined;
   }
 
   cutLink(cut: ShopMachine['cut']): void {

@@ -4,6 +4,7 @@
  */
 import { ingressProxyNodeFeed } from '../../../../schemas/messages/ingress-proxy-node-feed.js';
 import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
+import { peerFeed } from '../../../../schemas/messages/peer-feed.js';
 import { podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
 import { endpointSliceFeed } from '../../../../schemas/messages/service-feeds.js';
 import type { FeedContent } from '../feed-content.js';
@@ -30,6 +31,7 @@ export class OutsideView {
       ends: slice.ends.filter(({ node }) => !isInSite(node)),
     }));
     this.#contentOf(ingressProxyNodeFeed)?.setFilter((item, node) => (isInSite(node) ? undefined : item));
+    this.#contentOf(peerFeed)?.setFilter((item, node) => (isInSite(node) ? undefined : item));
     this.#contentOf(podRangesFeed)?.setFilter((item, node) => ({
       ...item,
       ...(isInSite(node) ? { isInSite: true } : this.#peers.has(node) && { servesSites: true }),
@@ -47,6 +49,7 @@ export class OutsideView {
   refresh(node: string): void {
     this.#contentOf(endpointSliceFeed)?.refresh(this.index.tables.slices.read(groups.node(node)).keys());
     this.#contentOf(ingressProxyNodeFeed)?.refresh([node]);
+    this.#contentOf(peerFeed)?.refresh([node]);
     this.#contentOf(podRangesFeed)?.refresh([node]);
   }
 

@@ -4,6 +4,7 @@ import { aliasFeed, sharedNetworkFeed } from '../../../../schemas/messages/alias
 import { ingressFeed } from '../../../../schemas/messages/ingress-feeds.js';
 import { ingressProxyNodeFeed } from '../../../../schemas/messages/ingress-proxy-node-feed.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
+import { peerFeed } from '../../../../schemas/messages/peer-feed.js';
 import { podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
 import {
   type EndpointSliceItem,
@@ -73,6 +74,7 @@ export function computeSiteContent(query: TableQuery, site: string, inUse: Itera
       [sharedNetworkFeed.name, query.pick(sharedNetworkFeed, namespaces)],
       [podRangesFeed.name, columnOf([...Array.from(nodes, markAsOwn), ...others], 'range')],
       [neighborFeed.name, columnOf([...nodes], 'neighbor')],
+      [peerFeed.name, columnOf([...nodes], 'peer')],
       [zoneFeed.name, columnOf([...nodes], 'zone')],
       [ingressProxyNodeFeed.name, columnOf([...nodes], 'isProxy')],
       [ingressFeed.name, ingresses.items],

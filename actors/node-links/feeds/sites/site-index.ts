@@ -5,6 +5,7 @@ import type { CacheEntry, ResourceCache, ResourceCaches } from '../../../../runt
 import { customResourceDefinition } from '../../../../schemas/custom/custom-resource-definition.js';
 import { ingressProxyNodeFeed } from '../../../../schemas/messages/ingress-proxy-node-feed.js';
 import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
+import { peerFeed } from '../../../../schemas/messages/peer-feed.js';
 import { podRangesFeed } from '../../../../schemas/messages/pod-ranges-feed.js';
 import { type EndpointItem, endpointSliceFeed, serviceFeed } from '../../../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../../../schemas/messages/zone-feed.js';
@@ -145,5 +146,6 @@ const nodeRow = (node: Node): NodeRow => ({
   range: podRangesFeed.project(node),
   zone: zoneFeed.project(node),
   neighbor: neighborFeed.project(node),
+  peer: peerFeed.project(node),
   isProxy: ingressProxyNodeFeed.project(node),
 });

@@ -1,6 +1,7 @@
 /** The cluster's objects, filed in the groups that a site's view looks up. */
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
 import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';
+import type { PeerItem } from '../../../../schemas/messages/peer-feed.js';
 import type { PodRangeItem } from '../../../../schemas/messages/pod-ranges-feed.js';
 import type { EndpointSliceItem } from '../../../../schemas/messages/service-feeds.js';
 import type { Labels } from '../../../../schemas/meta/label-selector.js';
@@ -38,6 +39,7 @@ export interface NodeRow {
   readonly range: PodRangeItem | undefined;
   readonly zone: string | undefined;
   readonly neighbor: NeighborItem | undefined;
+  readonly peer: PeerItem | undefined;
   readonly isProxy: true | undefined;
 }
 

@@ -42,7 +42,7 @@ async function nodeB(t: ExecutionContext, report: object = REPORT) {
   const { server, port } = await serve(t, () => {});
   server.close();
   const [link, askers] = [linkOf('b', b, port), [] as string[]];
-  await link.listen((asker) => (askers.push(asker) ? (report as never) : undefined));
+  await link.listen((asker) => (askers.push(asker) ? (report as never) : 'no-runtime'));
   t.teardown(() => link.close());
   return { link, port, askers };
 }

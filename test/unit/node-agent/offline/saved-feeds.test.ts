@@ -143,17 +143,18 @@ test("a neighbor's report counts for its spares, and for all its pods while eith
     end(plain, false, there),
     end(gone, true, there),
     end(machine, true, there),
+    end('10.2.0.2', true, { node: 'elsewhere' }),
   ]);
   const pods = [
     { uid: 's', addresses: [spare], state: 'ready', isSpare: true },
     { uid: 'p', addresses: [plain], state: 'ready' },
   ] as const;
   local.setNeighbors([{ ...there, isLost: false, report: { pods, isDetached: true } }]);
-  t.deepEqual(readiness(), [true, true, false, true]);
+  t.deepEqual(readiness(), [true, true, false, true, true]);
   local.setNeighbors([{ ...there, isLost: false, report: { pods, isDetached: false } }]);
-  t.deepEqual(readiness(), [true, false, true, true]);
+  t.deepEqual(readiness(), [true, false, true, true, true]);
   local.setOffline(true);
-  t.deepEqual(readiness(), [true, true, false, true]);
+  t.deepEqual(readiness(), [true, true, false, true, true]);
   local.setNeighbors([{ ...there, isLost: true, report: undefined }]);
-  t.deepEqual(readiness(), [false, false, false, false]);
+  t.deepEqual(readiness(), [false, false, false, false, true]);
 });

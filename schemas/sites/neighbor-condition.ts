@@ -2,9 +2,9 @@
  * What a node has found out about the nodes that it watches, as a condition of its own Node. The agent writes the
  * message, and the control plane and other agents read it, so its clauses must keep their wording. Pure.
  */
-import { conditionOf } from '../../meta/conditions.js';
-import type { Node } from '../../meta/object.js';
-import { NEIGHBOR_PORT, NEIGHBORS_CONDITION } from '../../sites/neighbors.js';
+import { conditionOf } from '../meta/conditions.js';
+import type { Node } from '../meta/object.js';
+import { NEIGHBOR_PORT, NEIGHBORS_CONDITION } from './neighbors.js';
 
 /** The condition of a node that is in no site. In a site, it is NEIGHBORS_CONDITION. */
 export const PEERS_CONDITION = 'NeighborsReachable';

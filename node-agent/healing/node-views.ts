@@ -1,0 +1,68 @@
+/** Turns what a node knows of other nodes into the corrections of its endpoints. */
+import type { NeighborReport } from '../../schemas/sites/neighbors.js';
+import type { HealingAgent } from '../node/lazy-healing.js';
+import type { NodeView } from '../offline/local-endpoints.js';
+import { DistantNodes } from './distant-nodes.js';
+import type { Neighbor } from './neighbor.js';
+import type { Neighborhood } from './neighborhood.js';
+
+/** For this many heartbeats, a node in a site may not notice that it is offline. */
+const UNNOTICED_HEARTBEATS = 4;
+/** A returning agent needs this long to have its pods marked as ready again. */
+const RETURN_MS = 15_000;
+
+export class NodeViews {
+  readonly distant: DistantNodes | undefined;
+  /** For each node that the control plane does not hear, the addresses of the pods that answer. */
+  readonly #answering = new WeakMap<Neighbor, { readonly addresses: readonly string[]; readonly untilMs: number }>();
+
+  constructor(
+    private readonly agent: HealingAgent,
+    private readonly neighborhood: Neighborhood,
+  ) {
+    this.distant = neighborhood.peers && new DistantNodes(neighborhood.peers);
+  }
+
+  get all(): NodeView[] {
+    const near = Array.from(this.neighborhood.neighbors, ([node, neighbor]) => this.#viewOf(node, neighbor));
+    const distant = this.#findDistantLost().map((node) => ({ node, isLost: true, report: undefined }));
+    return [...near, ...distant].map((view) => ({ ...view, machine: this.neighborhood.machineOf(view.node) }));
+  }
+
+  #viewOf(node: string, neighbor: Neighbor): NodeView {
+    const { isSmallSite, peers } = this.neighborhood;
+    const isUnheard = neighbor.unreportedMs > 0 && peers?.items.get(node)?.isSilent === true;
+    const view = { node, isLost: neighbor.isLost, gone: neighbor.pods.withAnswer('refuses') };
+    if (isSmallSite && neighbor.report) {
+      const heartbeatMs = (this.agent.site.settings?.heartbeatSeconds ?? 0) * 1_000;
+      const hasReturned = neighbor.attachedMs < UNNOTICED_HEARTBEATS * heartbeatMs;
+      return { ...view, hasReturned, report: this.#usableReport(neighbor.report, neighbor.isMute, isUnheard) };
+    }
+    return { ...view, answering: this.#findAnswering(neighbor, isUnheard), report: undefined };
+  }
+
+  /** The last report of a mute neighbor is better than the EndpointSlices only if nothing updates those. */
+  #usableReport(report: NeighborReport, isMute: boolean, isUnheard: boolean): NeighborReport | undefined {
+    if (isUnheard) return { ...report, isDetached: true };
+    return isMute && !this.agent.endpoints.isDetached ? undefined : report;
+  }
+
+  #findAnswering(neighbor: Neighbor, isUnheard: boolean): readonly string[] {
+    const nowMs = this.agent.clock.monotonic();
+    if (neighbor.isLost) this.#answering.delete(neighbor);
+    else if (isUnheard)
+      this.#answering.set(neighbor, { addresses: neighbor.pods.withAnswer('answers'), untilMs: nowMs + RETURN_MS });
+    const known = this.#answering.get(neighbor);
+    return known && nowMs < known.untilMs ? known.addresses : [];
+  }
+
+  /** A node that reaches none of its neighbors is cut off, and reaches no other node either. */
+  #findDistantLost(): readonly string[] {
+    const { group, neighbors } = this.neighborhood;
+    if (neighbors.size === 0 || neighbors.size >= group.length - 1) return [];
+    const isCutOff = [...neighbors.values()].every(({ isLost }) => isLost);
+    // The copy of an offline node would keep a loss for as long as the outage lasts.
+    const reported = this.agent.endpoints.isOffline ? [] : (this.distant?.lostAmong(group.length) ?? []);
+    return (isCutOff ? group : reported).filter((node) => node !== this.agent.nodeName && !neighbors.has(node));
+  }
+}
