@@ -10,7 +10,7 @@ export interface LoadTarget {
   /** For the ingress proxy, whose clients keep their connections. Other targets get a connection per request. */
   readonly host?: string;
   /** GET by default. Each request has a path of its own. */
-  readonly method?: 'POST';
+  readonly method?: 'GET' | 'POST';
   readonly deadlineMs: number;
 }
 
