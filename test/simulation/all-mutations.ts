@@ -26,6 +26,7 @@ import { agingMutations } from './aging/aging-mutations.js';
 import { stallMutations } from './stalls/stall-mutations.js';
 import { type TestedMutation, testedMutations } from './tested-mutations.js';
 import { healingMutations } from './healing/healing-mutations.js';
+import { neighborMutations } from './neighbors/neighbor-mutations.js';
 import { backupMutations } from './backups/backup-mutations.js';
 
 export type JudgedMutation = (Mutation & { readonly by: SimulationKind }) | (TestedMutation & { readonly by: 'test' });
@@ -42,6 +43,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...failoverMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
   ...[...fullMutations, ...routingMutations].map((mutation) => ({ ...mutation, by: 'full' as const })),
   ...healingMutations.map((mutation) => ({ ...mutation, by: 'healing' as const })),
+  ...neighborMutations.map((mutation) => ({ ...mutation, by: 'neighbors' as const })),
   ...siteMutations.map((mutation) => ({ ...mutation, by: 'sites' as const })),
   ...storeMutations.map((mutation) => ({ ...mutation, by: 'stores' as const })),
   ...sinkMutations.map((mutation) => ({ ...mutation, by: 'sinks' as const })),

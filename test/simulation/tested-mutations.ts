@@ -10,6 +10,7 @@ import { stackUpdateMutations } from './stack-update-mutations.js';
 import { stackServiceMutations } from './stack-service-mutations.js';
 import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
+import { testedNeighborMutations } from './neighbors/neighbor-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
 import { nodeJobMutations } from './node-job-mutations.js';
@@ -32,6 +33,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...snapshotMutations,
   ...stackServiceMutations,
   ...testedHealingMutations,
+  ...testedNeighborMutations,
   ...backupCommandMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
   { ...GAP_WAIT, name: 'the wait for gaps stays extended', find: 'nowMs + REMEMBER_MS', replace: 'Infinity' },

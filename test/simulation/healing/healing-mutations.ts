@@ -5,15 +5,21 @@ const NEIGHBOR = 'node-agent/healing/neighbor.js';
 const STARTER = 'node-agent/healing/spare-starter.js';
 const ADDRESS = 'node-agent/healing/site-address.js';
 const ENDPOINTS = 'node-agent/offline/local-endpoints.js';
+const SLICE = 'node-agent/offline/correct-slice.js';
 const CONTROLLER = 'actors/controllers/nodes/healing/';
 const PLAN = `${CONTROLLER}spare-plan.js`;
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
-  ['a machine without its agent is lost', NEIGHBOR, "answer === 'machine' &&", 'false &&'],
-  ['a rebooted machine counts as alive', NEIGHBOR, "&& this.state !== 'lost'", ''],
-  ['a neighbor that has never answered can be lost', NEIGHBOR, "if (this.state === 'alive' &&", 'if ('],
-  ['a lost node keeps its endpoints', ENDPOINTS, 'if (isLost)', 'if (false)'],
-  ["a node misses its neighbor's return", ENDPOINTS, 'hasReturned &&', 'false &&'],
+  ['a machine without its agent is lost', NEIGHBOR, "answer === 'machine' ||", 'false ||'],
+  ['a rebooted machine counts as alive', NEIGHBOR, "this.state !== 'lost' &&", ''],
+  [
+    'a neighbor that has never answered can be lost',
+    NEIGHBOR,
+    "if (this.state === 'unreached')\n            return;",
+    '',
+  ],
+  ['a lost node keeps its endpoints', SLICE, '(isLost ||', '('],
+  ["a node misses its neighbor's return", ENDPOINTS, 'hasReturned === true &&', 'false &&'],
   ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
   ['a booting node does not wait for its neighbor', STARTER, 'BOOT_WAIT_MS = 120_000', 'BOOT_WAIT_MS = 24_000'],
   ['a spare waits for a dead agent for ever', STARTER, 'AGENT_WAIT_MS = 600_000', 'AGENT_WAIT_MS = Infinity'],
@@ -39,7 +45,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ],
   ['a node without its ingress proxy keeps the address', ADDRESS, 'fitness > this.#fitness', 'false'],
   ['the status ignores ingress proxies', `${CONTROLLER}site-survival.js`, 'lost.servesIngresses', 'false'],
-  ['the status ignores a mute agent', NEIGHBOR, '>= MUTE_AFTER_MS', '< 0'],
+  ['the status ignores a mute agent', NEIGHBOR, "'alive' && this.unreportedMs >= MUTE_AFTER_MS", "''"],
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
   ['a spare goes before its successor is ready', PLAN, '+ others < workload.replicas', '< 0'],
   [
@@ -153,12 +159,13 @@ export const testedHealingMutations = [
   {
     ...FEEDS,
     name: 'healing: a spare gets no traffic during an unnoticed outage',
-    find: 'known?.length',
+    find: 'isSpare === true',
     replace: 'false',
   },
   {
     ...FEEDS,
     name: "healing: a neighbor's deleted pod keeps its endpoint",
+    module: SLICE,
     find: 'isComplete &&',
     replace: 'false &&',
   },

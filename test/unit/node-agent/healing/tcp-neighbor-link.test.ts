@@ -88,3 +88,15 @@ test.serial('a connection that is not established in time means silence', async 
   clock.jump(2_000);
   t.is(await asked, 'silent');
 });
+
+test.serial('an agent without its runtime says so, and one that does not read its connection hangs', async (t) => {
+  t.is(await linkOf('a', a, (await nodeB(t, 'no-runtime' as never)).port).ask('b'), 'no-runtime');
+  const clock = new ManualClock();
+  const requested = Promise.withResolvers<Socket>();
+  const { port } = await serve(t, (socket) => socket.once('data', () => requested.resolve(socket)));
+  const asked = linkOf('a', a, port, clock).ask('b');
+  const socket = await requested.promise;
+  clock.jump(4_000);
+  t.is(await asked, 'hung');
+  socket.destroy();
+});

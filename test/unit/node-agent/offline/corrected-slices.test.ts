@@ -1,0 +1,41 @@
+import test from 'ava';
+import { SubscribedFeed } from '../../../../node-agent/feeds/subscribed-feed.js';
+import { LocalEndpoints } from '../../../../node-agent/offline/local-endpoints.js';
+import { endpointSliceFeed } from '../../../../schemas/messages/service-feeds.js';
+import { ManualClock } from '../../../harness/stage/manual-clock.js';
+
+/** A node that has lost the node `dead`. `send` replaces one slice of a Service. */
+function afterLoss() {
+  const clock = new ManualClock();
+  const slices = new SubscribedFeed(endpointSliceFeed);
+  const feeds = { subscribe: (feed: never) => (feed === endpointSliceFeed ? slices : new SubscribedFeed(feed)) };
+  const local = new LocalEndpoints({ nodeName: 'here', clock, feeds: feeds as never, pods: () => [] });
+  local.setNeighbors([{ node: 'dead', machine: '192.168.1.2', isLost: true, report: undefined }]);
+  const send = (key: string, ...ends: object[]) => {
+    const item = { service: 'shop/web', family: 'IPv4', ports: [], ends } as never;
+    const after = slices.position;
+    slices.receive({ kind: 'difference', after, position: `${after}+`, changed: [[key, item]], gone: [] });
+    clock.jump(100);
+  };
+  const inUse = () =>
+    [...slices.items.values()].flatMap(({ ends }) => ends.flatMap(({ ready, addresses }) => (ready ? addresses : [])));
+  return { send, inUse };
+}
+
+const end = (address: string, node?: string, ready = true) => ({ addresses: [address], node, ready });
+
+test('a lost endpoint is in use only while no slice of its Service has another', (t) => {
+  const { send, inUse } = afterLoss();
+  send('one', end('10.1.0.2', 'dead'));
+  t.deepEqual(inUse(), ['10.1.0.2']);
+  send('two', end('10.2.0.2', 'alive'));
+  t.deepEqual(inUse(), ['10.2.0.2']);
+  send('two', end('10.2.0.2', 'alive', false));
+  t.deepEqual(inUse(), ['10.1.0.2']);
+});
+
+test("an endpoint without a node name is lost with its machine, as are the API's", (t) => {
+  const { send, inUse } = afterLoss();
+  send('one', end('192.168.1.2'), end('192.168.1.3'), end('10.1.0.2'));
+  t.deepEqual(inUse(), ['192.168.1.3', '10.1.0.2']);
+});
