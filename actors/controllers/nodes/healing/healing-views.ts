@@ -145,7 +145,7 @@ const podsSpec: ViewSpec<HealingPod> = {
 
 const [SETS, DEPLOYMENTS] = ['replicasets.apps', 'deployments.apps'];
 
-function refusalOf({ metadata, spec: { strategy, template } }: KubeObject): string | undefined {
+export function refusalOf({ metadata, spec: { strategy, template } }: KubeObject): string | undefined {
   if ([metadata, template?.metadata].some((one) => one?.annotations?.[NO_SPARE_ANNOTATION] !== undefined))
     return `it has the annotation ${NO_SPARE_ANNOTATION}`;
   if (strategy?.type === 'Recreate')
