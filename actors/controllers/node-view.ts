@@ -6,6 +6,8 @@ import { parseTime } from '../../schemas/meta/time.js';
 import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { LEASE_SECONDS_ANNOTATION, LEASE_SUSPENDED_ANNOTATION } from '../../schemas/sites/pod-lease.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
+import { isSimulated, MOVED_PODS_ANNOTATION } from '../../schemas/kinds/core/node-failure.js';
+import { findingsOf, type NeighborFindings } from '../../schemas/kinds/core/neighbor-condition.js';
 
 export interface NodeItem {
   readonly name: string;
@@ -25,6 +27,18 @@ export interface NodeItem {
   readonly prePulls?: true;
   /** The pod lease that the agent has confirmed under its site's Stop policy. */
   readonly podLease?: { readonly seconds: number; readonly suspension: string | undefined };
+  /** What the node reports of its neighbors, if it is in no site and watches any. */
+  readonly findings?: NeighborFindings;
+  readonly isSimulated?: true;
+  /** The value of MOVED_PODS_ANNOTATION. */
+  readonly movedPods?: string;
+}
+
+function failureFieldsOf(node: Node): Pick<NodeItem, 'findings' | 'isSimulated' | 'movedPods'> | undefined {
+  const { labels, annotations } = node.metadata;
+  if (labels?.[SITE_LABEL]) return undefined;
+  const [findings, movedPods] = [findingsOf(node), annotations?.[MOVED_PODS_ANNOTATION]];
+  return { ...(findings && { findings }), ...(isSimulated(node) && { isSimulated: true }), ...(movedPods && { movedPods }) };
 }
 
 function siteFieldsOf({ labels, annotations }: Node['metadata']): Pick<NodeItem, 'site' | 'podLease'> | undefined {
@@ -56,6 +70,7 @@ export const nodesView: ViewSpec<NodeItem> = {
       createdMs: parseTime(metadata.creationTimestamp),
       cpuMillis: milliOf(status?.allocatable?.['cpu'] ?? 0),
       ...siteFieldsOf(metadata),
+      ...failureFieldsOf(object as Node),
       ...(labels[SITE_LABEL] && status?.declaredFeatures?.includes(PRE_PULL_FEATURE) && { prePulls: true }),
     };
   },

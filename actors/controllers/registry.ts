@@ -86,6 +86,8 @@ import { OutsideFederation } from './namespaces/outside-federation.js';
 import { podsHome } from '../../runtime/shards/ranking.js';
 import type { MemberBids } from '../../runtime/reconcile/member-bids.js';
 import { SiteHealingController } from './nodes/healing/site-healing-controller.js';
+import { ReplacementController } from './nodes/replacement/replacement-controller.js';
+import type { FastReplacement } from '../../schemas/kinds/core/node-failure.js';
 
 export interface ControllerRegistryDependencies {
   /** Defaults to the built-in kinds. */
@@ -120,6 +122,8 @@ export interface ControllerRegistryDependencies {
   readonly balancerPool?: BalancerSetting | undefined;
   /** How long a node may be silent. Defaults to 20 s. */
   readonly nodeGraceMs?: number | undefined;
+  /** Absent in a cluster that never had the setting, which then keeps Kubernetes' timing. */
+  readonly fastReplacement?: FastReplacement | undefined;
   /** How many pods in sites may pull images in advance at once. */
   readonly imagePullsMax?: number | undefined;
   /** Without it, autoscalers in federated namespaces are skipped. */
@@ -136,7 +140,7 @@ const byNamespace = (create: ControllerShard['create']): ControllerShard => new 
 export function controllerShards(dependencies: ControllerRegistryDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, directories, usage, records, tokens, nodeGraceMs } = dependencies;
   const { apis, servers, frontProxy, ca, balancerPool, rangesSeed = dependencies.caCertificatePem } = dependencies;
-  const { sites, explainPlacement, imagePullsMax } = dependencies;
+  const { sites, explainPlacement, imagePullsMax, fastReplacement } = dependencies;
   const { featureControllers = () => [] } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
@@ -164,9 +168,10 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
     ControllerShard.sharingState(() => {
       const silence = new SilentNodes();
       return [
-        new NodeLifecycleController(heartbeats, silence, nodeGraceMs, sites),
+        new NodeLifecycleController(heartbeats, silence, nodeGraceMs, sites, fastReplacement),
         ...(sites ? [new SiteReservationController(sites)] : []),
         new TaintEvictionController(silence),
+        ...(fastReplacement && explainPlacement ? [new ReplacementController(fastReplacement, silence, explainPlacement)] : []),
         ...(sites && explainPlacement
           ? [
               new SiteEvictionController({ heartbeats, sites, explainPlacement }, silence),

@@ -17,6 +17,8 @@ export const problemReasons = {
   IngressProxyDown: ['IngressProxyDown', 'critical'],
   SiteAddressUnusable: ['SiteAddressUnusable', 'critical'],
   SiteNeighborUnreachable: ['SiteNeighborUnreachable', 'warning'],
+  NeighborUnreachable: ['NeighborUnreachable', 'warning'],
+  WaitsForMachine: ['WaitsForMachine', 'critical'],
   ClusterUnreachable: ['ClusterUnreachable', 'critical'],
   ClusterHeld: ['ClusterHeld', 'warning'],
   UnmanagedObjects: ['UnmanagedObjects', 'warning'],

@@ -28,11 +28,13 @@ import type { TracingFlags } from '../flags/tracing-flags.js';
 import type { ContainmentFlags } from '../flags/containment-flags.js';
 import type { FeatureFlags } from '../flags/feature-flags.js';
 import { features } from '../features.js';
+import type { FastReplacementFlag } from '../flags/fast-replacement-flag.js';
 
 export interface AllInOneOptions
   extends ClusterOptions,
     BalancerPoolFlag,
     NodeGraceFlag,
+    FastReplacementFlag,
     ImagePullsFlag,
     ContainmentFlags,
     TracingFlags,

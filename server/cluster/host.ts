@@ -53,6 +53,8 @@ import { features } from '../features.js';
 import { checkFeatureFlags, type FeatureFlags } from '../flags/feature-flags.js';
 import { findApiUrl } from './find-api-url.js';
 import type { HostParts } from '../../features/feature.js';
+import type { FastReplacementFlag } from '../flags/fast-replacement-flag.js';
+import { resolveFastReplacement } from '../control-plane/fast-replacement-switch.js';
 
 export interface ServiceRangeFlag {
   readonly serviceCidr?: string;
@@ -108,6 +110,7 @@ export async function startHostProcess(
     PodRangeFlags &
     BalancerPoolFlag &
     NodeGraceFlag &
+    FastReplacementFlag &
     ImagePullsFlag &
     ContainmentFlags &
     TracingFlags &
@@ -144,6 +147,7 @@ export async function startHostProcess(
   const leaseThread = startLeaseThread(options, context);
   context.cleanups.push(() => leaseThread.stop());
   await retryUntilAvailable(context, () => persistIngressProxySwitch(store, options.edge));
+  const fastReplacement = await retryUntilAvailable(context, () => resolveFastReplacement(store, options.fastReplacement));
   const rangeRequest = { store, requested: requestedRange, pods: podRanges?.cluster, progress: context.progress };
   const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);
@@ -177,6 +181,7 @@ export async function startHostProcess(
     podRanges,
     balancerPool,
     nodeGraceMs,
+    fastReplacement,
     imagePullsMax: options.maxConcurrentImagePulls,
     process: hostProcess,
     areControllersOff: reportControllersOff(watched, context),

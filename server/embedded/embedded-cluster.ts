@@ -65,8 +65,10 @@ import type { FeatureFlags } from '../flags/feature-flags.js';
 import { HOST_PARTS } from '../wiring/wiring-ports.js';
 import type { HostParts } from '../../features/feature.js';
 import { features } from '../features.js';
+import type { FastReplacementFlag } from '../flags/fast-replacement-flag.js';
+import { resolveFastReplacement } from '../control-plane/fast-replacement-switch.js';
 
-export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, ContainmentFlags {
+export interface EmbeddedOptions extends EncryptionOptions, TracingFlags, ContainmentFlags, FastReplacementFlag {
   readonly dataDirectory: string;
   readonly apiHost: string;
   /** Tried in order; 0 picks a free one. */
@@ -143,6 +145,7 @@ async function startComponents(
   const { containment } = await startContainment(watched, context);
   const areControllersOff = reportControllersOff(watched, context);
   await persistIngressProxySwitch(store, options.edge);
+  const fastReplacement = await resolveFastReplacement(store, options.fastReplacement);
   const { range: requestedRange, range6: serviceRange6 } = options.serviceRanges ?? {};
   const serviceRange = await ensureServiceRange({ store, requested: requestedRange, progress: options.progress });
   const issuer = new Certificates(store, clock, random);
@@ -204,6 +207,7 @@ async function startComponents(
     scheduler,
     balancerPool: options.balancerPool,
     nodeGraceMs: options.nodeGraceMs,
+    fastReplacement,
     imagePullsMax: options.imagePullsMax,
     process: { ...context, name: 'local', flags: options.featureFlags ?? {}, api, tokens, client },
     areControllersOff,

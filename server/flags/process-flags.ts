@@ -20,6 +20,7 @@ import { parseDirectory, parseHostAndPort, integerUpTo, withCertificateYears } f
 import { withTracing, withTracingEndpoint } from './tracing-flags.js';
 import { runtimeOption } from './runtime-flag.js';
 import { withContainmentFlags, withStallLimit } from './containment-flags.js';
+import { withFastReplacement } from './fast-replacement-flag.js';
 
 const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
 const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
@@ -124,7 +125,7 @@ export function defineUp(program: Command): Command {
   return addEncryptionFlag(
     withIngressProxyFlags(
       withBalancerPool(
-        withHelmFlag(withImagePulls(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up)))))),
+        withHelmFlag(withImagePulls(withFastReplacement(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up))))))),
       ),
     ),
   );
@@ -177,7 +178,7 @@ function withClusterFlags(command: Command, usesStore: boolean): Command {
 /** Defines `host` without an action. */
 export function defineHost(program: Command): Command {
   const host = withBalancerPool(
-    withHelmFlag(withImagePulls(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true))))),
+    withHelmFlag(withImagePulls(withFastReplacement(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true)))))),
   );
   return withAuditFlags(withTokenFlags(withAdmissionFlags(withTracingEndpoint(withContainmentFlags(host)))))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')

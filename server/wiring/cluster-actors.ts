@@ -22,6 +22,7 @@ import { HOST_PARTS, PORTS, type WiringPorts } from './wiring-ports.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { HostParts, HostProcess } from '../../features/feature.js';
 import { features } from '../features.js';
+import type { FastReplacement } from '../../schemas/kinds/core/node-failure.js';
 
 export const actorTypes: readonly string[] = [
   'auctioneer',
@@ -45,6 +46,7 @@ export interface ClusterFacts {
   readonly podRanges?: PodRanges | undefined;
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
+  readonly fastReplacement?: FastReplacement | undefined;
   readonly imagePullsMax?: number | undefined;
   /** With `--no-controllers`, the shards of controllers and the scheduler are claimed, but nothing runs in them. */
   readonly areControllersOff?: boolean;

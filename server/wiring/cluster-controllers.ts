@@ -76,6 +76,7 @@ export class ClusterControllers {
       podRanges,
       balancerPool,
       nodeGraceMs,
+      fastReplacement: facts.fastReplacement,
       imagePullsMax: facts.imagePullsMax,
       featureControllers: () => this.parts.flatMap((parts) => parts.controllers?.(facts.process) ?? []),
       memberBids: this.parts.find(({ memberBids }) => memberBids)?.memberBids,

@@ -9,6 +9,7 @@ import { performStep } from './run/perform-step.js';
 import { Run } from './run/run.js';
 import { encodeCopy } from './run/encode-copy.js';
 import { findWeakness, firstOutages, searchedWorkloads, selectFailures } from './weakest.js';
+import { trafficSecondsOf } from './run/neighbors.js';
 
 const UNSTABLE = 'it changes in the copy even without the step';
 const DISAGREEMENT = 'the seeds disagree, and this is the worst result';
@@ -62,8 +63,9 @@ export class Rehearsal {
     const doubts = [...this.#gaps.doubts, ...(question.action === 'weakest' ? [] : this.#runDoubts)];
     const isUnknown = doubts.length > 0 || verdicts.includes('unknown');
     const verdict = verdicts.includes('harm') ? 'harm' : isUnknown ? 'unknown' : 'safe';
-    const { takenAt } = this.#initial.copy;
-    return { action: question.action, verdict, takenAt, seeds: this.#seeds, ...findings, doubts, notSimulated };
+    const { copy } = this.#initial;
+    const traffic = ['lose', 'weakest'].includes(question.action) && { trafficSeconds: trafficSecondsOf(copy) };
+    return { action: question.action, verdict, takenAt: copy.takenAt, seeds: this.#seeds, ...findings, ...traffic, doubts, notSimulated };
   }
 
   async #run(seed: number, step?: Step): Promise<Omit<Scenario, 'title'>> {

@@ -5,6 +5,8 @@
 import type { Condition, Node, Taint } from '../../../schemas/meta/object.js';
 import { siteOfNode } from '../../../schemas/sites/site.js';
 import type { NodeItem } from '../node-view.js';
+import { isOutOfService, RELEASE_TAINT } from '../../../schemas/kinds/core/node-failure.js';
+import { conditionOf } from '../../../schemas/meta/conditions.js';
 
 /** If a larger share of nodes is silent, the fault is assumed to be the control plane's. */
 const SILENT_SHARE_MAX = 0.55;
@@ -85,6 +87,12 @@ function neverReported(type: string, created: string, now: string): Condition {
   };
 }
 
+/** A machine that `troupe machines release` has declared off is usable as soon as it returns. */
+const isEndedRelease = ({ status }: Node, taint: Taint): boolean =>
+  isOutOfService(taint) &&
+  taint.value === RELEASE_TAINT.value &&
+  conditionOf(status?.conditions, 'Ready')?.status === 'True';
+
 /**
  * Returns the taints that the node's conditions require plus all unrelated taints, or the same array if nothing
  * changes. The unreachable taints depend on `isConfirmed`: they are added if true, removed if false (the control plane
@@ -106,7 +114,9 @@ export function taintsFor(node: Node, isConfirmed: boolean | undefined, now: str
   const wanted = required.filter((taint) => !isLeftToSite(siteOfNode(node), taint));
   const same = (a: Taint, b: Taint) => a.key === b.key && a.effect === b.effect;
   const isOurs = ({ key, effect }: Taint) => OURS.has(key) && (effect === 'NoSchedule' || NO_EXECUTE.has(key));
-  const kept = taints.filter((taint) => !isOurs(taint) || wanted.some((other) => same(other, taint)));
+  const kept = taints
+    .filter((taint) => !isOurs(taint) || wanted.some((other) => same(other, taint)))
+    .filter((taint) => !isEndedRelease(node, taint));
   const added = wanted.filter((taint) => !taints.some((other) => same(other, taint)));
   return kept.length === taints.length && added.length === 0 ? taints : [...kept, ...added];
 }

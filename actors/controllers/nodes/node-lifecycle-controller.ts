@@ -2,6 +2,7 @@
  * Updates node conditions and taints from missed heartbeats and reported conditions:
  * https://kubernetes.io/docs/concepts/architecture/nodes/. The grace period counts only time in which the control plane
  * itself was connected. While most nodes are silent at once, only those of a lost zone are tainted as unreachable.
+ * With `--fast-replacement`, the grace period ends early for a node that its neighbors have lost.
  */
 import type { Condition, Node, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
@@ -25,6 +26,9 @@ import { isFinished, type PodItem, podsView } from '../pod-view.js';
 import { unlessGone } from '../write-errors.js';
 import type { SilentNodes } from './silent-nodes.js';
 import { gracePeriodMs, SiteProbes } from './site-silence.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import { LOSS_MS, Witnesses } from './replacement/witnesses.js';
+import type { FastReplacement } from '../../../schemas/kinds/core/node-failure.js';
 
 /** Cannot collide with a node's name, which is a DNS name. */
 const MONITOR = '*';
@@ -49,6 +53,9 @@ export class NodeLifecycleController implements Controller {
   readonly #siteProbes: SiteProbes;
   /** The grace period of each node in a site, as of the last run. */
   #siteGraceMs = new Map<string, number>();
+  readonly #witnesses: Witnesses | undefined;
+  /** The nodes that their neighbors have lost for long enough, as of the last run. */
+  #lost: ReadonlySet<string> = new Set();
   #context!: ControllerContext;
   #nodes!: View<NodeItem>;
   #pods!: View<PodItem>;
@@ -60,7 +67,10 @@ export class NodeLifecycleController implements Controller {
     private readonly silence: SilentNodes,
     private readonly graceMs = GRACE_MS,
     private readonly sites?: Pick<SiteLookup, 'get' | 'load'>,
+    fastReplacement?: FastReplacement,
   ) {
+    // An administrator who raises the grace period expects no pod to move before it ends.
+    if (fastReplacement === 'on') this.#witnesses = new Witnesses(heartbeats, graceMs > GRACE_MS ? graceMs : LOSS_MS);
     this.#siteProbes = new SiteProbes(heartbeats);
   }
 
@@ -69,6 +79,10 @@ export class NodeLifecycleController implements Controller {
     this.#connectedSinceMs = this.#checkedMs = context.clock.monotonic();
     [this.#nodes, this.#pods] = await Promise.all([context.views.of(nodesView), context.views.of(podsView)]);
     context.watch(this.#nodes, (_, key) => [key]);
+    if (this.#witnesses)
+      context.watchChanges(this.#nodes, ({ before, after }) =>
+        deepEqual(before?.findings, after?.findings) ? [] : [MONITOR],
+      );
     context.enqueue(MONITOR);
   }
 
@@ -96,15 +110,32 @@ export class NodeLifecycleController implements Controller {
     if (now - this.#checkedMs > 2 * PERIOD_MS) this.#connectedSinceMs = now;
     this.#restartShortenedGrace(now);
     this.#probeSiteNodes(now);
+    this.#findLost(now);
     const isKnownSilent = (name: string) => this.silence.isSilent(name) && this.sites?.get(name) !== undefined;
     const quiet = this.#quietNodes().filter((name) => !isKnownSilent(name));
     const confirmed: ReadonlySet<string> = quiet.length > 0 ? await this.heartbeats.confirmSilent(quiet) : new Set();
     this.#checkedMs = this.#context.clock.monotonic();
+    this.#findLost(this.#checkedMs); // A neighbor may have got an answer during the pings.
     const silent = new Set(this.#quietNodes().filter((name) => confirmed.has(name) || isKnownSilent(name)));
     const nodes = [...this.#nodes.all()].map(([, node]) => node);
     const changed = this.silence.set(silent, confirmedSilentNodes(nodes, silent));
     for (const name of changed) this.#context.enqueue(name);
-    return again(this.#untilNextCheckMs());
+    if (!this.#witnesses) return again(this.#untilNextCheckMs());
+    this.silence.setDead(new Set(nodes.filter((node) => this.#isDead(node)).map(({ name }) => name)));
+    const untilLossMs = Math.max(PERIOD_MIN_MS, this.#witnesses.nextDueMs(now) - this.#checkedMs);
+    return again(Math.min(this.#untilNextCheckMs(), untilLossMs));
+  }
+
+  #findLost(now: number): void {
+    if (!this.#witnesses) return;
+    const nodes = [...this.#nodes.all()].map(([, node]) => node);
+    this.#lost = this.#witnesses.findLost(nodes, now);
+  }
+
+  /** The neighbors' word is not enough. A simulated node needs no witness, because its pods exist only in its agent. */
+  #isDead({ name, conditions, isSimulated = false }: NodeItem): boolean {
+    if (this.silence.isConfirmed(name)) return this.#lost.has(name) || isSimulated;
+    return this.#lost.has(name) && conditions['Ready'] === 'False';
   }
 
   /** A node cannot have kept to a heartbeat interval that it has only just received. */
@@ -146,7 +177,14 @@ export class NodeLifecycleController implements Controller {
   }
 
   #isQuiet(name: string, now: number): boolean {
-    return now - this.#lastHeartbeatMs(name, now) > this.#graceMsOf(name);
+    return now - this.#lastHeartbeatMs(name, now) > this.#graceMsOf(name) || this.#isLostAndUnheard(name, now);
+  }
+
+  /** A reconnection of the control plane does not restart this time, because the neighbors have watched meanwhile. */
+  #isLostAndUnheard(name: string, now: number): boolean {
+    if (!this.#lost.has(name)) return false;
+    const knownMs = this.#known.get(name) ?? now;
+    return now - Math.max(this.heartbeats.lastSeen(name) ?? knownMs, knownMs) >= this.#witnesses!.lossMs;
   }
 
   #lastHeartbeatMs(name: string, now: number): number {

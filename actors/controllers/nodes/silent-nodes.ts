@@ -5,6 +5,9 @@
 export class SilentNodes {
   #silent: ReadonlySet<string> = new Set();
   #confirmed: ReadonlySet<string> = new Set();
+  #dead: ReadonlySet<string> = new Set();
+  /** Called when `isDead` changes for a node. */
+  onDeadChange: ((node: string) => void) | undefined;
 
   /** Whether the node has been silent for longer than the grace period. */
   isSilent(node: string): boolean {
@@ -14,6 +17,17 @@ export class SilentNodes {
   /** Whether the node is silent, and the control plane is not the likelier cause. */
   isConfirmed(node: string): boolean {
     return this.#confirmed.has(node);
+  }
+
+  /** Whether the node's pods are known to be down, so that they need not wait for their toleration to end. */
+  isDead(node: string): boolean {
+    return this.#dead.has(node);
+  }
+
+  setDead(dead: ReadonlySet<string>): void {
+    const changed = [...dead, ...this.#dead].filter((node) => dead.has(node) !== this.#dead.has(node));
+    this.#dead = dead;
+    for (const node of changed) this.onDeadChange?.(node);
   }
 
   /** Returns the nodes whose state changed. */

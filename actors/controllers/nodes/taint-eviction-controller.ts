@@ -17,6 +17,7 @@ import { unlessGone } from '../write-errors.js';
 import { evictingTaints } from './node-health.js';
 import type { SilentNodes } from './silent-nodes.js';
 import { type DatedTaint, evictionTime, noExecuteTaints, isNoExecute } from './toleration-time.js';
+import { isOutOfService } from '../../../schemas/kinds/core/node-failure.js';
 
 const RECHECK_MS = 5_000;
 
@@ -46,8 +47,8 @@ export class TaintEvictionController implements Controller {
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const nowMs = this.#context.clock.now();
     const taints = this.#taintsOf(key, nowMs);
-    // While most nodes are silent at once, no pod is evicted from a silent node.
-    if (this.silence.isSilent(key) && !this.silence.isConfirmed(key)) return again(RECHECK_MS);
+    // While most nodes are silent at once, no pod is evicted from a silent node, unless it is known to be off.
+    if (this.silence.isSilent(key) && !this.silence.isConfirmed(key) && !taints.some(isOutOfService)) return again(RECHECK_MS);
     const due: PodItem[] = [];
     const later = new Map<string, PodItem>();
     let soonest = Number.POSITIVE_INFINITY;

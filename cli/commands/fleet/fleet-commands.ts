@@ -16,6 +16,7 @@ import { addRollout } from './rollout-commands.js';
 import { addStoreServers } from './store-commands.js';
 import { CRI_SOCKET_HELP, parseRuntimeFlag, runtimeOption } from '../../../server/flags/runtime-flag.js';
 import { stdout } from '../../../server/process/terminal.js';
+import { withClusterOrFleet } from '../backup/claim-commands.js';
 
 const defaultDataDirectory = '/var/lib/troupe-machine';
 const hoursMax = 24 * 7;
@@ -253,6 +254,12 @@ function addMachines(program: Command): void {
     .addOption(allowUnsafeOption())
     .addHelpText('after', examples('machines', ['drain m2', 'drain m2 --move-volumes']))
     .action(async (name, options) => (await import('../volume/drain.js')).drain(name, options));
+  withClusterOrFleet(machines.command('release'))
+    .description('Let the pods and CSI volumes of a machine that is switched off move to other nodes')
+    .argument('<name>', 'Machine name')
+    .option('--powered-off', 'Confirm that the machine is switched off, instead of being asked')
+    .addHelpText('after', examples('machines', ['release m2']))
+    .action(async (name, options) => (await import('./release.js')).releaseMachine(name, options));
   withAdminFlags(machines.command('uncordon'))
     .description('Allow pods on a drained machine again')
     .argument('<name>', 'Machine name')

@@ -39,6 +39,7 @@ export async function startTemporaryCluster(
     apiPorts: [0],
     machine,
     access: { ...admissionFlagsOf(options), disableCrdBundles: options.disableCrdBundles },
+    fastReplacement: 'off', // Tests of operators expect Kubernetes' timing.
     isEphemeral: true,
     isApiOnly,
     omitsItemTypeMeta: true,

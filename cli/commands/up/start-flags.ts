@@ -41,6 +41,7 @@ function flagsOf(options: UpOptions): Flags {
     '--allow-chaos': options.allowChaos,
     '--scheduler-config': options.schedulerConfig,
     '--node-monitor-grace-period': options.nodeMonitorGracePeriod,
+    '--fast-replacement': options.fastReplacement,
     '--max-concurrent-image-pulls': options.maxConcurrentImagePulls,
     '--stall-limit': options.stallLimit,
     '--no-controllers': options.controllers === false,

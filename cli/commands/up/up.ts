@@ -38,12 +38,14 @@ import type { ContainmentFlags } from '../../../server/flags/containment-flags.j
 import { features } from '../../../server/features.js';
 import { checkFeatureFlags, type FeatureFlags } from '../../../server/flags/feature-flags.js';
 import type { ClientContext } from '../../../features/feature.js';
+import type { FastReplacementFlag } from '../../../server/flags/fast-replacement-flag.js';
 
 export interface UpOptions
   extends MachineChoice,
     AccessFlags,
     BalancerPoolFlag,
     NodeGraceFlag,
+    FastReplacementFlag,
     ImagePullsFlag,
     FeatureFlags,
     ContainmentFlags,
@@ -256,6 +258,7 @@ async function startCluster(
         loadBalancer: options.loadBalancer,
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
+        fastReplacement: options.fastReplacement,
         maxConcurrentImagePulls: options.maxConcurrentImagePulls,
         featureFlags: options,
         stallLimit: options.stallLimit,
@@ -290,6 +293,7 @@ async function startCluster(
     edge: options.edge,
     balancerPool: parseBalancerFlags(options),
     nodeGraceMs: parseNodeGraceMs(options),
+    fastReplacement: options.fastReplacement,
     imagePullsMax: options.maxConcurrentImagePulls,
     featureFlags: options,
     stallLimit: options.stallLimit,

@@ -18,6 +18,8 @@ const PROBLEM_TITLES: Readonly<Record<ProblemReason, string>> = {
   IngressProxyDown: 'Ingress proxy down',
   SiteAddressUnusable: 'Site address unusable',
   SiteNeighborUnreachable: 'Neighbor unreachable',
+  NeighborUnreachable: 'Neighbor unreachable',
+  WaitsForMachine: 'Waits for a machine',
   LimitsNotEnforced: 'Limits not enforced',
   OOMKilled: 'Out of memory',
   CrashLoop: 'Crash loop',

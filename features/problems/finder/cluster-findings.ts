@@ -21,6 +21,7 @@ import {
   timeOr,
 } from './finding.js';
 import { NEIGHBORS_CONDITION, SITE_ADDRESS_CONDITION } from '../../../schemas/sites/neighbors.js';
+import { findUnreachableNeighbors } from './neighbor-findings.js';
 
 /** A node that has just joined is not ready yet. */
 const JOIN_GRACE_MS = MINUTE;
@@ -78,6 +79,7 @@ const findDuplicate = byCondition(
 const nodeRules = [
   findDuplicate,
   findBlockedDataPath,
+  findUnreachableNeighbors,
   byCondition(
     NEIGHBORS_CONDITION,
     'False',

@@ -21,6 +21,7 @@ import { type ContainmentSources, findControllersOff, findSetAside } from './con
 import { UnknownVolumes } from './unknown-volumes.js';
 import { UnmigratedObjects } from './unmigrated-objects.js';
 import { VolumeReports } from './volume-reports.js';
+import { findWaitingPods } from './waiting-pods.js';
 
 export interface ProblemFinderDependencies extends ContainmentSources {
   readonly caches: ResourceCaches;
@@ -90,6 +91,8 @@ export class ProblemFinder {
     if (survey) reports.push(...survey.findOversized(mounting, nowMs), ...(await survey.findLost(nowMs)));
     for (const [entry, finding] of [...(await findFailingOperators(scope, kinds)), ...(await findUncoveredData(scope))])
       reports.push(...(await reportsOf(scope, entry, [finding], nowMs)));
+    for (const [pod, finding] of await findWaitingPods(scope))
+      reports.push(...(await reportsOf(scope, pod, [finding], nowMs)));
     for (const [crd, finding] of await this.#unmigrated.find(scope))
       reports.push(...(await reportsOf(scope, crd, [finding], nowMs)));
     const readyNodes = (await scope.list('nodes')).filter(({ name }) => !lostNodes.has(name));

@@ -52,6 +52,8 @@ export interface Report {
   readonly scenarios: readonly Scenario[];
   /** Only for `weakest`. */
   readonly weaknesses?: readonly Weakness[];
+  /** Only for `lose` and `weakest`: for how long Services still send requests to the pods of a lost node. */
+  readonly trafficSeconds?: number;
   /** Gaps that rule out the verdict `safe`. */
   readonly doubts: readonly string[];
   readonly notSimulated: readonly string[];

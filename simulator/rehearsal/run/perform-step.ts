@@ -14,6 +14,7 @@ import { parseTime } from '../../../schemas/meta/time.js';
 import { hasFinished, staysOnNode } from '../../../schemas/workloads/drain-rules.js';
 import { objectsOf, type Step } from '../model/cluster-copy.js';
 import type { Run } from './run.js';
+import { reportLostNeighbors } from './neighbors.js';
 
 /** K3s and RKE2 can run etcd on nodes of its own. */
 const QUORUM_LABELS = [CONTROL_PLANE_LABEL, 'node-role.kubernetes.io/etcd'];
@@ -71,7 +72,9 @@ function describeBlocker({ state }: Run, { metadata }: Pod): string {
 
 async function lose(run: Run, nodes: readonly string[]): Promise<void> {
   run.stopNodes(nodes);
-  return QUORUM_LABELS.every((label) => checkQuorum(run, nodes, label)) ? run.settle() : run.controlPlane.kill();
+  if (!QUORUM_LABELS.every((label) => checkQuorum(run, nodes, label))) return run.controlPlane.kill();
+  await reportLostNeighbors(run, nodes);
+  await run.settle();
 }
 
 /** Returns whether most nodes with the label outlive `nodes`, and records the problem if not. */

@@ -14,6 +14,7 @@ import { readinessOf, type Workload } from '../model/workloads.js';
 import { arrivalOrder } from './arrival-order.js';
 import { Kubelets } from './kubelets.js';
 import { startControllers } from './start-controllers.js';
+import { FAST_REPLACEMENT } from '../../../schemas/kinds/core/node-failure.js';
 
 /** The interval of heartbeats, and of kubectl's retries of an eviction. */
 const TICK_MS = 5_000;
@@ -109,7 +110,9 @@ export class Run {
     };
     const [nodes, { isTroupe }] = [objectsOf<Node>(state.copy, 'nodes'), state.copy];
     const plugins = [arrivalOrder(world, nodes)];
-    const { client, heartbeats } = await startControllers({ life, store, isTroupe, plugins, events });
+    const { annotations } = state.of('namespaces').get(FAST_REPLACEMENT.namespace)?.metadata ?? {};
+    const fastReplacement = isTroupe && annotations?.[FAST_REPLACEMENT.annotation] ? 'on' : undefined;
+    const { client, heartbeats } = await startControllers({ life, store, isTroupe, fastReplacement, plugins, events });
     this.client = client;
     this.kubelets = new Kubelets(this.initial, state, life.clock, client);
     const notReady = nodes.filter((node) => readinessOf(node) === 'False').map(({ metadata }) => metadata.name);

@@ -12,6 +12,7 @@ import { loggerOf } from '../../cluster/sim-control-plane.js';
 import { FIXED_CA, frontProxy, inertCa } from '../../cluster/stand-ins.js';
 import { SimBus } from '../../world/sim-bus.js';
 import type { SimProcess } from '../../world/sim-process.js';
+import type { FastReplacement } from '../../../schemas/kinds/core/node-failure.js';
 
 /** Autoscalers and CronJobs are absent, because they would act on invented usage and time. */
 const CONTROLLERS = new Set([
@@ -27,6 +28,7 @@ const CONTROLLERS = new Set([
   'pod-garbage-collector',
   'pv-protection-controller',
   'pvc-protection-controller',
+  'replacement-controller',
   'replicaset-controller',
   'replication-controller',
   'resourcequota-controller',
@@ -35,12 +37,13 @@ const CONTROLLERS = new Set([
   'taint-eviction-controller',
 ]);
 /** The default of kube-controller-manager's --node-monitor-grace-period. */
-const KUBERNETES_NODE_GRACE_MS = 50_000;
+export const KUBERNETES_NODE_GRACE_MS = 50_000;
 
 interface Parts {
   readonly life: SimProcess;
   readonly store: SnapshotStore;
   readonly isTroupe: boolean;
+  readonly fastReplacement: FastReplacement | undefined;
   readonly plugins: readonly AdmissionPlugin[];
   /** Receives the events, which are not stored. */
   readonly events: EventRecorder;
@@ -60,6 +63,7 @@ export async function startControllers(parts: Parts): Promise<{ client: Resource
     csrSigner: inertCa,
     frontProxy,
     nodeGraceMs: parts.isTroupe ? undefined : KUBERNETES_NODE_GRACE_MS,
+    fastReplacement: parts.fastReplacement,
   };
   const actors = container.resolve(ClusterActors).definitions(facts);
   const shards = container.resolve(ClusterControllers).shards(facts);

@@ -56,7 +56,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
     'this.context = { ...context, clock: { ...context.clock, monotonic: context.clock.now } };',
   ],
   ['Replace does not wait', REPLACE, 'site.afterSeconds *', '0 *'],
-  ['Replace ignores the dry run', REPLACE, 'await this.#hasOtherNode(pod, node, client)', 'true'],
+  ['Replace ignores the dry run', REPLACE, 'hasRoom &&', ''],
   ['Replace evicts several pods for one free place', REPLACE, 'if (this.#awaitsReplacement())', 'if (false)'],
   ['Replace evicts a pod whose template names its node', REPLACEABLE, '?.template?.spec?.nodeName', '?.nothing'],
   [

@@ -6,7 +6,7 @@ import type { NodeItem } from '../../node-view.js';
 import { isActive, type PodItem } from '../../pod-view.js';
 import { unlessGone } from '../../write-errors.js';
 import { podReference, type PolicyContext, RECHECK_MS } from './policy-context.js';
-import { canRunBeside, isCandidate } from './replaceable.js';
+import { hasOtherNode, isCandidate } from './replaceable.js';
 import type { SiteEvictionDependencies } from './site-eviction-controller.js';
 
 interface Outage {
@@ -64,7 +64,8 @@ export class ReplacePolicy {
     if (!pod) return again(RECHECK_MS);
     if (this.#awaitsReplacement()) return again(BOUND_POLL_MS);
     outage.retryMs.set(pod.uid, clock.monotonic() + RETRY_MS);
-    if ((await this.#hasOtherNode(pod, node, client)) && this.#isStillOut(node)) await this.#evict(pod, client);
+    const hasRoom = await hasOtherNode(pod, node, this.context, this.deps.explainPlacement, client);
+    if (hasRoom && this.#isStillOut(node)) await this.#evict(pod, client);
     return again(0);
   }
 
@@ -87,17 +88,6 @@ export class ReplacePolicy {
     if (!last || this.context.clock.monotonic() >= last.untilMs) return false;
     const isReplacement = (pod: PodItem) => !last.pods.has(pod.uid) && isActive(pod) && pod.nodeName !== '';
     return ![...this.context.pods.by('owner', last.owner)].some(isReplacement);
-  }
-
-  /** The scheduler may choose any node that fits, so all of them must be ready. */
-  async #hasOtherNode(pod: PodItem, node: NodeItem, client: ResourceClient): Promise<boolean> {
-    const { nodes, silence } = this.context;
-    const explanation = await this.deps.explainPlacement(pod.key);
-    const auction = explanation.kind === 'explained' && explanation.uid === pod.uid ? explanation.now : undefined;
-    if (!auction || auction.runsOn) return false;
-    const targets = auction.best.flatMap((scored) => nodes.get(scored.node) ?? []);
-    const isReady = ({ name, conditions }: NodeItem) => conditions['Ready'] === 'True' && !silence.isSilent(name);
-    return targets.every(isReady) && canRunBeside(pod, node, targets, client);
   }
 
   async #evict(pod: PodItem, client: ResourceClient): Promise<void> {

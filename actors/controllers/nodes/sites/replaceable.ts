@@ -1,12 +1,14 @@
 /**
- * The conditions for the Replace policy that the scheduler's dry run does not cover. It assumes that the old pod is
+ * The conditions for replacing the pod of a lost node. The scheduler's dry run assumes that the old pod is
  * gone, but an evicted pod stays Terminating until its node returns.
  */
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
+import type { KubeObject, ObjectKey, Pod } from '../../../../schemas/meta/object.js';
 import { tolerates } from '../../../../schemas/meta/tolerations.js';
 import type { NodeItem } from '../../node-view.js';
 import { isActive, type PodItem } from '../../pod-view.js';
+import type { Explanation } from '../../../../schemas/messages/placement.js';
+import type { PolicyContext } from './policy-context.js';
 
 /** The controllers that always replace a terminating pod, and their types. */
 const REPLACING: ReadonlyMap<string, string> = new Map([
@@ -26,8 +28,27 @@ export function isCandidate(pod: PodItem): boolean {
   return isActive(pod) && ownerTypeOf(pod) !== undefined && !staysWhenUnreachable(pod.tolerations);
 }
 
+/** Runs the scheduler's dry run for a pod. */
+export type ExplainPlacement = (pod: ObjectKey) => Promise<Explanation>;
+
+/** The scheduler may choose any node that fits, so all of them must be ready. */
+export async function hasOtherNode(
+  pod: PodItem,
+  node: NodeItem,
+  { nodes, silence }: PolicyContext,
+  explainPlacement: ExplainPlacement,
+  client: ResourceClient,
+): Promise<boolean> {
+  const explanation = await explainPlacement(pod.key);
+  const auction = explanation.kind === 'explained' && explanation.uid === pod.uid ? explanation.now : undefined;
+  if (!auction || auction.runsOn) return false;
+  const targets = auction.best.flatMap((scored) => nodes.get(scored.node) ?? []);
+  const isReady = ({ name, conditions }: NodeItem): boolean => conditions['Ready'] === 'True' && !silence.isSilent(name);
+  return targets.every(isReady) && canRunBeside(pod, node, targets, client);
+}
+
 /** Whether a replacement could start on one of `targets` while the candidate is still on `node`. */
-export async function canRunBeside(
+async function canRunBeside(
   candidate: PodItem,
   node: NodeItem,
   targets: readonly NodeItem[],

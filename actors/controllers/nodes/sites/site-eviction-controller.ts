@@ -11,7 +11,6 @@ import {
 import type { NodeHeartbeats } from '../../../../runtime/reconcile/node-heartbeats.js';
 import { podsHome } from '../../../../runtime/shards/ranking.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
-import type { Explanation } from '../../../../schemas/messages/placement.js';
 import type { ObjectKey } from '../../../../schemas/meta/object.js';
 import type { SiteLookup } from '../../../../runtime/reconcile/site-lookup.js';
 import { nodesView } from '../../node-view.js';
@@ -19,13 +18,13 @@ import { podsView } from '../../pod-view.js';
 import type { SilentNodes } from '../silent-nodes.js';
 import type { PolicyContext } from './policy-context.js';
 import { ReplacePolicy } from './replace-policy.js';
+import type { ExplainPlacement } from './replaceable.js';
 import { StopPolicy } from './stop-policy.js';
 
 export interface SiteEvictionDependencies {
   readonly heartbeats: NodeHeartbeats;
   readonly sites: SiteLookup;
-  /** Runs the scheduler's dry run for a pod. */
-  explainPlacement(pod: ObjectKey): Promise<Explanation>;
+  readonly explainPlacement: ExplainPlacement;
 }
 
 export class SiteEvictionController implements Controller {

@@ -1,5 +1,7 @@
 /** The types and fields that a copy keeps. Everything else may hold a secret, and is left out. */
 import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
+import { FAST_REPLACEMENT } from '../../../../schemas/kinds/core/node-failure.js';
+import { NO_SPARE_ANNOTATION } from '../../../../schemas/kinds/pod/spares.js';
 
 /** `true` keeps a whole value. A shape applies to each item of a list. */
 export type Shape = true | 'template' | { readonly [field: string]: Shape };
@@ -15,7 +17,8 @@ const annotations = keep(`${ENFORCED.annotation} kubernetes.io/config.mirror con
   pv.kubernetes.io/provisioned-by volume.kubernetes.io/selected-node volume.kubernetes.io/storage-provisioner
   volume.beta.kubernetes.io/storage-class storageclass.kubernetes.io/is-default-class
   scheduling.troupe.dev/pod-group-min stack.troupe.dev/data-node stack.troupe.dev/image-volumes
-  stack.troupe.dev/single-replica stack.troupe.dev/run-once stack.troupe.dev/completed-pods`);
+  stack.troupe.dev/single-replica stack.troupe.dev/run-once stack.troupe.dev/completed-pods
+  ${FAST_REPLACEMENT.annotation} ${NO_SPARE_ANNOTATION}`);
 
 export const METADATA = {
   ...keep(`name generateName namespace uid generation creationTimestamp deletionTimestamp deletionGracePeriodSeconds
@@ -41,7 +44,7 @@ const podSpec = {
   containers: container,
   initContainers: container,
   // The other kinds of volumes default to emptyDir.
-  volumes: { ...keep('name persistentVolumeClaim hostPath nfs'), ephemeral: { volumeClaimTemplate: claim } },
+  volumes: { ...keep('name persistentVolumeClaim hostPath nfs image'), ephemeral: { volumeClaimTemplate: claim } },
 };
 
 export const TEMPLATE = { $patch: true, metadata: METADATA, spec: podSpec } as const;
@@ -69,7 +72,7 @@ const match = keep('rules resourceRules namespaceSelector objectSelector');
 export const COPIED_FIELDS: Readonly<Record<string, Readonly<Record<string, Shape>>>> = {
   nodes: {
     spec: keep('taints unschedulable'),
-    status: { ...keep('capacity allocatable declaredFeatures'), conditions },
+    status: { ...keep('capacity allocatable declaredFeatures'), nodeInfo: keep('containerRuntimeVersion'), conditions },
   },
   namespaces: { spec: true, status: keep('phase') },
   pods: { spec: podSpec, status: { ...keep('phase startTime qosClass nominatedNodeName'), conditions } },

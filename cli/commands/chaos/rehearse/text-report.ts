@@ -62,11 +62,12 @@ export const alertsOf = ({ weaknesses, scenarios, doubts }: Report) => [
 ];
 
 /** The last lines of a report. */
-export function notesOf({ weaknesses, scenarios, notSimulated }: Report): string[] {
+export function notesOf({ weaknesses, scenarios, trafficSeconds, notSimulated }: Report): string[] {
   const others = weaknesses
     ? `Workloads that keep a ready pod: ${weaknesses.filter(({ result }) => result === 'survives').length}.`
     : `Workloads that change without harm: ${scenarios[0]!.outcomes.filter((it) => it.effect === 'recovers').length}.`;
-  return [others, `Not simulated: ${notSimulated.join('; ')}.`];
+  const traffic = trafficSeconds ? [`Services send requests to the pods of a lost node for up to ${trafficSeconds} s.`] : [];
+  return [others, ...traffic, `Not simulated: ${notSimulated.join('; ')}.`];
 }
 
 export function reportLines(report: Report): string[] {

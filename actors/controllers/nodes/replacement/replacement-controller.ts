@@ -1,0 +1,75 @@
+/** Moves pods away from dead nodes outside sites, and back after they return. Keys are node names. */
+import {
+  again,
+  type Controller,
+  type ControllerContext,
+  done,
+  type Outcome,
+} from '../../../../runtime/reconcile/controller.js';
+import { podsHome } from '../../../../runtime/shards/ranking.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import { FAST_REPLACEMENT, type FastReplacement } from '../../../../schemas/kinds/core/node-failure.js';
+import type { ObjectKey } from '../../../../schemas/meta/object.js';
+import { withState } from '../../../../schemas/meta/state-annotations.js';
+import { nodesView } from '../../node-view.js';
+import { podsView } from '../../pod-view.js';
+import type { SilentNodes } from '../silent-nodes.js';
+import type { PolicyContext } from '../sites/policy-context.js';
+import type { ExplainPlacement } from '../sites/replaceable.js';
+import { EarlyEviction } from './early-eviction.js';
+import { SpreadRestorer } from './spread-restorer.js';
+
+/** Cannot collide with a node's name, which is a DNS name. */
+const PUBLISH = '*';
+/** A new cluster creates its namespaces while the controllers start. */
+const NAMESPACE_POLL_MS = 1_000;
+
+export class ReplacementController implements Controller {
+  readonly name = 'replacement-controller';
+  readonly home = podsHome;
+  /** Two returned nodes must not each evict a pod of the same workload. */
+  readonly concurrency = 1;
+  #shared!: PolicyContext;
+  #eviction!: EarlyEviction;
+  #restorer!: SpreadRestorer;
+
+  constructor(
+    private readonly setting: FastReplacement,
+    private readonly silence: SilentNodes,
+    private readonly explainPlacement: ExplainPlacement,
+  ) {}
+
+  async start(context: ControllerContext): Promise<void> {
+    context.enqueue(PUBLISH);
+    if (this.setting === 'off') return;
+    const [nodes, pods] = await Promise.all([context.views.of(nodesView), context.views.of(podsView)]);
+    this.#shared = { clock: context.clock, events: context.events, nodes, pods, silence: this.silence };
+    this.#eviction = new EarlyEviction(this.#shared, this.explainPlacement);
+    this.#restorer = new SpreadRestorer(this.#shared, this.explainPlacement);
+    context.watch(nodes, ({ movedPods }, key) => (movedPods !== undefined || this.silence.isDead(key) ? [key] : []));
+    this.silence.onDeadChange = (node) => context.enqueue(node);
+  }
+
+  async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
+    if (key === PUBLISH) return this.#publishSetting(client);
+    const node = this.#shared.nodes.get(key);
+    const isReady = node?.conditions['Ready'] === 'True';
+    const isDead = !isReady && this.silence.isDead(key);
+    const isBack = isReady && node.movedPods !== undefined;
+    if (!isDead) this.#eviction.forget(key);
+    if (!isBack) this.#restorer.forget(key);
+    if (node && isDead) return this.#eviction.reconcile(node, client);
+    return isBack ? this.#restorer.reconcile(node, client) : done;
+  }
+
+  async #publishSetting(client: ResourceClient): Promise<Outcome> {
+    const { namespace, annotation } = FAST_REPLACEMENT;
+    const stored = await client.read('namespaces', namespace);
+    if (!stored) return again(NAMESPACE_POLL_MS);
+    await client.update('namespaces', namespace, stored.object.metadata.uid, (object) => {
+      const metadata = withState(object.metadata, { [annotation]: this.setting === 'on' ? 'on' : undefined });
+      return metadata === object.metadata ? undefined : { ...object, metadata };
+    });
+    return done;
+  }
+}

@@ -1,0 +1,102 @@
+/** Finds the pods that wait for a machine that has stopped reporting, because they have data or a fixed identity. */
+import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
+import { findingsOf } from '../../../schemas/kinds/core/neighbor-condition.js';
+import { isOutOfService } from '../../../schemas/kinds/core/node-failure.js';
+import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
+import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';
+import {
+  controllerOf,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+} from '../../../schemas/meta/object.js';
+import { siteOfNode } from '../../../schemas/sites/site.js';
+import { shellWord } from '../../../schemas/text/shell-word.js';
+import { hasFinished } from '../../../schemas/workloads/drain-rules.js';
+import { conditionWith, type Finding, sinceOf } from './finding.js';
+import type { ProblemScope } from './problem-scope.js';
+
+const parsedNodes = new WeakMap<CacheEntry, { readonly isSilent: boolean; readonly mute: readonly string[] }>();
+
+function stateOf(entry: CacheEntry): { readonly isSilent: boolean; readonly mute: readonly string[] } {
+  if (!parsedNodes.has(entry)) {
+    const node = entry.object as Node;
+    const isSilent = siteOfNode(node) === undefined && conditionWith(node, 'Ready', 'Unknown') !== undefined;
+    const mute = conditionWith(node, 'Ready', 'True') && findingsOf(node)?.mute;
+    parsedNodes.set(entry, { isSilent, mute: mute ?? [] });
+  }
+  return parsedNodes.get(entry)!;
+}
+
+/** Leaves out the nodes whose pods still run: those of sites, and those that have lost only their agent. */
+async function findLostNodes(scope: ProblemScope): Promise<Map<string, Node>> {
+  const nodes = await scope.listLookup('nodes');
+  const mute = new Set(nodes.flatMap((entry) => stateOf(entry).mute));
+  const lost = nodes.filter((entry) => stateOf(entry).isSilent && !mute.has(entry.name));
+  return new Map(lost.map(({ name, object }) => [name, object as Node]));
+}
+
+/** Returns the pod's claims that have a built-in volume, and its node. The claim's own annotations name that too. */
+async function findLocalClaims(scope: ProblemScope, pod: Pod): Promise<{ key: string; node: string }[]> {
+  const found: { key: string; node: string }[] = [];
+  for (const { key, isEphemeral } of claimsOf(pod)) {
+    const claim = (await scope.lookup('persistentvolumeclaims', key)) as PersistentVolumeClaim | undefined;
+    const volume = await scope.lookup('persistentvolumes', claim?.spec.volumeName ?? '');
+    const node = volume && directoryOfVolume(volume as PersistentVolume)?.nodes[0];
+    if (node !== undefined && !isEphemeral) found.push({ key, node });
+  }
+  return found;
+}
+
+const releaseCommand = ({ metadata }: Node): string => `troupe machines release ${shellWord(metadata.name)}`;
+
+const findingFor = (node: Node, texts: Pick<Finding, 'cause' | 'advice' | 'command'>): Finding => ({
+  reason: 'WaitsForMachine',
+  sinceMs: sinceOf(node, conditionWith(node, 'Ready', 'Unknown')),
+  ...texts,
+});
+
+function waitsForData(node: Node, claims: readonly string[]): Finding {
+  const restore = `troupe volume restore ${claims.map(shellWord).join(' ')} --node OTHER_NODE`;
+  const cause = `The pod waits for machine ${node.metadata.name}, which has stopped reporting, because its disk has the data of ${claims.join(', ')}.`;
+  const loss = 'which loses what was written since';
+  if (node.spec?.taints?.some(isOutOfService)) {
+    const advice = `Start the machine, or restore the last backup on another node, ${loss}.`;
+    return findingFor(node, { cause, advice, command: restore });
+  }
+  const advice = `Start the machine. If it stays off, release it, and restore the last backup with \`${restore}\`, ${loss}.`;
+  return findingFor(node, { cause, advice, command: releaseCommand(node) });
+}
+
+const waitsForRelease = (node: Node): Finding =>
+  findingFor(node, {
+    cause: `The pod waits for machine ${node.metadata.name}, which has stopped reporting. It may still run there, and must not run twice.`,
+    advice: 'Start the machine. Or make sure that it is off, and release its pods and CSI volumes.',
+    command: releaseCommand(node),
+  });
+
+async function findWait(scope: ProblemScope, pod: Pod, lost: ReadonlyMap<string, Node>): Promise<Finding | undefined> {
+  const owner = controllerOf(pod)?.kind;
+  if (hasFinished(pod) || owner === 'DaemonSet') return undefined;
+  const stranded = (await findLocalClaims(scope, pod)).filter(({ node }) => lost.has(node));
+  const claims = stranded.map(({ key }) => key);
+  if (stranded[0]) return waitsForData(lost.get(stranded[0].node)!, claims);
+  const node = lost.get(pod.spec.nodeName ?? '');
+  if (!node || node.spec?.taints?.some(isOutOfService)) return undefined;
+  // Other controllers have replaced a deleted pod already.
+  const hasVolume = claimsOf(pod).length > 0 && !pod.metadata.deletionTimestamp;
+  return owner === 'StatefulSet' || hasVolume ? waitsForRelease(node) : undefined;
+}
+
+export async function findWaitingPods(scope: ProblemScope): Promise<[CacheEntry, Finding][]> {
+  const lost = await findLostNodes(scope);
+  if (lost.size === 0) return [];
+  const found: [CacheEntry, Finding][] = [];
+  for (const entry of await scope.list('pods')) {
+    const node = entry.fields?.['spec.nodeName'];
+    const finding = !node || lost.has(node) ? await findWait(scope, entry.object as Pod, lost) : undefined;
+    if (finding) found.push([entry, finding]);
+  }
+  return found;
+}
