@@ -38,7 +38,11 @@ function failureFieldsOf(node: Node): Pick<NodeItem, 'findings' | 'isSimulated' 
   const { labels, annotations } = node.metadata;
   if (labels?.[SITE_LABEL]) return undefined;
   const [findings, movedPods] = [findingsOf(node), annotations?.[MOVED_PODS_ANNOTATION]];
-  return { ...(findings && { findings }), ...(isSimulated(node) && { isSimulated: true }), ...(movedPods && { movedPods }) };
+  return {
+    ...(findings && { findings }),
+    ...(isSimulated(node) && { isSimulated: true }),
+    ...(movedPods && { movedPods }),
+  };
 }
 
 function siteFieldsOf({ labels, annotations }: Node['metadata']): Pick<NodeItem, 'site' | 'podLease'> | undefined {

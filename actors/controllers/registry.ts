@@ -171,7 +171,9 @@ export function controllerShards(dependencies: ControllerRegistryDependencies): 
         new NodeLifecycleController(heartbeats, silence, nodeGraceMs, sites, fastReplacement),
         ...(sites ? [new SiteReservationController(sites)] : []),
         new TaintEvictionController(silence),
-        ...(fastReplacement && explainPlacement ? [new ReplacementController(fastReplacement, silence, explainPlacement)] : []),
+        ...(fastReplacement && explainPlacement
+          ? [new ReplacementController(fastReplacement, silence, explainPlacement)]
+          : []),
         ...(sites && explainPlacement
           ? [
               new SiteEvictionController({ heartbeats, sites, explainPlacement }, silence),

@@ -36,7 +36,8 @@ export function changeProblems(before: SettingValues, after: SettingValues, cont
 
 /** Flags whose values the processes persist themselves. */
 export const isRemembered = (flag: string): boolean =>
-  flag.startsWith('--edge') || ['--network', '--service-driver', '--fast-replacement', ...networkPluginFlagNames].includes(flag);
+  flag.startsWith('--edge') ||
+  ['--network', '--service-driver', '--fast-replacement', ...networkPluginFlagNames].includes(flag);
 
 function rulesOf({ flags, files }: SettingValues): readonly EncryptionRule[] {
   const text = files[flags[ENCRYPTION_FLAG]?.at(-1) ?? ''];

@@ -65,6 +65,7 @@ export interface HostOptions
     ServiceRangeFlag,
     SchedulingOptions,
     NodeGraceFlag,
+    FastReplacementFlag,
     ImagePullsFlag,
     FeatureFlags,
     ContainmentFlags,
@@ -147,7 +148,9 @@ export async function startHostProcess(
   const leaseThread = startLeaseThread(options, context);
   context.cleanups.push(() => leaseThread.stop());
   await retryUntilAvailable(context, () => persistIngressProxySwitch(store, options.edge));
-  const fastReplacement = await retryUntilAvailable(context, () => resolveFastReplacement(store, options.fastReplacement));
+  const fastReplacement = await retryUntilAvailable(context, () =>
+    resolveFastReplacement(store, options.fastReplacement),
+  );
   const rangeRequest = { store, requested: requestedRange, pods: podRanges?.cluster, progress: context.progress };
   const serviceRange = await retryUntilAvailable(context, () => ensureServiceRange(rangeRequest));
   const certificates = await ensureHostCertificates(store, context, options.certificateYears);

@@ -125,7 +125,9 @@ export function defineUp(program: Command): Command {
   return addEncryptionFlag(
     withIngressProxyFlags(
       withBalancerPool(
-        withHelmFlag(withImagePulls(withFastReplacement(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up))))))),
+        withHelmFlag(
+          withImagePulls(withFastReplacement(withNodeGrace(withTracing(withAccessFlags(withLogArchiveFlags(up)))))),
+        ),
       ),
     ),
   );
@@ -178,7 +180,11 @@ function withClusterFlags(command: Command, usesStore: boolean): Command {
 /** Defines `host` without an action. */
 export function defineHost(program: Command): Command {
   const host = withBalancerPool(
-    withHelmFlag(withImagePulls(withFastReplacement(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true)))))),
+    withHelmFlag(
+      withImagePulls(
+        withFastReplacement(withNodeGrace(withPodRangeFlags(withClusterFlags(program.command('host'), true)))),
+      ),
+    ),
   );
   return withAuditFlags(withTokenFlags(withAdmissionFlags(withTracingEndpoint(withContainmentFlags(host)))))
     .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')

@@ -44,6 +44,7 @@ export interface ControlPlaneDependencies {
   readonly authorization?: Authorization | undefined;
   /** Whether the CRDs that come with Troupe are installed on first use. */
   readonly offersTypes?: boolean;
+  readonly fastReplacement?: 'on' | undefined;
   /** Calls admission webhooks. */
   readonly postToWebhook?: PostJson | undefined;
   /** Wraps each controller, to check what it writes. */
@@ -104,7 +105,13 @@ export class SimControlPlane {
       }),
     );
     const tokens = { issue: async () => ({ token: 'simulated', expiresAtMs: clock.now() + 3_600_000 }) };
-    const facts = { caCertificatePem: FIXED_CA, tokens, csrSigner: inertCa, frontProxy };
+    const facts = {
+      caCertificatePem: FIXED_CA,
+      tokens,
+      csrSigner: inertCa,
+      frontProxy,
+      fastReplacement: this.parts.fastReplacement,
+    };
     const controllers = container
       .resolve(ClusterControllers)
       .shards(facts)

@@ -65,7 +65,16 @@ export class Rehearsal {
     const verdict = verdicts.includes('harm') ? 'harm' : isUnknown ? 'unknown' : 'safe';
     const { copy } = this.#initial;
     const traffic = ['lose', 'weakest'].includes(question.action) && { trafficSeconds: trafficSecondsOf(copy) };
-    return { action: question.action, verdict, takenAt: copy.takenAt, seeds: this.#seeds, ...findings, ...traffic, doubts, notSimulated };
+    return {
+      action: question.action,
+      verdict,
+      takenAt: copy.takenAt,
+      seeds: this.#seeds,
+      ...findings,
+      ...traffic,
+      doubts,
+      notSimulated,
+    };
   }
 
   async #run(seed: number, step?: Step): Promise<Omit<Scenario, 'title'>> {

@@ -27,6 +27,7 @@ import { stallMutations } from './stalls/stall-mutations.js';
 import { type TestedMutation, testedMutations } from './tested-mutations.js';
 import { healingMutations } from './healing/healing-mutations.js';
 import { backupMutations } from './backups/backup-mutations.js';
+import { replacementMutations } from './replacement/replacement-mutations.js';
 
 export type JudgedMutation = (Mutation & { readonly by: SimulationKind }) | (TestedMutation & { readonly by: 'test' });
 
@@ -54,6 +55,7 @@ export const allMutations: readonly JudgedMutation[] = [
   ...mistakeMutations.map((mutation) => ({ ...mutation, by: 'mistakes' as const })),
   ...reconnectMutations.map((mutation) => ({ ...mutation, by: 'reconnects' as const })),
   ...cloneMutations.map((mutation) => ({ ...mutation, by: 'clones' as const })),
+  ...replacementMutations.map((mutation) => ({ ...mutation, by: 'replacement' as const })),
   ...agingMutations.map((mutation) => ({ ...mutation, by: 'aging' as const })),
   ...stallMutations.map((mutation) => ({ ...mutation, by: 'stalls' as const })),
   ...testedMutations.map((mutation) => ({ ...mutation, by: 'test' as const })),

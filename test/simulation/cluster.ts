@@ -44,6 +44,7 @@ export class Cluster {
   /** Runs Helm for the control plane. */
   openHelmSession: ControlPlaneDependencies['openHelmSession'];
   startContainment: ControlPlaneDependencies['startContainment'];
+  fastReplacement: ControlPlaneDependencies['fastReplacement'];
   readonly #bus: SimBus;
   readonly #store: MemoryStore;
   readonly #operator: SimProcess;
@@ -99,6 +100,7 @@ export class Cluster {
       connectEngine: this.connectEngine,
       openHelmSession: this.openHelmSession,
       startContainment: this.startContainment,
+      fastReplacement: this.fastReplacement,
       onUnknown: () => this.#die('flush failed'),
       isDiskBroken: () => this.faults.isDiskBroken,
     });

@@ -27,6 +27,7 @@ interface Options {
   readonly sinks?: true;
   readonly reconnects?: true;
   readonly clones?: true;
+  readonly replacement?: true;
   readonly aging?: true;
   readonly stalls?: true;
   readonly helm?: true;
@@ -59,6 +60,7 @@ const values = new Command('npm run simulate --')
   .option('--sinks', 'Simulate log shipping to engines that throttle, hang and lose responses')
   .option('--reconnects', 'Simulate many agents that reconnect to a slow host')
   .option('--clones', "Simulate a copy of a node's disk that boots as a second machine")
+  .option('--replacement', "Simulate the replacement of a failed node's pods, and their return")
   .option('--aging', 'Simulate 400 days of expiry and renewal')
   .option('--stalls', 'Simulate objects that stall the control plane, on a machine that is busy or paused')
   .option('--helm', 'Simulate upgrades and rollbacks of a release while Helm and the control plane are killed')
@@ -108,6 +110,7 @@ const kind: SimulationKind =
       'backups',
       'reconnects',
       'clones',
+      'replacement',
       'aging',
       'stalls',
       'devices',

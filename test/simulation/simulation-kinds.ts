@@ -18,6 +18,7 @@ import { runStallSimulation } from './stalls/run-stall-simulation.js';
 import { runHealingSimulation } from './healing/run-healing-simulation.js';
 import { runNeighborSimulation } from './neighbors/run-neighbor-simulation.js';
 import { runBackupSimulation } from './backups/run-backup-simulation.js';
+import { runReplacementSimulation } from './replacement/run-replacement-simulation.js';
 
 export interface SeedReport {
   readonly seed: number;
@@ -50,6 +51,7 @@ export interface SeedReport {
  * - `mistakes`: an operator who makes mistakes with sites, members or an ordinary namespace.
  * - `reconnects`: a single-process cluster that is too slow for its many agents.
  * - `clones`: a single-process cluster with a node whose disk is copied.
+ * - `replacement`: a single-process cluster with a node that fails, and scripted findings of its neighbors.
  * - `aging`: a single-process cluster whose clock jumps through 400 days.
  * - `stalls`: a single-process cluster with objects that stall it, on a machine that is busy or paused.
  */
@@ -72,6 +74,7 @@ export type SimulationKind =
   | 'mistakes'
   | 'reconnects'
   | 'clones'
+  | 'replacement'
   | 'aging'
   | 'stalls';
 
@@ -94,6 +97,7 @@ export const simulationKinds: Readonly<Record<SimulationKind, (seed: number) => 
   mistakes: runMistakeSimulation,
   reconnects: runReconnectSimulation,
   clones: runCloneSimulation,
+  replacement: runReplacementSimulation,
   aging: runAgingSimulation,
   stalls: runStallSimulation,
 };

@@ -48,7 +48,8 @@ export class TaintEvictionController implements Controller {
     const nowMs = this.#context.clock.now();
     const taints = this.#taintsOf(key, nowMs);
     // While most nodes are silent at once, no pod is evicted from a silent node, unless it is known to be off.
-    if (this.silence.isSilent(key) && !this.silence.isConfirmed(key) && !taints.some(isOutOfService)) return again(RECHECK_MS);
+    if (this.silence.isSilent(key) && !this.silence.isConfirmed(key) && !taints.some(isOutOfService))
+      return again(RECHECK_MS);
     const due: PodItem[] = [];
     const later = new Map<string, PodItem>();
     let soonest = Number.POSITIVE_INFINITY;

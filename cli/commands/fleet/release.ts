@@ -77,6 +77,10 @@ async function reportRelease(client: ClusterClient, node: string, pods: readonly
   }
   stdout.line(`Released ${leaving.size} pod${leaving.size === 1 ? '' : 's'} of ${node}, and its CSI volumes.`);
   if (staying.length > 0)
-    stdout.line(`These stay, because they tolerate the out-of-service taint: ${formatNames(staying.map(keyOfObject))}.`);
-  stdout.line(`Built-in volumes stay on the machine; \`${followUpLine('problems', [])}\` lists the pods that need them.`);
+    stdout.line(
+      `These stay, because they tolerate the out-of-service taint: ${formatNames(staying.map(keyOfObject))}.`,
+    );
+  stdout.line(
+    `Built-in volumes stay on the machine; \`${followUpLine('problems', [])}\` lists the pods that need them.`,
+  );
 }

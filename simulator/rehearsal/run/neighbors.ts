@@ -27,7 +27,11 @@ export async function reportLostNeighbors({ state, client, world }: Run, nodes: 
   const lost = watchers.map(({ metadata }) => metadata.name).filter((name) => nodes.includes(name));
   if (lost.length === 0) return;
   await sleep(world.nature.clock, DETECTION_MS);
-  const condition = { type: PEERS_CONDITION, status: 'False', message: findingsText({ lost, mute: [], isCutOff: false }) };
+  const condition = {
+    type: PEERS_CONDITION,
+    status: 'False',
+    message: findingsText({ lost, mute: [], isCutOff: false }),
+  };
   for (const { metadata } of watchers.filter((node) => state.liveNodes.has(node.metadata.name)).slice(0, 2))
     await client.updateStatus<Node>('nodes', metadata.name, metadata.uid, ({ status }) => {
       const others = status?.conditions?.filter(({ type }) => type !== PEERS_CONDITION) ?? [];

@@ -14,7 +14,9 @@ const WITNESSES = 2;
 function findAccused(watchers: readonly NodeItem[]): string[] {
   const mute = new Set(watchers.flatMap(({ findings }) => findings!.mute));
   const names = new Set(watchers.map(({ name }) => name));
-  const reports = watchers.flatMap(({ name, findings }) => [...new Set(findings!.lost)].filter((lost) => lost !== name));
+  const reports = watchers.flatMap(({ name, findings }) =>
+    [...new Set(findings!.lost)].filter((lost) => lost !== name),
+  );
   const hasEnough = (node: string, count: number): boolean =>
     count >= Math.min(WITNESSES, names.size - Number(names.has(node)));
   return [...Map.groupBy(reports, (node) => node)]

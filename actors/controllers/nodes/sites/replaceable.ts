@@ -43,7 +43,8 @@ export async function hasOtherNode(
   const auction = explanation.kind === 'explained' && explanation.uid === pod.uid ? explanation.now : undefined;
   if (!auction || auction.runsOn) return false;
   const targets = auction.best.flatMap((scored) => nodes.get(scored.node) ?? []);
-  const isReady = ({ name, conditions }: NodeItem): boolean => conditions['Ready'] === 'True' && !silence.isSilent(name);
+  const isReady = ({ name, conditions }: NodeItem): boolean =>
+    conditions['Ready'] === 'True' && !silence.isSilent(name);
   return targets.every(isReady) && canRunBeside(pod, node, targets, client);
 }
 

@@ -66,7 +66,9 @@ export function notesOf({ weaknesses, scenarios, trafficSeconds, notSimulated }:
   const others = weaknesses
     ? `Workloads that keep a ready pod: ${weaknesses.filter(({ result }) => result === 'survives').length}.`
     : `Workloads that change without harm: ${scenarios[0]!.outcomes.filter((it) => it.effect === 'recovers').length}.`;
-  const traffic = trafficSeconds ? [`Services send requests to the pods of a lost node for up to ${trafficSeconds} s.`] : [];
+  const traffic = trafficSeconds
+    ? [`Services send requests to the pods of a lost node for up to ${trafficSeconds} s.`]
+    : [];
   return [others, ...traffic, `Not simulated: ${notSimulated.join('; ')}.`];
 }
 
