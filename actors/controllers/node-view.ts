@@ -7,7 +7,7 @@ import { PRE_PULL_FEATURE } from '../../schemas/sites/image-pulls.js';
 import { LEASE_SECONDS_ANNOTATION, LEASE_SUSPENDED_ANNOTATION } from '../../schemas/sites/pod-lease.js';
 import { SITE_LABEL } from '../../schemas/sites/site.js';
 import { isSimulated, MOVED_PODS_ANNOTATION } from '../../schemas/kinds/core/node-failure.js';
-import { findingsOf, type NeighborFindings } from '../../schemas/kinds/core/neighbor-condition.js';
+import { findingsOf, type NeighborFindings } from '../../schemas/sites/neighbor-condition.js';
 
 export interface NodeItem {
   readonly name: string;

@@ -133,8 +133,8 @@ export class NodeLifecycleController implements Controller {
   }
 
   /** The neighbors' word is not enough. A simulated node needs no witness, because its pods exist only in its agent. */
-  #isDead({ name, conditions, isSimulated = false }: NodeItem): boolean {
-    if (this.silence.isConfirmed(name)) return this.#lost.has(name) || isSimulated;
+  #isDead({ name, conditions, isSimulated }: NodeItem): boolean {
+    if (this.silence.isConfirmed(name)) return this.#lost.has(name) || isSimulated === true;
     return this.#lost.has(name) && conditions['Ready'] === 'False';
   }
 

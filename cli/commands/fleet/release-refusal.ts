@@ -1,5 +1,5 @@
 /** Decides whether a node may be declared off. Pure. */
-import { findingsOf } from '../../../schemas/kinds/core/neighbor-condition.js';
+import { findingsOf } from '../../../schemas/sites/neighbor-condition.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import type { Node } from '../../../schemas/meta/object.js';
 import { SITE_NODES_MAX } from '../../../schemas/sites/neighbors.js';

@@ -1,5 +1,5 @@
 /** Finds the nodes outside sites that cannot reach another node, although both reach the control plane. */
-import { findingsOf, PEERS_CONDITION } from '../../../schemas/kinds/core/neighbor-condition.js';
+import { findingsOf, PEERS_CONDITION } from '../../../schemas/sites/neighbor-condition.js';
 import type { KubeObject, Node } from '../../../schemas/meta/object.js';
 import { NEIGHBOR_PORT } from '../../../schemas/sites/neighbors.js';
 import { conditionWith, type Finding, MINUTE, sentence, sinceOf } from './finding.js';

@@ -1,6 +1,6 @@
 /** Finds the pods that wait for a machine that has stopped reporting, because they have data or a fixed identity. */
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
-import { findingsOf } from '../../../schemas/kinds/core/neighbor-condition.js';
+import { findingsOf } from '../../../schemas/sites/neighbor-condition.js';
 import { isOutOfService } from '../../../schemas/kinds/core/node-failure.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { directoryOfVolume } from '../../../schemas/kinds/storage/directory-volumes.js';

@@ -1,5 +1,5 @@
 /** Stands in for the checks that Troupe's nodes make of each other. */
-import { findingsOf, findingsText, PEERS_CONDITION } from '../../../schemas/kinds/core/neighbor-condition.js';
+import { findingsOf, findingsText, PEERS_CONDITION } from '../../../schemas/sites/neighbor-condition.js';
 import { isSimulated } from '../../../schemas/kinds/core/node-failure.js';
 import type { Node } from '../../../schemas/meta/object.js';
 import { sleep } from '../../../runtime/process/clock.js';

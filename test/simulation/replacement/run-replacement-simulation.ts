@@ -1,5 +1,5 @@
 /** One of four nodes fails or seems to, and the findings of its neighbors are scripted. */
-import { findingsText, PEERS_CONDITION } from '../../../schemas/kinds/core/neighbor-condition.js';
+import { findingsText, PEERS_CONDITION } from '../../../schemas/sites/neighbor-condition.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { ApiClient } from '../api-client.js';
 import type { Cluster } from '../cluster.js';
