@@ -18,7 +18,7 @@ import { domainsOf, checkTopology } from '../topology/topology-rules.js';
 import type { ClusterState } from '../topology/cluster-state.js';
 import { type MovablePod, movablePodsView } from './movable-pods.js';
 import { NodeLoads } from './node-loads.js';
-import { tryEvict } from './try-evict.js';
+import { tryEvict } from '../../../runtime/writes/try-evict.js';
 import type { RebalanceSettings } from './rebalance-settings.js';
 
 /** Limits the dry-run auctions per pass, so that the bidders stay available for real ones. */

@@ -5,7 +5,7 @@
 import { again, done, type Outcome } from '../../../../runtime/reconcile/controller.js';
 import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { ScoredNode } from '../../../../schemas/messages/placement.js';
-import { tryEvict } from '../../../scheduler/rebalancing/try-evict.js';
+import { tryEvict } from '../../../../runtime/writes/try-evict.js';
 import type { NodeItem } from '../../node-view.js';
 import { isActive, isAvailable, type PodItem } from '../../pod-view.js';
 import { podReference, type PolicyContext, RECHECK_MS } from '../sites/policy-context.js';

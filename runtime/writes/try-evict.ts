@@ -1,7 +1,7 @@
 /** Evicts a pod as the Eviction API does, subject to disruption budgets. */
-import { StatusError } from '../../../schemas/errors.js';
-import type { ObjectKey } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
+import { StatusError } from '../../schemas/errors.js';
+import type { ObjectKey } from '../../schemas/meta/object.js';
+import type { ResourceClient } from './resource-client.js';
 
 const EVICTED = { reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' };
 
