@@ -298,6 +298,11 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.self.directory.ref<AuctioneerProtocol>('auctioneer', 'main').podClaims(message, POD_CLAIMS_MS);
   }
 
+  async canReplacePod({ namespace, pod }: Message<'canReplacePod'>): Promise<boolean> {
+    const { canReplacePod } = await import('./sites/can-replace-pod.js');
+    return canReplacePod(this.self, await this.#reads.ownPod(namespace, pod));
+  }
+
   async findNamespace({ namespace }: Message<'findNamespace'>) {
     const metadata = (await this.self.client.read('namespaces', namespace))?.object.metadata;
     return metadata && { uid: metadata.uid, createdMs: parseTime(metadata.creationTimestamp) };

@@ -27,6 +27,8 @@ export interface HousekeepingContext {
   readonly reconcileUnclaimed?: () => Promise<void> | undefined;
   /** Whether the control plane answers a request now. A node notices a lost link only at its next heartbeat. */
   readonly reachesControlPlane: (budgetMs: number) => Promise<boolean>;
+  /** Whether the control plane confirms that another node has room for the pod's replacement. Never rejects. */
+  readonly canReplacePod: (worker: PodWorker, budgetMs: number) => Promise<boolean>;
   /** Persists a pod's current status on the node. Never rejects. */
   readonly saveStatus: (worker: PodWorker) => Promise<void>;
   readonly podEvent: PodServices['event'];

@@ -254,6 +254,10 @@ export class NodeAgent {
       event: events.recordNodeEvent.bind(events),
       podEvent: this.recordPodEvent,
       reachesControlPlane: async (budgetMs: number) => registration.isRegistered && link.isAnswering(budgetMs),
+      canReplacePod: ({ pod: { metadata } }: PodWorker, budgetMs: number) => {
+        const { namespace = '', name, uid } = metadata;
+        return link.ask('canReplacePod', { namespace, pod: { name, uid } }, budgetMs).catch(() => false);
+      },
       saveStatus: (worker: PodWorker) => pods.saveStatus(worker),
     };
     this.#housekeeping = deps.loadHousekeeping && new LazyHousekeeping(deps.loadHousekeeping, housekeepingDeps);

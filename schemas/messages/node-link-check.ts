@@ -206,6 +206,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   driverFacts: podVolume,
   volumeGrown: podVolume,
   resourceClaims: object({ namespace, pod: object({ name, uid }) }),
+  canReplacePod: object({ namespace, pod: object({ name, uid }) }),
   findNamespace: object({ namespace }),
   removeSlices: object({ driver: anyText }),
   storageDrivers: object({

@@ -184,6 +184,8 @@ export interface NodeUpProtocol {
   volumeGrown(message: PodVolume): Promise<void>;
   /** Returns the ResourceClaims to prepare for a pod, or throws ServiceUnavailableError with the reason. */
   resourceClaims(message: PodOnNode): Promise<PodClaims>;
+  /** Whether the pod would get a replacement that another ready node has room for. Reserves nothing. */
+  canReplacePod(message: PodOnNode): Promise<boolean>;
   /** Deletes this node's ResourceSlices of a DRA driver that has gone away. Idempotent. */
   removeSlices(message: { driver: string }): Promise<void>;
   /** Returns undefined if the namespace does not exist. */
