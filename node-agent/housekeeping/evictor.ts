@@ -1,11 +1,12 @@
 /**
  * Evicts pods that exceed their ephemeral storage limits, and pods on a node that is short of a resource. In a shortage
  * it first frees what nothing uses and then evicts one pod at a time. Offline, it pauses pods instead, and only where
- * that helps.
+ * that helps. In a site it also does so online, unless the pod can run elsewhere.
  */
 import type { HousekeepingContext } from '../node/lazy-housekeeping.js';
 import type { PodWorker } from '../pod/pod-worker.js';
 import { evictionMessage, evictionOrder } from './eviction-order.js';
+import { fitsElsewhere } from './fail-or-pause.js';
 import type { ImageCleaner } from './image-cleaner.js';
 import type { MachineGauge } from './machine-gauge.js';
 import { PauseBenefit } from './pause-benefit.js';
@@ -45,10 +46,10 @@ export class Evictor {
     const overLimit = await this.#enforceStorageLimits();
     if (overLimit.length > 0 || shortages.length === 0) return overLimit;
     const isOffline = !(await this.deps.agent.reachesControlPlane(ANSWER_MS));
-    const waiting = isOffline ? [] : this.#paused.evictWaiting(shortages);
+    const waiting = isOffline ? [] : await this.#paused.evictWaiting(shortages);
     if (waiting.length > 0) return waiting;
-    // Offline, a shortage can last because all pods are spared, and it must not hide the others.
-    for (const { signal } of isOffline ? shortages : shortages.slice(0, 1)) {
+    // A shortage can last because all pods are spared, and it must not hide the others.
+    for (const { signal } of isOffline || this.deps.agent.machine.isInSite ? shortages : shortages.slice(0, 1)) {
       const shortage = (await this.deps.shortages()).find((current) => current.signal === signal);
       const stopping = shortage ? await this.reclaim(shortage, isOffline) : [];
       if (stopping.length > 0) return stopping;
@@ -72,9 +73,11 @@ export class Evictor {
       const added = this.#benefit.withoutKept(actor, use);
       const isNew = !actor.isPaused && findLimitViolation(actor.pod, added, hasImageDisk()) !== undefined;
       if (isNew || actor.isPaused) this.#benefit.recordKept(actor, use);
-      if (!isNew && !(await agent.reachesControlPlane(ANSWER_MS))) continue;
+      // The replacement of any other pod fits where that pod was.
+      const needsFailure = !actor.standby;
+      if (!isNew && !(needsFailure && (await agent.reachesControlPlane(ANSWER_MS)))) continue;
       const fail = () => actor.evict({ reason: 'Evicted', message }, GRACE_SECONDS);
-      void this.#paused.stop(actor, { message, graceSeconds: GRACE_SECONDS, fail, freesDisk: true });
+      void this.#paused.stop(actor, { message, graceSeconds: GRACE_SECONDS, fail, needsFailure, freesDisk: true });
       evicted.push(actor);
     }
     return evicted;
@@ -94,7 +97,9 @@ export class Evictor {
     for (const actor of [...agent.pods()].filter((candidate) => candidate.holdsResources)) {
       const use = await meter.useOf(actor, measured);
       const benefit = this.#benefit.assess(actor, use, shortage, hasImageDisk());
-      if (!isOffline || benefit !== 'none') using.push({ actor, pod: actor.pod, use, benefit });
+      const holdsVolumes = this.#benefit.holdsVolumes(actor, use, shortage, hasImageDisk());
+      const isWorthStopping = benefit !== 'none' || (!isOffline && (await this.#mayEvictIdle(actor, holdsVolumes)));
+      if (isWorthStopping) using.push({ actor, pod: actor.pod, use, benefit, holdsVolumes });
     }
     const [first] = evictionOrder(using, shortage, hasImageDisk());
     if (!first) return [];
@@ -103,6 +108,8 @@ export class Evictor {
       message,
       graceSeconds: GRACE_SECONDS,
       awaits: first.benefit === 'whilePaused' ? signal : undefined,
+      // Its own volumes would keep it paused for ever.
+      needsFailure: first.benefit === 'whilePaused' && first.holdsVolumes,
       freesDisk: measured !== 'memory',
       fail: () => {
         agent.logger.warn({ pod: first.actor.key, resource }, 'evicting pod');
@@ -111,6 +118,12 @@ export class Evictor {
       },
     });
     return [first.actor];
+  }
+
+  /** Whether an online node evicts a pod whose pause would free nothing. */
+  async #mayEvictIdle(worker: PodWorker, holdsVolumes: boolean): Promise<boolean> {
+    const { agent } = this.deps;
+    return !agent.machine.isInSite || (holdsVolumes && fitsElsewhere(agent, worker));
   }
 
   /** Removes the containers of terminated pods and unused images. Returns whether that was enough. */

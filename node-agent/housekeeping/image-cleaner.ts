@@ -37,7 +37,7 @@ export interface ImageCleanerDependencies {
   readonly disk: () => Promise<Observed | undefined>;
   readonly pods: () => Iterable<ImageUser>;
   /** A node in a site retains previous and requested images. */
-  readonly machine?: { readonly isInSite: boolean };
+  readonly machine?: { readonly isInSite: boolean; readonly connected?: boolean };
 }
 
 export class ImageCleaner {
@@ -63,6 +63,8 @@ export class ImageCleaner {
 
   async #unused(includesRetained: boolean) {
     const { runtime, pulled, clock, pods, machine } = this.deps;
+    // A starting agent does not know its spares yet, and they have no containers that would show their images.
+    if (machine?.isInSite && machine.connected === false) return [];
     const listedAtMs = clock.now();
     const images = await runtime.listImages();
     await pulled.forgetMissing(new Set(images.map(({ id }) => id)), listedAtMs);

@@ -36,6 +36,21 @@ export class PauseBenefit {
     return usedOf(use, resource, part) - inVolumes >= least ? 'once' : 'none';
   }
 
+  /** Whether the pod's volumes, which only an eviction frees, hold enough to matter. */
+  holdsVolumes(
+    { pod }: PodWorker,
+    use: PodFootprintUsage | undefined,
+    shortage: Shortage,
+    hasImageDisk: boolean,
+  ): boolean {
+    const { resource, signal, leastAmount } = shortage;
+    if (!use || resource === 'pids') return false;
+    const least = leastAmount * WORTHWHILE_FRACTION;
+    if (resource !== 'memory')
+      return usedOf({ ...use, containers: [] }, resource, diskPartOf(signal, hasImageDisk)) >= least;
+    return use.memoryBytes >= least && (pod.spec.volumes ?? []).some(({ emptyDir }) => emptyDir?.medium === 'Memory');
+  }
+
   recordKept(worker: PodWorker, { volumes }: PodFootprintUsage): void {
     this.#kept.set(worker, volumes);
   }

@@ -2,7 +2,7 @@
 import { backOffMs } from '../../schemas/back-off.js';
 import type { HousekeepingContext } from '../node/lazy-housekeeping.js';
 import type { PodWorker } from '../pod/pod-worker.js';
-import { failOrPause, type PodStop } from './fail-or-pause.js';
+import { failOrPause, fitsElsewhere, type PodStop } from './fail-or-pause.js';
 import type { Shortage, Signal } from './thresholds.js';
 
 export interface Eviction extends PodStop {
@@ -57,10 +57,18 @@ export class PausedPods {
   }
 
   /** Evicts the pods that are paused for one of these shortages, and returns them. The node must be online. */
-  evictWaiting(shortages: readonly Shortage[]): PodWorker[] {
-    const waiting = [...this.#paused].filter(([worker, pause]) => this.has(worker) && isShort(pause, shortages));
+  async evictWaiting(shortages: readonly Shortage[]): Promise<PodWorker[]> {
+    const paused = [...this.#paused].filter(([worker, pause]) => this.has(worker) && isShort(pause, shortages));
+    const waiting = this.agent.machine.isInSite ? await this.#firstReplaceable(paused) : paused;
     for (const [, { eviction }] of waiting) eviction.fail();
     return waiting.map(([worker]) => worker);
+  }
+
+  /** At most one, because two pods could each be promised the same room. */
+  async #firstReplaceable(paused: readonly [PodWorker, Pause][]): Promise<[PodWorker, Pause][]> {
+    for (const [worker, pause] of paused)
+      if (pause.eviction.needsFailure || (await fitsElsewhere(this.agent, worker))) return [[worker, pause]];
+    return [];
   }
 
   /** Resumes at most one pod, by priority, so that its usage shows before the next one starts. */
