@@ -398,6 +398,11 @@ export interface ContainerRuntime {
     reader: string,
     into: (archive: Readable) => Promise<void>,
   ): Promise<void>;
+  /**
+   * Protects a local image from `docker rmi` and from pruning while the sandbox runs. Absent if the runtime cannot.
+   * Throws RuntimeError.
+   */
+  holdImage?(sandboxId: string, image: { readonly id: string; readonly name: string }): Promise<void>;
   listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]>;
   /**
    * Removes an image by ID, or one of its names; the image is deleted with its last name. A CRI runtime removes all names

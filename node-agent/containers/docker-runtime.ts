@@ -327,6 +327,10 @@ export class DockerRuntime implements ContainerRuntime {
     return listAnonymousVolumes(this.engine, id);
   }
 
+  async holdImage(sandboxId: string, image: { readonly id: string; readonly name: string }): Promise<void> {
+    await (await import('./docker/image-holder.js')).holdImage(this.engine, this.owner, sandboxId, image);
+  }
+
   listImages() {
     return this.images.list();
   }

@@ -1,7 +1,7 @@
 /** Holds back the containers of a spare, and keeps on the node all that they need to start offline. */
 import { posix } from 'node:path';
 import type { Container, Pod } from '../../schemas/meta/object.js';
-import { type Primary, STANDBY, type StartReason } from '../../schemas/kinds/pod/spares.js';
+import { type Primary, primaryOf, STANDBY, type StartReason } from '../../schemas/kinds/pod/spares.js';
 import { stackOf } from '../../schemas/stacks/stack-labels.js';
 import { volumePathsOf } from '../../schemas/stacks/undeclared-volumes.js';
 import type { ImageInfo } from '../containers/container-runtime.js';
@@ -13,8 +13,10 @@ import { PodPause } from './pod-pause.js';
 import type { PodServices } from './pod-services.js';
 import type { PodTasks } from './pod-tasks.js';
 
-/** Notices an image that someone has removed. */
+/** Repeats the whole preparation, which also restores an image's holder. */
 const RECHECK_MS = 600_000;
+/** Notices an image that someone has removed. The CRI has no events for images. */
+const IMAGE_CHECK_MS = 5_000;
 
 export class PodStandby {
   /** The spare is about to stop, and should get no new connections. */
@@ -25,11 +27,13 @@ export class PodStandby {
   /** Whether the images are known to keep no data. Until then, the spare does not start. */
   #isStateless: boolean;
   #checkAtMs = 0;
+  #imageCheckAtMs = 0;
+  #preparedSandbox: string | undefined;
   readonly #pulled = new Set<string>();
 
   /** Call it after the pod's containers have been adopted. */
   constructor(
-    readonly primary: Primary,
+    private readonly firstPrimary: Primary,
     private readonly services: PodServices,
     private readonly host: { readonly pod: Pod; wake(): void },
     private readonly containers: PodContainers,
@@ -37,6 +41,11 @@ export class PodStandby {
   ) {
     if (containers.record.anyRunning) this.#reason = 'PrimaryNotReady';
     this.#isStateless = stackOf(host.pod) === undefined || containers.record.containers.size > 0;
+  }
+
+  /** In a rollout, the control plane assigns the spare to its primary's successor. */
+  get primary(): Primary {
+    return primaryOf(this.host.pod.metadata) ?? this.firstPrimary;
   }
 
   get isStarted(): boolean {
@@ -86,8 +95,21 @@ export class PodStandby {
     };
     record.spare = { status: 'False', ...state };
     for (const { name } of this.#all) record.waiting.set(name, state);
-    if (this.services.clock.monotonic() < this.#checkAtMs) this.tasks.wakeAt(this.#checkAtMs);
-    else if (isSetUp) this.tasks.tryRun('standby', () => this.#prepare());
+    if (isSetUp) this.#keepPrepared();
+  }
+
+  #keepPrepared(): void {
+    const nowMs = this.services.clock.monotonic();
+    if (nowMs >= this.#checkAtMs || this.containers.record.sandbox?.id !== this.#preparedSandbox)
+      this.tasks.tryRun('standby', () => this.#prepare());
+    else if (nowMs >= this.#imageCheckAtMs) this.tasks.tryRun('standby', () => this.#checkImages());
+    else this.tasks.wakeAt(this.#imageCheckAtMs);
+  }
+
+  async #checkImages(): Promise<void> {
+    const { clock, runtime } = this.services;
+    this.#imageCheckAtMs = clock.monotonic() + IMAGE_CHECK_MS;
+    for (const { image = '' } of this.#all) if (!(await runtime.image(image))) this.#checkAtMs = 0;
   }
 
   get #primaryText(): string {
@@ -102,6 +124,7 @@ export class PodStandby {
   async #prepare(): Promise<void> {
     const { services, host, containers } = this;
     this.#checkAtMs = services.clock.monotonic() + RECHECK_MS;
+    this.#preparedSandbox = containers.record.sandbox?.id;
     try {
       for (const container of this.#all) assertStateless(host.pod, container, await this.#ensureImage(container));
       this.#isStateless = true;
@@ -127,9 +150,22 @@ export class PodStandby {
   async #ensureImage(container: Container): Promise<ImageInfo> {
     const { image: name = '' } = container;
     const present = this.#pulled.has(name) ? await this.services.runtime.image(name) : undefined;
+    if (!present && this.#problem === undefined) {
+      this.#problem = `its image ${name} has been removed from the node, and is being pulled again`;
+      this.host.wake();
+    }
     const image = present ?? (await ensureImage(this.services, this.host.pod, container, this.containers.backOff));
     this.#pulled.add(name);
+    await this.#hold(name, image);
     return image;
+  }
+
+  /** A spare works without a holder, for as long as nobody removes its image. */
+  async #hold(name: string, { id }: ImageInfo): Promise<void> {
+    const { runtime, logger } = this.services;
+    await runtime.holdImage?.(this.#preparedSandbox!, { id, name }).catch(({ message }: Error) => {
+      logger.warn({ image: name, error: message }, "failed to protect a spare's image from removal");
+    });
   }
 }
 
