@@ -24,11 +24,14 @@ export const STANDBY = 'Standby';
 export interface Primary {
   readonly name: string;
   readonly uid: string;
+  /** 0 for a spare of an earlier version, which stands in until a current one is prepared. */
   readonly generation: number;
   readonly node: string;
   readonly priority: number;
   readonly labels: Labels;
   readonly owner: OwnerReference;
+  /** How long the spare's probes delay its readiness. Absent in the spares of release 0.2.0. */
+  readonly probeSeconds?: number;
 }
 
 export const isSpare = ({ labels }: { readonly labels?: Labels | undefined }): boolean =>

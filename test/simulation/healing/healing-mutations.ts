@@ -67,13 +67,37 @@ export const healingMutations: readonly Mutation[] = rules.map(([name, module, f
   replace,
 }));
 
+const verdictRules: typeof rules = [
+  ['a site evicts what frees nothing', 'node-agent/housekeeping/evictor.js', '!agent.machine.isInSite ||', 'true ||'],
+  ['a site evicts what fits nowhere', 'node-agent/housekeeping/fail-or-pause.js', '!stop.needsFailure', 'false'],
+  [
+    'a removed image goes unnoticed',
+    'node-agent/pod/pod-standby.js',
+    'IMAGE_CHECK_MS = 5_000',
+    'IMAGE_CHECK_MS = 600_000',
+  ],
+  ['a rollout drops the old spare', PLAN, 'if (heir)', 'if (false)'],
+  ['an outdated spare does not wait for its successor', PLAN, '!awaitsSuccessor(primary, site)', 'true'],
+  ['the status ignores host ports', `${CONTROLLER}site-survival.js`, 'hostPort === undefined', 'true'],
+  ['the status ignores slow probes', `${CONTROLLER}site-survival.js`, '<= PROBE_SECONDS_MAX', '>= 0'],
+  ['the status ignores a full disk', `${CONTROLLER}site-survival.js`, 'if (pressure)', 'if (false)'],
+];
+
 const LINK = { module: 'node-agent/healing/tcp-neighbor-link.js', test: 'unit/node-agent/healing/tcp-neighbor-link' };
 const STARTED = { test: 'simulation/started-spares' };
 const PLANNED = { module: PLAN, test: 'unit/actors/controllers/nodes/healing/spare-plan' };
+const VERDICT = { test: 'simulation/site-verdict' };
 const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' };
 
 /** The simulated network has no keys, and its timing seldom shows the other rules. */
 export const testedHealingMutations = [
+  ...verdictRules.map(([name, module, find, replace]) => ({
+    ...VERDICT,
+    name: `healing: ${name}`,
+    module,
+    find,
+    replace,
+  })),
   {
     ...STARTED,
     name: 'healing: a spare that was needed again retires early',

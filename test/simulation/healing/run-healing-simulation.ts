@@ -1,6 +1,7 @@
 /** Simulates a site with healing, of two or three nodes, through three episodes. The seed selects the first. */
 // Loaded in advance, because an import takes real time.
 import '../../../actors/controllers/nodes/healing/site-healer.js';
+import '../../../actors/node-links/sites/can-replace-pod.js';
 import '../../../node-agent/housekeeping/evictor.js';
 import '../../../node-agent/housekeeping/image-manager.js';
 import { World } from '../../../simulator/world/world.js';

@@ -32,6 +32,8 @@ export interface HealingNode {
   readonly servesIngresses: boolean;
   readonly neighborProblem: string | undefined;
   readonly addressProblem: string | undefined;
+  /** Such as `DiskPressure`. */
+  readonly pressure: string | undefined;
 }
 
 export interface HealingPod {
@@ -50,6 +52,8 @@ export interface HealingPod {
   readonly wasReady: boolean;
   readonly isFinished: boolean;
   readonly wantsNoSpare: boolean;
+  /** One that listens on all of its node's addresses. */
+  readonly hostPort: number | undefined;
   readonly spare?: SpareState;
 }
 
@@ -79,6 +83,13 @@ function problemOf({ status }: Node, type: string): string | undefined {
   return condition?.status === 'True' ? undefined : (condition?.message ?? `it has not reported ${type} yet`);
 }
 
+const PRESSURES = ['DiskPressure', 'MemoryPressure', 'PIDPressure'];
+
+const hostPortOf = ({ containers, initContainers = [] }: Pod['spec']): number | undefined =>
+  [...containers, ...initContainers]
+    .flatMap(({ ports = [] }) => ports)
+    .find(({ hostPort, hostIP }) => hostPort && (!hostIP || hostIP === '0.0.0.0'))?.hostPort;
+
 const nodesSpec: ViewSpec<HealingNode> = {
   type: 'nodes',
   project(object, name) {
@@ -92,6 +103,7 @@ const nodesSpec: ViewSpec<HealingNode> = {
       servesIngresses: conditionOf(node.status?.conditions, INGRESS_PROXY_CONDITION)?.status === 'True',
       neighborProblem: problemOf(node, NEIGHBORS_CONDITION),
       addressProblem: problemOf(node, SITE_ADDRESS_CONDITION),
+      pressure: PRESSURES.find((type) => conditionOf(node.status?.conditions, type)?.status === 'True'),
     };
   },
   indexes: { site: ({ site }) => [site] },
@@ -133,6 +145,7 @@ const podsSpec: ViewSpec<HealingPod> = {
       wasReady: conditionOf(status?.conditions, 'ContainersReady')?.status === 'True',
       isFinished,
       wantsNoSpare: metadata.annotations?.[NO_SPARE_ANNOTATION] !== undefined,
+      hostPort: hostPortOf(spec),
       ...(primary && { spare: spareStateOf(object as Pod, primary) }),
     };
   },

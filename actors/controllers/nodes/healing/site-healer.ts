@@ -11,6 +11,7 @@ import { type NodeLoss, SITE_TYPE, type Site, siteSettings } from '../../../../s
 import { inBatches } from '../../in-batches.js';
 import { unlessGone } from '../../write-errors.js';
 import { podReference } from '../sites/policy-context.js';
+import { handOverSpare } from './hand-over-spare.js';
 import { type HealingPod, HealingViews, type Spare } from './healing-views.js';
 import { judgeSurvival } from './site-survival.js';
 import { findSpecRefusal, spareDraft } from './spare-draft.js';
@@ -70,9 +71,9 @@ export class SiteHealer {
     const known = healing ? (this.#failures.get(name) ?? []) : [];
     const failures: Failures = new Map([...known].filter(([uid]) => state.pods.has(uid)));
     const isOn = healing !== undefined && state.nodes.size <= SITE_NODES_MAX;
-    const { protect, evict, ...plan } = isOn
+    const { protect, evict, handOver, ...plan } = isOn
       ? planSpares(state)
-      : { protect: [], evict: [], retire: [], remove: state.spares };
+      : { protect: [], evict: [], handOver: [], retire: [], remove: state.spares };
     const nowMs = this.context.clock.monotonic();
     const retiring = new Set(plan.retire);
     for (const spare of state.spares) if (!retiring.has(spare)) this.#retiring.delete(spare);
@@ -85,6 +86,7 @@ export class SiteHealer {
       return unlessGone(client.delete('pods', key, { preconditions: { uid }, ...force }));
     });
     await inBatches(evict, (pod) => this.#evict(pod, client));
+    await inBatches(handOver, (one) => handOverSpare(one, site!, client));
     const due = protect.filter(({ uid }) => (failures.get(uid)?.retryMs ?? 0) <= nowMs);
     await inBatches(due, (pod) => this.#protect(pod, site!, failures, client));
     if (failures.size > 0) this.#failures.set(name, failures);

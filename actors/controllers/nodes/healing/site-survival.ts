@@ -3,12 +3,14 @@ import { SITE_NODES_MAX } from '../../../../schemas/sites/neighbors.js';
 import type { NodeLoss, SiteSettings } from '../../../../schemas/sites/site.js';
 import { STANDBY } from '../../../../schemas/kinds/pod/spares.js';
 import { truncate } from '../../../../schemas/text/truncate.js';
-import type { HealingNode, HealingPod } from './healing-views.js';
+import type { HealingNode, HealingPod, Spare } from './healing-views.js';
 import { findDelay, findRefusal, type SiteState } from './spare-plan.js';
 
 /** These two bound the size of a Site's status. */
 const REASONS_MAX = 10;
 const REASON_LENGTH_MAX = 400;
+/** A spare starts about 25 s after the loss, and must answer within 40 s. */
+const PROBE_SECONDS_MAX = 12;
 
 export interface SurvivalInput extends SiteState {
   readonly healing: NonNullable<SiteSettings['healing']>;
@@ -49,27 +51,55 @@ function findLostWorkloads(site: SurvivalInput, lost: string, others: ReadonlySe
   const titleOf = (pod: HealingPod): string =>
     site.views.workloadOf(pod)?.title ??
     `${pod.controller?.kind ?? 'Pod'} ${pod.namespace}/${pod.controller?.name ?? pod.name}`;
-  const isCover = ({ node, wasReady, spare }: HealingPod): boolean =>
-    others.has(node) && (wasReady || (spare?.reason === STANDBY && spare.primary.node === lost));
+  const canTakeOver = (pod: HealingPod): boolean =>
+    pod.spare?.reason === STANDBY && pod.spare.primary.node === lost && !findHandicap(pod as Spare, site);
+  const isCover = (pod: HealingPod): boolean => others.has(pod.node) && (pod.wasReady || canTakeOver(pod));
   const pods = [...site.pods.values(), ...site.spares].filter(
     (pod) => !pod.isFinished && pod.controller?.kind !== 'Job',
   );
   return [...Map.groupBy(pods, titleOf)]
     .flatMap(([title, own]) => {
       const victim = own.find(({ node, spare }) => node === lost && (spare?.isStarted ?? true));
-      return victim && !own.some(isCover) ? `${title}: ${explain(victim, site, others)}` : [];
+      if (!victim) return [];
+      const reason = !own.some(isCover) ? explain(victim, site, others) : findStrandedPort(victim, own, site);
+      return reason ? `${title}: ${reason}` : [];
     })
     .sort();
 }
 
+/** Returns why a prepared spare may not answer in time, if so. */
+function findHandicap({ node, spare }: Spare, { nodes }: SiteState): string | undefined {
+  const { pressure } = nodes.get(node) ?? {};
+  if (pressure) return `its spare may fail to start, because node ${node} has ${pressure}`;
+  const { probeSeconds = 0 } = spare.primary;
+  if (probeSeconds <= PROBE_SECONDS_MAX) return undefined;
+  const fix = `lower initialDelaySeconds or periodSeconds to ${PROBE_SECONDS_MAX} s`;
+  return `its probes delay its spare by ${probeSeconds} s: ${fix}`;
+}
+
+/** The address does not follow a pod, and stays on the survivor after the spare has handed back. */
+function findStrandedPort(
+  { hostPort }: HealingPod,
+  own: readonly HealingPod[],
+  site: SurvivalInput,
+): string | undefined {
+  if (hostPort === undefined || site.healing.address === undefined) return undefined;
+  const serves = (node: string): boolean => own.some((pod) => pod.node === node && pod.wasReady && !pod.spare);
+  if ([...site.nodes.keys()].every(serves)) return undefined;
+  return `the site's address does not forward its hostPort ${hostPort}: use a LoadBalancer Service instead`;
+}
+
 function explain(pod: HealingPod, site: SurvivalInput, others: ReadonlySet<string>): string {
   if (pod.spare) return 'only its spare is left';
-  const own = site.spares.find(({ spare }) => spare.primary.uid === pod.uid);
+  const spares = site.spares.filter(({ spare }) => spare.primary.uid === pod.uid);
+  const own = spares.find(({ spare }) => spare.reason === STANDBY) ?? spares[0];
   if (!own)
     return (
       findRefusal(pod, site) ?? site.failureOf(pod) ?? findDelay(pod, site) ?? 'it gets a spare once its pod is ready'
     );
   if (own.node !== '' && !others.has(own.node)) return `its spare is on node ${own.node}, which is not ready`;
+  const handicap = findHandicap(own, site);
+  if (handicap) return handicap;
   const { message } = own.spare;
   return `its spare is not ${own.node === '' ? 'scheduled' : 'ready to take over'}${message ? `: ${message}` : ' yet'}`;
 }

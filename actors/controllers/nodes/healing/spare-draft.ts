@@ -4,6 +4,7 @@ import { cloneJson } from '../../../../schemas/meta/clone.js';
 import { controllerOf, type Pod, type PodSpec, type Volume } from '../../../../schemas/meta/object.js';
 import { SITE_LABEL, type Site } from '../../../../schemas/sites/site.js';
 import { PRIMARY_ANNOTATION, type Primary, SPARE_LABEL } from '../../../../schemas/kinds/pod/spares.js';
+import { probeSecondsOf } from './probe-delay.js';
 import { staysWhenUnreachable } from '../sites/replaceable.js';
 import { REQUEST_ANNOTATION, SLOT_ANNOTATION } from '../../../../schemas/sites/image-pulls.js';
 
@@ -66,6 +67,7 @@ export function spareDraft(pod: Pod, site: Site): Draft {
     priority: spec.priority ?? 0,
     labels,
     owner: controllerOf(pod)!,
+    probeSeconds: probeSecondsOf(pod.spec),
   };
   const { apiVersion, kind, metadata: owner } = site;
   return {

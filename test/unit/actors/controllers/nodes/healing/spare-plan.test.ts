@@ -27,7 +27,7 @@ test('a spare without a primary delays new spares under a quota, unless its node
 });
 
 test('a started spare outside the site retires when its primary or a successor is ready', (t) => {
-  const nothing = { protect: [], remove: [], retire: [], evict: [] };
+  const nothing = { protect: [], remove: [], retire: [], handOver: [], evict: [] };
   t.deepEqual(plan({ a: 'Unknown' }, spareOf('till')), nothing);
   for (const spare of [spareOf('till'), spareOf('gone')])
     t.deepEqual(plan({ a: 'True' }, spare), { ...nothing, retire: [spare] });
