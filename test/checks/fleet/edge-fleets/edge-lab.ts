@@ -13,6 +13,8 @@ export interface EdgeLab {
   readonly remote: readonly LabMachine[];
   readonly uplink: Uplink;
   readonly progress: Progress;
+  /** The scenario's parts that are to run. */
+  readonly parts: readonly string[];
 }
 
 export interface EdgeScenario {
@@ -21,6 +23,8 @@ export interface EdgeScenario {
   readonly remoteMachines: number;
   /** Whether the machines have Docker Engines. */
   readonly hasEngine: boolean;
+  /** The argument `SCENARIO:PART,PART` selects some of these. */
+  readonly parts?: readonly string[];
   /** Rejects if a check fails. Troupe is not installed on any machine yet. */
   run(edge: EdgeLab): Promise<void>;
 }

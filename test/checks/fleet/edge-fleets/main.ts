@@ -15,15 +15,22 @@ const known = readdirSync(path.join(import.meta.dirname, 'scenarios')).flatMap(
   (file) => /^(.+)\.js$/.exec(file)?.[1] ?? [],
 );
 
-async function main(names: readonly string[]): Promise<void> {
+async function main(given: readonly string[]): Promise<void> {
   const progress = new Progress();
-  for (const name of names) {
+  const words = given.map((word) => word.split(':'));
+  for (const name of new Set(
+    selectParts(
+      known,
+      words.map(([first]) => first!),
+    ),
+  )) {
     const { scenario }: { scenario: EdgeScenario } = await import(`./scenarios/${name}.js`);
-    await run(name, scenario, progress);
+    const parts = words.flatMap(([first, list]) => (first === name && list ? list.split(',') : []));
+    await run(name, scenario, selectParts(scenario.parts ?? [], parts), progress);
   }
 }
 
-async function run(name: string, scenario: EdgeScenario, progress: Progress): Promise<void> {
+async function run(name: string, scenario: EdgeScenario, parts: readonly string[], progress: Progress): Promise<void> {
   const { hubMachines = 1, remoteMachines, hasEngine } = scenario;
   const lab = await BareLab.start({
     machines: hubMachines + remoteMachines,
@@ -37,7 +44,7 @@ async function run(name: string, scenario: EdgeScenario, progress: Progress): Pr
     await lab.ready();
     const [hub, remote] = [lab.machines[0], lab.machines.slice(hubMachines)];
     uplink = await Uplink.start(lab.network, remote);
-    const edge = { lab, hub: hub!, remote, uplink, progress };
+    const edge = { lab, hub: hub!, remote, uplink, progress, parts };
     await progress.step(name, () => scenario.run(edge));
   } catch (error) {
     progress.print(`${name} failed. The last log lines:\n${lastLogLines(lab.machines)}`);
@@ -48,4 +55,4 @@ async function run(name: string, scenario: EdgeScenario, progress: Progress): Pr
   }
 }
 
-await main(selectParts(known, process.argv.slice(2)));
+await main(process.argv.slice(2));
