@@ -34,7 +34,8 @@ test.serial('an online site evicts a pod that fits on another node', inShop, asy
     shop.pods.some(({ metadata, spec }) => metadata.labels?.['app'] === 'till' && spec.nodeName !== pressed.name),
   );
   pressed.shortOf = undefined;
-  shop.settle = async () => {}; // The evicted pods' records stay.
+  await shop.sleep(120_000);
+  await shop.write('DELETE', '/api/v1/namespaces/default/pods?fieldSelector=status.phase%3DFailed');
 });
 
 test.serial('a removed image turns the verdict, and is pulled again', inShop, removedImage);

@@ -22,7 +22,7 @@ export async function handOverSpare({ spare, heir }: HandOver, site: Site, clien
       client.patch('pods', spare.key, {
         patchType: 'merge',
         patch,
-        target: 'scale',
+        target: '',
         preconditions: { uid: spare.uid },
       }),
     );
