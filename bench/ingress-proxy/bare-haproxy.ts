@@ -42,7 +42,7 @@ export const proxyAt = (port: number, host: string, to: number): string =>
     'http-request set-header X-Forwarded-Host %[req.hdr(host)]',
     `http-request set-header X-Forwarded-Port ${port}`,
     'http-request del-header Forwarded',
-    'http-request disable-l7-retry unless { method GET HEAD OPTIONS }',
+    'http-request disable-l7-retry unless { method GET HEAD OPTIONS PUT DELETE }',
     `use_backend shop if { hdr(host) -i ${host} } { path_beg /cart }`,
     'backend shop',
     `server one 127.0.0.1:${to}`,

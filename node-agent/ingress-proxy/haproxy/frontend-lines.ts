@@ -126,7 +126,7 @@ export function closingLines(frontend: Frontend, portOf: (port: number) => numbe
     `${BAD_REQUEST} if ${isSet('unusual_names')} !${isSet('valid_names')}`,
     ...httpsRedirectLines(frontend, portOf),
     ...guardLines(frontend),
-    'http-request disable-l7-retry unless { method GET HEAD OPTIONS }', // Other methods must not be repeated.
+    'http-request disable-l7-retry unless { method GET HEAD OPTIONS PUT DELETE }', // Only these are idempotent (RFC 9110).
     ...(hsts === 'off'
       ? []
       : [

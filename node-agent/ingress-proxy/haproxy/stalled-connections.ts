@@ -1,7 +1,7 @@
 /**
  * Aborts the connections that wait for a removed endpoint whose machine is gone. Between a machine's death and the
  * removal, HAProxy puts requests on idle connections to it, where they would wait for the server timeout. After an
- * abort, it repeats a GET, HEAD or OPTIONS on another endpoint, and fails any other request.
+ * abort, it repeats an idempotent request on another endpoint, and fails any other.
  *
  * HAProxy cannot do this itself: `shutdown sessions` also closes the clients' connections, working ones included, and
  * version 2.6 refuses `tcp-ut` for a server that is added at run time.

@@ -64,14 +64,15 @@ async function falseAlarm(): Promise<string> {
   return String(received);
 }
 
-/** Both requests are put on idle connections to the victim, before it is removed. */
+/** The requests are put on idle connections to the victim, before it is removed. */
 async function idleConnections(): Promise<unknown[]> {
   await serve([victim]);
-  const agents = [new http.Agent({ keepAlive: true }), new http.Agent({ keepAlive: true })];
+  const methods = ['GET', 'PUT', 'POST'];
+  const agents = methods.map(() => new http.Agent({ keepAlive: true }));
   victim.server.keepAliveTimeout = 0;
   await Promise.all(agents.map((agent) => ask('GET', agent)));
   const restore = await drop();
-  const answers = Promise.all([ask('GET', agents[0]), ask('POST', agents[1]).catch(() => 'closed')]);
+  const answers = Promise.all(methods.map((method, index) => ask(method, agents[index]).catch(() => 'closed')));
   await pause(200);
   const applied = await serve([survivor]);
   const results = [applied, ...(await answers)];

@@ -17,7 +17,7 @@ const script = fileURLToPath(new URL('../../harness/host-network/dead-endpoint-s
     const line = ['--net', process.execPath, script, found.binary!];
     const { stdout } = await promisify(execFile)('unshare', line, { timeout: deadlineFor() });
     t.deepEqual(JSON.parse(stdout), {
-      idleConnections: ['told', 'survivor', 'closed'],
+      idleConnections: ['told', 'survivor', 'survivor', 'closed'],
       newConnections: ['survivor', 'survivor'],
       falseAlarm: 'echo',
       stickySessions: ['told', 'survivor', 'told', 'victim'],

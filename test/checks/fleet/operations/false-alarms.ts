@@ -26,7 +26,7 @@ import { parseAmount } from '../../runner/parts.js';
 
 const NODE_DIRECTORY = 'var/lib/troupe-machine/node';
 const RESTART_INTERVAL_MS = 30_000;
-/** The part of the time in which only the port of the neighbor checks is closed. */
+/** The part of the time in which only the ports of the neighbor checks are closed. */
 const FIREWALL_SHARE = 1 / 6;
 /**
  * If both Services fail equally often, the difference of their counts has a standard deviation of the root of their sum.
@@ -74,6 +74,14 @@ function restartAgent(machine: LabMachine): void {
   shell(machine, `kill -TERM ${pid}`);
 }
 
+/** The probes are inside the pod network's tunnels, so only the machines' own firewalls can tell them apart. */
+async function closePorts(machines: readonly LabMachine[], durationMs: number): Promise<void> {
+  const chain = 'chain closed { type filter hook prerouting priority raw; tcp dport { 6784, 6786 } drop; }';
+  for (const machine of machines) shell(machine, `nft 'table ip closed { ${chain}; }'`);
+  await pause(durationMs);
+  for (const machine of machines) shell(machine, 'nft delete table ip closed');
+}
+
 async function restartAgentsUnderLoad(machines: readonly LabMachine[], durationMs: number): Promise<void> {
   // Each loop ends with this process.
   const loop = ['-c', 'while kill -0 $PPID; do :; done'];
@@ -114,8 +122,9 @@ export const falseAlarms: Scenario = async (lab, progress) => {
     };
     await waitFor(isServing, 'both Services to answer', { everyMs: 500 });
     const [startMs, lossesBefore] = [Date.now(), machines.map(countLosses)];
-    dropBetweenMachines(lab, 'tcp dport 6786');
-    await progress.step('the port of the neighbor checks is closed', () => pause(durationMs * FIREWALL_SHARE));
+    await progress.step('the ports of the neighbor checks are closed', () =>
+      closePorts(machines, durationMs * FIREWALL_SHARE),
+    );
     dropBetweenMachines(lab, 'numgen random mod 100 < 10');
     await progress.step('10 % packet loss, busy cores and restarts of agents', () =>
       restartAgentsUnderLoad(machines, durationMs),
