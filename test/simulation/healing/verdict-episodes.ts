@@ -36,9 +36,12 @@ export async function returnBesideFullDisk(shop: Shop): Promise<void> {
   victim.powerOff();
   await shop.within(40_000, "a spare answers at the site's address", () => shop.answers('till'));
   await shop.sleep(15_000);
-  shop.requiresTill = 'a returning link evicts nothing that frees nothing';
+  const invariant = (shop.requiresTill = 'a returning link stops nothing that frees nothing');
+  const containers = () => survivors.flatMap(({ running }) => [...running.keys()]).join();
+  const before = containers();
   shop.cutLink('none');
   await shop.sleep(200_000);
+  shop.check(invariant, containers() === before);
   for (const one of survivors) one.shortOf = undefined;
   victim.startAgent();
 }
