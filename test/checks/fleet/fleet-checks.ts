@@ -19,7 +19,7 @@ export const fleetChecks: readonly Check[] = [
       'node-agent/local-api',
       'node-agent/offline',
     ],
-    minutes: 240,
+    minutes: 270,
     short: { minutes: 2, args: ['port-443'] },
   },
   {
