@@ -145,6 +145,7 @@ export class SiteHealing {
     const { agent } = this;
     const { neighbors, isSmallSite } = this.#neighborhood;
     agent.endpoints.setNeighbors(this.#views.all, this.#ownPods.withAnswer('refuses'));
+    this.#services.keepNodeAddresses(agent.endpoints.isDetached);
     this.#updateConditions();
     if (!agent.machine.connected) return;
     for (const uid of this.#spares.started) if (!agent.isDesired(uid)) this.#spares.started.delete(uid);
