@@ -40,9 +40,11 @@ async function main(args: readonly string[]): Promise<number> {
   const progress = new Progress();
   // Downloads come first, because the tests' network namespace has no internet access.
   const hasFewPrograms = files.every(needsFewPrograms);
-  if (!hasFewPrograms) await fetchGoModules(root, progress);
-  const programs = await providePrograms(hasFewPrograms ? QUICK_PROGRAMS : ALL_PROGRAMS, progress);
-  const installations = await installForTests(files, root, progress);
+  const [programs, installations] = await Promise.all([
+    providePrograms(hasFewPrograms ? QUICK_PROGRAMS : ALL_PROGRAMS, progress),
+    installForTests(files, root, progress),
+    hasFewPrograms ? undefined : fetchGoModules(root, progress),
+  ]);
   const installed = programs.binaries.filter((binary) => !binary.startsWith(buildDirectory));
   const visible = process.env['TROUPE_TEST_ANY_PROGRAM'] ? undefined : installed.flatMap(withTools);
   const { engine, entering, stop } = await testEngine(buildDirectory, progress, visible);

@@ -13,6 +13,11 @@ const run = promisify(execFile);
 
 const theirTest = 'test/integration/commands/installation.test.ts';
 const PNPM = 'pnpm@12.31.0';
+const OTHER_PLATFORMS = [
+  ['darwin', 'arm64'],
+  ['darwin', 'x64'],
+  ['linux', 'arm64'],
+] as const;
 
 /**
  * Returns the environment that names the installations' directory, which is deleted at exit. Does nothing unless
@@ -39,14 +44,14 @@ async function installInto(directory: string, root: string): Promise<void> {
   chmodSync(directory, 0o755); // Some tests run as an unprivileged user.
   const packed = await run('npm', ['pack', '--silent', '--pack-destination', directory], { cwd: root });
   const file = path.join(directory, packed.stdout.trim().split('\n').at(-1)!);
-  await install(directory, 'global', ['--global', '--prefix', path.join(directory, 'global'), file]);
+  // The first installation fills npm's cache. The others only unpack, on one processor each.
   await install(directory, 'project', [file]);
-  for (const [os, cpu] of [
-    ['darwin', 'arm64'],
-    ['darwin', 'x64'],
-    ['linux', 'arm64'],
-  ])
-    await install(directory, `${os}-${cpu}`, [`--os=${os}`, `--cpu=${cpu}`, '--ignore-scripts', file]);
+  await Promise.all([
+    install(directory, 'global', ['--global', '--prefix', path.join(directory, 'global'), file]),
+    ...OTHER_PLATFORMS.map(([os, cpu]) =>
+      install(directory, `${os}-${cpu}`, [`--os=${os}`, `--cpu=${cpu}`, '--ignore-scripts', file]),
+    ),
+  ]);
   // From a git URL, npm installs all development dependencies and compiles.
   if (!process.env['TROUPE_TEST_LONG']) return;
   await install(directory, 'from-git', [`git+file://${await repositoryOf(root, directory)}`]);
