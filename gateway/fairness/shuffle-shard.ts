@@ -2,13 +2,7 @@
  * Shuffle sharding: assigns each flow a few of its priority level's queues. Two flows rarely share all their queues, so
  * one that floods its own does not block the others.
  */
-
-/** FNV-1a. */
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash;
-}
+import { hashOf } from '../../runtime/snapshots/slots.js';
 
 /** The output function of splitmix32, a pseudo-random generator. */
 function splitMix(state: number): number {

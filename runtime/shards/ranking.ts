@@ -2,7 +2,7 @@
  * Assigns shards to hosts by rendezvous hashing. All hosts compute the same ranking, and a host that joins or leaves
  * moves only the shards for which it ranks first.
  */
-import { controllerType, slotOf } from '../snapshots/slots.js';
+import { controllerType, slotOf, hashOf } from '../snapshots/slots.js';
 
 /**
  * The home of all actors and controllers that inspect every pod change. Placing them on one host spares the other hosts
@@ -87,8 +87,7 @@ export function spreadEvenly(
 
 /** FNV-1a with a finalizer that mixes the last characters into all bits, so that adjacent slots rank independently. */
 function scoreOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  let hash = hashOf(text);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;

@@ -1,5 +1,6 @@
 /** A seeded random number generator (sfc32): small, fast, and identical on every machine. */
 import type { Random } from '../../runtime/process/random.js';
+import { hashOf } from '../../runtime/snapshots/slots.js';
 
 export class SeededRandom implements Random {
   #a: number;
@@ -13,7 +14,7 @@ export class SeededRandom implements Random {
     label = '',
   ) {
     this.#a = seed >>> 0;
-    this.#b = hashOf(label);
+    this.#b = hashOf(label) >>> 0;
     this.#c = 0x9e3779b9;
     for (let i = 0; i < 12; i++) this.#next32();
   }
@@ -57,10 +58,4 @@ export class SeededRandom implements Random {
   pick<T>(items: readonly T[]): T {
     return items[Math.floor(this.next() * items.length)]!;
   }
-}
-
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
 }

@@ -4,6 +4,7 @@
  * objects are interchangeable) and the attempt number.
  */
 import type { ObjectMeta } from '../../../schemas/meta/object.js';
+import { hashOf } from '../../../runtime/snapshots/slots.js';
 
 const ALPHABET = 'bcdfghjklmnpqrstvwxz2456789';
 const LENGTH = 5;
@@ -13,19 +14,12 @@ const STRIDE = 5_915_587;
 
 type Owner = Pick<ObjectMeta, 'name' | 'uid' | 'resourceVersion'>;
 
-/** FNV-1a, 32 bits. */
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
-}
-
 const basisOf = ({ uid, resourceVersion }: Owner, slot: string): string =>
   slot ? `${uid}/${resourceVersion}/${slot}` : `${uid}/${resourceVersion}`;
 
 /** Returns a name like `generateName` does: the prefix plus five characters, truncated to fit in 63. */
 export function derivedName(owner: Owner, attempt: number, slot = '', prefix = `${owner.name}-`): string {
-  let rest = (hashOf(basisOf(owner, slot)) + attempt * STRIDE) % NAMES;
+  let rest = ((hashOf(basisOf(owner, slot)) >>> 0) + attempt * STRIDE) % NAMES;
   let suffix = '';
   for (let i = 0; i < LENGTH; i++) {
     suffix += ALPHABET[rest % ALPHABET.length];

@@ -2,6 +2,7 @@
  * Represents image names as 32-bit hashes to save memory: names are long, and thousands of nodes list the same ones.
  */
 import type { Node } from '../../../schemas/meta/object.js';
+import { hashOf } from '../../../runtime/snapshots/slots.js';
 
 /**
  * A node's images, sorted by ID. Sizes have about seven significant digits. Two names share an ID with a probability of
@@ -19,12 +20,7 @@ function normalizeImageName(name: string): string {
   return name.lastIndexOf(':') <= name.lastIndexOf('/') ? `${name}:latest` : name;
 }
 
-/** 32-bit FNV-1a. */
-function imageId(name: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
-}
+const imageId = (name: string): number => hashOf(name) >>> 0;
 
 /** Returns the IDs of images named as in a container spec. */
 export const imageIds = (names: readonly string[]): readonly number[] =>

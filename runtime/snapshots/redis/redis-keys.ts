@@ -2,6 +2,7 @@
  * The key layout in Redis. All keys of a type share a hash tag that starts with the cluster's name, so that a script on
  * them would be atomic even in Redis Cluster.
  */
+import { hashOf } from '../slots.js';
 
 /** A type's objects are spread over this many hashes, so that none becomes too large to resize or scan. */
 export const BUCKETS = 256;
@@ -22,12 +23,8 @@ export const leaseKey = (cluster: string, incarnation: string): string => `${clu
 /** A pattern that matches all keys of the cluster. The name is a DNS label, so it needs no escaping. */
 export const clusterPattern = (cluster: string): string => `{${cluster}/*`;
 
-/** Uses the same FNV-1a hash as ../slots.ts, so that a bucket normally holds keys of only one slot. */
-export function bucketOf(key: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
-  return (hash >>> 0) % BUCKETS;
-}
+/** Uses the same hash as the slots, so that a bucket normally holds keys of only one slot. */
+export const bucketOf = (key: string): number => (hashOf(key) >>> 0) % BUCKETS;
 
 /** The suffix, after the type's tag, of the hash that holds an object and its head. */
 export const bucketKey = (key: string): string => `:s:${bucketOf(key)}`;
