@@ -2,6 +2,7 @@
 import { callIssuer, type IssuerRequest } from '../../runtime/services/call-issuer.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
+import { tryParseJson } from '../../schemas/encoding/try-parse-json.js';
 
 /** Named as in the kubeconfig. */
 export type OidcTokens = Readonly<Record<'id-token' | 'refresh-token', string>>;
@@ -41,10 +42,6 @@ async function call(request: IssuerRequest): Promise<JsonObject> {
 }
 
 function parseObject(text: string): JsonObject {
-  try {
-    const json: unknown = JSON.parse(text);
-    return isJsonObject(json) ? json : {};
-  } catch {
-    return {};
-  }
+  const json = tryParseJson(text);
+  return isJsonObject(json) ? json : {};
 }

@@ -1,7 +1,8 @@
 /** Derives a machine's name from its hardware, because all copies of a disk image have the same hostname. */
 import { hash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 /** The firmware's identifiers on PCs and on boards with a device tree, relative to /sys. */
 const FIRMWARE_FILES = {
@@ -34,9 +35,5 @@ function lowestMacAddress(directory: string): string | undefined {
 }
 
 function read(file: string): string {
-  try {
-    return readFileSync(file, 'utf8').replaceAll('\0', '').trim();
-  } catch {
-    return '';
-  }
+  return tryReadText(file).replaceAll('\0', '').trim();
 }

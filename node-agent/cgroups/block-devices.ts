@@ -1,8 +1,9 @@
 /** Resolves device numbers (`major:minor`) to device names, with a cache. */
-import { readFileSync, readlinkSync, statSync } from 'node:fs';
+import { readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { DiskCounts } from './cgroup-files.js';
 import type { DiskTraffic } from './usage.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 /** Bounds the cache: a machine has few disks, but many may be attached and detached over time. */
 const NAMES_MAX = 1_000;
@@ -45,11 +46,7 @@ function deviceOf(number: string): string {
 
 /** Looks up a device's mount source in mountinfo, whose lines read `… 8:1 / /data rw - ext4 /dev/sda1 rw`. */
 function sourceOf(number: string): string {
-  try {
-    const lines = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
-    const line = lines.find((candidate) => candidate.split(' ', 3)[2] === number);
-    return line?.split(' - ')[1]?.split(' ')[1] ?? number;
-  } catch {
-    return number; // Not on Linux.
-  }
+  const lines = tryReadText('/proc/self/mountinfo').split('\n');
+  const line = lines.find((candidate) => candidate.split(' ', 3)[2] === number);
+  return line?.split(' - ')[1]?.split(' ')[1] ?? number;
 }

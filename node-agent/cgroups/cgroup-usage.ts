@@ -1,5 +1,5 @@
 /** Reads resource usage from Linux. Supports cgroup v1 and v2 with the cgroupfs and systemd drivers. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { cpus, freemem, totalmem, uptime } from 'node:os';
 import path from 'node:path';
@@ -14,17 +14,9 @@ import { networkOf } from './network-devices.js';
 import { unifiedUsage } from './unified-cgroup.js';
 import type { CounterReader, PodCounters } from './usage.js';
 import type { DiskUsage, MachineUsage, MeteredPod, NetworkTraffic, PodUsage, Usage, UsageReader } from './usage.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 const MOUNT = '/sys/fs/cgroup';
-
-/** Reads synchronously: kernel files are in memory, so a read is cheaper than a handoff to the thread pool. */
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return ''; // The cgroup was removed, or this kernel lacks the file.
-  }
-}
 
 export class CgroupUsage implements UsageReader, CounterReader {
   readonly #devices = new BlockDevices();
@@ -46,7 +38,11 @@ export class CgroupUsage implements UsageReader, CounterReader {
     const used = totalmem() - freemem();
     const { details, rssBytes, swapBytes } = this.#group('/', withDetails);
     const usage = { cpuSeconds: busyMs / 1000, memoryBytes: used, workingSetBytes: used, rssBytes, swapBytes, details };
-    return { usage, network: withDetails ? networkOf(textOf('/proc/net/dev')) : [], startedAtMs: this.#bootedAtMs };
+    return {
+      usage,
+      network: withDetails ? networkOf(tryReadText('/proc/net/dev')) : [],
+      startedAtMs: this.#bootedAtMs,
+    };
   }
 
   /** Yields to the event loop once per pod, so that sampling a full node does not block other work. */
@@ -71,7 +67,7 @@ export class CgroupUsage implements UsageReader, CounterReader {
     );
     const containers = directories.map((directory) => {
       const read = (controller: string, name: string) =>
-        textOf(path.join(this.mount, this.#isUnified ? '' : controller, directory!, name));
+        tryReadText(path.join(this.mount, this.#isUnified ? '' : controller, directory!, name));
       return directory ? readCounters(read, this.#isUnified) : undefined;
     });
     const running = containers.findIndex((counters) => counters !== undefined);
@@ -96,7 +92,7 @@ export class CgroupUsage implements UsageReader, CounterReader {
   }
 
   #group(directory: string | undefined, withDetails: boolean): Usage {
-    const file = (...names: string[]) => (directory === undefined ? '' : textOf(path.join(this.mount, ...names)));
+    const file = (...names: string[]) => (directory === undefined ? '' : tryReadText(path.join(this.mount, ...names)));
     const nameDisks = (disks: ReadonlyMap<string, DiskCounts>) => this.#devices.named(disks);
     return this.#isUnified
       ? unifiedUsage((name) => file(directory!, name), nameDisks, withDetails)
@@ -107,10 +103,10 @@ export class CgroupUsage implements UsageReader, CounterReader {
   #networkOf(directory: string | undefined): NetworkTraffic[] {
     if (directory === undefined) return [];
     // crun moves the processes into a child cgroup.
-    const [first] = (textOf(this.#processesOf(directory)) || textOf(this.#processesOf(`${directory}/container`))).split(
-      '\n',
-    );
-    return first ? networkOf(textOf(`/proc/${first}/net/dev`)) : [];
+    const [first] = (
+      tryReadText(this.#processesOf(directory)) || tryReadText(this.#processesOf(`${directory}/container`))
+    ).split('\n');
+    return first ? networkOf(tryReadText(`/proc/${first}/net/dev`)) : [];
   }
 
   #processesOf(directory: string): string {

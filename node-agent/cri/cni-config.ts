@@ -1,5 +1,5 @@
 /** Finds out whether the machine's installed CNI plug-in is ready, and makes the runtime notice its configuration. */
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { textOf } from '../cgroups/cgroup-tree.js';
@@ -7,6 +7,7 @@ import { pluginChainOf } from './cni-chain.js';
 import type { CriClient } from './cri-client.js';
 import { cri } from './methods.js';
 import { parseInfo } from './runtime-facts.js';
+import { tryReadDirectory } from '../../runtime/process/try-read.js';
 
 /** A runtime that still watches its directory loads a configuration within milliseconds. */
 const LOAD_MS = 5_000;
@@ -27,12 +28,8 @@ interface LoadedNetworks {
 
 /** Runtimes use the first file by name. */
 function findFirstConfig(directory: string): string | undefined {
-  try {
-    const [first] = readdirSync(directory).filter(isCniConfig).sort();
-    return first && join(directory, first);
-  } catch {
-    return undefined;
-  }
+  const [first] = tryReadDirectory(directory).filter(isCniConfig).sort();
+  return first && join(directory, first);
 }
 
 /** containerd reloads the directory when a file is written or deleted, but misses one that is moved or linked there. */

@@ -1,21 +1,17 @@
 /** Configures a machine for dual-stack pods. */
-import { readFileSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ipRangeText } from '../../schemas/go/ip-address.js';
 import { runExecutable } from './executables.js';
 import { hasAddress, routes6Of } from './machine-routes.js';
 import type { PodNetworkConfig } from './services/rule-table.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 const SETTINGS = '/proc/sys/net/ipv6/conf';
 
 /** Also false if IPv6 is disabled on `lo`, which carries the Service route and the pods' gateway address. */
 export function hasIpv6(): boolean {
-  try {
-    return readFileSync(path.join(SETTINGS, 'lo', 'disable_ipv6'), 'utf8').trim() === '0';
-  } catch {
-    return false; // The kernel has no IPv6 support.
-  }
+  return tryReadText(path.join(SETTINGS, 'lo', 'disable_ipv6')).trim() === '0';
 }
 
 /** Idempotent. Throws if the machine has no IPv6. */

@@ -2,6 +2,7 @@
 import type { Secret } from '../../schemas/meta/object.js';
 import type { RegistryAuth } from '../containers/container-runtime.js';
 import { matchRegistryPattern } from '../containers/registry-pattern.js';
+import { tryParseJson } from '../../schemas/encoding/try-parse-json.js';
 
 /**
  * Returns the credentials that match, longest path first. `own` holds the node's own Docker configuration files,
@@ -27,18 +28,12 @@ const decode = (base64: unknown): string => Buffer.from(stringOf(base64), 'base6
 
 function entriesOf({ data }: Secret): Fields {
   const json = data?.['.dockerconfigjson'];
-  return json ? loginsOf(decode(json)) : tryParseJson(decode(data?.['.dockercfg']));
+  return json ? loginsOf(decode(json)) : parseFields(decode(data?.['.dockercfg']));
 }
 
-const loginsOf = (text: string): Fields => fieldsOf(tryParseJson(text)['auths']);
+const loginsOf = (text: string): Fields => fieldsOf(parseFields(text)['auths']);
 
-function tryParseJson(text: string): Fields {
-  try {
-    return fieldsOf(JSON.parse(text));
-  } catch {
-    return {};
-  }
-}
+const parseFields = (text: string): Fields => fieldsOf(tryParseJson(text));
 
 /**
  * An entry can hold a login twice, and both are returned if they differ. One that a credential helper stores has none.

@@ -1,6 +1,6 @@
 /** Detects file systems on which a locked, memory-mapped file is not safe. */
-import { readFileSync } from 'node:fs';
 import { StoreUnusableError } from './snapshot-store.js';
+import { tryReadText } from '../process/try-read.js';
 
 const UNSAFE: ReadonlyMap<string, string> = new Map([
   ['nfs', 'NFS'],
@@ -34,12 +34,8 @@ const isWithin = (path: string, directory: string) =>
 
 /** Throws StoreUnusableError if the directory is on such a file system. Does nothing if /proc is unavailable. */
 export function assertSafeFileSystem(directory: string): void {
-  let mountinfo = '';
-  try {
-    mountinfo = readFileSync('/proc/self/mountinfo', 'utf8');
-  } catch {
-    return;
-  }
+  const mountinfo = tryReadText('/proc/self/mountinfo');
+  if (mountinfo === '') return;
   const name = UNSAFE.get(fileSystemOf(directory, mountinfo));
   if (name) {
     throw new StoreUnusableError(

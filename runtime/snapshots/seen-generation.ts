@@ -2,17 +2,13 @@
  * Records the highest store generation used in a data directory, in a file next to the store. A restored backup lacks
  * the generations that came after it, and none may be reused.
  */
-import { readFileSync } from 'node:fs';
 import { writeFileAtomicSync } from '../process/atomic-file.js';
+import { tryReadText } from '../process/try-read.js';
 
 /** Returns the recorded generation, or 0 if there is none. */
 export function readSeenGeneration(file: string | undefined): number {
   if (file === undefined) return 0;
-  try {
-    return Number.parseInt(readFileSync(file, 'utf8'), 10) || 0;
-  } catch {
-    return 0;
-  }
+  return Number.parseInt(tryReadText(file), 10) || 0;
 }
 
 /**

@@ -9,6 +9,7 @@ import { difference, type FieldSet } from './field-set.js';
 import { goJson } from './go-json.js';
 import { ownFieldsOf } from './own-fields.js';
 import { isFields } from './values.js';
+import { tryParseJson } from '../encoding/try-parse-json.js';
 
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const ANNOTATIONS_BYTES_MAX = 256 * 1024;
@@ -31,16 +32,8 @@ export function fieldsOfLastApplied(live: KubeObject, apiVersion: string, schema
 /** Parses the annotation. Returns undefined if it is missing or malformed. */
 export function lastApplied(live: Annotated): Record<string, unknown> | undefined {
   const text = live.metadata.annotations?.[LAST_APPLIED];
-  return text ? tryParseJson(text) : undefined;
-}
-
-function tryParseJson(text: string): Record<string, unknown> | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isFields(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = text && tryParseJson(text);
+  return isFields(value) ? value : undefined;
 }
 
 /** Updates the annotation as a client-side apply of `applied` would. An object without the annotation is unchanged. */

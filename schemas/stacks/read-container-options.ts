@@ -1,6 +1,7 @@
 /** Parses and validates the container options annotation, for the API server, Pod Security and the node agent. */
 import type { Container, PodSpec } from '../meta/object.js';
 import type { ContainerOptions } from './container-options.js';
+import { tryParseJson } from '../encoding/try-parse-json.js';
 
 /** The resources that Docker can limit. */
 const ULIMITS = `core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime sigpending
@@ -114,7 +115,7 @@ function optionsError(name: string, options: unknown, spec: PodSpec): string | u
 
 /** Returns the options by container name, or the first thing that is wrong with the annotation. */
 export function readContainerOptions(text: string, spec: PodSpec): ReadonlyMap<string, ContainerOptions> | string {
-  const parsed = parseJson(text);
+  const parsed = tryParseJson(text);
   if (!isObject(parsed)) return 'must be a JSON object that maps container names to options';
   const entries = Object.entries(parsed);
   for (const [name, options] of entries) {
@@ -122,12 +123,4 @@ export function readContainerOptions(text: string, spec: PodSpec): ReadonlyMap<s
     if (error !== undefined) return error;
   }
   return new Map(entries as [string, ContainerOptions][]);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

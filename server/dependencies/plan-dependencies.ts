@@ -1,9 +1,9 @@
 /** Decides which packages to install, and describes what the user must install instead. Changes no package. */
-import { readFileSync } from 'node:fs';
 import type { Progress } from '../process/progress.js';
 import { DEPENDENCIES, type Dependency, type DependencyName } from './dependency-table.js';
 import { type DependencyState, inspectDependency, isAtLeast } from './inspect-dependency.js';
 import { findPackageManager, type PackageManager } from './package-manager.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 export interface DependencyPlan {
   readonly packages: readonly string[];
@@ -87,14 +87,8 @@ const otherwise = (dependency: Dependency): string => dependency.otherwise ?? `i
 
 /** Without apparmor_parser, a runtime starts no container on a kernel that has AppArmor enabled. */
 function runtimeCompanions(): readonly DependencyName[] {
-  const always = ['caCertificates'] as const;
-  try {
-    return readFileSync('/sys/module/apparmor/parameters/enabled', 'utf8').startsWith('Y')
-      ? [...always, 'apparmor']
-      : always;
-  } catch {
-    return always;
-  }
+  const hasAppArmor = tryReadText('/sys/module/apparmor/parameters/enabled').startsWith('Y');
+  return hasAppArmor ? ['caCertificates', 'apparmor'] : ['caCertificates'];
 }
 
 /** The command that installs a dependency on this machine, such as `dnf install iproute`. Runs no package manager. */

@@ -5,6 +5,7 @@
 import { openSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { type RunFile, runningCluster } from '../process/run-file.js';
+import { tryReadDirectory } from '../../runtime/process/try-read.js';
 
 export interface RunningCluster {
   readonly directory: string;
@@ -46,11 +47,7 @@ function argumentsOf(line: readonly string[]): readonly string[] | undefined {
 }
 
 function pidsIn(processes: string): string[] {
-  try {
-    return readdirSync(processes).filter((name) => /^\d+$/.test(name));
-  } catch {
-    return [];
-  }
+  return tryReadDirectory(processes).filter((name) => /^\d+$/.test(name));
 }
 
 /**

@@ -2,12 +2,12 @@
  * `data-path.json` in a node's data directory holds the last result of its data path test. Commands on the same machine
  * read it, because a worker has no credentials for the API.
  */
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DataPathReport } from '../../networking/services/data-path.js';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import { ForegroundClock, pollUntil } from '../../runtime/process/clock.js';
 import { runningCluster } from '../process/run-file.js';
+import { tryReadJson } from '../../runtime/process/try-read.js';
 
 export const dataPathFile = 'data-path.json';
 /** Makes the agent test its data path again. */
@@ -30,12 +30,8 @@ export const writeDataPathState = (dataDirectory: string, state: DataPathState):
 
 /** Returns undefined unless the file belongs to the running agent. */
 function readState(dataDirectory: string): DataPathState | undefined {
-  try {
-    const state = JSON.parse(readFileSync(path.join(dataDirectory, dataPathFile), 'utf8')) as DataPathState;
-    return state.pid !== undefined && state.pid === runningCluster(dataDirectory)?.pid ? state : undefined;
-  } catch {
-    return undefined;
-  }
+  const state = tryReadJson<DataPathState>(path.join(dataDirectory, dataPathFile));
+  return state?.pid !== undefined && state.pid === runningCluster(dataDirectory)?.pid ? state : undefined;
 }
 
 /** Waits for a result. Returns undefined if the running agent does not test its data path, or has exited. */

@@ -1,6 +1,7 @@
 /** Facts about this machine that the agent reports in the Node's status. */
-import { readFileSync, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { machineAddress } from '../process/machine-address.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 /** The IDs of this machine and of the current boot, where they are readable. */
 export const machineIds = () => ({
@@ -14,11 +15,7 @@ export const isInUserNamespace = (): boolean =>
   !/^0\s+0\s+4294967295$/.test(textIn('/proc/self/uid_map') ?? '0 0 4294967295');
 
 function textIn(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8').trim() || undefined;
-  } catch {
-    return undefined;
-  }
+  return tryReadText(file).trim() || undefined;
 }
 
 /** Returns the file system's size, formatted as the kubelet reports it. */

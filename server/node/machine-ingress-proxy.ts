@@ -2,7 +2,7 @@
  * Sets up this node's ingress proxy. Its flags and HAProxy's directory are persisted in `edge.json` in the data
  * directory.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
 import { type IngressProxyDependencies, LazyIngressProxy } from '../../node-agent/ingress-proxy/lazy-ingress-proxy.js';
@@ -13,6 +13,7 @@ import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import { type IngressProxyFlags, pickIngressProxyFlags, proxySettingsOf } from '../flags/ingress-proxy-flags.js';
 import type { MachineDependencies } from './machine.js';
 import { furtherOwnAddress, machineAddress } from '../process/machine-address.js';
+import { tryReadJson } from '../../runtime/process/try-read.js';
 
 interface PersistedIngressProxy {
   /** The directory of HAProxy's files. */
@@ -100,11 +101,7 @@ export async function uninstallIngressProxy(dataDirectory: string): Promise<void
 }
 
 function readPersisted(dataDirectory: string): PersistedIngressProxy | undefined {
-  try {
-    return JSON.parse(readFileSync(path.join(dataDirectory, ingressProxyFile), 'utf8')) as PersistedIngressProxy;
-  } catch {
-    return undefined;
-  }
+  return tryReadJson(path.join(dataDirectory, ingressProxyFile));
 }
 
 function persist(dataDirectory: string, persisted: PersistedIngressProxy): void {

@@ -1,5 +1,4 @@
 /** Assembles the API that the pods of a node in a site use while it is offline. */
-import { networkInterfaces } from 'node:os';
 import { makeCertificate } from '../../gateway/access/certificate.js';
 import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { allowsApi } from '../../node-agent/local-api/api-egress.js';
@@ -14,6 +13,7 @@ import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { endpointSliceFeed } from '../../schemas/messages/service-feeds.js';
 import type { MachineDependencies } from './machine.js';
 import { localApiDirectory } from './machine-caches.js';
+import { hasAddress } from '../../node-agent/network/machine-routes.js';
 
 export interface LocalApiParts {
   readonly agent: Pick<NodeAgent, 'nodeName' | 'site' | 'feeds' | 'pods' | 'recordPodEvent'>;
@@ -57,8 +57,7 @@ export async function openLocalApi(parts: LocalApiParts): Promise<OpenedLocalApi
     createIdentity: () => createIdentity(agent.nodeName, apiHost, random),
     pods: () =>
       [...agent.pods].flatMap(({ pod, sandbox, stopped }) => (stopped ? [] : { pod, addresses: sandbox?.ips ?? [] })),
-    isNodeAddress: (address) =>
-      Object.values(networkInterfaces()).some((list) => list?.some((own) => own.address === address)),
+    isNodeAddress: hasAddress,
     isAllowed: (uid) => !guarded || allowsApi(guarded.egressRulesOf(uid), slices()),
     recordWarning: (pod, reason, message) => agent.recordPodEvent(pod, 'Warning', reason, message),
   });

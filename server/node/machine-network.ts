@@ -3,7 +3,7 @@
  * clusters have them on. Upgraded clusters wait until the administrator opts in, because they open ports on the
  * machine.
  */
-import { existsSync, rmSync, readFileSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import type { FeedSubscriptions } from '../../node-agent/feeds/feed-subscriptions.js';
 import type { PodInterfaces } from '../../node-agent/containers/pod-interfaces.js';
@@ -22,6 +22,7 @@ import { DEFAULT_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js
 import type { EngineLocation } from './runtimes/docker-location.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import type { Progress } from '../process/progress.js';
+import { tryReadJson } from '../../runtime/process/try-read.js';
 
 export type NetworkSwitch = 'on' | 'off';
 
@@ -271,11 +272,7 @@ export function persistDriver(dataDirectory: string, driver: ServiceDriver): voi
 }
 
 function readPersisted(dataDirectory: string): PersistedNetwork | undefined {
-  try {
-    return JSON.parse(readFileSync(path.join(dataDirectory, networkFile), 'utf8')) as PersistedNetwork;
-  } catch {
-    return undefined;
-  }
+  return tryReadJson(path.join(dataDirectory, networkFile));
 }
 
 function persist(dataDirectory: string, persisted: PersistedNetwork): void {

@@ -12,6 +12,7 @@ import type { MachineChoice } from './resolve-machine-options.js';
 import type { MachineOptions } from './machine.js';
 import type { LogArchiveFlags } from '../flags/log-archive-flags.js';
 import type { CriRuntimeName, RuntimeName } from '../flags/runtime-name.js';
+import { tryReadJson } from '../../runtime/process/try-read.js';
 
 export interface PersistedMachine extends PersistedSettings {
   /** Absent if simulated nodes were only a fallback, so that a later start can switch to Docker. */
@@ -44,11 +45,7 @@ export const machineFiles = ['machine.json', 'node-shapes.yaml'] as const;
 const [machineFile, shapesCopy] = machineFiles;
 
 export function readPersistedMachine(dataDirectory: string): PersistedMachine | undefined {
-  try {
-    return JSON.parse(readFileSync(path.join(dataDirectory, machineFile), 'utf8'));
-  } catch {
-    return undefined; // Older versions did not write this file.
-  }
+  return tryReadJson(path.join(dataDirectory, machineFile)); // Older versions did not write this file.
 }
 
 type RuntimeChoice = Pick<MachineOptions, 'runtime'> & Pick<PersistedMachine, 'externalNetwork'>;

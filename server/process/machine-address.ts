@@ -1,27 +1,19 @@
 /** Finds this machine's IP addresses. */
-import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import path from 'node:path';
 import { hasAddress } from '../../node-agent/network/machine-routes.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { chooseAddress, chooseAddress6, firstListedAddress, type MachineInterfaces } from './choose-address.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 export const machineAddressFile = 'machine-address';
 
 /** The address that this process keeps for as long as the machine has it. */
 let kept: string | undefined;
 
-const readText = (file: string): string => {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
-};
-
 const readMachine = (): MachineInterfaces => ({
   interfaces: networkInterfaces(),
-  routes: readText('/proc/net/route'),
+  routes: tryReadText('/proc/net/route'),
 });
 
 /** Returns the machine's external IPv4 address, which pods can reach too, or undefined if it has none. */
@@ -52,9 +44,9 @@ export function presetMachineAddress(parent: string, address: string): void {
  */
 export function keepMachineAddress(dataDirectory: string, hasRun: boolean): void {
   const file = path.join(dataDirectory, machineAddressFile);
-  const recorded = readText(file);
+  const recorded = tryReadText(file);
   const initial = () =>
-    hasRun ? firstListedAddress(readMachine()) : readText(path.join(dataDirectory, '..', machineAddressFile));
+    hasRun ? firstListedAddress(readMachine()) : tryReadText(path.join(dataDirectory, '..', machineAddressFile));
   kept = (recorded || initial())?.trim() || undefined;
   machineAddress();
   const text = `${kept ?? ''}\n`;

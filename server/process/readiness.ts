@@ -3,6 +3,7 @@
  * TROUPE_READY_FD, and the process writes one line of JSON to it and closes it.
  */
 import { closeSync, writeSync } from 'node:fs';
+import { tryParseJson } from '../../schemas/encoding/try-parse-json.js';
 
 export const READY_FD_VARIABLE = 'TROUPE_READY_FD';
 
@@ -23,9 +24,5 @@ export function takeReadinessNotifier(environment: NodeJS.ProcessEnv): () => voi
 }
 
 export function isReadyNotification(line: string): boolean {
-  try {
-    return (JSON.parse(line) as { event?: unknown } | null)?.event === 'ready';
-  } catch {
-    return false;
-  }
+  return (tryParseJson(line) as { event?: unknown } | null | undefined)?.event === 'ready';
 }

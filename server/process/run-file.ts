@@ -7,6 +7,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { runProgramSync } from '../../runtime/programs/run-program.js';
+import { tryReadJson } from '../../runtime/process/try-read.js';
 
 export interface RunFile {
   readonly pid: number;
@@ -42,12 +43,8 @@ export function removeRunFile(dataDirectory: string): void {
 
 /** Returns the run file of a data directory if its process is still alive. */
 export function runningCluster(dataDirectory: string): RunFile | undefined {
-  let run: RunFile;
-  try {
-    run = JSON.parse(readFileSync(nameOf(dataDirectory), 'utf8')) as RunFile;
-  } catch {
-    return undefined;
-  }
+  const run = tryReadJson<RunFile>(nameOf(dataDirectory));
+  if (run === undefined) return undefined;
   const started = startTicksOf(run.pid);
   // Older versions recorded no start time on macOS.
   const isSame = started === run.startTicks || (run.startTicks === '' && process.platform !== 'linux');

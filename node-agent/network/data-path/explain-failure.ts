@@ -1,6 +1,5 @@
 /** Works out what stopped a test pod's connection, and how to fix it. */
 import { readFile } from 'node:fs/promises';
-import { networkInterfaces } from 'node:os';
 import type { DataPathTarget } from '../../../networking/services/data-path.js';
 import type { Frontend } from '../../../networking/services/frontends.js';
 import { runExecutable } from '../executables.js';
@@ -9,6 +8,7 @@ import { probeEndpoints } from '../probe-endpoints.js';
 import type { DroppedPacket } from './packet-trace.js';
 import type { Obstacle } from '../../../networking/services/data-path.js';
 import type { TestedNetwork, TestedNode } from './tested-network.js';
+import { hasAddress } from '../machine-routes.js';
 
 export interface Failure {
   readonly target: DataPathTarget;
@@ -107,7 +107,7 @@ async function findUnreachableApi(frontend: Frontend): Promise<Obstacle | undefi
   const [first] = probed;
   if (!first || probed.some(({ outcome }) => outcome === 'answers')) return undefined;
   const { address, port } = first;
-  const isOwn = Object.values(networkInterfaces()).some((list) => list?.some((own) => own.address === address));
+  const isOwn = hasAddress(address);
   return {
     cause: `this machine cannot reach the API at ${address}:${port} either`,
     fix: `on ${isOwn ? 'this machine' : address}, check with \`troupe status\` that the API runs, and allow TCP port ${port} in the firewall`,

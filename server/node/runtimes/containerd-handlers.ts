@@ -1,21 +1,14 @@
 /** Finds the low-level runtimes that are installed on this machine, so that a RuntimeClass needs no configuration. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Handler } from './containerd-config.js';
+import { tryReadDirectory } from '../../../runtime/process/try-read.js';
 
 const RUNC_SHIM = 'io.containerd.runc.v2';
 /** Programs with runc's command line, by their handler's usual name. */
 const PROGRAMS = { runc: 'runc', crun: 'crun', youki: 'youki', nvidia: 'nvidia-container-runtime' };
 /** gVisor's is `containerd-shim-runsc-v1`, and Kata's is `containerd-shim-kata-v2`. */
 const SHIM = /^containerd-shim-([a-z\d][a-z\d-]*)-(v\d+)$/;
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
-}
 
 /** Earlier directories win, as on the PATH. */
 export function findHandlers(directories: readonly string[]): Handler[] {
@@ -24,7 +17,7 @@ export function findHandlers(directories: readonly string[]): Handler[] {
     const program = directories.map((directory) => path.join(directory, file)).find((one) => existsSync(one));
     if (program) found.set(name, { name, type: RUNC_SHIM, program });
   }
-  for (const file of directories.flatMap(namesIn)) {
+  for (const file of directories.flatMap(tryReadDirectory)) {
     const [, name, version] = SHIM.exec(file) ?? [];
     if (name && name !== 'runc' && !found.has(name))
       found.set(name, { name, type: `io.containerd.${name}.${version}` });

@@ -2,7 +2,7 @@
  * Finds out whether the Docker Engine runs its containers on this machine. With Docker Desktop or Colima it does not,
  * although its socket is local.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { hostname, release } from 'node:os';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
 import { Engine } from '../../../node-agent/containers/docker/engine.js';
@@ -10,6 +10,7 @@ import type { DockerInfo } from '../../../node-agent/containers/docker/host-info
 import { ensurePauseImage, PAUSE_IMAGE } from '../../../node-agent/containers/docker/pause-image.js';
 import { removeForcibly } from '../../../node-agent/containers/docker/remove.js';
 import { SystemClock } from '../../../runtime/process/clock.js';
+import { tryReadText } from '../../../runtime/process/try-read.js';
 
 /** `rootless` is an engine on this machine that runs without root. */
 export type EngineLocation = 'here' | 'rootless' | 'elsewhere';
@@ -34,7 +35,9 @@ export async function locateEngine(docker: DockerAddress): Promise<EngineLocatio
 
 /** Daemons start early, so the search is usually short. */
 const hasEngineProcess = (): boolean =>
-  readdirSync('/proc').some((name) => /^\d+$/.test(name) && ENGINE_PROCESSES.has(textOf(`/proc/${name}/comm`).trim()));
+  readdirSync('/proc').some(
+    (name) => /^\d+$/.test(name) && ENGINE_PROCESSES.has(tryReadText(`/proc/${name}/comm`).trim()),
+  );
 
 /** Runs a container as the current user, whose processes are visible even if /proc is mounted with `hidepid`. */
 async function seesContainerProcess(engine: Engine): Promise<boolean> {
@@ -50,16 +53,8 @@ async function seesContainerProcess(engine: Engine): Promise<boolean> {
   try {
     await engine.call(() => container.start());
     const { State } = await engine.call(() => container.inspect());
-    return textOf(`/proc/${State.Pid}/cgroup`).includes(container.id);
+    return tryReadText(`/proc/${State.Pid}/cgroup`).includes(container.id);
   } finally {
     await removeForcibly(engine, container.id);
-  }
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
   }
 }

@@ -1,5 +1,6 @@
 /** Fills in a PrometheusMetric's query and reads Prometheus' response. Pure. */
 import type { SelectorInput } from '../../../../schemas/meta/label-selector.js';
+import { tryParseJson } from '../../../../schemas/encoding/try-parse-json.js';
 
 const PLACEHOLDER = /\$(namespace|selector)\b/g;
 /** Matches every series. An empty text would leave a stray comma. */
@@ -62,9 +63,5 @@ export function readQueryResponse(status: number, body: string): number[] {
 }
 
 function parse(body: string): QueryResponse | undefined {
-  try {
-    return JSON.parse(body) as QueryResponse;
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(body) as QueryResponse | undefined;
 }
