@@ -1,7 +1,8 @@
 /** Checks whether addresses are available for listening, and finds the process that uses one. */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import { BlockList, createServer } from 'node:net';
 import type { UnavailableAddress } from '../../networking/proxy/ingress-proxy-status.js';
+import { tryReadText } from '../../runtime/process/try-read.js';
 
 /** Returns those of the addresses (`127.0.0.1:80`) that cannot be bound now. Each is bound briefly and released. */
 export async function findUnavailableAddresses(addresses: readonly string[]): Promise<UnavailableAddress[]> {
@@ -34,12 +35,12 @@ function reasonOf(address: string, code: string): string {
 
 /** Describes the listening process, such as `nginx (process 812)`. Undefined if it cannot be inspected without root. */
 function holderOf(address: string): string | undefined {
-  const inodes = new Set(['/proc/net/tcp', '/proc/net/tcp6'].flatMap((file) => inodesIn(textOf(file), address)));
+  const inodes = new Set(['/proc/net/tcp', '/proc/net/tcp6'].flatMap((file) => inodesIn(tryReadText(file), address)));
   if (inodes.size === 0) return undefined;
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name)))
     if (socketsOf(pid).some((inode) => inodes.has(inode))) {
-      const isEdge = textOf(`/proc/${pid}/cmdline`).includes('\0unix@master.sock,mode,600\0');
-      return `${isEdge ? "another cluster's ingress proxy" : textOf(`/proc/${pid}/comm`).trim()} (process ${pid})`;
+      const isEdge = tryReadText(`/proc/${pid}/cmdline`).includes('\0unix@master.sock,mode,600\0');
+      return `${isEdge ? "another cluster's ingress proxy" : tryReadText(`/proc/${pid}/comm`).trim()} (process ${pid})`;
     }
   return undefined;
 }
@@ -75,13 +76,5 @@ function socketsOf(pid: string): string[] {
     });
   } catch {
     return [];
-  }
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
   }
 }
