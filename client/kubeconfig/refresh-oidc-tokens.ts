@@ -2,7 +2,7 @@
 import { callIssuer, type IssuerRequest } from '../../runtime/services/call-issuer.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import type { KubeconfigEntry } from './kubeconfig-entry.js';
-import { tryParseJson } from '../../schemas/encoding/try-parse-json.js';
+import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 
 /** Named as in the kubeconfig. */
 export type OidcTokens = Readonly<Record<'id-token' | 'refresh-token', string>>;

@@ -1,4 +1,5 @@
 /** Reads what a deployment must know about the cluster, in one round of requests. */
+import { readFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { ENGINE_CLIENT_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import type { KubeObject, Node } from '../../schemas/meta/object.js';
@@ -7,7 +8,6 @@ import type { ClusterFacts, ExistingObjects } from '../convert/conversion.js';
 import { CLAIM, ignoring, type Kind, type ObjectList, STACK_KINDS, type StackApi } from './stack-api.js';
 import { belongsTo, isTerminating } from './stack-objects.js';
 import { WatchedObjects } from './watched-objects.js';
-import { tryReadText } from '../../runtime/process/try-read.js';
 
 export interface Survey {
   /** `guest` is a namespace that someone else created. The stack neither labels it as its own nor deletes it. */
@@ -133,6 +133,13 @@ export function findLocalNode(nodes: readonly Node[], machine: Machine): Node | 
 
 function thisMachine(): Machine {
   const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
-  const bootId = tryReadText('/proc/sys/kernel/random/boot_id').trim();
-  return { bootId, hostname: hostname().toLowerCase(), addresses };
+  return { bootId: readBootId(), hostname: hostname().toLowerCase(), addresses };
+}
+
+function readBootId(): string {
+  try {
+    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+  } catch {
+    return '';
+  }
 }

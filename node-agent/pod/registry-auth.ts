@@ -2,7 +2,7 @@
 import type { Secret } from '../../schemas/meta/object.js';
 import type { RegistryAuth } from '../containers/container-runtime.js';
 import { matchRegistryPattern } from '../containers/registry-pattern.js';
-import { tryParseJson } from '../../schemas/encoding/try-parse-json.js';
+import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 
 /**
  * Returns the credentials that match, longest path first. `own` holds the node's own Docker configuration files,

@@ -3,7 +3,7 @@
  * are synchronous: the files are small or in memory, so a read is cheaper than a handoff to the thread pool.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { tryParseJson } from '../../schemas/encoding/try-parse-json.js';
+import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 
 /** Returns an empty string if the file cannot be read. */
 export function tryReadText(file: string): string {

@@ -3,9 +3,10 @@
  * process exits, the lock holds across containers, and a leftover file has no effect. Node has no fcntl call, so the
  * lock is an exclusive SQLite transaction that writes nothing.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StoreUnusableError } from './snapshot-store.js';
+import { tryReadText } from '../process/try-read.js';
 
 export interface DirectoryLock {
   release(): void;
@@ -51,9 +52,6 @@ async function lockBySqlite(path: string): Promise<DirectoryLock | 'taken'> {
 }
 
 function holder(path: string): string {
-  try {
-    return ` (${readFileSync(`${path}.pid`, 'utf8').trim()})`;
-  } catch {
-    return '';
-  }
+  const pid = tryReadText(`${path}.pid`).trim();
+  return pid && ` (${pid})`;
 }

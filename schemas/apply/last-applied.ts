@@ -9,7 +9,7 @@ import { difference, type FieldSet } from './field-set.js';
 import { goJson } from './go-json.js';
 import { ownFieldsOf } from './own-fields.js';
 import { isFields } from './values.js';
-import { tryParseJson } from '../encoding/try-parse-json.js';
+import { tryParseJson } from '../meta/try-parse-json.js';
 
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 const ANNOTATIONS_BYTES_MAX = 256 * 1024;

@@ -1,7 +1,7 @@
 /** Parses and validates the container options annotation, for the API server, Pod Security and the node agent. */
 import type { Container, PodSpec } from '../meta/object.js';
 import type { ContainerOptions } from './container-options.js';
-import { tryParseJson } from '../encoding/try-parse-json.js';
+import { tryParseJson } from '../meta/try-parse-json.js';
 
 /** The resources that Docker can limit. */
 const ULIMITS = `core cpu data fsize locks memlock msgqueue nice nofile nproc rss rtprio rttime sigpending

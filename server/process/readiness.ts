@@ -3,7 +3,7 @@
  * TROUPE_READY_FD, and the process writes one line of JSON to it and closes it.
  */
 import { closeSync, writeSync } from 'node:fs';
-import { tryParseJson } from '../../schemas/encoding/try-parse-json.js';
+import { tryParseJson } from '../../schemas/meta/try-parse-json.js';
 
 export const READY_FD_VARIABLE = 'TROUPE_READY_FD';
 

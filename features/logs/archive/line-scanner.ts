@@ -14,6 +14,7 @@ import {
   timeAt,
 } from '../../../node-agent/log-files/cri-text.js';
 import { requiredLiterals } from './required-literals.js';
+import { tryParseJson } from '../../../schemas/meta/try-parse-json.js';
 
 /** `offset` is that of the text's first byte in its run. */
 export type LineScanner = (text: Buffer, offset: number) => LogRecord[];
@@ -96,9 +97,5 @@ function compileEventFilter({ scope, owner, pods }: LogSelection): (text: string
 
 /** Returns undefined for a line that a crash has cut off. */
 export function parseEvent(text: string): ArchivedEvent | undefined {
-  try {
-    return JSON.parse(text) as ArchivedEvent;
-  } catch {
-    return undefined;
-  }
+  return tryParseJson(text) as ArchivedEvent | undefined;
 }

@@ -2,10 +2,11 @@
  * Copies the control plane's log and events into the node's container, whose log archive serves them to `troupe logs`.
  * The container keeps the position, so a restart neither repeats nor skips lines.
  */
-import { appendFileSync, closeSync, openSync, readFileSync, readSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync, readSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { eventLogFile, excessEventLogFile } from '../../process/event-log.js';
 import { rotateLog } from '../../process/log-rotation.js';
+import { tryReadJson } from '../../../runtime/process/try-read.js';
 
 interface LogCursor {
   readonly inode: string;
@@ -59,11 +60,7 @@ export class LogMirror {
   #cursors: LogCursors = {};
 
   constructor(private readonly directory: string) {
-    try {
-      this.#cursors = JSON.parse(readFileSync(path.join(directory, CURSORS_FILE), 'utf8')) as LogCursors;
-    } catch {
-      // The first start.
-    }
+    this.#cursors = tryReadJson<LogCursors>(path.join(directory, CURSORS_FILE)) ?? this.#cursors;
   }
 
   /** Returns the cursors for the next read. If the disk is full, they stay where they were. */

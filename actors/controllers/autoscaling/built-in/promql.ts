@@ -1,6 +1,6 @@
 /** Fills in a PrometheusMetric's query and reads Prometheus' response. Pure. */
 import type { SelectorInput } from '../../../../schemas/meta/label-selector.js';
-import { tryParseJson } from '../../../../schemas/encoding/try-parse-json.js';
+import { tryParseJson } from '../../../../schemas/meta/try-parse-json.js';
 
 const PLACEHOLDER = /\$(namespace|selector)\b/g;
 /** Matches every series. An empty text would leave a stray comma. */
