@@ -5,15 +5,21 @@ const NEIGHBOR = 'node-agent/healing/neighbor.js';
 const STARTER = 'node-agent/healing/spare-starter.js';
 const ADDRESS = 'node-agent/healing/site-address.js';
 const ENDPOINTS = 'node-agent/offline/local-endpoints.js';
+const SLICE = 'node-agent/offline/correct-slice.js';
 const CONTROLLER = 'actors/controllers/nodes/healing/';
 const PLAN = `${CONTROLLER}spare-plan.js`;
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
-  ['a machine without its agent is lost', NEIGHBOR, "answer === 'machine' &&", 'false &&'],
-  ['a rebooted machine counts as alive', NEIGHBOR, "&& this.state !== 'lost'", ''],
-  ['a neighbor that has never answered can be lost', NEIGHBOR, "if (this.state === 'alive' &&", 'if ('],
-  ['a lost node keeps its endpoints', ENDPOINTS, 'if (isLost)', 'if (false)'],
-  ["a node misses its neighbor's return", ENDPOINTS, 'hasReturned &&', 'false &&'],
+  ['a machine without its agent is lost', NEIGHBOR, "answer === 'machine' ||", 'false ||'],
+  ['a rebooted machine counts as alive', NEIGHBOR, "this.state !== 'lost' &&", ''],
+  [
+    'a neighbor that has never answered can be lost',
+    NEIGHBOR,
+    "if (this.state === 'unreached')\n            return;",
+    '',
+  ],
+  ['a lost node keeps its endpoints', SLICE, '(isLost ||', '('],
+  ["a node misses its neighbor's return", ENDPOINTS, 'hasReturned === true &&', 'false &&'],
   ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
   ['a booting node does not wait for its neighbor', STARTER, 'BOOT_WAIT_MS = 120_000', 'BOOT_WAIT_MS = 24_000'],
   ['a spare waits for a dead agent for ever', STARTER, 'AGENT_WAIT_MS = 600_000', 'AGENT_WAIT_MS = Infinity'],
@@ -39,7 +45,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ],
   ['a node without its ingress proxy keeps the address', ADDRESS, 'fitness > this.#fitness', 'false'],
   ['the status ignores ingress proxies', `${CONTROLLER}site-survival.js`, 'lost.servesIngresses', 'false'],
-  ['the status ignores a mute agent', NEIGHBOR, '>= MUTE_AFTER_MS', '< 0'],
+  ['the status ignores a mute agent', NEIGHBOR, "'alive' && this.unreportedMs >= MUTE_AFTER_MS", "''"],
   ['a StatefulSet gets a spare', PLAN, "return 'only pods of", "return void 'only pods of"],
   ['a spare goes before its successor is ready', PLAN, '+ others < workload.replicas', '< 0'],
   [
@@ -67,13 +73,37 @@ export const healingMutations: readonly Mutation[] = rules.map(([name, module, f
   replace,
 }));
 
+const verdictRules: typeof rules = [
+  ['a site evicts what frees nothing', 'node-agent/housekeeping/evictor.js', '!agent.machine.isInSite ||', 'true ||'],
+  ['a site evicts what fits nowhere', 'node-agent/housekeeping/fail-or-pause.js', '!stop.needsFailure', 'false'],
+  [
+    'a removed image goes unnoticed',
+    'node-agent/pod/pod-standby.js',
+    'IMAGE_CHECK_MS = 5_000',
+    'IMAGE_CHECK_MS = 600_000',
+  ],
+  ['a rollout drops the old spare', PLAN, 'if (heir)', 'if (false)'],
+  ['an outdated spare does not wait for its successor', PLAN, '!awaitsSuccessor(primary, site)', 'true'],
+  ['the status ignores host ports', `${CONTROLLER}site-survival.js`, 'hostPort === undefined', 'true'],
+  ['the status ignores slow probes', `${CONTROLLER}site-survival.js`, '<= PROBE_SECONDS_MAX', '>= 0'],
+  ['the status ignores a full disk', `${CONTROLLER}site-survival.js`, 'if (pressure)', 'if (false)'],
+];
+
 const LINK = { module: 'node-agent/healing/tcp-neighbor-link.js', test: 'unit/node-agent/healing/tcp-neighbor-link' };
 const STARTED = { test: 'simulation/started-spares' };
 const PLANNED = { module: PLAN, test: 'unit/actors/controllers/nodes/healing/spare-plan' };
+const VERDICT = { test: 'simulation/site-verdict' };
 const FEEDS = { module: ENDPOINTS, test: 'unit/node-agent/offline/saved-feeds' };
 
 /** The simulated network has no keys, and its timing seldom shows the other rules. */
 export const testedHealingMutations = [
+  ...verdictRules.map(([name, module, find, replace]) => ({
+    ...VERDICT,
+    name: `healing: ${name}`,
+    module,
+    find,
+    replace,
+  })),
   {
     ...STARTED,
     name: 'healing: a spare that was needed again retires early',
@@ -153,12 +183,13 @@ export const testedHealingMutations = [
   {
     ...FEEDS,
     name: 'healing: a spare gets no traffic during an unnoticed outage',
-    find: 'known?.length',
+    find: 'isSpare === true',
     replace: 'false',
   },
   {
     ...FEEDS,
     name: "healing: a neighbor's deleted pod keeps its endpoint",
+    module: SLICE,
     find: 'isComplete &&',
     replace: 'false &&',
   },
