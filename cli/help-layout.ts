@@ -57,7 +57,7 @@ const COMMAND_GROUPS: Readonly<Record<string, readonly string[]>> = {
 const FLAG_GROUPS: Readonly<Record<string, RegExp>> = {
   'Node options:':
     /^(node-(shapes|labels|taints|external-ip|container)|allowed-unsafe|no-seccomp|system-reserved|image-|max-concurrent-image-|eviction-|shutdown-|log-)/,
-  'Scheduling options:': /^(scheduler-|rebalance|node-monitor-)/,
+  'Scheduling options:': /^(scheduler-|rebalance|node-monitor-|fast-replacement)/,
   'Network options:': /^(network|dns|service-(cidr|driver|proxy)|load-balancer|(cluster|node)-cidr)/,
   'Ingress proxy options:': /^edge/,
   'Dashboard options:': /^(no-)?dashboard/,

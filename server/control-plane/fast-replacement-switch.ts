@@ -13,9 +13,11 @@ export async function resolveFastReplacement(
   store: Pick<SnapshotStore, 'getRecord' | 'putRecord'>,
   requested: FastReplacement | undefined,
 ): Promise<FastReplacement | undefined> {
+  // In this order, because another host may store the value and create the CA between the two reads.
+  const isNew = !(await isInitialized(store));
   const record = await store.getRecord(RECORD);
   const stored = record && (Buffer.from(record).toString() as FastReplacement);
-  const value = requested ?? stored ?? ((await isInitialized(store)) ? undefined : 'on');
+  const value = requested ?? stored ?? (isNew ? 'on' : undefined);
   if (value !== undefined && value !== stored) await store.putRecord(RECORD, Buffer.from(value));
   return value;
 }

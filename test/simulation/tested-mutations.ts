@@ -11,6 +11,7 @@ import { stackServiceMutations } from './stack-service-mutations.js';
 import { snapshotMutations } from './snapshot-mutations.js';
 import { testedHealingMutations } from './healing/healing-mutations.js';
 import { testedNeighborMutations } from './neighbors/neighbor-mutations.js';
+import { testedReplacementMutations } from './replacement/replacement-mutations.js';
 import { backupCommandMutations } from './backups/command-mutations.js';
 import { restoreMutations } from './restore-mutations.js';
 import { nodeJobMutations } from './node-job-mutations.js';
@@ -34,6 +35,7 @@ export const testedMutations: readonly TestedMutation[] = [
   ...stackServiceMutations,
   ...testedHealingMutations,
   ...testedNeighborMutations,
+  ...testedReplacementMutations,
   ...backupCommandMutations,
   { ...GAP_WAIT, name: 'a late host does not extend the wait for gaps', find: 'nowMs + REMEMBER_MS', replace: 'nowMs' },
   { ...GAP_WAIT, name: 'the wait for gaps stays extended', find: 'nowMs + REMEMBER_MS', replace: 'Infinity' },

@@ -1,5 +1,6 @@
-/** The mutations of the early replacement of a dead node's pods. The simulation of replacement must detect each. */
+/** The mutations of the early replacement of a dead node's pods. The simulation of replacement or a test must detect each. */
 import type { Mutation } from '../mutations.js';
+import type { TestedMutation } from '../tested-mutations.js';
 
 const rules: readonly (readonly [name: string, module: string, find: string, replace: string])[] = [
   ['one witness is enough', 'witnesses', 'WITNESSES = 2', 'WITNESSES = 1'],
@@ -17,3 +18,49 @@ export const replacementMutations: readonly Mutation[] = rules.map(([name, modul
   find,
   replace,
 }));
+
+const NODES = 'actors/controllers/nodes';
+const CONTROLLER = { test: `unit/${NODES}/replacement/replacement-controller` };
+const RESTORER = { ...CONTROLLER, module: `${NODES}/replacement/spread-restorer.js` };
+const REFUSAL = { module: 'cli/commands/fleet/release-refusal.js', test: 'unit/cli/commands/fleet/release-refusal' };
+
+export const testedReplacementMutations: readonly TestedMutation[] = [
+  {
+    ...CONTROLLER,
+    name: 'replacement: the brake ignores nodes without a witness',
+    module: `${NODES}/replacement/witnesses.js`,
+    find: ' || !isHeard(node)',
+    replace: '',
+  },
+  {
+    ...CONTROLLER,
+    name: 'replacement: a silent node needs no witness',
+    module: `${NODES}/node-lifecycle-controller.js`,
+    find: 'isSimulated === true',
+    replace: 'true',
+  },
+  {
+    ...RESTORER,
+    name: 'replacement: a move back ignores the budget',
+    find: 'tryEvict(client, pod.key, pod.uid)',
+    replace: 'client.evict(pod.key, {})',
+  },
+  { ...RESTORER, name: 'replacement: a move back leaves too few pods', find: '>= replicas', replace: '>= 0' },
+  { ...RESTORER, name: 'replacement: moves back are not counted', find: '? -1 :', replace: '? 0 :' },
+  { ...REFUSAL, name: 'replacement: a mute node is released', find: 'if (hearing)', replace: 'if (false)' },
+  { ...REFUSAL, name: 'replacement: a reachable node is released', find: 'reaching &&', replace: 'undefined &&' },
+  {
+    name: 'replacement: an upgrade turns it on',
+    module: 'server/control-plane/fast-replacement-switch.js',
+    test: 'unit/server/control-plane/fast-replacement-switch',
+    find: '(isNew ?',
+    replace: '(true ?',
+  },
+  {
+    name: 'replacement: the brake holds back a release',
+    module: `${NODES}/taint-eviction-controller.js`,
+    test: 'unit/actors/controllers/storage/attach-detach-controller',
+    find: ' && !taints.some(isOutOfService)',
+    replace: '',
+  },
+];

@@ -1,4 +1,7 @@
 /** One of four nodes fails or seems to, and the findings of its neighbors are scripted. */
+// Loaded in advance, because an import takes real time.
+import '../../../actors/controllers/nodes/replacement/early-eviction.js';
+import '../../../actors/controllers/nodes/replacement/spread-restorer.js';
 import { findingsText, PEERS_CONDITION } from '../../../schemas/sites/neighbor-condition.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import { ApiClient } from '../api-client.js';

@@ -5,8 +5,10 @@ import { htmlReport } from '../../../cli/commands/chaos/rehearse/html-report.js'
 import { Sanitizer } from '../../../cli/commands/chaos/rehearse/sanitizer.js';
 import { applyStep, deleteStep, nodeStep, type Source } from '../../../cli/commands/chaos/rehearse/steps.js';
 import { reportLines } from '../../../cli/commands/chaos/rehearse/text-report.js';
+import { FAST_REPLACEMENT } from '../../../schemas/kinds/core/node-failure.js';
 import { CONTROL_PLANE_LABEL } from '../../../schemas/kinds/core/node-labels.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
+import { PEERS_CONDITION } from '../../../schemas/sites/neighbor-condition.js';
 import type { ClusterCopy, Question } from '../../../simulator/rehearsal/model/cluster-copy.js';
 import { isOutage, type Report } from '../../../simulator/rehearsal/model/report.js';
 import { RehearsalThread } from '../../../simulator/rehearsal/rehearsal-thread.js';
@@ -69,6 +71,25 @@ test.serial("a lost node's pods are down at once, and Kubernetes replaces them l
     [foreign, own].map((it) => Math.round(it!.downSeconds! / 10)),
     [37, 34],
   );
+});
+
+test.serial('fast replacement is predicted if the cluster has it, and its nodes watch each other', async (t) => {
+  const predict = async (isTroupe: boolean, isOn: boolean, isWatched: boolean) => {
+    const cluster = new SettledCluster(3);
+    cluster.run('single', [0]);
+    for (const { kind, metadata, status } of cluster.objects) {
+      if (isWatched && kind === 'Node') status.conditions.push({ type: PEERS_CONDITION, status: 'True' });
+      if (isOn && metadata.name === FAST_REPLACEMENT.namespace)
+        metadata.annotations = { [FAST_REPLACEMENT.annotation]: 'on' };
+    }
+    const report = await lose({ copy: { ...cluster.source.copy, isTroupe } }, 'n0');
+    return { traffic: report.trafficSeconds, down: 10 * Math.round(outcomesOf(report)[0]!.downSeconds! / 10) };
+  };
+  // The new pod takes 20 s to become ready.
+  t.deepEqual(await predict(true, true, true), { traffic: 3, down: 30 });
+  t.deepEqual(await predict(true, false, true), { traffic: 3, down: 340 });
+  t.deepEqual(await predict(true, true, false), { traffic: 25, down: 340 });
+  t.deepEqual(await predict(false, true, true), { traffic: 50, down: 370 });
 });
 
 test.serial('a lost quorum is reported, and nothing is replaced without it', async (t) => {

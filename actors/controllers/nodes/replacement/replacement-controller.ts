@@ -1,4 +1,7 @@
-/** Moves pods away from dead nodes outside sites, and back after they return. Keys are node names. */
+/**
+ * Moves pods away from dead nodes outside sites, and back after they return. Keys are node names. The code for either is
+ * loaded by the first node that needs it.
+ */
 import {
   again,
   type Controller,
@@ -11,13 +14,13 @@ import type { ResourceClient } from '../../../../runtime/writes/resource-client.
 import { FAST_REPLACEMENT, type FastReplacement } from '../../../../schemas/kinds/core/node-failure.js';
 import type { ObjectKey } from '../../../../schemas/meta/object.js';
 import { withState } from '../../../../schemas/meta/state-annotations.js';
-import { nodesView } from '../../node-view.js';
+import { type NodeItem, nodesView } from '../../node-view.js';
 import { podsView } from '../../pod-view.js';
 import type { SilentNodes } from '../silent-nodes.js';
 import type { PolicyContext } from '../sites/policy-context.js';
 import type { ExplainPlacement } from '../sites/replaceable.js';
-import { EarlyEviction } from './early-eviction.js';
-import { SpreadRestorer } from './spread-restorer.js';
+import type { EarlyEviction } from './early-eviction.js';
+import type { SpreadRestorer } from './spread-restorer.js';
 
 /** Cannot collide with a node's name, which is a DNS name. */
 const PUBLISH = '*';
@@ -30,8 +33,8 @@ export class ReplacementController implements Controller {
   /** Two returned nodes must not each evict a pod of the same workload. */
   readonly concurrency = 1;
   #shared!: PolicyContext;
-  #eviction!: EarlyEviction;
-  #restorer!: SpreadRestorer;
+  #eviction: EarlyEviction | undefined;
+  #restorer: SpreadRestorer | undefined;
 
   constructor(
     private readonly setting: FastReplacement,
@@ -44,8 +47,6 @@ export class ReplacementController implements Controller {
     if (this.setting === 'off') return;
     const [nodes, pods] = await Promise.all([context.views.of(nodesView), context.views.of(podsView)]);
     this.#shared = { clock: context.clock, events: context.events, nodes, pods, silence: this.silence };
-    this.#eviction = new EarlyEviction(this.#shared, this.explainPlacement);
-    this.#restorer = new SpreadRestorer(this.#shared, this.explainPlacement);
     context.watch(nodes, ({ movedPods }, key) => (movedPods !== undefined || this.silence.isDead(key) ? [key] : []));
     this.silence.onDeadChange = (node) => context.enqueue(node);
   }
@@ -56,10 +57,20 @@ export class ReplacementController implements Controller {
     const isReady = node?.conditions['Ready'] === 'True';
     const isDead = !isReady && this.silence.isDead(key);
     const isBack = isReady && node.movedPods !== undefined;
-    if (!isDead) this.#eviction.forget(key);
-    if (!isBack) this.#restorer.forget(key);
-    if (node && isDead) return this.#eviction.reconcile(node, client);
-    return isBack ? this.#restorer.reconcile(node, client) : done;
+    if (!isDead) this.#eviction?.forget(key);
+    if (!isBack) this.#restorer?.forget(key);
+    if (node && isDead) return this.#moveAway(node, client);
+    return isBack ? this.#moveBack(node, client) : done;
+  }
+
+  async #moveAway(node: NodeItem, client: ResourceClient): Promise<Outcome> {
+    this.#eviction ??= new (await import('./early-eviction.js')).EarlyEviction(this.#shared, this.explainPlacement);
+    return this.#eviction.reconcile(node, client);
+  }
+
+  async #moveBack(node: NodeItem, client: ResourceClient): Promise<Outcome> {
+    this.#restorer ??= new (await import('./spread-restorer.js')).SpreadRestorer(this.#shared, this.explainPlacement);
+    return this.#restorer.reconcile(node, client);
   }
 
   async #publishSetting(client: ResourceClient): Promise<Outcome> {

@@ -2,6 +2,7 @@ import test from 'ava';
 import { NodeLifecycleController } from '../../../../../actors/controllers/nodes/node-lifecycle-controller.js';
 import { SilentNodes } from '../../../../../actors/controllers/nodes/silent-nodes.js';
 import { TaintEvictionController } from '../../../../../actors/controllers/nodes/taint-eviction-controller.js';
+import { RELEASE_TAINT } from '../../../../../schemas/kinds/core/node-failure.js';
 import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const aNode = (name: string, ready = 'True', spec = {}) => ({
@@ -209,4 +210,14 @@ test('a silent node is checked when its grace period ends, not at the next perio
   stage.queue.add('*');
   await run();
   t.deepEqual(stage.outcomes.at(-1), { kind: 'again', afterMs: 2_001 });
+});
+
+test("a release ends when the node is Ready again, but an administrator's out-of-service taint stays", async (t) => {
+  const { stage, run } = await watchOver('n1', 'n2', 'n3');
+  stage.store.put('nodes', aNode('n1', 'True', { taints: [RELEASE_TAINT] }));
+  stage.store.put('nodes', aNode('n2', 'False', { taints: [RELEASE_TAINT] }));
+  stage.store.put('nodes', aNode('n3', 'True', { taints: [{ ...RELEASE_TAINT, value: 'nodeshutdown' }] }));
+  await run();
+  const isReleased = (name: string) => effects(stage, name).includes(`${RELEASE_TAINT.key}:NoExecute`);
+  t.deepEqual(['n1', 'n2', 'n3'].map(isReleased), [false, true, true]);
 });

@@ -1,5 +1,9 @@
 import test from 'ava';
+import { PodGarbageCollector } from '../../../../../actors/controllers/cleanup/pod-garbage-collector.js';
+import { SilentNodes } from '../../../../../actors/controllers/nodes/silent-nodes.js';
+import { TaintEvictionController } from '../../../../../actors/controllers/nodes/taint-eviction-controller.js';
 import { AttachDetachController } from '../../../../../actors/controllers/storage/attach-detach-controller.js';
+import { RELEASE_TAINT } from '../../../../../schemas/kinds/core/node-failure.js';
 import { Stage } from '../../../../harness/stage/controller-fakes.js';
 
 const ATTACHMENTS = 'volumeattachments.storage.k8s.io';
@@ -107,6 +111,25 @@ test('a volume is detached from a lost node after six minutes, and at once from 
   t.deepEqual(await attached(), ['n1']);
   stage.store.put('nodes', aNode('n1', [VOLUME], 'True', [{ key: 'node.kubernetes.io/out-of-service' }]));
   t.deepEqual(await attached(), []);
+});
+
+test('releasing a dead node deletes its pod and moves the attachment, even while most nodes are silent', async (t) => {
+  const { stage, attached } = await start('ReadWriteOnce');
+  stage.store.put('pods', aPod('db-0', 'n1'));
+  await attached();
+  const silence = new SilentNodes();
+  silence.set(new Set(['n1']), new Set());
+  stage.store.put('nodes', aNode('n1', [VOLUME], 'Unknown', [RELEASE_TAINT]));
+  t.deepEqual(await attached(), ['n1']);
+  for (const controller of [new TaintEvictionController(silence), new PodGarbageCollector()]) {
+    stage.queue.clear();
+    await stage.start(controller);
+    await stage.run(controller);
+  }
+  t.deepEqual(stage.list('pods'), []);
+  stage.store.put('pods', aPod('db-0', 'n2'));
+  await attached();
+  t.deepEqual(await attached(), ['n2']);
 });
 
 test('a ReadWriteMany volume is attached to every node that uses it, unless attachRequired is false', async (t) => {

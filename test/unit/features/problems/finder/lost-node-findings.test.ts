@@ -1,0 +1,83 @@
+import test, { type ExecutionContext } from 'ava';
+import { ProblemFinder } from '../../../../../features/problems/finder/problem-finder.js';
+import { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
+import { RELEASE_TAINT } from '../../../../../schemas/kinds/core/node-failure.js';
+import { DIRECTORY_NODES, DIRECTORY_PROVISIONER } from '../../../../../schemas/kinds/storage/directory-volumes.js';
+import { PROVISIONED_BY } from '../../../../../schemas/kinds/storage/volume-annotations.js';
+import type { KubeObject, PodSpec } from '../../../../../schemas/meta/object.js';
+import { anObject, aVolume, inShop, localTo, mounting } from '../../../../harness/fixtures/rehearsal-manifests.js';
+import { aWatchingNode } from '../../../../harness/fixtures/watching-node.js';
+import { namespaces, startStage } from '../../../../harness/stage/stage.js';
+
+const dead = aWatchingNode('a', 'Unknown');
+const released = { ...dead, spec: { taints: [RELEASE_TAINT] } };
+
+function aPod(name: string, kind: string, spec: Partial<PodSpec> = {}): KubeObject {
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind, name, uid: name, controller: true }];
+  const containers = [{ name: 'main', image: 'app:1' }];
+  return anObject('v1', 'Pod', { ...inShop(name), ownerReferences }, { spec: { nodeName: 'a', containers, ...spec } });
+}
+
+function aBuiltInVolume(name: string): KubeObject[] {
+  const [volume, claim] = aVolume(name, localTo('a'));
+  volume!.metadata.annotations = { [PROVISIONED_BY]: DIRECTORY_PROVISIONER, [DIRECTORY_NODES]: 'a' };
+  return [volume!, claim!];
+}
+
+/** Returns the problems with this reason, some time after the objects were created. */
+async function findProblems(t: ExecutionContext, reason: string, objects: readonly KubeObject[], afterMs = 120_000) {
+  const { controlPlane, clock, container } = await startStage();
+  t.teardown(() => controlPlane.stop());
+  await controlPlane.ensure(namespaces('shop'));
+  await controlPlane.ensure([anObject('v1', 'ServiceAccount', inShop('default')), ...objects]);
+  const later = {
+    now: () => clock.now() + afterMs,
+    monotonic: () => clock.monotonic(),
+    after: clock.after.bind(clock),
+  };
+  const finder = new ProblemFinder({
+    caches: controlPlane.caches,
+    kinds: container.resolve(KindCatalog),
+    clock: later,
+  });
+  const { problems } = await finder.find({ mayList: async () => true });
+  return problems.map(({ problem }) => problem).filter((problem) => problem.reason === reason);
+}
+
+test("a StatefulSet's pod waits for the release of a dead machine, and a stateless pod does not", async (t) => {
+  const pods = [aPod('db', 'StatefulSet'), aPod('web', 'ReplicaSet')];
+  const problems = await findProblems(t, 'WaitsForMachine', [dead, ...pods]);
+  t.deepEqual(
+    problems.map(({ owner, command }) => [owner.name, command]),
+    [['db', 'troupe machines release a']],
+  );
+  t.deepEqual(await findProblems(t, 'WaitsForMachine', [released, ...pods]), []);
+});
+
+test('a pod does not wait for a machine that has lost only its agent', async (t) => {
+  const objects = [dead, aWatchingNode('b', 'True', { mute: ['a'] }), aPod('db', 'StatefulSet')];
+  t.deepEqual(await findProblems(t, 'WaitsForMachine', objects), []);
+});
+
+test('a pod with a built-in volume is offered the release, and its successor the restore', async (t) => {
+  const pod = aPod('db', 'ReplicaSet', mounting('data'));
+  const [before] = await findProblems(t, 'WaitsForMachine', [dead, ...aBuiltInVolume('data'), pod]);
+  t.is(before?.command, 'troupe machines release a');
+  t.regex(before!.cause, /waits for machine a.*the data of shop\/data/);
+  const successor = aPod('db', 'ReplicaSet', { ...mounting('data'), nodeName: '' });
+  const [after] = await findProblems(t, 'WaitsForMachine', [released, ...aBuiltInVolume('data'), successor]);
+  t.is(after?.command, 'troupe volume restore shop/data --node OTHER_NODE');
+});
+
+test('a lost neighbor is a problem of its watcher only if it is Ready, and only after a minute', async (t) => {
+  const watcher = aWatchingNode('b', 'True', { lost: ['a'] });
+  const nodes = [aWatchingNode('a', 'True'), watcher];
+  const problems = await findProblems(t, 'NeighborUnreachable', nodes);
+  t.deepEqual(
+    problems.map(({ owner }) => owner.name),
+    ['b'],
+  );
+  t.regex(problems[0]!.cause, /no answer from a/);
+  t.deepEqual(await findProblems(t, 'NeighborUnreachable', nodes, 30_000), []);
+  t.deepEqual(await findProblems(t, 'NeighborUnreachable', [dead, watcher]), []);
+});
