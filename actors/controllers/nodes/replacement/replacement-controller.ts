@@ -3,7 +3,6 @@
  * loaded by the first node that needs it.
  */
 import {
-  again,
   type Controller,
   type ControllerContext,
   done,
@@ -14,6 +13,7 @@ import type { ResourceClient } from '../../../../runtime/writes/resource-client.
 import { FAST_REPLACEMENT, type FastReplacement } from '../../../../schemas/kinds/core/node-failure.js';
 import type { ObjectKey } from '../../../../schemas/meta/object.js';
 import { withState } from '../../../../schemas/meta/state-annotations.js';
+import { namespacesView } from '../../namespaces/namespace-view.js';
 import { type NodeItem, nodesView } from '../../node-view.js';
 import { podsView } from '../../pod-view.js';
 import type { SilentNodes } from '../silent-nodes.js';
@@ -24,8 +24,6 @@ import type { SpreadRestorer } from './spread-restorer.js';
 
 /** Cannot collide with a node's name, which is a DNS name. */
 const PUBLISH = '*';
-/** A new cluster creates its namespaces while the controllers start. */
-const NAMESPACE_POLL_MS = 1_000;
 
 export class ReplacementController implements Controller {
   readonly name = 'replacement-controller';
@@ -43,7 +41,8 @@ export class ReplacementController implements Controller {
   ) {}
 
   async start(context: ControllerContext): Promise<void> {
-    context.enqueue(PUBLISH);
+    const namespaces = await context.views.of(namespacesView);
+    context.watch(namespaces, (_, name) => (name === FAST_REPLACEMENT.namespace ? [PUBLISH] : []));
     if (this.setting === 'off') return;
     const [nodes, pods] = await Promise.all([context.views.of(nodesView), context.views.of(podsView)]);
     this.#shared = { clock: context.clock, events: context.events, nodes, pods, silence: this.silence };
@@ -76,7 +75,7 @@ export class ReplacementController implements Controller {
   async #publishSetting(client: ResourceClient): Promise<Outcome> {
     const { namespace, annotation } = FAST_REPLACEMENT;
     const stored = await client.read('namespaces', namespace);
-    if (!stored) return again(NAMESPACE_POLL_MS);
+    if (!stored) return done;
     await client.update('namespaces', namespace, stored.object.metadata.uid, (object) => {
       const metadata = withState(object.metadata, { [annotation]: this.setting === 'on' ? 'on' : undefined });
       return metadata === object.metadata ? undefined : { ...object, metadata };

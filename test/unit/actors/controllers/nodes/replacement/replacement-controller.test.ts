@@ -156,6 +156,16 @@ test('the setting is published, and no pod moves early while it is off', async (
   }
 });
 
+test('the setting is published as soon as its namespace exists', async (t) => {
+  const stage = new Stage();
+  const controller = new ReplacementController('on', new SilentNodes(), () => Promise.reject(new Error('unused')));
+  await stage.start(controller);
+  await stage.run(controller);
+  stage.store.put('namespaces', anObject('v1', 'Namespace', { name: FAST_REPLACEMENT.namespace }));
+  await stage.run(controller);
+  t.deepEqual(stage.list('namespaces')[0].metadata.annotations, { [FAST_REPLACEMENT.annotation]: 'on' });
+});
+
 test('a pod moves back only within its budget, and no more pods than were moved away', async (t) => {
   const rack = await new Rack().start(['a', 'e']);
   const allow = (disruptionsAllowed: number) =>
