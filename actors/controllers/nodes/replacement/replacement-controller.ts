@@ -1,6 +1,8 @@
-/** Moves pods away from dead nodes outside sites, and back after they return. Keys are node names. */
+/**
+ * Moves pods away from dead nodes outside sites, and back after they return. Keys are node names. The code for either is
+ * loaded by the first node that needs it.
+ */
 import {
-  again,
   type Controller,
   type ControllerContext,
   done,
@@ -11,18 +13,17 @@ import type { ResourceClient } from '../../../../runtime/writes/resource-client.
 import { FAST_REPLACEMENT, type FastReplacement } from '../../../../schemas/kinds/core/node-failure.js';
 import type { ObjectKey } from '../../../../schemas/meta/object.js';
 import { withState } from '../../../../schemas/meta/state-annotations.js';
-import { nodesView } from '../../node-view.js';
+import { namespacesView } from '../../namespaces/namespace-view.js';
+import { type NodeItem, nodesView } from '../../node-view.js';
 import { podsView } from '../../pod-view.js';
 import type { SilentNodes } from '../silent-nodes.js';
 import type { PolicyContext } from '../sites/policy-context.js';
 import type { ExplainPlacement } from '../sites/replaceable.js';
-import { EarlyEviction } from './early-eviction.js';
-import { SpreadRestorer } from './spread-restorer.js';
+import type { EarlyEviction } from './early-eviction.js';
+import type { SpreadRestorer } from './spread-restorer.js';
 
 /** Cannot collide with a node's name, which is a DNS name. */
 const PUBLISH = '*';
-/** A new cluster creates its namespaces while the controllers start. */
-const NAMESPACE_POLL_MS = 1_000;
 
 export class ReplacementController implements Controller {
   readonly name = 'replacement-controller';
@@ -30,8 +31,8 @@ export class ReplacementController implements Controller {
   /** Two returned nodes must not each evict a pod of the same workload. */
   readonly concurrency = 1;
   #shared!: PolicyContext;
-  #eviction!: EarlyEviction;
-  #restorer!: SpreadRestorer;
+  #eviction: EarlyEviction | undefined;
+  #restorer: SpreadRestorer | undefined;
 
   constructor(
     private readonly setting: FastReplacement,
@@ -40,12 +41,11 @@ export class ReplacementController implements Controller {
   ) {}
 
   async start(context: ControllerContext): Promise<void> {
-    context.enqueue(PUBLISH);
+    const namespaces = await context.views.of(namespacesView);
+    context.watch(namespaces, (_, name) => (name === FAST_REPLACEMENT.namespace ? [PUBLISH] : []));
     if (this.setting === 'off') return;
     const [nodes, pods] = await Promise.all([context.views.of(nodesView), context.views.of(podsView)]);
     this.#shared = { clock: context.clock, events: context.events, nodes, pods, silence: this.silence };
-    this.#eviction = new EarlyEviction(this.#shared, this.explainPlacement);
-    this.#restorer = new SpreadRestorer(this.#shared, this.explainPlacement);
     context.watch(nodes, ({ movedPods }, key) => (movedPods !== undefined || this.silence.isDead(key) ? [key] : []));
     this.silence.onDeadChange = (node) => context.enqueue(node);
   }
@@ -56,16 +56,26 @@ export class ReplacementController implements Controller {
     const isReady = node?.conditions['Ready'] === 'True';
     const isDead = !isReady && this.silence.isDead(key);
     const isBack = isReady && node.movedPods !== undefined;
-    if (!isDead) this.#eviction.forget(key);
-    if (!isBack) this.#restorer.forget(key);
-    if (node && isDead) return this.#eviction.reconcile(node, client);
-    return isBack ? this.#restorer.reconcile(node, client) : done;
+    if (!isDead) this.#eviction?.forget(key);
+    if (!isBack) this.#restorer?.forget(key);
+    if (node && isDead) return this.#moveAway(node, client);
+    return isBack ? this.#moveBack(node, client) : done;
+  }
+
+  async #moveAway(node: NodeItem, client: ResourceClient): Promise<Outcome> {
+    this.#eviction ??= new (await import('./early-eviction.js')).EarlyEviction(this.#shared, this.explainPlacement);
+    return this.#eviction.reconcile(node, client);
+  }
+
+  async #moveBack(node: NodeItem, client: ResourceClient): Promise<Outcome> {
+    this.#restorer ??= new (await import('./spread-restorer.js')).SpreadRestorer(this.#shared, this.explainPlacement);
+    return this.#restorer.reconcile(node, client);
   }
 
   async #publishSetting(client: ResourceClient): Promise<Outcome> {
     const { namespace, annotation } = FAST_REPLACEMENT;
     const stored = await client.read('namespaces', namespace);
-    if (!stored) return again(NAMESPACE_POLL_MS);
+    if (!stored) return done;
     await client.update('namespaces', namespace, stored.object.metadata.uid, (object) => {
       const metadata = withState(object.metadata, { [annotation]: this.setting === 'on' ? 'on' : undefined });
       return metadata === object.metadata ? undefined : { ...object, metadata };
