@@ -17,6 +17,8 @@ const UNPROVEN_LOST_AFTER_MS = 20_000;
 const UNREACHED_INTERVAL_MAX_MS = 600_000;
 /** Longer than a restart of the agent. */
 const MUTE_AFTER_MS = 60_000;
+/** A starting agent has no runtime for a moment. */
+const NO_RUNTIME_AFTER_MS = 6_000;
 /** Applications notice probes, so those of a mute neighbor are probed less often. */
 const MUTE_PROBE_INTERVAL_MS = 5_000;
 
@@ -46,6 +48,7 @@ export class Neighbor {
   silentMs = 0;
   readonly #path: PathWatch | undefined;
   #report: NeighborReport | undefined;
+  #noRuntimeMs = 0;
   #probedMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
   #isStopped = false;
@@ -63,10 +66,16 @@ export class Neighbor {
   /** The last report, corrected by the probes since. Undefined before the first, and while the neighbor is gone. */
   get report(): NeighborReport | undefined {
     const gone = this.pods.withAnswer('refuses');
-    if (!this.#report || gone.length === 0) return this.#report;
-    const corrected = (pod: PodReport): PodReport =>
-      pod.addresses.some((address) => gone.includes(address)) ? { ...pod, state: 'down' } : pod;
-    return { ...this.#report, pods: this.#report.pods.map(corrected) };
+    if (!this.#report || (gone.length === 0 && !this.hasNoRuntime)) return this.#report;
+    const isDown = ({ state, addresses }: PodReport): boolean =>
+      (this.hasNoRuntime && state === 'unready') || addresses.some((address) => gone.includes(address));
+    const pods = this.#report.pods.map((pod): PodReport => (isDown(pod) ? { ...pod, state: 'down' } : pod));
+    return { ...this.#report, pods };
+  }
+
+  /** Its agent has said so for a while. Nothing restarts a container that has stopped there. */
+  get hasNoRuntime(): boolean {
+    return this.#noRuntimeMs >= NO_RUNTIME_AFTER_MS;
   }
 
   /** Its pods must get no traffic. */
@@ -134,6 +143,7 @@ export class Neighbor {
     const spentMs = answer === 'hung' ? EXCHANGE_MS : ASK_INTERVAL_MS;
     if (typeof answer === 'object') this.#recordReport(answer);
     else this.unreportedMs += spentMs;
+    this.#noRuntimeMs = answer === 'no-runtime' ? this.#noRuntimeMs + spentMs : 0;
     const pods = this.pods.judge(answer === 'hung');
     const showsLife = this.#showsLife(answer, pods);
     this.silentMs = showsLife ? 0 : this.silentMs + spentMs;

@@ -88,7 +88,9 @@ export class SiteHealing {
   }
 
   async #tick(): Promise<void> {
-    const { clock, machine } = this.agent;
+    const { clock, endpoints, machine } = this.agent;
+    // An offline node sends no heartbeats, so nothing else asks its runtime.
+    if (endpoints.isOffline) void machine.checkRuntime();
     this.#neighborhood.update();
     this.#react();
     await this.#listen();

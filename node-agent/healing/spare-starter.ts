@@ -7,6 +7,8 @@ import type { Neighbor } from './neighbor.js';
 
 /** Longer than the reboot of a small switch, or a replugged cable. */
 const START_AFTER_MS = 24_000;
+/** Longer than a restart of a container engine. Docker has by then spent 10 s on stopping its containers. */
+const NO_RUNTIME_WAIT_MS = 12_000;
 /** After a power cut, a site's machines boot at different speeds. */
 const BOOT_WAIT_MS = 120_000;
 /** Longer than an upgrade with its rollback. By then, a primary that cannot be probed may have stopped. */
@@ -33,7 +35,7 @@ export class SpareStarter {
       if (!standby || terminating) continue;
       const neighbor = neighbors.get(standby.primary.node);
       const [readyMs, downMs] = this.#observe(standby, neighbor);
-      const isNeeded = isGone(neighbor, standby.primary.uid) || downMs >= START_AFTER_MS;
+      const isNeeded = isGone(neighbor, standby.primary.uid) || downMs >= waitMsFor(neighbor);
       const wasStarted = standby.isStarted || this.started.has(uid);
       if (isNeeded || (wasStarted && readyMs < STOP_AFTER_MS + DRAIN_MS)) {
         this.started.add(uid);
@@ -57,9 +59,12 @@ export class SpareStarter {
   }
 }
 
+const waitMsFor = (neighbor: Neighbor | undefined): number =>
+  neighbor?.hasNoRuntime ? NO_RUNTIME_WAIT_MS : START_AFTER_MS;
+
 function isGone(neighbor: Neighbor | undefined, primaryUid: string): boolean {
   if (!neighbor || neighbor.state === 'unreached') return false;
-  const waitMs = neighbor.wasSeen ? START_AFTER_MS : BOOT_WAIT_MS;
+  const waitMs = neighbor.wasSeen ? waitMsFor(neighbor) : BOOT_WAIT_MS;
   return neighbor.silentMs >= waitMs || (neighbor.unreportedMs >= AGENT_WAIT_MS && !answers(neighbor, primaryUid));
 }
 

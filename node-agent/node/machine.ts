@@ -22,6 +22,8 @@ const AHEAD_OF_STORE =
  */
 const INFO_TTL_MS = 1_000;
 
+const CHECK_INTERVAL_MS = 5_000;
+
 const readiness = (status: NodeStatus | undefined) => status?.conditions?.find(({ type }) => type === 'Ready')?.status;
 
 export class Machine implements MachineFacts {
@@ -33,6 +35,7 @@ export class Machine implements MachineFacts {
   #sent: NodeStatus | undefined;
   #sentMs = 0;
   #unsent = false;
+  #isChecking = false;
   /** The resource pressures that are active or were active recently. */
   pressures: readonly Pressure[] = [];
   /** The node is terminating its pods and admits no new ones. */
@@ -157,6 +160,14 @@ export class Machine implements MachineFacts {
 
   setDown(): void {
     this.#down = RUNTIME_DOWN;
+  }
+
+  /** Updates `isRuntimeUp` as a heartbeat would, and no more often. Never rejects. */
+  async checkRuntime(): Promise<void> {
+    if (this.#isChecking || this.clock.monotonic() - this.#refreshedMs < CHECK_INTERVAL_MS) return;
+    this.#isChecking = true;
+    await this.status();
+    this.#isChecking = false;
   }
 
   /** Returns the current node status. Queries the runtime and reports NotReady if it does not respond. */

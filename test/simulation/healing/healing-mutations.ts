@@ -23,7 +23,7 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['a spare starts at once', STARTER, 'START_AFTER_MS = 24_000', 'START_AFTER_MS = 6_000'],
   ['a booting node does not wait for its neighbor', STARTER, 'BOOT_WAIT_MS = 120_000', 'BOOT_WAIT_MS = 24_000'],
   ['a spare waits for a dead agent for ever', STARTER, 'AGENT_WAIT_MS = 600_000', 'AGENT_WAIT_MS = Infinity'],
-  ['a spare ignores a paused primary', STARTER, '|| downMs >= START_AFTER_MS', ''],
+  ['a spare ignores a paused primary', STARTER, '|| downMs >= waitMsFor(neighbor)', ''],
   ['a reboot forgets the started spares', STARTER, '|| this.started.has(uid)', ''],
   ['a spare never stops', STARTER, 'STOP_AFTER_MS = 60_000', 'STOP_AFTER_MS = Infinity'],
   ['a spare stops before its primary is ready', STARTER, '(wasStarted &&', '(!neighbor?.report && wasStarted &&'],

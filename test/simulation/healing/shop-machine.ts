@@ -123,6 +123,13 @@ export class ShopMachine extends SiteMachine {
     this.#hasLostContainers = !keepsContainers;
   }
 
+  /** The agent sees one application's containers exit before the engine stops, and the others outlive it. */
+  async stopEngineAfter(app: string): Promise<void> {
+    const ids = [...this.running].flatMap(([id, { name }]) => (name.startsWith(app) ? id : []));
+    await Promise.all(ids.map((id) => this.runtime.stopContainer(id, 0)));
+    this.stopEngine(true);
+  }
+
   startEngine(): void {
     this.runtime.setDown(false);
     if (this.#hasLostContainers) this.runtime.reboot();

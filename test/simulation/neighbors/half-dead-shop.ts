@@ -18,6 +18,14 @@ async function lostEngine(shop: Shop): Promise<void> {
   victim.startAgent();
 }
 
+async function lostEngineAfterExit(shop: Shop): Promise<void> {
+  const victim = shop.tillNode;
+  shop.count('lost engine after an exit');
+  await victim.stopEngineAfter('till');
+  await shop.within(30_000, 'a spare stands in for a pod that nothing restarts', () => isOpen(shop));
+  victim.startEngine();
+}
+
 async function frozenMachine(shop: Shop): Promise<void> {
   const victim = shop.tillNode;
   shop.count('frozen machine in a site');
@@ -55,7 +63,7 @@ export async function halfDeadShop(shop: Shop): Promise<void> {
   shop.podNetwork.arePodsIsolated = random.chance(0.3);
   shop.cutLink(random.pick(['none', 'both']));
   await shop.sleep(random.pick([0, 100_000]));
-  const episodes = [lostEngine, frozenMachine, lostAgent, closedPort];
+  const episodes = [lostEngine, frozenMachine, lostAgent, closedPort, lostEngineAfterExit];
   await episodes[Math.floor(shop.world.seed / 4) % episodes.length]!(shop);
   await shop.sleep(random.pick([0, 30_000]));
   shop.cutLink('none');

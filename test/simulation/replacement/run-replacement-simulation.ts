@@ -108,7 +108,7 @@ class ReplacementStory {
     const pods = [...this.cluster.auditor.history.current('pods').values()].flatMap(({ object }) => object ?? []);
     return (pods as Pod[])
       .filter(({ metadata }) => metadata.labels?.['app'] === app && !metadata.deletionTimestamp)
-      .map(({ spec, status }) => (status?.phase === 'Running' ? spec.nodeName : '?'))
+      .map(({ spec, status }) => (status?.phase === 'Running' ? spec.nodeName! : '?'))
       .sort()
       .join('');
   }

@@ -8,7 +8,7 @@ import { reboot } from '../../../harness/lab/reboot.js';
 import { cutPower } from '../../../harness/lab/scenario.js';
 import { pidOf } from './machine-memory.js';
 
-type Break = (machine: LabMachine, lab: BareLab) => () => unknown;
+type Break = (machine: LabMachine, lab: BareLab) => () => Promise<void> | void;
 
 const FILLER = '/var/lib/filler';
 
@@ -48,13 +48,13 @@ export const nodeBreaks = {
     const supervisor = pidOf(machine, 'run');
     process.kill(supervisor, 'SIGSTOP');
     process.kill(pidOf(machine, 'node'), 'SIGKILL');
-    return () => process.kill(supervisor, 'SIGCONT');
+    return () => void process.kill(supervisor, 'SIGCONT');
   },
   /** Only the kernel still answers. */
   frozen(machine) {
     const processes = descendantsOf(machine.pid!);
     spawnSync('kill', ['-STOP', ...processes]);
-    return () => spawnSync('kill', ['-CONT', ...processes]);
+    return () => void spawnSync('kill', ['-CONT', ...processes]);
   },
   /** Fills the agent's disk. The repair restarts the agent, which would otherwise report DiskPressure for five minutes. */
   disk(machine) {
