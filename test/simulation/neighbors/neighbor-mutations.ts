@@ -30,7 +30,6 @@ const rules: readonly (readonly [name: string, module: string, find: string, rep
   ['pods without an agent lose their traffic', VIEWS, "neighbor.pods.withAnswer('answers')", '[]'],
   ["a site's pods without an agent lose their traffic", VIEWS, 'isDetached: true', ''],
   ['a pod that answers gets a spare', `${HEALING}spare-starter.js`, '&& !answers(neighbor, primaryUid)', ''],
-  ['a stopped pod waits for a runtime that is down', NEIGHBOR, "&& state === 'unready'", '&& false'],
   ['an offline node misses the loss of its runtime', `${HEALING}site-healing.js`, 'machine.checkRuntime()', '0'],
   ['a large cluster ignores distant deaths', DISTANT, 'WITNESSES_MIN = 2', 'WITNESSES_MIN = 7'],
   ['one witness withdraws a node everywhere', DISTANT, 'WITNESSES_MIN = 2', 'WITNESSES_MIN = 1'],
@@ -90,5 +89,12 @@ export const testedNeighborMutations: readonly TestedMutation[] = [
     module: PODS,
     find: 'UNANSWERED_MAX = 3',
     replace: 'UNANSWERED_MAX = 1',
+  },
+  {
+    ...PROBES,
+    name: 'neighbors: a stopped pod waits for a runtime that is down',
+    module: NEIGHBOR,
+    find: "&& state === 'unready'",
+    replace: '&& false',
   },
 ];

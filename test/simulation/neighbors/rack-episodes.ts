@@ -13,7 +13,7 @@ const isAvoided = (rack: Rack, victim: ShopMachine): boolean =>
 const cutOff = (rack: Rack, { name }: ShopMachine): void =>
   void (rack.isBlocked = (from, to) => from === name || to === name);
 
-const mend = (rack: Rack): void => void (rack.isBlocked = () => false);
+const restoreLinks = (rack: Rack): void => void (rack.isBlocked = () => false);
 
 /** Runs the faults while every node with an agent keeps using every pod. */
 async function expectNoAlarm(rack: Rack, invariant: string, ms: number, except?: ShopMachine): Promise<void> {
@@ -46,7 +46,7 @@ async function cut(rack: Rack): Promise<void> {
   const servesItself = () => victim.routesOf('web').length === 1 && rack.routes(victim, victim);
   await rack.throughout(rack.random.pick([5_000, 30_000]), 'a node that is cut off serves its own pods', servesItself);
   victim.cut = 'none';
-  mend(rack);
+  restoreLinks(rack);
 }
 
 /** One machine cannot open connections to any other, but they can to it, and the control plane hears all. */
@@ -56,7 +56,7 @@ async function oneWayCut(rack: Rack): Promise<void> {
   rack.isBlocked = (from) => from === victim.name;
   await rack.within(AVOIDED_WITHIN_MS, 'a node avoids what it cannot reach', () => victim.routesOf('web').length === 1);
   await expectNoAlarm(rack, "one node's word withdraws no pod on the others", 15_000, victim);
-  mend(rack);
+  restoreLinks(rack);
 }
 
 /** Only the path between two machines is broken. */
@@ -78,7 +78,7 @@ async function brokenPair(rack: Rack): Promise<void> {
     () => !rack.routes(victim, rack.named(neighbor)),
   );
   await expectNoAlarm(rack, "one node's word withdraws no pod on the others", 10_000, victim);
-  mend(rack);
+  restoreLinks(rack);
 }
 
 async function flapping(rack: Rack): Promise<void> {
@@ -89,7 +89,7 @@ async function flapping(rack: Rack): Promise<void> {
   for (let round = 0; round < 6; round++) {
     cutOff(rack, victim);
     await rack.sleep(AVOIDED_WITHIN_MS);
-    mend(rack);
+    restoreLinks(rack);
     await rack.sleep(3_500);
     if (rack.routes(observer, victim)) returns++;
   }

@@ -8,7 +8,7 @@ import { reboot } from '../../../harness/lab/reboot.js';
 import { cutPower } from '../../../harness/lab/scenario.js';
 import { pidOf } from './machine-memory.js';
 
-type Break = (machine: LabMachine, lab: BareLab) => () => Promise<void> | void;
+export type Break = (machine: LabMachine, lab: BareLab) => () => Promise<void> | void;
 
 const FILLER = '/var/lib/filler';
 

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
+import { Neighbor } from '../../../../node-agent/healing/neighbor.js';
 import { PathWatch } from '../../../../node-agent/healing/path-watch.js';
 import { PodProbes } from '../../../../node-agent/healing/pod-probes.js';
-import type { PodAnswer, TcpTarget } from '../../../../node-agent/healing/site-network.js';
+import type { NeighborAnswer, PodAnswer, TcpTarget } from '../../../../node-agent/healing/site-network.js';
 import { SocketProbes } from '../../../../node-agent/healing/socket-probes.js';
 import { ManualClock } from '../../../harness/stage/manual-clock.js';
 
@@ -73,4 +74,29 @@ test('a path on which a firewall lets only pods answer stays open, until they fa
   t.deepEqual([...states], ['open']);
   openPorts = [];
   t.is(await stateAfter(4_000), 'broken');
+});
+
+test('a pod that had stopped is down once its agent has lacked a runtime for a while, though another answers', async (t) => {
+  const clock = new ManualClock();
+  const pods = [
+    { uid: 'stopped', addresses: ['10.1.0.2'], state: 'unready' },
+    { uid: 'orphan', addresses: [address], state: 'ready' },
+  ] as const;
+  let answer: NeighborAnswer = { pods, isDetached: false, unheard: [] };
+  const neighbor = new Neighbor('unreached', {
+    clock,
+    probes: { reaches: async () => true, probePod: async () => 'answers' },
+    ask: async () => answer,
+    targets: () => [{ address, port: 6784 }],
+    servingPods: () => [{ address, tcpPorts: [80], isReady: true }],
+    onChange() {},
+  });
+  const statesAfter = async (ms: number) => {
+    for (let passedMs = 0; passedMs < ms; passedMs += 10) await Promise.resolve(clock.jump(10));
+    return neighbor.report?.pods.map(({ state }) => state);
+  };
+  await statesAfter(1_000);
+  answer = 'no-runtime';
+  t.deepEqual(await statesAfter(4_000), ['unready', 'ready']);
+  t.deepEqual(await statesAfter(4_000), ['down', 'ready']);
 });

@@ -12,7 +12,7 @@ import { eventually } from '../../../../harness/deadlines.js';
 import { loadTestImage } from '../../../../harness/lab/load-test-image.js';
 import { createFleet, type EdgeLab, type EdgeScenario } from '../edge-lab.js';
 import { application, openShop, podsOf, podsRunOn, SITE_ADDRESS, showSite } from '../healing-shop.js';
-import { attachSmallDisks, nodeBreaks } from '../node-breaks.js';
+import { attachSmallDisks, type Break, nodeBreaks } from '../node-breaks.js';
 import { curlOn } from '../site-pods.js';
 
 /** The promise of docs/edge/offline.md#survive-the-loss-of-a-machine. */
@@ -92,7 +92,8 @@ async function breakNode(edge: EdgeLab, way: string): Promise<string | undefined
   if (!verdict?.survives) return `${way}: the verdict was no: ${verdict?.reasons?.join('; ')}`;
   await uplink.set({ isCut: link === 'offline' });
   const caller = keepCalling(remote[2]!);
-  const repair = nodeBreaks[kind](victim, lab);
+  const breakMachine: Break = nodeBreaks[kind];
+  const repair = breakMachine(victim, lab);
   await pause(BROKEN_MS);
   await repair();
   await uplink.set({ isCut: false });
