@@ -41,7 +41,6 @@ const accounts: Readonly<Record<string, string>> = {
   embedded: 'node-controller',
   'image-pull-controller': 'daemon-set-controller',
   'node-ipam-controller': 'node-controller',
-  'replacement-controller': 'node-controller',
   'site-reservation-controller': 'node-controller',
   'site-eviction-controller': 'node-controller',
   'taint-eviction-controller': 'node-controller',

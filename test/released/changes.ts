@@ -80,7 +80,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   {
     by: "controllers that Kubernetes doesn't have, or that do more here, have roles for that",
     change:
-      /^(Cluster)?Role(Binding)? (kube-system\/)?system:controller:(default-storage-class-controller|folder-provisioner|site-placement-controller|site-healing-controller|bootstrap-signer:token-cleaner|cronjob-controller|ingress-controller|gateway-controller|member-link|federation-controller|log-sink-controller|helm-controller|alert-receiver-controller|backup-controller) created$/,
+      /^(Cluster)?Role(Binding)? (kube-system\/)?system:controller:(default-storage-class-controller|folder-provisioner|site-placement-controller|site-healing-controller|replacement-controller|bootstrap-signer:token-cleaner|cronjob-controller|ingress-controller|gateway-controller|member-link|federation-controller|log-sink-controller|helm-controller|alert-receiver-controller|backup-controller) created$/,
   },
   {
     by: 'users of a namespace may use its backups',
@@ -149,6 +149,10 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   {
     by: 'controllers delete the objects that a rollout has retained',
     change: /^ClusterRole system:controller:(federation-controller rules\.7|site-placement-controller rules\.11)$/,
+  },
+  {
+    by: 'the healing controller assigns a spare to the successor of its primary',
+    change: /^ClusterRole system:controller:site-healing-controller rules\.6$/,
   },
   {
     by: 'the backup types are updated together, and a VolumeTransfer can name a snapshot',

@@ -62,6 +62,14 @@ log-sink-controller
 member-link
   read multicluster.x-k8s.io:clusterprofiles,works
   patch,update multicluster.x-k8s.io:clusterprofiles/status,works/status
+replacement-controller
+  get,list,update,watch :namespaces,nodes
+  delete,get,list,watch :pods
+  create :pods/eviction
+  patch,update :pods/status
+  get :persistentvolumeclaims,replicationcontrollers
+  get apps:deployments,replicasets
+  record events
 site-healing-controller
   read :nodes,pods,replicationcontrollers,resourcequotas
   read apps:deployments,replicasets
@@ -69,6 +77,7 @@ site-healing-controller
   patch troupe.dev:sites/status
   create,delete :pods
   record events
+  patch :pods
 site-placement-controller
   read :namespaces,nodes
   read troupe.dev:allocations,placements,sites
