@@ -20,7 +20,7 @@ test('every default role and binding is valid and has a unique name', (t) => {
   }
   const nameOf = ({ kind, metadata }: NewObject) => `${kind} ${metadata.namespace}/${metadata.name}`;
   t.is(new Set(roles.map(nameOf)).size, roles.length);
-  t.is(roles.length, 172);
+  t.is(roles.length, 174);
 });
 
 test('default rules are parsed with their API groups, resource names and URLs', (t) => {
