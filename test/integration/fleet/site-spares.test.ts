@@ -10,8 +10,9 @@ const real =
 
 const site = (spec: object) => ({ apiVersion: 'troupe.dev/v1', kind: 'Site', metadata: { name: 'shop' }, spec });
 const labels = { app: 'till' };
-/** The host port leaves no room for a third pod on two nodes. */
-const containers = [{ name: 'app', image: 'till:1', ports: [{ containerPort: 80, hostPort: 8_080 }] }];
+/** Leaves no room for a third pod on two nodes. On other addresses than loopback, it would make the verdict `no`. */
+const ports = [{ containerPort: 80, hostPort: 8_080, hostIP: '127.0.0.1' }];
+const containers = [{ name: 'app', image: 'till:1', ports }];
 const template = { metadata: { labels }, spec: { containers } };
 const till = {
   apiVersion: 'apps/v1',
