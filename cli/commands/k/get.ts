@@ -15,8 +15,9 @@ export interface GetOptions {
   readonly allNamespaces?: boolean;
   readonly output?: 'wide' | 'yaml' | 'json' | 'name';
   readonly watch?: boolean;
+  readonly watchOnly?: boolean;
   readonly selector?: string;
-  readonly fieldSelector?: string;
+  readonly fieldSelector?: string | undefined;
 }
 
 interface ObjectList {
@@ -25,7 +26,7 @@ interface ObjectList {
 
 export async function get(session: Session, args: readonly string[], options: GetOptions): Promise<number> {
   const targets = session.types.targets(args).filter(({ type }) => type.verbs.includes('list'));
-  if (options.watch) return watch(session, onlyOne(targets), options);
+  if (options.watch || options.watchOnly) return watch(session, onlyOne(targets), options);
   if (options.output && options.output !== 'wide') return printObjects(session, targets, options);
   return printTables(session, targets, options);
 }
@@ -80,13 +81,13 @@ async function printObjects(session: Session, targets: readonly Target[], option
   return 0;
 }
 
-/** Prints each change until the user interrupts or the type is deleted. Tables start with the current state. */
+/** Prints the current state, and then each change until the user interrupts or the type is deleted. */
 async function watch(session: Session, target: Target, options: GetOptions): Promise<number> {
   const { requests } = session.client;
-  const query = {
-    ...queryOf(options),
-    ...(target.names.length > 0 ? { fieldSelector: `metadata.name=${target.names[0]}` } : {}),
-  };
+  const [name] = target.names;
+  const fields = [options.fieldSelector, name && `metadata.name=${name}`].filter(Boolean);
+  const query = queryOf({ ...options, fieldSelector: fields.join(',') || undefined });
+  const printChange = changePrinter(session, target.type, options);
   const printer = new TablePrinter(viewOf(target.type, options, false));
   const asTable = !options.output || options.output === 'wide';
   const collection = collectionOf(target.type, options.allNamespaces ? undefined : session.namespace, query);
@@ -103,10 +104,12 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
     else known.delete(key);
   };
   const onVersion = (): void => {
+    if (!isListed && name && changed.length === 0) stderr.line(`Waiting for ${shownName(target.type, name)}: not found`);
+    if (!isListed && options.watchOnly) changed.length = 0;
     const objects = changed.splice(0);
     const rows = objects.map((object) => object['row']) as Table['rows'];
     if (asTable) for (const line of printer.lines({ columnDefinitions, rows })) session.print(line);
-    else if (isListed) for (const object of objects) printChange(session, target.type, object, options);
+    else for (const object of objects) printChange(object);
     isListed = true;
   };
   const transport = asTable ? tableTransport(requests, (columns) => (columnDefinitions = columns)) : requests;
@@ -120,10 +123,14 @@ async function watch(session: Session, target: Target, options: GetOptions): Pro
   return 0;
 }
 
-function printChange(session: Session, type: ResourceType, object: KubeObject, { output }: GetOptions): void {
-  if (output === 'name') session.print(shownName(type, object.metadata.name));
-  else if (output === 'json') stdout.json(object);
-  else stdout.write(`---\n${yamlText(object)}`);
+function changePrinter(session: Session, type: ResourceType, { output }: GetOptions): (object: KubeObject) => void {
+  let separator = '';
+  return (object) => {
+    if (output === 'name') session.print(shownName(type, object.metadata.name));
+    else if (output === 'json') stdout.json(object);
+    else stdout.write(separator + yamlText(object));
+    separator = '---\n';
+  };
 }
 
 function onlyOne(targets: readonly Target[]): Target {

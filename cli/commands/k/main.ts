@@ -89,6 +89,7 @@ function addReading(command: AddCommand): void {
     .option('-A, --all-namespaces', 'List objects in all namespaces')
     .addOption(new Option('-o, --output <format>', 'how').choices(['wide', 'yaml', 'json', 'name']))
     .option('-w, --watch', 'Watch for changes after listing')
+    .option('--watch-only', 'Watch for changes without listing first')
     .option('-l, --selector <selector>', 'Label selector, e.g. app=hello,tier!=db')
     .option('--field-selector <selector>', 'Field selector, e.g. status.phase=Running');
   command(
@@ -100,7 +101,7 @@ function addReading(command: AddCommand): void {
   ).option('-l, --selector <selector>', 'Label selector');
   command(
     'rollout <subcommand> <what...>',
-    'Manage a rollout: status, history, restart or undo',
+    'Manage a rollout: status, history, restart, undo, pause or resume',
     ['rollout status deployment/hello', 'rollout restart ds/logs', 'rollout undo sts/db --to-revision=2'],
     async (session, [subcommand, ...args], options: RolloutOptions) =>
       (await import('./rollout.js')).rollout(session, subcommand!, args, options),

@@ -13,9 +13,10 @@ export async function rollout(
   { watch, toRevision }: RolloutOptions,
 ): Promise<number> {
   if (command === 'status') return (await import('./rollout-status.js')).rolloutStatus(session, args, { watch });
-  const { history, restart, undo } = await import('./rollout-changes.js');
+  const { history, restart, setPaused, undo } = await import('./rollout-changes.js');
   if (command === 'history') return history(session, args);
   if (command === 'restart') return restart(session, args);
   if (command === 'undo') return undo(session, args, toRevision);
-  throw new Error(`error: rollout ${command} is not supported; use status, history, undo or restart`);
+  if (command === 'pause' || command === 'resume') return setPaused(session, args, command === 'pause');
+  throw new Error(`error: rollout ${command} is not supported; use status, history, undo, restart, pause or resume`);
 }

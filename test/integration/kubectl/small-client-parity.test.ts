@@ -22,10 +22,18 @@ const cronJob = {
 const steps: readonly [line: string, code: number, ...input: object[]][] = [
   ['apply -f -', 0, aDeployment('web', { image: 'web:1' }), aConfigMap('one', { a: '1', b: '2' })],
   ['rollout status deploy/web', 0],
+  ['rollout undo deploy/web', 1],
   ['apply -f -', 0, aDeployment('web', { image: 'web:2' }), aConfigMap('one', { a: '3' })],
   ['apply --dry-run=server -f -', 0, aConfigMap('dry')],
   ['rollout status deploy/web', 0],
   ['rollout history deploy/web', 0],
+  ['rollout undo deploy/web --to-revision=2', 0],
+  ['rollout undo deploy/web --to-revision=9', 1],
+  ['rollout resume deploy/web', 1],
+  ['rollout pause deploy missing web', 1],
+  ['rollout undo deploy/web', 1],
+  ['rollout restart deploy/web', 1],
+  ['rollout resume deploy/web', 0],
   ['rollout undo deploy/web', 0],
   ['rollout restart deploy/web', 0],
   ['scale deploy/web --replicas=1', 0],
@@ -69,6 +77,9 @@ test('each verb has the same effect and exit code as in kubectl', async (t, {
     const input = objects.map((object) => JSON.stringify(object)).join('\n');
     const [theirs, ours] = await Promise.all([k.run(line, { input }), runSmallClient(kubeconfig, line, input)]);
     t.deepEqual([theirs.code, ours.code], [code, code], `${line}: ${theirs.stderr}${ours.stderr}`);
+    // kubectl's advice names kubectl, and newer versions warn before it.
+    if (line.startsWith('rollout') && code === 1)
+      t.true(theirs.stderr.includes(ours.stderr.split(" with '")[0]!), `${line}: ${theirs.stderr}${ours.stderr}`);
     // The others print progress, or text that depends on kubectl's version.
     if (!/^(rollout status|describe|delete)/.test(line))
       t.deepEqual(ours.stdout.split(/\s+/), theirs.stdout.split(/\s+/), line);
@@ -89,6 +100,32 @@ test("the server's warnings are printed as by kubectl", async (t, { k, namespace
   const { stderr } = await k.run('apply --dry-run=server -f -', { input });
   t.regex(stderr, /^Warning: would violate PodSecurity/);
   t.is((await runSmallClient(troupe.kubeconfig, `apply -n ${namespace} -f -`, input)).stderr, stderr);
+});
+
+test('a watch prints the existing objects in every format, unless it is told not to', async (t, context) => {
+  const { k, namespace, troupe } = context;
+  await k.apply(labelled('a'), labelled('b'));
+  const watch = async (line: string, first: RegExp): Promise<RunningCommand> => {
+    const args = [smallClient, 'k', 'get', 'cm', ...line.split(' '), '-n', namespace, '--kubeconfig', troupe.kubeconfig];
+    const command = new RunningCommand(spawn(process.execPath, args));
+    t.teardown(() => void command.child.kill());
+    await command.prints(first);
+    return command;
+  };
+  const [json, yaml, single, awaited, changes] = await Promise.all([
+    watch('-l app -w -o json', /"name": "b"/),
+    watch('-l app -w -o yaml', /name: b/),
+    watch('a -w -o name', /configmap\/a/),
+    watch('c -w -o name', /configmap\/c: not found/),
+    watch('-l app --watch-only', /NAME/),
+  ]);
+  await k.apply(labelled('c'));
+  await Promise.all([json.prints(/"name": "c"/), yaml.prints(/name: c/), changes.prints(/^c /m)]);
+  await awaited.prints(/^configmap\/c$/m);
+  t.is(json.stdout.match(/(?<="app": ")\w/g)?.join(), 'a,b,c');
+  t.is(yaml.stdout.match(/^---|(?<= app: )\w/gm)?.join(), 'a,---,b,---,c');
+  t.is(single.stdout, 'configmap/a\n');
+  t.is(changes.stdout.match(/^\S+/gm)?.join(), 'NAME,c');
 });
 
 test('watches and waits continue after a restart of the server', async (t, { k, namespace, troupe }) => {
