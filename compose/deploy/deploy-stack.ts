@@ -23,6 +23,7 @@ import { WatchedObjects } from './watched-objects.js';
 import { stackAnnotations } from '../../schemas/stacks/stack-labels.js';
 import { HistoryStore } from './history-store.js';
 import { ImageVolumes } from './image-volumes.js';
+import { tagOwnBuilds } from './build-owners.js';
 import { collectOldBuilds } from './old-builds.js';
 import { keepEarlierContent } from './old-replica-sets.js';
 import { recordDeployment, recordResult, revertFailed, type UpdateRun } from './safe-update.js';
@@ -133,6 +134,7 @@ export async function deployStack(
   const store = await HistoryStore.open(api, stack, survey.objects);
   if (store.damage) ports.reporter.warn(store.damage);
   const run = { ...options, ...ports, api, stack, store, isDistributed: isDistributed(survey.namespace) };
+  await tagOwnBuilds(images, run);
   const isRecorded = (await recordDeployment(plan, known, run)) !== undefined;
   await markExternal(api, stack, plan, survey);
   using watched = new WatchedObjects(api);
