@@ -5,7 +5,7 @@ import type { KubeObject } from '../../schemas/meta/object.js';
 import { hashOf, uniqueName } from '../../schemas/stacks/object-names.js';
 import { stackLabels, toLabelValue } from '../../schemas/stacks/stack-labels.js';
 import type { Manifest } from '../convert/conversion.js';
-import type { History, Revision } from './revisions.js';
+import { type History, type Revision, REVISIONS_MAX } from './revisions.js';
 import { hasCode, ignoring, type StackApi } from './stack-api.js';
 import { idOf } from './stack-objects.js';
 
@@ -45,8 +45,13 @@ async function encode(revision: Revision): Promise<string> {
 /** Rejects if a part is missing or damaged. */
 async function decode(parts: readonly KubeObject[]): Promise<Revision> {
   const bytes = Uint8Array.from(atob(parts.map(({ data }) => data.part).join('')), (byte) => byte.charCodeAt(0));
-  return JSON.parse(await (await transform(new Blob([bytes]), new DecompressionStream('gzip'))).text());
+  const text = await (await transform(new Blob([bytes]), new DecompressionStream('gzip'))).text();
+  const revision = JSON.parse(text) as Revision;
+  if (revision.number !== numberOf(parts[0]!) || !Array.isArray(revision.changes)) throw new Error('not a revision');
+  return revision;
 }
+
+const numberOf = ({ metadata }: KubeObject): number => Number.parseInt(PART_NAME.exec(metadata.name)![1]!, 10);
 
 const partsIn = (objects: Iterable<KubeObject>): KubeObject[] =>
   [...objects].filter(({ type, metadata }) => type === REVISION_TYPE && PART_NAME.test(metadata.name));
@@ -60,8 +65,11 @@ export class HistoryStore {
     private readonly stack: string,
     private readonly objects: Map<string, KubeObject>,
     private stored: readonly Stored[],
-    /** Set if the history ends at an unreadable revision, because a rollback past it would undo too much. */
-    readonly damage: string | undefined,
+    /**
+     * The parts of a damaged revision and of each earlier one, newest first. A rollback past it would undo too much, so
+     * they are not in the history. They are kept for as long as whole revisions, because the damage may be repaired.
+     */
+    private withheld: readonly (readonly KubeObject[])[],
   ) {}
 
   /** `objects` include the namespace's Secrets and ConfigMaps. What an interrupted save has left is ignored. */
@@ -80,8 +88,23 @@ export class HistoryStore {
     }
     const lost = unreadable.findLast((number) => !byNumber.has(number));
     const stored = [...byNumber.values()].filter(({ revision }) => revision.number > (lost ?? 0)).reverse();
-    const damage = lost ? `revision ${lost} is damaged, so only later deployments can be rolled back` : undefined;
-    return new HistoryStore(api, stack, new Map(own.map((one) => [idOf(one), one])), stored, damage);
+    const earlier = sorted.filter((part) => numberOf(part) <= (lost ?? 0));
+    const withheld = [...Map.groupBy(earlier, numberOf).values()].reverse();
+    return new HistoryStore(api, stack, new Map(own.map((one) => [idOf(one), one])), stored, withheld);
+  }
+
+  get damagedNumber(): number | undefined {
+    const part = this.withheld[0]?.[0];
+    return part && numberOf(part);
+  }
+
+  /** Set if the history ends at a damaged revision. */
+  get damage(): string | undefined {
+    const names = this.withheld[0]?.map(({ metadata }) => metadata.name).join(', ');
+    return (
+      names &&
+      `revision ${this.damagedNumber} is damaged, so only later deployments can be rolled back: to go back further, restore the Secret ${names} from a backup`
+    );
   }
 
   get history(): History {
@@ -99,9 +122,10 @@ export class HistoryStore {
     // Older revisions do not apply to a stack whose last change is not on record.
     this.stored =
       this.refusal === undefined ? stored : stored.slice(0, 1).map(({ revision }) => ({ revision, parts: [] }));
-    await this.#delete(
-      partsIn(this.objects.values()).filter((part) => !this.stored.some(({ parts }) => parts.includes(part))),
-    );
+    const room = this.refusal === undefined ? Math.max(0, REVISIONS_MAX - stored.length) : 0;
+    this.withheld = this.withheld.slice(0, room);
+    const kept = new Set([...this.stored.flatMap(({ parts }) => parts), ...this.withheld.flat()]);
+    await this.#delete(partsIn(this.objects.values()).filter((part) => !kept.has(part)));
   }
 
   /** Returns the name of a copy of a Secret or ConfigMap, which depends on its content. */
@@ -114,9 +138,10 @@ export class HistoryStore {
     return name;
   }
 
-  /** `used` are IDs. */
-  deleteCopiesExcept(used: ReadonlySet<string>): Promise<void> {
-    return this.#delete(
+  /** `used` are IDs. Deletes nothing while a revision is damaged, because it may use any copy. */
+  async deleteCopiesExcept(used: ReadonlySet<string>): Promise<void> {
+    if (this.damage) return;
+    await this.#delete(
       [...this.objects.values()].filter((one) => !PART_NAME.test(one.metadata.name) && !used.has(idOf(one))),
     );
   }

@@ -36,7 +36,7 @@ export interface Revision {
 /** Newest first. */
 export type History = readonly Revision[];
 
-const REVISIONS_MAX = 10;
+export const REVISIONS_MAX = 10;
 const GENERATED_KEY = /^(kubectl\.kubernetes\.io\/restartedAt|(batch\.kubernetes\.io\/)?(controller-uid|job-name))$/;
 
 type Strings = Readonly<Record<string, string>>;
@@ -120,13 +120,14 @@ function replacedBy({ changes }: Revision, failed: readonly string[]): string[] 
 
 /**
  * Adds a deployment. A version that never worked is no target of a rollback, so the new revision takes over what came
- * before it. `isWorking` tells whether a service works now.
+ * before it. `isWorking` tells whether a service works now. An empty history continues after `damagedNumber`.
  */
 export function withDeployment(
   history: History,
   changes: readonly Change[],
   isWorking: (service: string) => boolean,
   deployedAt: string,
+  damagedNumber = 0,
 ): History {
   const merged = new Map(changes.map((change) => [change.id, change]));
   let open = servicesOf(changes);
@@ -138,7 +139,7 @@ export function withDeployment(
     for (const change of changesFor(revision, failed)) merged.set(change.id, change);
     return without(revision, failed);
   });
-  const number = (history[0]?.number ?? 0) + 1;
+  const number = (history[0]?.number ?? damagedNumber) + 1;
   const added = { number, deployedAt, changes: [...merged.values()], unproven: servicesOf(changes) };
   return [added, ...earlier.filter((revision) => revision.changes.length > 0)].slice(0, REVISIONS_MAX);
 }

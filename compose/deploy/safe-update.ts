@@ -62,7 +62,8 @@ export async function recordDeployment(
 ): Promise<Revision | undefined> {
   const changes = changesOf(plan).map((change) => withImageVolumes(change, images));
   if (changes.length === 0 || !objects.some((one) => isWorkload(one) && belongsTo(stack, one))) return undefined;
-  await store.save(withDeployment(store.history, changes, (name) => isWorking(name, pods), formatTime(Date.now())));
+  const works = (name: string): boolean => isWorking(name, pods);
+  await store.save(withDeployment(store.history, changes, works, formatTime(Date.now()), store.damagedNumber));
   return store.history[0];
 }
 

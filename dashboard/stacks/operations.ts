@@ -65,6 +65,7 @@ export async function readRollback(
 ): Promise<Rollback> {
   const objects = await api.listAll(STACK_KINDS);
   const store = await HistoryStore.open(api, stack, objects);
+  if (store.damage && store.history.length === 0) throw new Error(store.damage);
   return { store, plan: planRollback(stack, store.history, objects, services) };
 }
 

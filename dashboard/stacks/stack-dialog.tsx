@@ -94,6 +94,11 @@ function RollbackDialog({ target, command, hasStopped, onClose }: Props): ReactE
       {data && !isUndone && hasStopped && (
         <Notice>Services that are rolled back also start. Others stay stopped.</Notice>
       )}
+      {data?.store.damage && (
+        <Notice tone="warning">
+          <Text>{`Note that ${data.store.damage}.`}</Text>
+        </Notice>
+      )}
       {data && data.plan.tied.length > 0 && (
         <Notice tone="warning">
           <Text>{`Note that ${tiedText(data.plan.tied)}.`}</Text>

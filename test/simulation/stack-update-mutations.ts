@@ -23,6 +23,18 @@ export const stackUpdateMutations: readonly TestedMutation[] = [
     replace: '.length',
   },
   {
+    ...inFile('history-store', 'unit/compose/deploy/rollback-guards'),
+    name: 'a stack deletes its damaged revision',
+    find: 'this.withheld.slice(0, room)',
+    replace: '[]',
+  },
+  {
+    ...inFile('build-owners', 'unit/compose/deploy/old-builds'),
+    name: 'a stack deletes a build that another cluster has deployed',
+    find: 'isShared ||',
+    replace: '',
+  },
+  {
     ...inFile('pull-first'),
     name: 'a stack is updated after a failed pull',
     find: 'failures.find(Boolean)',

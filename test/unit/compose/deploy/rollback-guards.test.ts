@@ -1,8 +1,9 @@
 import { gzipSync } from 'node:zlib';
 import test from 'ava';
-import { type ClusterClient, ServerError } from '../../../../client/cluster-client.js';
+import type { ClusterClient } from '../../../../client/cluster-client.js';
 import { HistoryStore } from '../../../../compose/deploy/history-store.js';
-import { collectOldBuilds } from '../../../../compose/deploy/old-builds.js';
+import { withDeployment } from '../../../../compose/deploy/revisions.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { checkKeptData, type RollbackRun } from '../../../../compose/deploy/roll-back-stack.js';
 import type { RollbackPlan } from '../../../../compose/deploy/rollback-plan.js';
 import { StackApi } from '../../../../compose/deploy/stack-api.js';
@@ -62,27 +63,39 @@ test('the history ends at a damaged revision, but not at an interrupted save', a
   t.deepEqual(await open({ '1.0': whole(1), '2.0': 'AAAA' }), [[], 'revision 2 is damaged']);
   t.deepEqual(await open({ '1.0': whole(1), '2.0': 'A'.repeat(1_200_000) }), [[1], undefined]);
   t.deepEqual(await open({ '1.0': whole(1), '2.0': whole(2), '2.1': 'AAAA' }), [[2, 1], undefined]);
+  const empty = gzipSync('{"number":2}').toString('base64');
+  t.deepEqual(await open({ '1.0': whole(1), '2.0': empty }), [[], 'revision 2 is damaged']);
 });
 
-test('no build is deleted by an account that cannot see who else uses it', async (t) => {
-  const deletions = async (isAllowed: boolean): Promise<string[]> => {
-    const api = answering((path) => {
-      if (isAllowed || path.includes('/namespaces/')) return { items: [] };
-      throw new ServerError({ code: 403, reason: 'Forbidden', message: 'forbidden' } as never);
-    });
-    const commands: string[] = [];
-    const docker = { read: async (words: string[]) => commands.push(words.join(' ')) && 'old old\n' };
-    const run = {
-      api,
-      stack: 'shop',
-      docker,
-      store: await HistoryStore.open(api, 'shop', []),
-      reporter: { progress() {} },
-    };
-    await collectOldBuilds(new Map([['web', { reference: 'web:new' } as never]]), run as unknown as RollbackRun);
-    return commands.filter((command) => command.startsWith('image rm'));
+test('a damaged revision and the earlier ones stay as long as whole ones, and can be repaired', async (t) => {
+  const secrets = new Map<string, KubeObject>();
+  const api = {
+    apply: async (secret: KubeObject) => secrets.set(secret.metadata.name, secret) && secret,
+    delete: async (secret: KubeObject) => secrets.delete(secret.metadata.name),
+  } as unknown as StackApi;
+  const open = () => HistoryStore.open(api, 'shop', [...secrets.values()]);
+  const deploy = async (times: number): Promise<void> => {
+    for (let i = 0; i < times; i++) {
+      const store = await open();
+      const changes = [{ id: 'Deployment/web', service: 'web', before: undefined }];
+      await store.save(withDeployment(store.history, changes, () => true, '', store.damagedNumber));
+    }
   };
-  t.deepEqual([await deletions(true), await deletions(false)], [['image rm -- web:old'], []]);
+  const numbers = async () => (await open()).history.map(({ number }) => number);
+  await deploy(2);
+  const [name, whole] = [...secrets].at(-1)!;
+  const damaged = { ...whole, data: { part: 'AAAA' } };
+  secrets.set(name, damaged);
+  await deploy(1);
+  t.deepEqual(await numbers(), [3]);
+  t.true((await open()).damage?.includes(`the Secret ${name} `));
+  secrets.set(name, whole);
+  t.deepEqual(await numbers(), [3, 2, 1]);
+  secrets.set(name, damaged);
+  await deploy(8);
+  t.true(secrets.has(name));
+  await deploy(1);
+  t.deepEqual([secrets.size, (await open()).damage], [10, undefined]);
 });
 
 test("a stack's name and its label give the same lock", (t) => {
