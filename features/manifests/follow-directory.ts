@@ -1,6 +1,7 @@
 /** Scans the manifests directory, and decides when to run a pass: after a change has settled, and to retry. */
 import { sleep } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
+import { FailureReport, isNotFound } from './failure-report.js';
 import { ManifestLog } from './manifest-log.js';
 import { ManifestsApplier, type PassResult } from './manifests-applier.js';
 import { type PlannedFile, planFiles } from './plan-files.js';
@@ -30,6 +31,7 @@ export async function followDirectory(options: ManifestsOptions, signal: AbortSi
 export class DirectoryFollower {
   readonly #log: ManifestLog;
   readonly #applier: ManifestsApplier;
+  readonly #report: FailureReport;
   readonly #backOff = new BackOff(SCAN_MS, RETRY_MS_MAX);
   #entries: readonly Entry[] = [];
   /** The parsed files, kept only while retries need them. */
@@ -48,6 +50,7 @@ export class DirectoryFollower {
   ) {
     this.#log = new ManifestLog(options);
     this.#applier = new ManifestsApplier(options, this.#log, signal);
+    this.#report = new FailureReport(options);
   }
 
   /** Scans once, and does what is due. Returns the delay until the next step. Never rejects. */
@@ -63,10 +66,14 @@ export class DirectoryFollower {
       if (result === 'done') this.#files = undefined;
       this.#failures = 0;
       this.#log.update(directory, undefined);
+      await this.#report.withdraw();
     } catch (error) {
       this.#dueMs = clock.monotonic() + this.#backOff.next();
-      if (++this.#failures > QUIET_FAILURES && !this.signal.aborted)
-        this.#log.update(directory, `failed to apply ${directory}: ${(error as Error).message}`);
+      if (++this.#failures > QUIET_FAILURES && !this.signal.aborted) {
+        const message = `failed to apply ${directory}: ${(error as Error).message}`;
+        this.#log.update(directory, message);
+        await this.#report.publish(message);
+      }
     }
     return SCAN_MS;
   }
@@ -103,7 +110,14 @@ export class DirectoryFollower {
     this.#hasHadFiles ||= files.length > 0;
     if (!this.#hasHadFiles) return 'done';
     const mayPrune = async () => clock.monotonic() - this.#changedMs >= PRUNE_AFTER_MS && (await this.#isUnchanged());
-    return this.#applier.run(files, mayPrune);
+    try {
+      return await this.#applier.run(files, mayPrune);
+    } catch (error) {
+      if (files.length > 0 || !isNotFound(error)) throw error;
+      // Without the CRD there are no records, so an empty directory leaves nothing to do.
+      this.#hasHadFiles = false;
+      return 'done';
+    }
   }
 
   /** Returns undefined if a file changed while it was read. */

@@ -4,7 +4,7 @@ import { controllerOf, type KubeObject, type Pod } from '../../../schemas/meta/o
 import { byCondition, findInNamespace, findInNode, findInSecret, findInService } from './cluster-findings.js';
 import { findInMember, findInPlacement, withPropagation } from './federation-findings.js';
 import { type Finding, MINUTE } from './finding.js';
-import { findInManifestFile } from './manifest-findings.js';
+import { findDirectoryFailure, findInManifestFile, isDirectoryFailure } from './manifest-findings.js';
 import { findInHelmChart } from './helm-findings.js';
 import { findInIngress, INGRESSES } from './ingress-findings.js';
 import { findInCertificate, findInCertificateRequest, findInChallenge, findInIssuer } from './certificate-findings.js';
@@ -78,6 +78,7 @@ export const rules: readonly Rule[] = [
   { type: 'clusterprofiles.multicluster.x-k8s.io', find: findInMember },
   { type: 'placements.troupe.dev', find: findInPlacement },
   { type: 'manifestfiles.troupe.dev', find: findInManifestFile },
+  { type: 'secrets', find: findDirectoryFailure, concerns: isDirectoryFailure },
   { type: 'helmcharts.helm.troupe.dev', find: findInHelmChart },
   { type: 'backuppolicies.backup.troupe.dev', find: findInBackupPolicy },
   { type: 'volumebackups.backup.troupe.dev', find: findInVolumeBackup },

@@ -1,5 +1,5 @@
 /** The manifests directory, against a real Troupe. */
-import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, rmSync, symlinkSync, writeFileSync, writeSync } from 'node:fs';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { until, waitFor } from '../../harness/deadlines.js';
@@ -53,6 +53,21 @@ test.serial('troupe up applies the directory at start and on change, and reports
   await troupe.crash(async () => writeFileSync(ownFile, configMaps('start', 'one', 'three') + START_NAMESPACE));
   await waitFor(() => troupe.output.includes('pruned ConfigMap start/two'));
   t.is(await namesIn('start'), 'one three');
+});
+
+test.serial('a disabled bundle that stops the directory is a problem until the directory is empty', async (t) => {
+  const own = newDataDirectory();
+  const file = path.join(own, 'manifests', 'start.yaml');
+  mkdirSync(path.dirname(file));
+  writeFileSync(file, configMaps('default', 'one'));
+  const cluster = new TroupeProcess({ data: own, flags: ['--disable-crd-bundles', 'troupe'] });
+  t.teardown(() => removeTroupe(cluster));
+  await cluster.ready();
+  const problems = async () => JSON.stringify((await rawApi(cluster.kubeconfig)('GET', '/troupe/v1/problems')).body);
+  await until(problems, (text) => text.includes('ManifestFailed'));
+  t.regex(await problems(), /No file of the manifests directory is applied.*disables the bundle troupe/);
+  rmSync(file);
+  await until(problems, (text) => !text.includes('ManifestFailed'));
 });
 
 test.serial('a broken file is reported with its line, and prunes nothing', async (t) => {
