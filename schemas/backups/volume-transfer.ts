@@ -46,7 +46,10 @@ export interface TransferVolume {
   readonly snapshot?: Pick<Snapshot, 'repository' | 'id' | 'time'> | undefined;
 }
 
-/** The change to `Switching` is the commit point. Every earlier phase can change to `Undoing`, which ends as `Failed`. */
+/**
+ * The change to `Switching` is the commit point. Every earlier phase can change to `Undoing`, which ends as `Failed`.
+ * `Switching` ends as `Failed` too if a claim was deleted meanwhile.
+ */
 export type TransferPhase = 'Copying' | 'Stopping' | 'Switching' | 'Complete' | 'Undoing' | 'Failed';
 
 export interface VolumeTransferStatus {

@@ -101,7 +101,9 @@ story(
     await rig.write('DELETE', `${CORE}/persistentvolumeclaims/log`);
     await rig.until('the claim is gone', () => !rig.volumeOf('log'));
     rig.cluster.machines.get(node)!.startAgent();
-    t.like(await request.ended(), { phase: 'Complete' });
+    const message = `claim default/log was deleted meanwhile. Moved data to node ${node}`;
+    t.like(await request.ended(), { phase: 'Failed', message });
+    t.is(rig.nodeOf('data'), node);
     t.true(rig.nodes.disks.get(old)!.entries.has(volume));
     t.is(
       rig.get('persistentvolumeclaims', 'default/data')!.metadata.annotations!['volume.kubernetes.io/selected-node'],

@@ -78,11 +78,28 @@ export class TransferPhases {
     }
     for (const one of this.#volumes) await this.#objects.noteNode(one);
     await this.#expireUploads();
-    const names = this.#volumes.map(({ claim, snapshot }) =>
+    return this.#conclude();
+  }
+
+  /** A claim that was deleted during the switch fails the transfer, although the others have their new copies. */
+  async #conclude(): Promise<VolumeTransferStatus> {
+    const [switched, deleted]: [TransferVolume[], string[]] = [[], []];
+    for (const one of this.#volumes) {
+      const claim = await this.#objects.readClaim(one);
+      if (claim && !claim.metadata.deletionTimestamp) switched.push(one);
+      else deleted.push(`claim ${this.#objects.keyOf(one)} was deleted meanwhile`);
+    }
+    if (deleted.length === 0) return { phase: 'Complete', message: this.#describe(switched) };
+    const others = switched.length > 0 ? `. ${this.#describe(switched)}` : '';
+    return { phase: 'Failed', message: deleted.join(', ') + others };
+  }
+
+  #describe(switched: readonly TransferVolume[]): string {
+    const names = switched.map(({ claim, snapshot }) =>
       this.#isMove ? claim : `${claim} ${snapshot ? `as of ${snapshot.time}` : 'as an empty volume'}`,
     );
     const message = this.#isMove ? `Moved ${names.join(', ')} to` : `Restored ${names.join(', ')} on`;
-    return { phase: 'Complete', message: `${message} node ${this.#node}` };
+    return `${message} node ${this.#node}`;
   }
 
   async undo(): Promise<VolumeTransferStatus> {

@@ -13,6 +13,7 @@ const SUMMARY = { module: 'schemas/backups/claim-backup.js', test: 'unit/cli/com
 const OF_TRANSFER = { module: 'features/backups/controller/transfer-phases.js', test: 'simulation/backup-stories' };
 
 export const backupCommandMutations: readonly TestedMutation[] = [
+  { ...OF_TRANSFER, name: 'a deleted claim is reported as moved', find: 'deleted.length === 0', replace: 'true' },
   { ...RESTORED, name: 'a finished Job runs again', find: '!conditions.some(', replace: '![].some(' },
   { ...COPIED, name: "a copy gets the original's hosts", find: 'PUBLISHING.test(type)', replace: 'false' },
   { ...COPIED, name: "a copy writes to the original's host path", find: 'spec.replicas = 0;', replace: '' },
