@@ -123,3 +123,20 @@ test.serial('a started spare outside its site is deleted once its primary is bac
   victim.startAgent();
   await shop.within(300_000, 'only the primary remains', () => spares(shop).length === 0 && tills(shop).some(isReady));
 });
+
+test.serial("a spare that started offline outlasts the removal of its node's site label", inShop, async (shop) => {
+  const victim = shop.tillNode;
+  const other = shop.machines.find((one) => one !== victim)!;
+  const node = `/api/v1/nodes/${other.name}`;
+  await shop.write('PATCH', node, { spec: { unschedulable: true } });
+  other.cut = 'both';
+  victim.powerOff();
+  await shop.sleep(300_000);
+  shop.check('the control plane takes the spare for dormant', !spares(shop).some(isReady));
+  await shop.write('PATCH', node, { metadata: { labels: { [SITE_LABEL]: null } } });
+  await shop.sleep(200_000);
+  other.cut = 'none';
+  await shop.within(200_000, 'the spare reports that it runs', () => spares(shop).some(isReady));
+  await shop.sleep(30_000);
+  shop.check('the spare keeps running', spares(shop).some(isReady));
+});

@@ -112,7 +112,13 @@ export const testedHealingMutations = [
     replace: 'false',
   },
   { ...PLANNED, name: "healing: a silent node's orphan delays new spares", find: "!== 'Unknown'", replace: "!== ''" },
-  { ...PLANNED, name: 'healing: a serving spare outside its site is deleted', find: '?? isStarted', replace: '' },
+  { ...PLANNED, name: 'healing: a serving spare outside its site is deleted', find: '?? mayServe', replace: '' },
+  {
+    ...PLANNED,
+    name: 'healing: a mistyped label deletes the spare of a silent node',
+    find: '|| site.views.isSilent(pod.node)',
+    replace: '',
+  },
   {
     ...PLANNED,
     name: 'healing: a spare outside its site never retires',

@@ -20,6 +20,7 @@ import {
   primaryOf,
   SPARE_CONDITION,
 } from '../../../../schemas/kinds/pod/spares.js';
+import { type NodeItem, nodesView } from '../../node-view.js';
 import { ownerTypeOf } from '../sites/replaceable.js';
 import { INGRESS_PROXY_CONDITION } from '../../../../networking/proxy/node-condition.js';
 
@@ -196,11 +197,18 @@ export class HealingViews {
     readonly pods: View<HealingPod>,
     readonly workloads: readonly View<Workload>[],
     private readonly quotas: View<{ readonly namespace: string }>,
+    private readonly allNodes: View<NodeItem>,
   ) {}
 
   static async open(views: Views): Promise<HealingViews> {
     const workloads = await Promise.all(workloadSpecs.map((spec) => views.of(spec)));
-    return new HealingViews(await views.of(nodesSpec), await views.of(podsSpec), workloads, await views.of(quotasSpec));
+    const [nodes, pods] = [await views.of(nodesSpec), await views.of(podsSpec)];
+    return new HealingViews(nodes, pods, workloads, await views.of(quotasSpec), await views.of(nodesView));
+  }
+
+  /** Also knows the nodes that are in no site. */
+  isSilent(node: string): boolean {
+    return this.allNodes.get(node)?.conditions['Ready'] === 'Unknown';
   }
 
   hasQuota(namespace: string): boolean {

@@ -77,7 +77,7 @@ export class SiteHealer {
     const nowMs = this.context.clock.monotonic();
     const retiring = new Set(plan.retire);
     for (const spare of state.spares) if (!retiring.has(spare)) this.#retiring.delete(spare);
-    const remove = [...plan.remove, ...plan.retire.filter((spare) => this.#isRetired(spare, state, nowMs))];
+    const remove = [...plan.remove, ...plan.retire.filter((spare) => this.#isRetired(spare, nowMs))];
     for (const { spare } of remove.filter(({ isFinished }) => isFinished))
       failures.set(spare.primary.uid, { message: `its spare has failed: ${spare.message}`, retryMs: nowMs + RETRY_MS });
     await inBatches(remove, ({ key, uid, node }) => {
@@ -93,14 +93,16 @@ export class SiteHealer {
     else this.#failures.delete(name);
     const failureOf = ({ uid }: HealingPod): string | undefined => failures.get(uid)?.message;
     if (site) await writeStatus(client, site, healing && judgeSurvival({ ...state, healing, failureOf }));
-    if (retiring.size > 0 || state.spares.some(({ spare }) => !state.pods.has(spare.primary.uid)))
-      return again(RECHECK_MS);
+    // Changes outside the site do not wake it.
+    const looksOutside = ({ node, spare }: Spare): boolean =>
+      !state.pods.has(spare.primary.uid) || (node !== '' && !state.nodes.has(node));
+    if (retiring.size > 0 || state.spares.some(looksOutside)) return again(RECHECK_MS);
     return protect.some(({ uid }) => Number.isFinite(failures.get(uid)?.retryMs)) ? again(RETRY_MS) : done;
   }
 
-  #isRetired(spare: Spare, { nodes }: SiteState, nowMs: number): boolean {
+  #isRetired(spare: Spare, nowMs: number): boolean {
     // A silent node may have started it since its last report.
-    const isSilent = nodes.get(spare.node)?.ready === 'Unknown';
+    const isSilent = this.views.isSilent(spare.node);
     if (isSilent || (spare.isReady && !this.#retiring.has(spare))) this.#retiring.set(spare, nowMs);
     const sinceMs = this.#retiring.get(spare);
     return sinceMs === undefined || nowMs - sinceMs >= RETIRE_MS;

@@ -9,7 +9,7 @@ export interface SiteState {
   /** The pods on these nodes by UID, without spares. */
   readonly pods: ReadonlyMap<string, HealingPod>;
   readonly spares: readonly Spare[];
-  readonly views: Pick<HealingViews, 'workloadOf' | 'podsOf' | 'hasQuota'>;
+  readonly views: Pick<HealingViews, 'workloadOf' | 'podsOf' | 'hasQuota' | 'isSilent'>;
 }
 
 /** A prepared spare whose primary has been replaced, and the pod that it is to stand in for. */
@@ -66,7 +66,9 @@ export function planSpares(site: SiteState): SparePlan {
     const isDead = reason === 'PrimaryNodeLost' && nodes.get(recorded.node)?.ready === 'Unknown';
     const hasTakenOver = isDead && pod.isReady && isReady(pod.node);
     // A started spare may be the only copy that serves, and its node may have left the site by a mistyped label.
-    const mayStay = pod.node === '' || (nodes.get(pod.node)?.canHeal ?? isStarted);
+    // A silent node may have started it since its last report.
+    const mayServe = isStarted || site.views.isSilent(pod.node);
+    const mayStay = pod.node === '' || (nodes.get(pod.node)?.canHeal ?? mayServe);
     const peers = primary && isOutdated(pod, primary) ? bridged : covered;
     if (pod.isFinished || peers.has(recorded.uid) || !mayStay) {
       remove.push(pod);
@@ -85,9 +87,9 @@ export function planSpares(site: SiteState): SparePlan {
             .podsOf(workload)
             .filter((one) => one.node === recorded.node && !one.spare && !one.wasReady && !one.wantsNoSpare),
         );
-    } else if (isStarted && !nodes.has(pod.node) && !findRefusal(primary, site)) {
+    } else if (mayServe && !nodes.has(pod.node) && !findRefusal(primary, site)) {
       // Outside the site, its agent gets no reports of the primary, and would never stop it.
-      covered.add(primary.uid);
+      if (isStarted) covered.add(primary.uid);
       if (primary.isReady && isReady(primary.node)) retire.push(pod);
     } else {
       const mayRun = isStarted || !isReady(primary.node);

@@ -11,13 +11,13 @@ const spareOf = (uid: string, isStarted = true): Spare =>
   ({ name: 'spare', namespace: 'shop', node: 'c', spare: { primary: { uid, node: 'a' }, isStarted } }) as Spare;
 
 /** `nodes` has the status of each node's Ready condition. The namespace has a quota. */
-function plan(nodes: Record<string, string>, spare: Spare, refusal?: string): SparePlan {
+function plan(nodes: Record<string, string>, spare: Spare, refusal?: string, isSilent = false): SparePlan {
   const workload = { uid: 'set', title: 'Deployment shop/till', controller: undefined, replicas: 1, refusal };
   return planSpares({
     nodes: new Map(Object.entries(nodes).map(([name, ready]) => [name, { name, ready, canHeal: true } as HealingNode])),
     pods: new Map([[till.uid, till]]),
     spares: [spare],
-    views: { workloadOf: () => workload, podsOf: () => [till], hasQuota: () => true },
+    views: { workloadOf: () => workload, podsOf: () => [till], hasQuota: () => true, isSilent: () => isSilent },
   });
 }
 
@@ -36,4 +36,10 @@ test('a started spare outside the site retires when its primary or a successor i
 test('a spare outside the site is removed if it is dormant or must not run twice', (t) => {
   t.is(plan({ a: 'Unknown' }, spareOf('till', false)).remove.length, 1);
   t.is(plan({ a: 'Unknown' }, spareOf('till'), 'its strategy is Recreate').remove.length, 1);
+});
+
+test('a spare on a silent node outside the site is not removed, and does not count as protection', (t) => {
+  const spare = spareOf('till', false);
+  t.like(plan({ a: 'Unknown' }, spare, undefined, true), { remove: [], retire: [] });
+  t.like(plan({ a: 'True', b: 'True' }, spare, undefined, true), { remove: [], protect: [till] });
 });
